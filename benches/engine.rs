@@ -29,18 +29,27 @@ const SEEK_STEPS: u64 = 100_000;
 
 fn main() {
     let arguments: Vec<String> = std::env::args().collect();
-    if arguments.iter().any(|argument| argument == "--memory-of-w1") {
+    if arguments
+        .iter()
+        .any(|argument| argument == "--memory-of-w1")
+    {
         return print_peak_memory();
     }
-    let asked =
-        arguments.iter().position(|a| a == "--steps").and_then(|i| arguments.get(i + 1)?.parse().ok());
+    let asked = arguments
+        .iter()
+        .position(|a| a == "--steps")
+        .and_then(|i| arguments.get(i + 1)?.parse().ok());
     if arguments.iter().any(|argument| argument == "--seeks") {
         return measure_seeks();
     }
     let full = arguments.iter().any(|argument| argument == "--full");
     let messages: u64 = asked.unwrap_or(if full { 8_000_000 } else { 800_000 });
     let rounds = 3;
-    if let Some(word) = arguments.iter().position(|a| a == "--only").and_then(|i| arguments.get(i + 1)) {
+    if let Some(word) = arguments
+        .iter()
+        .position(|a| a == "--only")
+        .and_then(|i| arguments.get(i + 1))
+    {
         return run_only(word, messages);
     }
     println!("{messages} messages a row, median of {rounds} interleaved rounds, CPU time");
@@ -62,24 +71,47 @@ fn main() {
 
 /// The rows of W1, at 5 replicas and at 500.
 const ROWS: [(&str, Row); 10] = [
-    ("plain BinaryHeap loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e7)))),
+    ("plain BinaryHeap loop (= 1)", || {
+        Box::new(Plain(PlainLoop::new(5, 1e7)))
+    }),
     ("bare queue and network", || Box::new(Bare::new(5, DELAY))),
-    ("simulation, records into a Vec", || Box::new(Engine::new(5, DELAY))),
-    ("timeline: ledger, journal, keyframes", || Box::new(Line::new(5, DELAY))),
-    ("looked at: a snapshot every 50 ms", || Box::new(Watched::new(5, DELAY))),
-    ("500 replicas: plain loop", || Box::new(Plain(PlainLoop::new(500, 1e7)))),
-    ("500 replicas: bare queue and network", || Box::new(Bare::new(500, DELAY))),
-    ("500 replicas: simulation", || Box::new(Engine::new(500, DELAY))),
+    ("simulation, records into a Vec", || {
+        Box::new(Engine::new(5, DELAY))
+    }),
+    ("timeline: ledger, journal, keyframes", || {
+        Box::new(Line::new(5, DELAY))
+    }),
+    ("looked at: a snapshot every 50 ms", || {
+        Box::new(Watched::new(5, DELAY))
+    }),
+    ("500 replicas: plain loop", || {
+        Box::new(Plain(PlainLoop::new(500, 1e7)))
+    }),
+    ("500 replicas: bare queue and network", || {
+        Box::new(Bare::new(500, DELAY))
+    }),
+    ("500 replicas: simulation", || {
+        Box::new(Engine::new(500, DELAY))
+    }),
     ("500 replicas: timeline", || Box::new(Line::new(500, DELAY))),
-    ("500 replicas: looked at", || Box::new(Watched::new(500, DELAY))),
+    ("500 replicas: looked at", || {
+        Box::new(Watched::new(500, DELAY))
+    }),
 ];
 
 const W2: [(&str, Row); 3] = [
-    ("W2: plain loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e7).with_reads()))),
-    ("W2: simulation", || {
-        Box::new(Engine { simulation: Simulation::new(w2(), Seed(42)), records: Vec::new() })
+    ("W2: plain loop (= 1)", || {
+        Box::new(Plain(PlainLoop::new(5, 1e7).with_reads()))
     }),
-    ("W2: timeline", || Box::new(Line(Timeline::new(w2(), Seed(42))))),
+    ("W2: simulation", || {
+        Box::new(Engine {
+            simulation: Simulation::new(w2(), Seed(42)),
+            records: Vec::new(),
+        })
+    }),
+    ("W2: timeline", || {
+        Box::new(Line(Timeline::new(w2(), Seed(42))))
+    }),
 ];
 
 fn w2() -> Arc<Scenario> {
@@ -92,15 +124,28 @@ fn w2() -> Arc<Scenario> {
 
 /// Rows with about 800,000 messages on their way: W1 with delays of 100 seconds.
 const PENDING: [(&str, Row); 4] = [
-    ("800,000 pending: plain loop (= 1)", || Box::new(Plain(PlainLoop::new(5, 1e11)))),
-    ("800,000 pending: bare queue and network", || Box::new(Bare::new(5, SimDuration::secs(100)))),
-    ("800,000 pending: simulation", || Box::new(Engine::new(5, SimDuration::secs(100)))),
-    ("800,000 pending: timeline", || Box::new(Line::new(5, SimDuration::secs(100)))),
+    ("800,000 pending: plain loop (= 1)", || {
+        Box::new(Plain(PlainLoop::new(5, 1e11)))
+    }),
+    ("800,000 pending: bare queue and network", || {
+        Box::new(Bare::new(5, SimDuration::secs(100)))
+    }),
+    ("800,000 pending: simulation", || {
+        Box::new(Engine::new(5, SimDuration::secs(100)))
+    }),
+    ("800,000 pending: timeline", || {
+        Box::new(Line::new(5, SimDuration::secs(100)))
+    }),
 ];
 
 /// One row alone, for a profiler.
 fn run_only(word: &str, messages: u64) {
-    for (name, row) in ROWS.iter().chain(&W2).chain(&PENDING).filter(|(name, _)| name.contains(word)) {
+    for (name, row) in ROWS
+        .iter()
+        .chain(&W2)
+        .chain(&PENDING)
+        .filter(|(name, _)| name.contains(word))
+    {
         println!("{name}");
         row().run_to(messages);
     }
@@ -108,11 +153,18 @@ fn run_only(word: &str, messages: u64) {
 
 fn compare_w1(messages: u64, rounds: usize) {
     let medians = interleave(&ROWS, 20_000, messages, rounds);
-    println!("\n{:42} {:>10} {:>8} {:>12}", "W1", "ns/message", "ratio", "of itself at 5");
+    println!(
+        "\n{:42} {:>10} {:>8} {:>12}",
+        "W1", "ns/message", "ratio", "of itself at 5"
+    );
     let half = ROWS.len() / 2;
     for (index, (name, _)) in ROWS.iter().enumerate() {
         let (cost, plain) = (medians[index], medians[index / half * half]);
-        let own = if index < half { String::new() } else { format!("{:.2}", cost / medians[index - half]) };
+        let own = if index < half {
+            String::new()
+        } else {
+            format!("{:.2}", cost / medians[index - half])
+        };
         println!("{name:42} {cost:>10.0} {:>8.2} {own:>12}", cost / plain);
     }
 }
@@ -171,8 +223,16 @@ struct Bare {
 
 enum Flight {
     Work,
-    Write { to: NodeId, from: NodeId, op: u64, key: usize, newer: (u64, u64) },
-    Ack { to: NodeId },
+    Write {
+        to: NodeId,
+        from: NodeId,
+        op: u64,
+        key: usize,
+        newer: (u64, u64),
+    },
+    Ack {
+        to: NodeId,
+    },
 }
 
 impl Bare {
@@ -181,7 +241,10 @@ impl Bare {
         queue.push(SimTime::ZERO, Flight::Work);
         Self {
             queue,
-            network: Network::new(replicas, LinkProfile::plain(LatencyDistribution::Exponential { mean })),
+            network: Network::new(
+                replicas,
+                LinkProfile::plain(LatencyDistribution::Exponential { mean }),
+            ),
             replicas,
             held: vec![[(0, 0); KEYS]; replicas],
             acks: vec![0; replicas],
@@ -197,7 +260,11 @@ impl Bare {
         (kind, cause): (u64, u64),
         flight: Flight,
     ) {
-        let name = MessageSeedKey { kind, cause, attempt: 0 };
+        let name = MessageSeedKey {
+            kind,
+            cause,
+            attempt: 0,
+        };
         let fate = self.network.plan_delivery(Seed(42), from, to, name, now);
         self.queue.push(fate.arrives, flight);
     }
@@ -211,13 +278,27 @@ impl Bare {
         self.writes += 1;
         let op = self.writes;
         let mut stream = Seed(42).stream(RandomPurpose::Workload, [op, 0]);
-        let gap = LatencyDistribution::Exponential { mean: SimDuration::millis(1) }.sample(&mut stream);
+        let gap = LatencyDistribution::Exponential {
+            mean: SimDuration::millis(1),
+        }
+        .sample(&mut stream);
         let from = NodeId::at(stream.index(self.replicas));
         let key = stream.index(KEYS);
         let newer = (now.0, op);
         self.store(from, key, newer);
         for to in (0..self.replicas).map(NodeId::at).filter(|to| *to != from) {
-            self.send(now, (from, to), (0, op), Flight::Write { to, from, op, key, newer });
+            self.send(
+                now,
+                (from, to),
+                (0, op),
+                Flight::Write {
+                    to,
+                    from,
+                    op,
+                    key,
+                    newer,
+                },
+            );
         }
         self.queue.push(now + gap, Flight::Work);
     }
@@ -226,10 +307,18 @@ impl Bare {
 impl Subject for Bare {
     fn run_to(&mut self, messages: u64) {
         while self.messages < messages {
-            let Some((now, flight)) = self.queue.pop() else { return };
+            let Some((now, flight)) = self.queue.pop() else {
+                return;
+            };
             match flight {
                 Flight::Work => self.work(now),
-                Flight::Write { to, from, op, key, newer } => {
+                Flight::Write {
+                    to,
+                    from,
+                    op,
+                    key,
+                    newer,
+                } => {
                     self.messages += 1;
                     self.store(to, key, newer);
                     self.send(now, (to, from), (1, op), Flight::Ack { to: from });
@@ -251,7 +340,10 @@ struct Engine {
 
 impl Engine {
     fn new(replicas: usize, delay: SimDuration) -> Self {
-        Self { simulation: Simulation::new(w1(replicas, delay), Seed(42)), records: Vec::new() }
+        Self {
+            simulation: Simulation::new(w1(replicas, delay), Seed(42)),
+            records: Vec::new(),
+        }
     }
 }
 
@@ -295,7 +387,10 @@ impl Watched {
             first_stale_read: StaleReadAction::Ignore,
             clock: ClockState::Running,
         };
-        Self { laboratory: Laboratory::new(w1(replicas, delay), start), looked: wall_time() }
+        Self {
+            laboratory: Laboratory::new(w1(replicas, delay), start),
+            looked: wall_time(),
+        }
     }
 }
 
@@ -322,7 +417,9 @@ impl Subject for Watched {
 /// Whole runs of the preset `quorum` with their verdicts, each with another seed.
 fn measure_short_runs() {
     const RUNS: u64 = 5_000;
-    let Ok(scenario) = Scenario::find("quorum").map(Arc::new) else { return };
+    let Ok(scenario) = Scenario::find("quorum").map(Arc::new) else {
+        return;
+    };
     let start = cpu_time();
     for seed in (0..RUNS).map(Seed) {
         let timeline = lab::run(&scenario, seed, |_, _| {}).timeline;
@@ -359,10 +456,16 @@ fn measure_seeks() {
 
 /// Peak memory is a process's, so the run has one of its own.
 fn report_memory() {
-    let probe = std::env::current_exe()
-        .and_then(|program| std::process::Command::new(program).arg("--memory-of-w1").output());
+    let probe = std::env::current_exe().and_then(|program| {
+        std::process::Command::new(program)
+            .arg("--memory-of-w1")
+            .output()
+    });
     if let Ok(output) = probe {
-        println!("\npeak memory of the timeline's W1: {}", String::from_utf8_lossy(&output.stdout).trim());
+        println!(
+            "\npeak memory of the timeline's W1: {}",
+            String::from_utf8_lossy(&output.stdout).trim()
+        );
     }
 }
 
@@ -374,7 +477,10 @@ fn print_peak_memory() {
     println!("{}", peak.map_or("unknown here", str::trim));
 }
 
-#[expect(clippy::cast_precision_loss, reason = "counts of messages are far below 2^53")]
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "counts of messages are far below 2^53"
+)]
 fn as_f64(count: u64) -> f64 {
     count as f64
 }

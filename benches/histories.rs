@@ -5,7 +5,10 @@
 //! largest search kept.
 
 #![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
-#![expect(clippy::disallowed_methods, reason = "a benchmark reads the wall clock")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a benchmark reads the wall clock"
+)]
 
 use std::{num::NonZeroUsize, time::Instant};
 
@@ -58,7 +61,9 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
     let mut free = vec![0_u64; usize::try_from(clients).expect("few")];
     let mut calls: Vec<Call> = Vec::new();
     for n in 0..count {
-        let client = (0..free.len()).min_by_key(|client| free[*client]).expect("a client");
+        let client = (0..free.len())
+            .min_by_key(|client| free[*client])
+            .expect("a client");
         let invoked = free[client] + dice.below(10);
         let takes_effect = invoked + 1 + dice.below(50);
         let returned = takes_effect + 1 + dice.below(50);
@@ -66,16 +71,24 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
         let mut recorded = RecordedOperation {
             process: client.to_string(),
             function: String::new(),
-            key: Some(HistoryValue::Integer(i64::try_from(dice.below(keys)).expect("few"))),
+            key: Some(HistoryValue::Integer(
+                i64::try_from(dice.below(keys)).expect("few"),
+            )),
             argument: HistoryValue::Nil,
             result: HistoryValue::Nil,
             outcome: HistoryOutcome::Ok,
             invoked,
             returned: Some(returned),
-            lines: SourceLines { invoked: 2 * calls.len() + 1, returned: Some(2 * calls.len() + 2) },
+            lines: SourceLines {
+                invoked: 2 * calls.len() + 1,
+                returned: Some(2 * calls.len() + 2),
+            },
         };
         ask(load, n, &mut recorded, &mut dice);
-        calls.push(Call { recorded, takes_effect });
+        calls.push(Call {
+            recorded,
+            takes_effect,
+        });
     }
     let mut order: Vec<usize> = (0..calls.len()).collect();
     order.sort_by_key(|call| calls[*call].takes_effect);
@@ -86,7 +99,8 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
     if lie == Lie::Late {
         let start = calls.len() * 9 / 10;
         for call in &mut calls[start..] {
-            if matches!(&*call.recorded.function, "read" | "get") && call.recorded.result != HistoryValue::Nil
+            if matches!(&*call.recorded.function, "read" | "get")
+                && call.recorded.result != HistoryValue::Nil
             {
                 call.recorded.result = wrong(load, &call.recorded.result);
                 break;
@@ -99,8 +113,11 @@ fn generate(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) -> Histor
         Load::Append => ObjectModel::Kv,
         Load::Set => ObjectModel::Set,
     };
-    let initial =
-        if model.initial() == HistoryValue::Nil { HistoryValue::Integer(0) } else { model.initial() };
+    let initial = if model.initial() == HistoryValue::Nil {
+        HistoryValue::Integer(0)
+    } else {
+        model.initial()
+    };
     let recorded = calls.into_iter().map(|call| call.recorded).collect();
     History::new(model, initial, recorded).expect("known operations")
 }
@@ -133,7 +150,10 @@ fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, dice: &mut Dice) {
         Load::Unique => ("write", number(n + 1)),
         Load::Etcd if roll < 34 => ("read", HistoryValue::Nil),
         Load::Etcd if roll < 67 => ("write", number(dice.below(5))),
-        Load::Etcd => ("cas", HistoryValue::List(vec![number(dice.below(5)), number(dice.below(5))])),
+        Load::Etcd => (
+            "cas",
+            HistoryValue::List(vec![number(dice.below(5)), number(dice.below(5))]),
+        ),
         Load::Append if roll < 40 => ("get", HistoryValue::Nil),
         Load::Append if roll < 41 => ("put", HistoryValue::Text(String::new())),
         Load::Append => ("append", HistoryValue::Text(format!("x{n}y"))),
@@ -150,12 +170,19 @@ fn ask(load: Load, n: u64, recorded: &mut RecordedOperation, dice: &mut Dice) {
 }
 
 fn answer(recorded: &mut RecordedOperation, held: &mut [Held]) {
-    let Some(HistoryValue::Integer(key)) = recorded.key else { return };
+    let Some(HistoryValue::Integer(key)) = recorded.key else {
+        return;
+    };
     let held = &mut held[usize::try_from(key).expect("small")];
     match (&*recorded.function, &recorded.argument) {
         ("read", _) if !held.members.is_empty() => {
-            recorded.result =
-                HistoryValue::set(held.members.iter().copied().map(HistoryValue::Integer).collect());
+            recorded.result = HistoryValue::set(
+                held.members
+                    .iter()
+                    .copied()
+                    .map(HistoryValue::Integer)
+                    .collect(),
+            );
         }
         ("read", _) => recorded.result = HistoryValue::Integer(held.value),
         ("get", _) => recorded.result = HistoryValue::Text(held.text.clone()),
@@ -164,7 +191,9 @@ fn answer(recorded: &mut RecordedOperation, held: &mut [Held]) {
         ("append", HistoryValue::Text(text)) => held.text += text,
         ("add", HistoryValue::Integer(member)) => held.members.push(*member),
         ("cas", HistoryValue::List(pair)) => match pair[..] {
-            [HistoryValue::Integer(from), HistoryValue::Integer(to)] if from == held.value => held.value = to,
+            [HistoryValue::Integer(from), HistoryValue::Integer(to)] if from == held.value => {
+                held.value = to;
+            }
             _ => recorded.outcome = HistoryOutcome::Fail,
         },
         _ => {}
@@ -180,7 +209,11 @@ fn main() {
         "load", "clients", "keys", "operations", "ms", "per second", "steps/op", "MiB"
     );
     let quick = std::env::args().any(|argument| argument == "--quick");
-    let counts: &[u64] = if quick { &[2_000, 10_000] } else { &[10_000, 100_000] };
+    let counts: &[u64] = if quick {
+        &[2_000, 10_000]
+    } else {
+        &[10_000, 100_000]
+    };
     for load in [Load::Unique, Load::Etcd, Load::Append, Load::Set] {
         for lie in [Lie::None, Lie::Late] {
             for (clients, keys) in [(1, 1), (5, 1), (10, 10), (50, 1), (50, 10)] {
@@ -197,21 +230,35 @@ fn row(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) {
     let history = generate(load, clients, keys, count, lie);
     let threads = std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     let start = Instant::now();
-    let judged = judge(&history, Budget { steps: 20_000_000, memory: 1 << 30 }, threads);
+    let judged = judge(
+        &history,
+        Budget {
+            steps: 20_000_000,
+            memory: 1 << 30,
+        },
+        threads,
+    );
     let seconds = start.elapsed().as_secs_f64();
     let witness = judged.verdicts.iter().find_map(|verdict| match verdict {
         ObjectVerdict::Violated(Some(witness)) => Some(witness.operations.len()),
         _ => None,
     });
-    let spent =
-        judged.verdicts.iter().filter(|verdict| matches!(verdict, ObjectVerdict::Exhausted(_))).count();
+    let spent = judged
+        .verdicts
+        .iter()
+        .filter(|verdict| matches!(verdict, ObjectVerdict::Exhausted(_)))
+        .count();
     let verdict = match witness {
         Some(operations) => format!("violated, shown by {operations}"),
         None if spent > 0 => format!("unknown, {spent} keys"),
         None => "holds".to_owned(),
     };
     #[expect(clippy::cast_precision_loss, reason = "figures for people")]
-    let (count, steps, mib) = (count as f64, judged.steps as f64, judged.memory as f64 / 1_048_576.0);
+    let (count, steps, mib) = (
+        count as f64,
+        judged.steps as f64,
+        judged.memory as f64 / 1_048_576.0,
+    );
     println!(
         "{:<8} {clients:>7} {keys:>5} {count:>10} {:>9.0} {:>10.0} {:>9.1} {mib:>9.1}  {verdict}",
         format!("{load:?}"),
@@ -237,9 +284,13 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
     let scenario = Scenario::from_text("bench.yaml", yaml.as_bytes()).expect("a preset");
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut judge = ConsistencyChecker::default();
-    println!("\n{:>12} {:>14} {:>14} {:>14}", "operations", "first, ms", "again, ms", "unchanged, ms");
+    println!(
+        "\n{:>12} {:>14} {:>14} {:>14}",
+        "operations", "first, ms", "again, ms", "unchanged, ms"
+    );
     for operations in [50, 200, 500, 1_000, 5_000] {
-        while timeline.history().operations.forgotten() + (timeline.history().operations.len() as u64)
+        while timeline.history().operations.forgotten()
+            + (timeline.history().operations.len() as u64)
             < operations
         {
             timeline.step_within(laggard::base::SimTime(u64::MAX));

@@ -7,7 +7,10 @@
 //! that it had acknowledged. Nothing here fails on time: the figures are for people.
 
 #![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
-#![expect(clippy::disallowed_methods, reason = "a benchmark reads the wall clock")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a benchmark reads the wall clock"
+)]
 
 use std::{
     cell::Cell,
@@ -84,8 +87,11 @@ async fn keep_asking(address: String, asker: usize, counts: Rc<Counts>) -> io::R
     let mut line = Line::to(&address).await?;
     for number in asker.. {
         let path = format!("/kv/key{}", number * 7 % KEYS);
-        let (method, body) =
-            if number % 3 == 0 { ("PUT", number.to_string()) } else { ("GET", String::new()) };
+        let (method, body) = if number % 3 == 0 {
+            ("PUT", number.to_string())
+        } else {
+            ("GET", String::new())
+        };
         let (status, _) = line.ask(method, &path, &body).await?;
         add(&counts.answered, 1);
         match (method, status) {
@@ -99,21 +105,30 @@ async fn keep_asking(address: String, asker: usize, counts: Rc<Counts>) -> io::R
 
 async fn listen(address: String, counts: Rc<Counts>) -> io::Result<()> {
     let mut stream = TcpStream::connect(&address).await?;
-    stream.write_all(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n").await?;
+    stream
+        .write_all(b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n")
+        .await?;
     let mut buffer = vec![0; 1 << 16];
     loop {
         let read = stream.read(&mut buffer).await?;
         if read == 0 {
             return Ok(());
         }
-        add(&counts.events, buffer[..read].windows(4).filter(|it| it == b"\nid:").count() as u64);
+        add(
+            &counts.events,
+            buffer[..read]
+                .windows(4)
+                .filter(|it| it == b"\nid:")
+                .count() as u64,
+        );
     }
 }
 
 async fn part_and_heal(address: String) -> io::Result<()> {
     let mut line = Line::to(&address).await?;
     loop {
-        line.ask("POST", "/partition", "[[oslo], [lima, tokyo]]").await?;
+        line.ask("POST", "/partition", "[[oslo], [lima, tokyo]]")
+            .await?;
         sleep(Duration::from_millis(700)).await;
         line.ask("POST", "/heal", "all").await?;
         sleep(Duration::from_millis(300)).await;
@@ -129,7 +144,10 @@ struct Server {
 enum Process {
     Alone(Child),
     /// In a terminal, with what its screen has done since somebody asked.
-    Shown(Box<dyn portable_pty::Child + Send + Sync>, Arc<Mutex<Pictures>>),
+    Shown(
+        Box<dyn portable_pty::Child + Send + Sync>,
+        Arc<Mutex<Pictures>>,
+    ),
 }
 
 /// How a screen draws on.
@@ -141,7 +159,11 @@ struct Pictures {
 
 impl Pictures {
     fn since(now: Instant) -> Self {
-        Self { count: 0, last: now, longest: Duration::ZERO }
+        Self {
+            count: 0,
+            last: now,
+            longest: Duration::ZERO,
+        }
     }
 
     fn more(&mut self, pictures: u32) {
@@ -157,16 +179,31 @@ impl Server {
     fn alone() -> io::Result<Self> {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
         command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
-        let mut child = command.args(["serve", "user-profile"]).stdout(Stdio::piped()).spawn()?;
+        let mut child = command
+            .args(["serve", "user-profile"])
+            .stdout(Stdio::piped())
+            .spawn()?;
         let mut line = String::new();
         io::BufReader::new(child.stdout.take().expect("a pipe")).read_line(&mut line)?;
-        let address = line.trim().rsplit_once("http://").expect("an address").1.to_owned();
-        Ok(Self { process: Process::Alone(child), address })
+        let address = line
+            .trim()
+            .rsplit_once("http://")
+            .expect("an address")
+            .1
+            .to_owned();
+        Ok(Self {
+            process: Process::Alone(child),
+            address,
+        })
     }
 
     async fn beside_the_screen() -> io::Result<Self> {
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
-        let size = PtySize { rows: 36, cols: 120, ..PtySize::default() };
+        let size = PtySize {
+            rows: 36,
+            cols: 120,
+            ..PtySize::default()
+        };
         let pair = native_pty_system().openpty(size).expect("a terminal");
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_laggard"));
         command.args([&format!("--serve={address}"), "user-profile"]);
@@ -181,14 +218,22 @@ impl Server {
             let _terminal = pair;
             let mut buffer = vec![0; 1 << 16];
             while let Ok(read @ 1..) = output.read(&mut buffer) {
-                let ends = buffer[..read].windows(8).filter(|it| it == b"\x1b[?2026l").count();
-                seen.lock().expect("no panic").more(u32::try_from(ends).unwrap_or(0));
+                let ends = buffer[..read]
+                    .windows(8)
+                    .filter(|it| it == b"\x1b[?2026l")
+                    .count();
+                seen.lock()
+                    .expect("no panic")
+                    .more(u32::try_from(ends).unwrap_or(0));
             }
         });
         while TcpStream::connect(&address).await.is_err() {
             sleep(Duration::from_millis(20)).await;
         }
-        Ok(Self { process: Process::Shown(child, pictures), address })
+        Ok(Self {
+            process: Process::Shown(child, pictures),
+            address,
+        })
     }
 
     /// What it holds in memory and has used of a core, where the system tells; and how its screen went on.
@@ -197,18 +242,35 @@ impl Server {
             Process::Alone(child) => child.id(),
             Process::Shown(child, _) => child.process_id().unwrap_or_default(),
         };
-        let about = |file: &str| fs::read_to_string(format!("/proc/{id}/{file}")).unwrap_or_default();
+        let about =
+            |file: &str| fs::read_to_string(format!("/proc/{id}/{file}")).unwrap_or_default();
         let status = about("status");
-        let memory = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap_or("unknown").trim();
-        let times: Vec<u64> =
-            about("stat").split(' ').skip(13).take(2).filter_map(|it| it.parse().ok()).collect();
-        let told = format!("memory {memory}, {} s of a core", times.iter().sum::<u64>() / 100);
-        let Process::Shown(_, pictures) = &self.process else { return told };
+        let memory = status
+            .lines()
+            .find_map(|line| line.strip_prefix("VmRSS:"))
+            .unwrap_or("unknown")
+            .trim();
+        let times: Vec<u64> = about("stat")
+            .split(' ')
+            .skip(13)
+            .take(2)
+            .filter_map(|it| it.parse().ok())
+            .collect();
+        let told = format!(
+            "memory {memory}, {} s of a core",
+            times.iter().sum::<u64>() / 100
+        );
+        let Process::Shown(_, pictures) = &self.process else {
+            return told;
+        };
         let mut pictures = pictures.lock().expect("no panic");
         pictures.longest = pictures.longest.max(pictures.last.elapsed());
         let Pictures { count, longest, .. } =
             std::mem::replace(&mut *pictures, Pictures::since(Instant::now()));
-        format!("{told}; {count} pictures, the longest wait {} ms", longest.as_millis())
+        format!(
+            "{told}; {count} pictures, the longest wait {} ms",
+            longest.as_millis()
+        )
     }
 }
 
@@ -229,34 +291,53 @@ impl Drop for Server {
 
 /// What follows a word on the command line.
 fn number(arguments: &[String], word: &str) -> Option<u64> {
-    arguments.get(arguments.iter().position(|it| it == word)? + 1)?.parse().ok()
+    arguments
+        .get(arguments.iter().position(|it| it == word)? + 1)?
+        .parse()
+        .ok()
 }
 
 async fn measure(arguments: &[String]) -> io::Result<()> {
     let seconds = number(arguments, "--seconds").unwrap_or(60);
     let screen = arguments.iter().any(|it| it == "--screen");
-    let server = if screen { Server::beside_the_screen().await? } else { Server::alone()? };
+    let server = if screen {
+        Server::beside_the_screen().await?
+    } else {
+        Server::alone()?
+    };
     let counts = Rc::new(Counts::default());
     let address = || server.address.clone();
     // The preset leaves time to type: with its four seconds, tens of thousands of messages would be under way.
-    Line::to(&server.address).await?.ask("POST", "/set", "{latency: 20ms}").await?;
+    Line::to(&server.address)
+        .await?
+        .ask("POST", "/set", "{latency: 20ms}")
+        .await?;
     for _ in 0..number(arguments, "--listeners").unwrap_or(200) {
         spawn_local(listen(address(), Rc::clone(&counts)));
     }
-    let askers: Vec<_> =
-        (0..ASKERS).map(|asker| spawn_local(keep_asking(address(), asker, Rc::clone(&counts)))).collect();
+    let askers: Vec<_> = (0..ASKERS)
+        .map(|asker| spawn_local(keep_asking(address(), asker, Rc::clone(&counts))))
+        .collect();
     let trouble = spawn_local(part_and_heal(address()));
     for part in 1..=4 {
         let (before, start) = (counts.answered.get(), Instant::now());
         sleep(Duration::from_secs(seconds) / 4).await;
         let rate = u128::from(counts.answered.get() - before) * 1_000 / start.elapsed().as_millis();
-        println!("part {part} of 4: {rate} requests a second; {}", server.told());
+        println!(
+            "part {part} of 4: {rate} requests a second; {}",
+            server.told()
+        );
     }
     trouble.abort();
     askers.iter().for_each(tokio::task::JoinHandle::abort);
-    let (_, metrics) = Line::to(&server.address).await?.ask("GET", "/metrics", "").await?;
-    let counted =
-        metrics.lines().find_map(|line| line.strip_prefix("laggard_writes_total ")).unwrap_or("none");
+    let (_, metrics) = Line::to(&server.address)
+        .await?
+        .ask("GET", "/metrics", "")
+        .await?;
+    let counted = metrics
+        .lines()
+        .find_map(|line| line.strip_prefix("laggard_writes_total "))
+        .unwrap_or("none");
     println!(
         "{} writes acknowledged, {counted} counted (at most {ASKERS} more, whose answer nobody heard); {} refused; {} events heard",
         counts.acknowledged.get(),
@@ -268,6 +349,8 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
 
 fn main() -> io::Result<()> {
     let arguments: Vec<String> = std::env::args().collect();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
     LocalSet::new().block_on(&runtime, measure(&arguments))
 }

@@ -3,7 +3,10 @@
 //! `cargo bench --bench load`. The best of many runs is the one that says most about the code.
 
 #![expect(clippy::print_stdout, reason = "a benchmark tells its result")]
-#![expect(clippy::disallowed_methods, reason = "a benchmark reads the wall clock")]
+#![expect(
+    clippy::disallowed_methods,
+    reason = "a benchmark reads the wall clock"
+)]
 
 use std::{fmt::Write as _, time::Instant};
 
@@ -16,9 +19,13 @@ fn main() {
         let text = preset(lines);
         let bytes = text.as_bytes();
         println!("{} lines, {} bytes", text.lines().count(), bytes.len());
-        measure("places found", || DocumentTree::new("bench.yaml", bytes).is_ok());
+        measure("places found", || {
+            DocumentTree::new("bench.yaml", bytes).is_ok()
+        });
         measure("and mirrored", || read_text("bench.yaml", bytes).is_ok());
-        measure("and resolved", || Scenario::from_text("bench.yaml", bytes).is_ok());
+        measure("and resolved", || {
+            Scenario::from_text("bench.yaml", bytes).is_ok()
+        });
     }
 }
 
@@ -30,7 +37,11 @@ fn measure(what: &str, load: impl Fn() -> bool) {
         times.push(start.elapsed().as_secs_f64() * 1e3);
     }
     times.sort_by(f64::total_cmp);
-    println!("  {what}: best {:.2} ms, median {:.2} ms", times[0], times[RUNS / 2]);
+    println!(
+        "  {what}: best {:.2} ms, median {:.2} ms",
+        times[0],
+        times[RUNS / 2]
+    );
 }
 
 /// A preset whose script has a bit of everything, of about so many lines.

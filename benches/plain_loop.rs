@@ -10,8 +10,16 @@ use crate::{GAP, KEYS};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Payload {
     Work,
-    Write { to: u16, from: u16, key: u32, stamp: u64, value: u64 },
-    Ack { to: u16 },
+    Write {
+        to: u16,
+        from: u16,
+        key: u32,
+        stamp: u64,
+        value: u64,
+    },
+    Ack {
+        to: u16,
+    },
 }
 
 #[derive(Debug)]
@@ -30,7 +38,11 @@ pub(crate) struct PlainLoop {
     pub(crate) messages: u64,
 }
 
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "delays are far below 2^63 ns")]
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "delays are far below 2^63 ns"
+)]
 impl PlainLoop {
     pub(crate) fn new(replicas: usize, mean_delay: f64) -> Self {
         let mut plain = Self {
@@ -57,10 +69,18 @@ impl PlainLoop {
     /// Performs events until this number of messages has arrived since the start.
     pub(crate) fn run_to(&mut self, messages: u64) {
         while self.messages < messages {
-            let Some(Reverse((now, _, payload))) = self.heap.pop() else { return };
+            let Some(Reverse((now, _, payload))) = self.heap.pop() else {
+                return;
+            };
             match payload {
                 Payload::Work => self.work(now),
-                Payload::Write { to, from, key, stamp, value } => {
+                Payload::Write {
+                    to,
+                    from,
+                    key,
+                    stamp,
+                    value,
+                } => {
                     self.messages += 1;
                     self.store(to, key, (stamp, value));
                     self.send(now, Payload::Ack { to: from });
@@ -85,7 +105,16 @@ impl PlainLoop {
             let (stamp, value) = (now, self.writes);
             self.store(from, key, (stamp, value));
             for to in (0..replicas).filter(|to| *to != from) {
-                self.send(now, Payload::Write { to, from, key, stamp, value });
+                self.send(
+                    now,
+                    Payload::Write {
+                        to,
+                        from,
+                        key,
+                        stamp,
+                        value,
+                    },
+                );
             }
         }
         let gap = self.exponential(GAP * (1.0 - self.reads));
@@ -120,6 +149,8 @@ impl PlainLoop {
         self.held
             .iter()
             .flatten()
-            .fold(self.found, |sum: u64, (stamp, value)| sum.wrapping_add(stamp ^ value))
+            .fold(self.found, |sum: u64, (stamp, value)| {
+                sum.wrapping_add(stamp ^ value)
+            })
     }
 }

@@ -16,7 +16,10 @@ use laggard::{
     action::{AntiEntropy, AntiEntropyMode, DigestKind},
     base::{KeyId, Probability, RandomPurpose, Seed, SimDuration, SimTime},
     data::Value,
-    lab::{ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction, spawn},
+    lab::{
+        ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
+        spawn,
+    },
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
     terminal::{
@@ -32,7 +35,12 @@ use laggard::{
 use ratatui::layout::Size;
 
 const SIZES: [(u16, u16); 2] = [(80, 24), (200, 55)];
-const VIEWS: [View; 4] = [View::Cluster, View::SpaceTime, View::Metrics, View::Operations];
+const VIEWS: [View; 4] = [
+    View::Cluster,
+    View::SpaceTime,
+    View::Metrics,
+    View::Operations,
+];
 const SEEK_STEPS: u64 = 100_000;
 
 fn main() {
@@ -66,7 +74,12 @@ impl Stage {
         };
         let (handle, _task) = runtime.block_on(async { spawn(Arc::new(scenario), start) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
-        Self { runtime, handle, ui, screen: Screen::new(Size::new(width, height)) }
+        Self {
+            runtime,
+            handle,
+            ui,
+            screen: Screen::new(Size::new(width, height)),
+        }
     }
 
     fn snapshot(&self) -> Arc<Snapshot> {
@@ -78,7 +91,9 @@ impl Stage {
         self.handle.snapshots.mark_unchanged();
         self.handle.requests.send(request).expect("the actor lives");
         let snapshots = &mut self.handle.snapshots;
-        self.runtime.block_on(async { snapshots.changed().await }).expect("the actor lives");
+        self.runtime
+            .block_on(async { snapshots.changed().await })
+            .expect("the actor lives");
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
     }
@@ -98,7 +113,8 @@ impl Stage {
     }
 
     fn wait(&self, millis: u64) {
-        self.runtime.block_on(async { tokio::time::sleep(Duration::from_millis(millis)).await });
+        self.runtime
+            .block_on(async { tokio::time::sleep(Duration::from_millis(millis)).await });
     }
 
     /// One picture; bytes written.
@@ -108,7 +124,10 @@ impl Stage {
     }
 
     fn turn_to(&mut self, view: View) {
-        let place = View::ALL.iter().position(|other| *other == view).unwrap_or(0);
+        let place = View::ALL
+            .iter()
+            .position(|other| *other == view)
+            .unwrap_or(0);
         for _ in 0..place {
             self.act(Action::NextView);
         }
@@ -124,7 +143,8 @@ impl Times {
     fn take<T>(&mut self, act: impl FnOnce() -> T) -> T {
         let start = wall_time();
         let result = act();
-        self.0.push(wall_time().saturating_sub(start).as_secs_f64() * 1e3);
+        self.0
+            .push(wall_time().saturating_sub(start).as_secs_f64() * 1e3);
         result
     }
 
@@ -139,8 +159,10 @@ impl Times {
 fn slow(replicas: usize) -> Scenario {
     let mut scenario = Scenario::with_replicas(replicas);
     scenario.initial = vec![(KeyId(0), Value::text("blue"))];
-    scenario.network =
-        Network::new(replicas, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::secs(2))));
+    scenario.network = Network::new(
+        replicas,
+        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::secs(2))),
+    );
     scenario.settings.timeout = SimDuration::secs(30);
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::secs(3),
@@ -197,7 +219,9 @@ fn measure_frames(frames: usize) {
 fn busy() -> Scenario {
     let mut scenario = Scenario::with_replicas(5);
     scenario.keys = (0..100).map(|number| format!("k{number}").into()).collect();
-    let delay = LatencyDistribution::Exponential { mean: SimDuration::millis(10) };
+    let delay = LatencyDistribution::Exponential {
+        mean: SimDuration::millis(10),
+    };
     scenario.network = Network::new(5, LinkProfile::plain(delay));
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
@@ -211,8 +235,13 @@ fn busy() -> Scenario {
 }
 
 fn measure_seeks(seeks: usize) {
-    println!("\nseeks in {SEEK_STEPS} steps: median / worst of {seeks} in ms, from the key to the bytes");
-    println!("{:12} {:>18} {:>18} {:>18}", "view", "random instant", "one event back", "a column back");
+    println!(
+        "\nseeks in {SEEK_STEPS} steps: median / worst of {seeks} in ms, from the key to the bytes"
+    );
+    println!(
+        "{:12} {:>18} {:>18} {:>18}",
+        "view", "random instant", "one event back", "a column back"
+    );
     for view in [View::Cluster, View::SpaceTime, View::Operations] {
         let mut stage = Stage::new(busy(), (120, 36));
         stage.act(Action::PauseOrRun);
@@ -229,7 +258,8 @@ fn measure_seeks(seeks: usize) {
         let mut stream = Seed(7).stream(RandomPurpose::Workload, [0, 0]);
         let mut random = Times::default();
         for _ in 0..seeks {
-            let to = stream.index(usize::try_from(head.at.0 / 1_000).unwrap_or(usize::MAX)) as u64 * 1_000;
+            let to = stream.index(usize::try_from(head.at.0 / 1_000).unwrap_or(usize::MAX)) as u64
+                * 1_000;
             random.take(|| {
                 stage.ask(LaboratoryRequest::SeekTime(SimTime(to)));
                 stage.draw()
@@ -249,7 +279,15 @@ fn measure_seeks(seeks: usize) {
             times.told()
         };
         let back = press(Action::StepBack);
-        let column = if view == View::SpaceTime { press(Action::Left) } else { "-".into() };
-        println!("{:12} {:>18} {back:>18} {column:>18}", view.name(), random.told());
+        let column = if view == View::SpaceTime {
+            press(Action::Left)
+        } else {
+            "-".into()
+        };
+        println!(
+            "{:12} {:>18} {back:>18} {column:>18}",
+            view.name(),
+            random.told()
+        );
     }
 }

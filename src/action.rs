@@ -17,14 +17,14 @@ mod variant_name;
 pub use crate::protocol::{
     chain::policy::ChainPolicy,
     leaderless::policy::{
-        AntiEntropy, AntiEntropyMode, CoordinatorRule, DigestKind, FailureDetectorRules, HintHolder,
-        HintRules, LateRequests, LeaderlessPolicy, Quorum, ReadRepair, ReadTargets, SpeculationDelay,
-        TombstoneRules,
+        AntiEntropy, AntiEntropyMode, CoordinatorRule, DigestKind, FailureDetectorRules,
+        HintHolder, HintRules, LateRequests, LeaderlessPolicy, Quorum, ReadRepair, ReadTargets,
+        SpeculationDelay, TombstoneRules,
     },
     primary::policy::{
-        DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy,
-        ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, ReplicaSet, ReplicaWait,
-        SingleWriteRegion, StalenessBound, majority,
+        DisconnectedReads, FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess,
+        PrimaryPolicy, ReadConcern, ReadConsistency, ReadPreference, RegionPolicy, ReplicaSet,
+        ReplicaWait, SingleWriteRegion, StalenessBound, majority,
     },
     sql::policy::{
         AdminOrder, AdminTask, SemiSyncMode, SqlDialect, SqlPolicy, StandbyNames, SynchronousCommit,
@@ -33,14 +33,16 @@ pub use crate::protocol::{
 pub use client::{ClientChange, ClientPolicy, GuaranteeFallback, RoutingPolicy, SessionMechanism};
 pub use client_spec::ClientSpec;
 pub use command::{
-    CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, WorkloadSwitch,
-    WritePrecondition,
+    CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault,
+    WorkloadSwitch, WritePrecondition,
 };
 pub use condition::{
     Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, ReadCondition,
     ReplicaCondition, SessionGuarantee,
 };
-pub use level::{ConsistencyLevel, CountedReplicas, LevelError, LevelUsage, RequiredResponses, quorum};
+pub use level::{
+    ConsistencyLevel, CountedReplicas, LevelError, LevelUsage, RequiredResponses, quorum,
+};
 pub use node_fault::{NodeFault, NodeFaultInfo, NodeStatus};
 pub use operation_kind::OperationKind;
 pub use promotion::PromotionMethod;

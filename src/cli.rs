@@ -71,12 +71,17 @@ pub use settings::settings_table;
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {
     let _output = OutputGuard;
-    run_command_line().inspect_err(|why| print_error(why)).unwrap_or(EXIT_REFUSED)
+    run_command_line()
+        .inspect_err(|why| print_error(why))
+        .unwrap_or(EXIT_REFUSED)
 }
 
 fn run_command_line() -> CliResult {
     let mut words: Vec<OsString> = std::env::args_os().collect();
-    let link = words.get(1).and_then(|word| word.to_str()).filter(|word| RunLink::is_link(word));
+    let link = words
+        .get(1)
+        .and_then(|word| word.to_str())
+        .filter(|word| RunLink::is_link(word));
     let (is_link, mut link_version) = (link.is_some(), None);
     if let Some(link) = link {
         let (expanded, version) = link::expand(link).map_err(|error| format!("error: {error}"))?;
@@ -90,7 +95,9 @@ fn run_command_line() -> CliResult {
     let is_game = matches!(&args.command, Some(CliCommand::Play(play)) if play.class.is_none());
     match args.presentation() {
         Some(presentation) if is_link && presentation.watch => return Err(watch::link_error()),
-        Some(presentation) if presentation.serve.is_none() => presentation.link_version = link_version,
+        Some(presentation) if presentation.serve.is_none() => {
+            presentation.link_version = link_version;
+        }
         None if is_game => {}
         // Links come from other people. Only in a page can they neither write files nor open ports.
         _ if is_link && !IS_WEB_PAGE => {
@@ -110,7 +117,14 @@ fn report_usage(error: &clap::Error, first: Option<&OsString>) -> u8 {
         }
         _ => drop(error.print()),
     }
-    if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) { 0 } else { EXIT_REFUSED }
+    if matches!(
+        error.kind(),
+        ErrorKind::DisplayHelp | ErrorKind::DisplayVersion
+    ) {
+        0
+    } else {
+        EXIT_REFUSED
+    }
 }
 
 const NO_MANY_RUNS: &str = "error: a web page cannot play many runs; the program in a terminal can";
@@ -121,17 +135,23 @@ fn dispatch(args: &Args) -> CliResult {
         Some(CliCommand::Cures(_) | CliCommand::Sweep(_) | CliCommand::Merge(_)) if IS_WEB_PAGE => {
             Err(NO_MANY_RUNS.into())
         }
-        Some(CliCommand::Find(_)) if IS_WEB_PAGE => Err("error: `find` works only in a terminal".into()),
+        Some(CliCommand::Find(_)) if IS_WEB_PAGE => {
+            Err("error: `find` works only in a terminal".into())
+        }
         Some(CliCommand::Grade(_)) if IS_WEB_PAGE => Err("error: the web page cannot grade".into()),
         Some(CliCommand::Staleness(_)) if IS_WEB_PAGE => {
             Err("error: `laggard staleness` needs the installed program".into())
         }
-        Some(CliCommand::Notes { .. }) if IS_WEB_PAGE => {
-            Err(format!("error: {}", Refusal::NeedsNativeProgram("the speaker's notes")))
-        }
+        Some(CliCommand::Notes { .. }) if IS_WEB_PAGE => Err(format!(
+            "error: {}",
+            Refusal::NeedsNativeProgram("the speaker's notes")
+        )),
         None if args.screen.linear => linear::run(&args.screen),
         None => screen::run(&args.screen),
-        Some(CliCommand::Lesson { lessons, presentation }) => screen::run_lessons(lessons, presentation),
+        Some(CliCommand::Lesson {
+            lessons,
+            presentation,
+        }) => screen::run_lessons(lessons, presentation),
         Some(CliCommand::Play(args)) => play::play(args),
         Some(CliCommand::Notes { appearance }) => notes::notes(appearance),
         Some(CliCommand::New { name }) => new::new(name.as_deref()),
@@ -181,9 +201,14 @@ fn misplaced_argument_error(first: &str) -> String {
             "{why}\na command's own come behind it: `laggard lesson quorum --big`, `laggard run quorum --seed 7`"
         )
     } else if is_name(first) {
-        format!("error: no command is called {}\n{}", quoted(first), hint(first))
+        format!(
+            "error: no command is called {}\n{}",
+            quoted(first),
+            hint(first)
+        )
     } else {
-        "error: the screen shows one preset at a time\n`laggard check PRESET...` judges several".to_owned()
+        "error: the screen shows one preset at a time\n`laggard check PRESET...` judges several"
+            .to_owned()
     }
 }
 
@@ -192,7 +217,11 @@ fn list(words: &[String]) -> CliResult {
     if found.is_empty() {
         return Err(no_match_error(words));
     }
-    let widest = found.iter().map(|preset| preset.name.len()).max().unwrap_or(0);
+    let widest = found
+        .iter()
+        .map(|preset| preset.name.len())
+        .max()
+        .unwrap_or(0);
     for SearchablePreset { name, title, .. } in found {
         print(&format!("{name:<widest$}  {title}\n"));
     }
@@ -203,15 +232,28 @@ fn list(words: &[String]) -> CliResult {
 fn no_match_error(words: &[String]) -> String {
     const ALL: &str = "`laggard list` shows every preset";
     let words = || words.iter().flat_map(|words| words.split_whitespace());
-    let Some(unknown) = words().find(|word| PRESETS.iter().all(|preset| preset.match_rank(word).is_none()))
-    else {
+    let Some(unknown) = words().find(|word| {
+        PRESETS
+            .iter()
+            .all(|preset| preset.match_rank(word).is_none())
+    }) else {
         let words: Vec<String> = words().map(quoted).collect();
-        return format!("error: no preset has all of {}\ntry fewer words; {ALL}", words.join(", "));
+        return format!(
+            "error: no preset has all of {}\ntry fewer words; {ALL}",
+            words.join(", ")
+        );
     };
-    let known = PRESETS.iter().flat_map(|preset| preset.search_text.lines()).filter(|word| word.len() > 4);
-    let near =
-        nearest(unknown, known).map_or_else(String::new, |near| format!("did you mean {}? ", quoted(near)));
-    format!("error: no preset has to do with {}\n{near}{ALL}", quoted(unknown))
+    let known = PRESETS
+        .iter()
+        .flat_map(|preset| preset.search_text.lines())
+        .filter(|word| word.len() > 4);
+    let near = nearest(unknown, known).map_or_else(String::new, |near| {
+        format!("did you mean {}? ", quoted(near))
+    });
+    format!(
+        "error: no preset has to do with {}\n{near}{ALL}",
+        quoted(unknown)
+    )
 }
 
 fn man() -> u8 {
@@ -220,7 +262,9 @@ fn man() -> u8 {
     debug_assert!(rendered.is_ok(), "writing to memory cannot fail");
     print(&String::from_utf8_lossy(&page));
     print(".SH FILES\n.TP\n\\fI$XDG_CONFIG_HOME/laggard/config.yaml\\fR\n");
-    print("Else \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting a line.\n");
+    print(
+        "Else \\fI~/.config/laggard/config.yaml\\fR: how the screen looks, one setting a line.\n",
+    );
     for setting in &settings::SETTINGS {
         let words = (setting.choices)().join(", ").replace('-', "\\-");
         let doc = setting.doc.replace('`', "").replace('-', "\\-");
@@ -228,7 +272,9 @@ fn man() -> u8 {
     }
     print(".SH KEYS\n");
     for entry in &*crate::tui::registry::TABLE {
-        let keys = crate::tui::registry::keys_of(entry.action).replace('\\', "\\\\").replace('-', "\\-");
+        let keys = crate::tui::registry::keys_of(entry.action)
+            .replace('\\', "\\\\")
+            .replace('-', "\\-");
         print(&format!(".TP\n\\fB{keys}\\fR\n{}\n", entry.doc));
     }
     0

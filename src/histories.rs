@@ -15,7 +15,9 @@ mod transaction;
 pub use edn::parse_value;
 pub use place::HistoryParseError;
 pub use read::{build_history, read};
-pub use recording::{HistoryFormat, MAX_BYTES, MAX_DIGITS, MAX_EVENTS, MAX_NESTING, RecordedHistory};
+pub use recording::{
+    HistoryFormat, MAX_BYTES, MAX_DIGITS, MAX_EVENTS, MAX_NESTING, RecordedHistory,
+};
 
 #[cfg(test)]
 mod tests;

@@ -48,7 +48,9 @@ mod told_read;
 
 pub use crate::{
     sentences::CallError,
-    timeline::{Branch, CannotTravel, CommandSource, LoggedCommand, RewriteKind, Timeline, TimelineRewrite},
+    timeline::{
+        Branch, CannotTravel, CommandSource, LoggedCommand, RewriteKind, Timeline, TimelineRewrite,
+    },
 };
 pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
@@ -61,7 +63,8 @@ pub use explanation::Explanation;
 pub use freshness::ReplicaFreshness;
 pub use goal_attempt::{GoalAttempt, GoalProgress, check_goal};
 pub use headless::{
-    ExpectationName, ExpectationResult, RunReport, is_cut_off, measure, replay, run, workload_operations,
+    ExpectationName, ExpectationResult, RunReport, is_cut_off, measure, replay, run,
+    workload_operations,
 };
 pub use journal::{
     file::{EndedSession, JOURNAL_ENDING, JournalFile, JournalFolder},
@@ -87,7 +90,8 @@ pub use saved::encode_session;
 pub use script::{DEFAULT_LIMIT, LessonPrompt, RunTarget, StepResult};
 pub use server_info::{AccessCodes, ClockMode, ServerInfo};
 pub use snapshot::{
-    ClockState, Comparison, ComparisonKind, ConvergenceStatus, DroppedMessage, Playhead, ScriptView, Snapshot,
+    ClockState, Comparison, ComparisonKind, ConvergenceStatus, DroppedMessage, Playhead,
+    ScriptView, Snapshot,
 };
 pub use speed::Speed;
 pub use step_focus::StepFocus;

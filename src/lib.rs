@@ -9,7 +9,10 @@
 
 #![cfg_attr(
     target_family = "wasm",
-    allow(dead_code, reason = "a page has no server, which alone uses some functions")
+    allow(
+        dead_code,
+        reason = "a page has no server, which alone uses some functions"
+    )
 )]
 
 pub mod classroom;
@@ -30,6 +33,8 @@ mod system;
 pub mod terminal;
 pub mod tui;
 
-pub use laggard_engine::{action, base, check, data, net, protocol, scenario, session, sim, timeline};
+pub use laggard_engine::{
+    action, base, check, data, net, protocol, scenario, session, sim, timeline,
+};
 #[cfg(target_family = "wasm")]
 pub use system::run_turn;

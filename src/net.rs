@@ -6,6 +6,8 @@ mod link;
 mod partition;
 
 pub use delay::LatencyDistribution;
-pub use link::{DeliveryOrder, DeliveryPlan, LinkChange, LinkProfile, LinkSelector, MessageSeedKey, Network};
+pub use link::{
+    DeliveryOrder, DeliveryPlan, LinkChange, LinkProfile, LinkSelector, MessageSeedKey, Network,
+};
 pub(crate) use partition::MAX_PARTITIONS;
 pub use partition::{ActivePartitions, Partition, PartitionShape};

@@ -41,30 +41,31 @@ mod text;
 mod writes;
 
 pub use advice::{
-    Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, PAUSED_HINTS, SCRIPT_HINT, Tip, actions_left_text,
-    goal_reached_text, lost_write_text,
+    Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, PAUSED_HINTS, SCRIPT_HINT, Tip,
+    actions_left_text, goal_reached_text, lost_write_text,
 };
 pub use challenges::{ForbiddenCommand, SAVE_ANSWER, challenge_text};
 pub use conditions::{condition_text, step_text};
 pub use config::{config_text, ratio, setting_text};
 pub use events::{EventContext, OverwriteReason, event_text};
 pub use explanations::{
-    ChangeCost, ChangeResult, DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding, commands_text,
-    delivery_text, endless_wait_text, missing_write_text, prevention_lines, read_text, repair_text,
+    ChangeCost, ChangeResult, DeliveryEffect, FRESH_READ, RepairPlan, ReplicaFinding,
+    commands_text, delivery_text, endless_wait_text, missing_write_text, prevention_lines,
+    read_text, repair_text,
 };
 pub use luck::{LUCK_OFFER, LuckFinding, luck_heading, luck_text};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcomes::{
-    OutcomeText, effect_text, guarantee_abbreviation, outcome_name, outcome_text, unknown_outcome_advice,
-    write_outcome_text,
+    OutcomeText, effect_text, guarantee_abbreviation, outcome_name, outcome_text,
+    unknown_outcome_advice, write_outcome_text,
 };
 pub use partitions::{partition_name, partition_side, partition_text};
 pub use refusals::Refusal;
 pub use reload::{ReloadProblem, SkipReason};
 pub use requests::CallError;
 pub use settings::{
-    ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting,
-    level_error_text, level_names, overlap_text, setting_meaning,
+    ANTI_ENTROPY_OFF, HAS_LEADER, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION,
+    Setting, level_error_text, level_names, overlap_text, setting_meaning,
 };
 pub use sql::{fault_text, sql_dialect, standby_lines, stranded_text};
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};

@@ -25,7 +25,10 @@ struct KeyHistory {
     context: VersionVector,
     /// The version that it read or wrote last; within, `None` where it found nothing. `None` while it has
     /// done neither.
-    #[expect(clippy::option_option, reason = "having found nothing is not having looked")]
+    #[expect(
+        clippy::option_option,
+        reason = "having found nothing is not having looked"
+    )]
     last_version: Option<Option<WriteId>>,
     /// The result of its last read, if that was one version and the token has it.
     last_read: Option<WriteId>,
@@ -46,9 +49,18 @@ const MAX_REMEMBERED: usize = 4_096;
 
 static EMPTY_VECTOR: VersionVector = VersionVector::EMPTY;
 
-fn remember(known: &mut ShortList<Arc<Version>>, version: &Arc<Version>, conflicts: ConflictResolution) {
+fn remember(
+    known: &mut ShortList<Arc<Version>>,
+    version: &Arc<Version>,
+    conflicts: ConflictResolution,
+) {
     // A read of many siblings mostly finds known ones, and those stand nearly in the order of their ids.
-    let same = || known.binary_search_by_key(&version.id, |v| v.id).ok().map(|index| &known[index]);
+    let same = || {
+        known
+            .binary_search_by_key(&version.id, |v| v.id)
+            .ok()
+            .map(|index| &known[index])
+    };
     let includes_it = |known: &Arc<Version>| conflicts.covers(known, version);
     if known.len() > 1 && same().is_some_and(includes_it) || known.iter().any(includes_it) {
         return;
@@ -83,7 +95,9 @@ impl Session {
 
     #[inline]
     fn history_mut(&mut self, key: KeyId) -> &mut KeyHistory {
-        let index = self.index_of(key).unwrap_or_else(|index| self.add_key(key, index));
+        let index = self
+            .index_of(key)
+            .unwrap_or_else(|index| self.add_key(key, index));
         &mut self.memory[index].1
     }
 
@@ -112,12 +126,17 @@ impl Session {
 
     /// The history of its reads, which it sends with each write.
     pub fn context(&self, key: KeyId) -> &VersionVector {
-        self.history(key).map_or(&EMPTY_VECTOR, |memory| &memory.context)
+        self.history(key)
+            .map_or(&EMPTY_VECTOR, |memory| &memory.context)
     }
 
     /// The versions that a write says it was made on top of.
     pub fn context_for<'a>(&'a self, key: KeyId, context: &'a CausalContext) -> &'a VersionVector {
-        if let CausalContext::Vector(answer) = context { answer } else { self.context(key) }
+        if let CausalContext::Vector(answer) = context {
+            answer
+        } else {
+            self.context(key)
+        }
     }
 
     pub fn record_write(&mut self, version: &Arc<Version>, conflicts: ConflictResolution) {
@@ -150,7 +169,9 @@ impl Session {
 
     /// Everything of `key` that it has read or written, as a minimum for what it is to be shown.
     pub fn minimum(&self, key: KeyId) -> VersionVector {
-        let Some(memory) = self.history(key) else { return VersionVector::EMPTY };
+        let Some(memory) = self.history(key) else {
+            return VersionVector::EMPTY;
+        };
         let mut minimum = memory.context.clone();
         for version in memory.token.written.iter() {
             minimum.join(&version.history());
@@ -163,13 +184,18 @@ impl Session {
     pub fn write_dependencies(&self, policy: &ClientPolicy) -> CausalDependencies {
         let monotonic_writes = policy.promises(SessionGuarantee::MonotonicWrites);
         let writes_follow_reads = policy.promises(SessionGuarantee::WritesFollowReads);
-        if policy.mechanism == SessionMechanism::Quorum || !monotonic_writes && !writes_follow_reads {
+        if policy.mechanism == SessionMechanism::Quorum || !monotonic_writes && !writes_follow_reads
+        {
             return None;
         }
         let mut after: Vec<Arc<Version>> = Vec::new();
         for (_, KeyHistory { token, .. }) in &self.memory {
             let written = token.written.iter().filter(|_| monotonic_writes);
-            after.extend(written.chain(token.seen.iter().filter(|_| writes_follow_reads)).cloned());
+            after.extend(
+                written
+                    .chain(token.seen.iter().filter(|_| writes_follow_reads))
+                    .cloned(),
+            );
         }
         after.sort_by_key(|version| version.id);
         after.dedup_by_key(|version| version.id);
@@ -190,15 +216,16 @@ impl Session {
     }
 
     /// What it must see of each key, by key: its own writes, then what it has read.
-    pub fn required_versions(&self) -> impl Iterator<Item = (KeyId, impl Iterator<Item = &Arc<Version>>)> {
+    pub fn required_versions(
+        &self,
+    ) -> impl Iterator<Item = (KeyId, impl Iterator<Item = &Arc<Version>>)> {
         let all = self.memory.iter();
-        all.filter(|(_, memory)| !memory.token.written.is_empty() || !memory.token.seen.is_empty()).map(
-            |(key, memory)| {
+        all.filter(|(_, memory)| !memory.token.written.is_empty() || !memory.token.seen.is_empty())
+            .map(|(key, memory)| {
                 let seen = memory.token.seen.iter();
                 let new = seen.filter(|v| !memory.token.written.iter().any(|w| w.id == v.id));
                 (*key, memory.token.written.iter().chain(new))
-            },
-        )
+            })
     }
 
     /// The token for a read of `key` that starts now; `None` if the read may return anything.
@@ -225,6 +252,8 @@ impl SessionToken {
         held: &KeyState,
         conflicts: ConflictResolution,
     ) -> Option<&Arc<Version>> {
-        self.versions_for(guarantee).iter().find(|version| !held.reflects(version, conflicts))
+        self.versions_for(guarantee)
+            .iter()
+            .find(|version| !held.reflects(version, conflicts))
     }
 }

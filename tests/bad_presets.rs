@@ -148,14 +148,31 @@ fn a_key_is_declared_where_it_first_appears() {
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
     assert_eq!(keys, ["zebra", "ant", "cat", "k1", "k2"]);
     assert_eq!(scenario.focus.index(), 0);
-    assert_eq!(&*Scenario::from_text("test.yaml", b"title: T").unwrap().keys[0], "x");
+    assert_eq!(
+        &*Scenario::from_text("test.yaml", b"title: T").unwrap().keys[0],
+        "x"
+    );
 }
 
 #[test]
 fn steps_and_expectations_quote_the_file() {
     let yaml = b"title: T\nscript:\n  # first\n  - say: Hello  # aside\n  - set:\n      loss: 5%\n      reorder: false\nexpect:\n  - settled\n";
     let scenario = Scenario::from_text("test.yaml", yaml).unwrap();
-    let steps: Vec<_> = scenario.script.iter().map(|step| (step.line, step.text.as_str())).collect();
-    assert_eq!(steps, [(4, "say: Hello"), (5, "set: \u{2026}"), (5, "set: \u{2026}")]);
-    assert_eq!((scenario.expect[0].line, scenario.expect[0].text.as_str()), (9, "settled"));
+    let steps: Vec<_> = scenario
+        .script
+        .iter()
+        .map(|step| (step.line, step.text.as_str()))
+        .collect();
+    assert_eq!(
+        steps,
+        [
+            (4, "say: Hello"),
+            (5, "set: \u{2026}"),
+            (5, "set: \u{2026}")
+        ]
+    );
+    assert_eq!(
+        (scenario.expect[0].line, scenario.expect[0].text.as_str()),
+        (9, "settled")
+    );
 }

@@ -26,7 +26,12 @@ fn skip(why: &str) {
 fn browser() -> Option<PathBuf> {
     let names = ["chromium", "chromium-browser", "google-chrome", "chrome"];
     let folders: Vec<PathBuf> = env::split_paths(&env::var_os("PATH")?).collect();
-    names.iter().find_map(|name| folders.iter().map(|folder| folder.join(name)).find(|file| file.is_file()))
+    names.iter().find_map(|name| {
+        folders
+            .iter()
+            .map(|folder| folder.join(name))
+            .find(|file| file.is_file())
+    })
 }
 
 /// A folder of its own for a test.
@@ -45,19 +50,30 @@ fn found(browser: &Path, folder: &Path, page: &str, player: &str) -> Value {
     let mut profile = OsString::from("--user-data-dir=");
     profile.push(folder.join("profile"));
     let mut command = Command::new(browser);
-    command.args(["--headless", "--disable-gpu", "--no-first-run", "--disable-background-networking"]);
-    command.args(["--disable-component-update", "--disable-sync"]).arg(profile);
+    command.args([
+        "--headless",
+        "--disable-gpu",
+        "--no-first-run",
+        "--disable-background-networking",
+    ]);
+    command
+        .args(["--disable-component-update", "--disable-sync"])
+        .arg(profile);
     if rustix::process::geteuid().is_root() {
         // Without it no such browser starts for root.
         command.arg("--no-sandbox");
     }
     command.stdout(Stdio::null()).stderr(Stdio::null());
-    let mut browser = command.arg(format!("http://{address}/")).spawn().expect("a browser");
+    let mut browser = command
+        .arg(format!("http://{address}/"))
+        .spawn()
+        .expect("a browser");
     let running = Pid::from_child(&browser);
     // One that ends by itself must not be waited for.
     let end = thread::spawn(move || {
         let _ = browser.wait();
-        TcpStream::connect(address).and_then(|mut visit| visit.write_all(b"POST /found HTTP/1.1\r\n\r\n"))
+        TcpStream::connect(address)
+            .and_then(|mut visit| visit.write_all(b"POST /found HTTP/1.1\r\n\r\n"))
     });
     let page = format!("<!doctype html><meta charset=\"utf-8\">{TELL}{page}");
     let found = listener.incoming().find_map(|visit| {
@@ -68,7 +84,10 @@ fn found(browser: &Path, folder: &Path, page: &str, player: &str) -> Value {
             "/player.js" => ("text/javascript", player),
             _ => ("text/plain", ""),
         };
-        let head = format!("HTTP/1.1 200 OK\r\nContent-Type: {kind}\r\nContent-Length: {}", text.len());
+        let head = format!(
+            "HTTP/1.1 200 OK\r\nContent-Type: {kind}\r\nContent-Length: {}",
+            text.len()
+        );
         let _ = write!(visit.get_mut(), "{head}\r\nConnection: close\r\n\r\n{text}");
         (request == "/found").then(|| serde_json::from_slice(&body).expect("an answer"))
     });
@@ -89,7 +108,9 @@ fn request(visit: &mut impl BufRead) -> Option<(String, Vec<u8>)> {
         lines.push(line.to_lowercase());
     }
     let path = lines.first()?.split(' ').nth(1)?.to_owned();
-    let length = lines.iter().find_map(|line| line.strip_prefix("content-length:")?.trim().parse().ok());
+    let length = lines
+        .iter()
+        .find_map(|line| line.strip_prefix("content-length:")?.trim().parse().ok());
     let mut body = vec![0; length.unwrap_or(0)];
     visit.read_exact(&mut body).ok()?;
     Some((path, body))
@@ -102,7 +123,11 @@ const TELL: &str = "<script>
 </script>";
 
 fn export(arguments: &[&str]) -> String {
-    let output = Command::new(LAGGARD).arg("export").args(arguments).output().expect("a program");
+    let output = Command::new(LAGGARD)
+        .arg("export")
+        .args(arguments)
+        .output()
+        .expect("a program");
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).expect("UTF-8")
 }
@@ -131,9 +156,17 @@ fn a_browser_draws_every_letter_in_its_column() {
     let folder = folder("letters");
     for (preset, at) in [("favorite-color", "1.5s"), ("split-brain", "6s")] {
         let picture = export(&[preset, "--format", "svg", "--at", at]);
-        let found = found(&browser, &folder, &format!("{picture}<script>{MEASURE}</script>"), "");
+        let found = found(
+            &browser,
+            &folder,
+            &format!("{picture}<script>{MEASURE}</script>"),
+            "",
+        );
         assert!(found["letters"].as_u64() > Some(300), "{found}");
-        assert!(found["worst"].as_f64().is_some_and(|off| off < 2.0), "a cell is 9 pixels wide: {found}");
+        assert!(
+            found["worst"].as_f64().is_some_and(|off| off < 2.0),
+            "a cell is 9 pixels wide: {found}"
+        );
     }
 }
 
@@ -166,8 +199,12 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
     let side = |cells| NonZero::new(cells).expect("a size above zero");
     let mut terminal = vt100::Parser::new(side(25), side(80), 0);
     let shown = |terminal: &vt100::Parser| {
-        let rows: Vec<String> =
-            terminal.screen().contents().lines().map(|row| row.trim_end().to_owned()).collect();
+        let rows: Vec<String> = terminal
+            .screen()
+            .contents()
+            .lines()
+            .map(|row| row.trim_end().to_owned())
+            .collect();
         rows.join("\n").trim_end().to_owned()
     };
     let (mut pictures, mut labels) = (Vec::new(), Vec::new());
@@ -178,8 +215,12 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
             Some("o") => {
                 terminal.process(data.as_bytes());
                 let cells = (0..25).flat_map(|row| (0..80).map(move |column| (row, column)));
-                let mut cells = cells.filter_map(|(row, column)| terminal.screen().cell(row, column));
-                assert!(!cells.any(|cell| cell.bold() && cell.dim()), "bold and dim at once");
+                let mut cells =
+                    cells.filter_map(|(row, column)| terminal.screen().cell(row, column));
+                assert!(
+                    !cells.any(|cell| cell.bold() && cell.dim()),
+                    "bold and dim at once"
+                );
             }
             Some("m") => {
                 labels.push(data.to_owned());
@@ -189,7 +230,11 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
         }
     }
     assert!(!terminal.screen().hide_cursor(), "the cursor is back");
-    assert_eq!(terminal.screen().cursor_position(), (24, 0), "below the picture");
+    assert_eq!(
+        terminal.screen().cursor_position(),
+        (24, 0),
+        "below the picture"
+    );
     pictures.push(shown(&terminal));
     (pictures, labels)
 }
@@ -200,13 +245,29 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
     let (pictures, labels) = moments(&recording);
     assert_eq!(labels.len(), 5);
     for (label, picture) in labels.iter().zip(&pictures) {
-        let words = picture.replace('\n', " ").split_whitespace().collect::<Vec<_>>().join(" ");
+        let words = picture
+            .replace('\n', " ")
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ");
         assert!(words.contains(label), "{label}\n{picture}");
     }
-    let asked = labels.iter().position(|label| label.ends_with('?')).expect("a question");
-    assert!(!pictures[asked].contains("friend read"), "asked before it is answered\n{}", pictures[asked]);
-    assert!(pictures.last().is_some_and(|last| last.contains("t=4.00s")), "{pictures:?}");
-    let Some(browser) = browser() else { return skip("no Chromium on the PATH: does the recording play?") };
+    let asked = labels
+        .iter()
+        .position(|label| label.ends_with('?'))
+        .expect("a question");
+    assert!(
+        !pictures[asked].contains("friend read"),
+        "asked before it is answered\n{}",
+        pictures[asked]
+    );
+    assert!(
+        pictures.last().is_some_and(|last| last.contains("t=4.00s")),
+        "{pictures:?}"
+    );
+    let Some(browser) = browser() else {
+        return skip("no Chromium on the PATH: does the recording play?");
+    };
     let Some(player) = env::var_os("ASCIINEMA_PLAYER") else {
         return skip(
             "ASCIINEMA_PLAYER does not name the folder of npm's asciinema-player: does the recording play?",
@@ -221,5 +282,8 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
         json(pictures.clone().into()),
     );
     let player = fs::read_to_string(script).expect("the player");
-    assert_eq!(found(&browser, &folder("player"), &page, &player), json!(pictures));
+    assert_eq!(
+        found(&browser, &folder("player"), &page, &player),
+        json!(pictures)
+    );
 }

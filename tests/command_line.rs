@@ -22,7 +22,10 @@ const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
 
 fn command() -> Command {
     let mut command = Command::new(LAGGARD);
-    command.stdin(Stdio::null()).env_remove("NO_COLOR").env("RUST_BACKTRACE", "0");
+    command
+        .stdin(Stdio::null())
+        .env_remove("NO_COLOR")
+        .env("RUST_BACKTRACE", "0");
     command
 }
 
@@ -32,9 +35,19 @@ fn laggard<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
 
 fn piped(arguments: &[&str], input: &[u8]) -> Output {
     let pipes = (Stdio::piped(), Stdio::piped(), Stdio::piped());
-    let mut child =
-        command().args(arguments).stdin(pipes.0).stdout(pipes.1).stderr(pipes.2).spawn().expect("a program");
-    child.stdin.take().expect("a pipe").write_all(input).expect("it reads");
+    let mut child = command()
+        .args(arguments)
+        .stdin(pipes.0)
+        .stdout(pipes.1)
+        .stderr(pipes.2)
+        .spawn()
+        .expect("a program");
+    child
+        .stdin
+        .take()
+        .expect("a pipe")
+        .write_all(input)
+        .expect("it reads");
     child.wait_with_output().expect("a program")
 }
 
@@ -50,7 +63,11 @@ fn errors(output: &Output) -> String {
 #[track_caller]
 fn succeeds(arguments: &[&str]) -> String {
     let output = laggard(arguments);
-    assert_eq!((output.status.code(), &*errors(&output)), (Some(0), ""), "{arguments:?}");
+    assert_eq!(
+        (output.status.code(), &*errors(&output)),
+        (Some(0), ""),
+        "{arguments:?}"
+    );
     out(&output)
 }
 
@@ -81,7 +98,9 @@ fn file(folder: &Path, name: &str, text: impl AsRef<[u8]>) -> String {
 }
 
 fn json_lines(text: &str) -> Vec<Value> {
-    text.lines().map(|line| serde_json::from_str(line).unwrap_or_else(|e| panic!("{e}: {line}"))).collect()
+    text.lines()
+        .map(|line| serde_json::from_str(line).unwrap_or_else(|e| panic!("{e}: {line}")))
+        .collect()
 }
 
 // Running.
@@ -90,9 +109,15 @@ fn json_lines(text: &str) -> Vec<Value> {
 fn every_preset_runs_twice_to_the_same_bytes_for_people_and_for_programs() {
     for (name, title) in builtin_presets() {
         let told = succeeds(&["run", name]);
-        assert!(told.starts_with(&title) && told.contains("  holds    "), "{told}");
+        assert!(
+            told.starts_with(&title) && told.contains("  holds    "),
+            "{told}"
+        );
         assert_eq!(told, succeeds(&["run", name]));
-        assert_eq!(succeeds(&["run", name, "--json"]), succeeds(&["run", name, "--json"]));
+        assert_eq!(
+            succeeds(&["run", name, "--json"]),
+            succeeds(&["run", name, "--json"])
+        );
     }
 }
 
@@ -101,17 +126,30 @@ fn json_is_an_object_a_line_with_steps_and_times_that_never_go_back() {
     for (name, title) in builtin_presets() {
         let lines = json_lines(&succeeds(&["run", name, "--json"]));
         assert_eq!(lines[0]["title"], title);
-        let facts: Vec<&Value> = lines.iter().filter(|line| line.get("fact").is_some()).collect();
+        let facts: Vec<&Value> = lines
+            .iter()
+            .filter(|line| line.get("fact").is_some())
+            .collect();
         assert!(facts.len() > 5, "{name}: {} facts", facts.len());
-        let moments: Vec<_> =
-            facts.iter().map(|fact| (fact["at_ns"].as_u64(), fact["step"].as_u64())).collect();
-        assert!(moments.iter().all(|(at, step)| at.is_some() && step.is_some()), "{name}");
+        let moments: Vec<_> = facts
+            .iter()
+            .map(|fact| (fact["at_ns"].as_u64(), fact["step"].as_u64()))
+            .collect();
+        assert!(
+            moments
+                .iter()
+                .all(|(at, step)| at.is_some() && step.is_some()),
+            "{name}"
+        );
         assert!(moments.is_sorted(), "{name}");
         let totals = lines.last().expect("lines");
         assert_eq!(totals["exit"], Value::from(0), "{name}");
         // Some stories end while replicas still differ.
         assert!(totals["converged"].is_boolean(), "{name}");
-        assert_eq!(totals["steps"].as_u64().max(moments[moments.len() - 1].1), totals["steps"].as_u64());
+        assert_eq!(
+            totals["steps"].as_u64().max(moments[moments.len() - 1].1),
+            totals["steps"].as_u64()
+        );
     }
 }
 
@@ -131,10 +169,18 @@ fn another_seed_changes_the_facts_and_the_same_seed_does_not() {
 fn a_preset_is_read_from_standard_input() {
     let output = piped(&["run", "-"], b"title: My own\n");
     assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-    assert!(out(&output).starts_with("My own  (seed "), "{}", out(&output));
+    assert!(
+        out(&output).starts_with("My own  (seed "),
+        "{}",
+        out(&output)
+    );
     let output = piped(&["run", "-"], b"title: My own\nreplicas: 3\n");
     assert_eq!(output.status.code(), Some(2));
-    assert!(errors(&output).contains("standard input:2:1"), "{}", errors(&output));
+    assert!(
+        errors(&output).contains("standard input:2:1"),
+        "{}",
+        errors(&output)
+    );
 }
 
 #[test]
@@ -146,7 +192,9 @@ fn a_reader_that_goes_away_ends_the_program_quietly() {
         .spawn()
         .expect("a program");
     let mut first = String::new();
-    BufReader::new(child.stdout.take().expect("a pipe")).read_line(&mut first).expect("a line");
+    BufReader::new(child.stdout.take().expect("a pipe"))
+        .read_line(&mut first)
+        .expect("a line");
     assert!(first.starts_with('{'), "{first}");
     let output = child.wait_with_output().expect("a program");
     assert_eq!((output.status.code(), &*errors(&output)), (Some(0), ""));
@@ -155,8 +203,16 @@ fn a_reader_that_goes_away_ends_the_program_quietly() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_full_disk_is_not_passed_over_in_silence() {
-    let full = fs::OpenOptions::new().write(true).open("/dev/full").expect("a device");
-    let output = command().arg("list").stdout(full).stderr(Stdio::piped()).output().expect("a program");
+    let full = fs::OpenOptions::new()
+        .write(true)
+        .open("/dev/full")
+        .expect("a device");
+    let output = command()
+        .arg("list")
+        .stdout(full)
+        .stderr(Stdio::piped())
+        .output()
+        .expect("a program");
     assert_eq!(output.status.code(), Some(2));
     assert!(
         errors(&output).starts_with("error: standard output could not be written"),
@@ -176,10 +232,14 @@ const REFUSED: &str = "title: Refused\nexpectations: []\n";
 #[test]
 fn check_ends_with_the_worst_of_its_presets() {
     let folder = folder("check");
-    let files: BTreeMap<&str, String> =
-        [("holds", HOLDS), ("fails", FAILS), ("unknown", UNKNOWN), ("refused", REFUSED)]
-            .map(|(name, text)| (name, file(&folder, &format!("{name}.yaml"), text)))
-            .into();
+    let files: BTreeMap<&str, String> = [
+        ("holds", HOLDS),
+        ("fails", FAILS),
+        ("unknown", UNKNOWN),
+        ("refused", REFUSED),
+    ]
+    .map(|(name, text)| (name, file(&folder, &format!("{name}.yaml"), text)))
+    .into();
     for (presets, status) in [
         (&["holds"][..], 0),
         (&["fails"], 1),
@@ -194,21 +254,32 @@ fn check_ends_with_the_worst_of_its_presets() {
         let arguments = std::iter::once("check").chain(presets.iter().map(|name| &*files[name]));
         let output = laggard(arguments);
         let (out, errors) = (out(&output), errors(&output));
-        assert_eq!(output.status.code(), Some(status), "{presets:?}\n{out}{errors}");
+        assert_eq!(
+            output.status.code(),
+            Some(status),
+            "{presets:?}\n{out}{errors}"
+        );
         // The refused ones do not keep the others from being judged.
         let judged = presets.iter().filter(|name| **name != "refused").count();
         assert_eq!(out.matches(" hold\n").count(), judged, "{out}");
-        assert_eq!(errors.contains("refused.yaml:2"), presets.contains(&"refused"), "{errors}");
+        assert_eq!(
+            errors.contains("refused.yaml:2"),
+            presets.contains(&"refused"),
+            "{errors}"
+        );
     }
 }
 
 /// A shell lists the lessons by the alphabet, and the README says `check presets/*.yaml`.
 #[test]
 fn a_course_is_in_order_however_a_shell_lists_it() {
-    let mut lessons: Vec<String> =
-        laggard::scenario::lesson_names().map(|name| format!("presets/{name}.yaml")).collect();
+    let mut lessons: Vec<String> = laggard::scenario::lesson_names()
+        .map(|name| format!("presets/{name}.yaml"))
+        .collect();
     let check = |lessons: &[String]| {
-        laggard(std::iter::once("check").chain(lessons.iter().map(String::as_str))).status.code()
+        laggard(std::iter::once("check").chain(lessons.iter().map(String::as_str)))
+            .status
+            .code()
     };
     assert_eq!(check(&lessons), Some(0));
     lessons.sort();
@@ -220,12 +291,17 @@ fn a_course_is_in_order_however_a_shell_lists_it() {
 #[test]
 fn what_fails_is_named_with_its_line() {
     let folder = folder("named");
-    for (text, word, line) in [(FAILS, "  FAILS ", "(line 2)"), (UNKNOWN, "  unknown ", "(line 3)")] {
+    for (text, word, line) in [
+        (FAILS, "  FAILS ", "(line 2)"),
+        (UNKNOWN, "  unknown ", "(line 3)"),
+    ] {
         let preset = file(&folder, "preset.yaml", text);
         for verb in ["run", "check"] {
             let told = out(&laggard([verb, &*preset]));
-            let finding =
-                told.lines().find(|told| told.starts_with(word)).unwrap_or_else(|| panic!("{told}"));
+            let finding = told
+                .lines()
+                .find(|told| told.starts_with(word))
+                .unwrap_or_else(|| panic!("{told}"));
             assert!(finding.contains(line), "{finding}");
         }
     }
@@ -235,7 +311,11 @@ fn what_fails_is_named_with_its_line() {
 fn every_built_in_preset_keeps_its_promises_under_check_and_under_another_seed() {
     let names: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
     let told = succeeds(&[&["check"], &names[..]].concat());
-    assert_eq!(told.lines().filter(|line| line.starts_with("ok ")).count(), names.len(), "{told}");
+    assert_eq!(
+        told.lines().filter(|line| line.starts_with("ok ")).count(),
+        names.len(),
+        "{told}"
+    );
     succeeds(&["check", "lossy-network", "--seed", "1007"]);
 }
 
@@ -249,13 +329,24 @@ fn configured(name: &str, text: Option<&[u8]>, arguments: &[&str]) -> (Option<i3
     if let Some(text) = text {
         fs::write(folder.join("laggard/config.yaml"), text).expect("a file");
     }
-    let output = command().env("XDG_CONFIG_HOME", &folder).args(arguments).output().expect("a program");
-    (output.status.code(), errors(&output).replace(folder.to_str().expect("text"), "DIR"))
+    let output = command()
+        .env("XDG_CONFIG_HOME", &folder)
+        .args(arguments)
+        .output()
+        .expect("a program");
+    (
+        output.status.code(),
+        errors(&output).replace(folder.to_str().expect("text"), "DIR"),
+    )
 }
 
 #[test]
 fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_opens() {
-    let (status, told) = configured("config-wrong", Some(b"thme: light\nmotion: reducde\n"), &["quorum"]);
+    let (status, told) = configured(
+        "config-wrong",
+        Some(b"thme: light\nmotion: reducde\n"),
+        &["quorum"],
+    );
     assert_eq!(status, Some(2), "{told}");
     for words in [
         "DIR/laggard/config.yaml:1:1",
@@ -268,16 +359,25 @@ fn a_configuration_that_is_wrong_is_refused_with_every_place_before_the_screen_o
     }
     assert!(!told.contains("no terminal"), "{told}");
     let (status, told) = configured("config-binary", Some(&[0xff, 0xfe, 0, 1]), &[]);
-    assert!(status == Some(2) && told.contains("config.yaml` is UTF-16 text"), "{told}");
+    assert!(
+        status == Some(2) && told.contains("config.yaml` is UTF-16 text"),
+        "{told}"
+    );
     let (status, told) = configured("config-huge", Some(&vec![b'x'; 2 << 20]), &[]);
     assert!(status == Some(2) && told.contains("is too large"), "{told}");
 }
 
 #[test]
 fn a_configuration_that_is_right_or_missing_is_no_obstacle() {
-    for (name, text) in [("config-none", None), ("config-right", Some(&b"theme: light\nbig: on\n"[..]))] {
+    for (name, text) in [
+        ("config-none", None),
+        ("config-right", Some(&b"theme: light\nbig: on\n"[..])),
+    ] {
         let (status, told) = configured(name, text, &["quorum"]);
-        assert!(status == Some(2) && told.contains("there is no terminal to draw on"), "{name}: {told}");
+        assert!(
+            status == Some(2) && told.contains("there is no terminal to draw on"),
+            "{name}: {told}"
+        );
     }
 }
 
@@ -292,7 +392,10 @@ fn what_needs_no_screen_reads_no_configuration() {
 #[test]
 fn an_unknown_word_is_told_the_nearest_preset_or_command() {
     let told = refused(["frobnicate"]);
-    assert!(told.contains("no preset is called `frobnicate`") && told.contains("`laggard list`"), "{told}");
+    assert!(
+        told.contains("no preset is called `frobnicate`") && told.contains("`laggard list`"),
+        "{told}"
+    );
     let told = refused(["split_brian"]);
     assert!(told.contains("did you mean `split-brain`?"), "{told}");
     for arguments in [&["chekc"][..], &["chekc", "quorum"]] {
@@ -302,7 +405,10 @@ fn an_unknown_word_is_told_the_nearest_preset_or_command() {
     let told = refused(["quorum", "cart"]);
     assert!(told.contains("one preset at a time"), "{told}");
     let told = refused(["run", "frobnicate"]);
-    assert!(told.contains("no preset is called `frobnicate`") && told.contains("`laggard list`"), "{told}");
+    assert!(
+        told.contains("no preset is called `frobnicate`") && told.contains("`laggard list`"),
+        "{told}"
+    );
 }
 
 #[test]
@@ -313,7 +419,10 @@ fn bad_usage_is_refused_with_what_would_be_right() {
         (&["run", "quorum", "--sede", "1"], "--seed"),
         (&["run", "quorum", "--seed", "many"], "--seed <N>"),
         (&["run", "quorum", "--seed", "-1"], "-1"),
-        (&["run", "quorum", "--seed", "18446744073709551616"], "--seed <N>"),
+        (
+            &["run", "quorum", "--seed", "18446744073709551616"],
+            "--seed <N>",
+        ),
         (&["run", "quorum", "cart"], "cart"),
         (&["--theme", "pink"], "high-contrast"),
         (&["list", "zebra"], "zebra"),
@@ -327,7 +436,11 @@ fn bad_usage_is_refused_with_what_would_be_right() {
 
 #[test]
 fn arguments_that_are_no_text_are_refused() {
-    for arguments in [&[&b"\xff\xfe"[..]][..], &[b"run", b"\xff.yaml"], &[b"check", b"a\x1b[2J\xc3"]] {
+    for arguments in [
+        &[&b"\xff\xfe"[..]][..],
+        &[b"run", b"\xff.yaml"],
+        &[b"check", b"a\x1b[2J\xc3"],
+    ] {
         let told = refused(arguments.iter().map(|bytes| OsStr::from_bytes(bytes)));
         assert!(!told.contains('\x1b'), "{told:?}");
     }
@@ -339,10 +452,18 @@ fn arguments_that_are_no_text_are_refused() {
 
 #[track_caller]
 fn check_bad(name: &str, text: impl AsRef<[u8]>, line: usize, words: &[&str]) {
-    let preset = file(Path::new(env!("CARGO_TARGET_TMPDIR")), &format!("{name}.yaml"), text);
+    let preset = file(
+        Path::new(env!("CARGO_TARGET_TMPDIR")),
+        &format!("{name}.yaml"),
+        text,
+    );
     for verb in ["run", "check"] {
         let told = refused([verb, &*preset]);
-        let place = if line > 0 { format!("{name}.yaml:{line}:") } else { format!("{name}.yaml") };
+        let place = if line > 0 {
+            format!("{name}.yaml:{line}:")
+        } else {
+            format!("{name}.yaml")
+        };
         assert!(told.contains(&place), "no {place} in {told}");
         for word in words {
             assert!(told.contains(word), "no {word} in {told}");
@@ -353,22 +474,41 @@ fn check_bad(name: &str, text: impl AsRef<[u8]>, line: usize, words: &[&str]) {
 
 #[test]
 fn a_mistake_in_a_preset_is_told_with_its_line_and_what_was_expected() {
-    check_bad("unknown-field", "title: A\nclustre: {}\n", 2, &["clustre", "did you mean `cluster`?"]);
-    check_bad("wrong-type", "title: A\nnetwork:\n  latency: [fast]\n", 3, &["latency"]);
+    check_bad(
+        "unknown-field",
+        "title: A\nclustre: {}\n",
+        2,
+        &["clustre", "did you mean `cluster`?"],
+    );
+    check_bad(
+        "wrong-type",
+        "title: A\nnetwork:\n  latency: [fast]\n",
+        3,
+        &["latency"],
+    );
     let link = "title: A\ncluster: {replicas: [ams, lon]}\nnetwork:\n  links:\n    - {between: [ams, lno], latency: 1s}\n";
     check_bad("unknown-replica", link, 5, &["lno", "did you mean `lon`?"]);
-    check_bad("negative", "title: A\nnetwork:\n  latency: -80ms\n", 3, &["-80ms"]);
+    check_bad(
+        "negative",
+        "title: A\nnetwork:\n  latency: -80ms\n",
+        3,
+        &["-80ms"],
+    );
     for (loss, help) in [
         ("5", "write `5%` if you mean that"),
         ("1", "write `100%` or `1%`, whichever is meant"),
         ("0.05", "write `5%` or `0.05%`, whichever is meant"),
     ] {
         let network = format!("title: A\nnetwork:\n  loss: {loss}\n");
-        check_bad(&format!("loss-{loss}"), network, 3, &[&format!("`{loss}` has no unit"), help]);
+        check_bad(
+            &format!("loss-{loss}"),
+            network,
+            3,
+            &[&format!("`{loss}` has no unit"), help],
+        );
     }
     check_bad("twice", "title: A\nseed: 1\nseed: 2\n", 3, &["seed"]);
-    let quorum =
-        "title: A\ncluster:\n  replicas: [a, b, c]\n  replication:\n    leaderless:\n      write: 4\n";
+    let quorum = "title: A\ncluster:\n  replicas: [a, b, c]\n  replication:\n    leaderless:\n      write: 4\n";
     check_bad("too-many", quorum, 6, &["4", "3"]);
 }
 
@@ -376,18 +516,48 @@ fn a_mistake_in_a_preset_is_told_with_its_line_and_what_was_expected() {
 fn a_slip_of_habit_is_told_with_what_to_write() {
     for (name, script, column, words) in [
         ("tab", "\t- say: hi", 1, "indent with blanks"),
-        ("colon", "  - say: Alice: hello", 15, "write `\"Alice: hello\"`"),
+        (
+            "colon",
+            "  - say: Alice: hello",
+            15,
+            "write `\"Alice: hello\"`",
+        ),
         ("percent", "  - say: %5 lost", 10, "write `\"%5 lost\"`"),
         ("at", "  - say: @ams: hello", 10, "write `\"@ams: hello\"`"),
-        ("backquote", "  - say: `ams` hears", 10, "put all of the text in double quotes"),
-        ("star", "  - say: *ams* hears", 10, "write `\"*ams* hears\"`"),
+        (
+            "backquote",
+            "  - say: `ams` hears",
+            10,
+            "put all of the text in double quotes",
+        ),
+        (
+            "star",
+            "  - say: *ams* hears",
+            10,
+            "write `\"*ams* hears\"`",
+        ),
         ("and", "  - say: &c is down", 10, "put the text in quotes"),
-        ("hash", "  - say: #1 is down", 5, "text that begins with it needs quotes"),
-        ("braces", "  - say: {jam} is lost", 10, "write `\"{jam} is lost\"`"),
+        (
+            "hash",
+            "  - say: #1 is down",
+            5,
+            "text that begins with it needs quotes",
+        ),
+        (
+            "braces",
+            "  - say: {jam} is lost",
+            10,
+            "write `\"{jam} is lost\"`",
+        ),
         ("dash", "  -say: hi", 3, "has a blank after its `-`"),
     ] {
         let place = format!("{name}.yaml:3:{column}\n");
-        check_bad(name, format!("title: A\nscript:\n{script}\n"), 3, &[&place, words]);
+        check_bad(
+            name,
+            format!("title: A\nscript:\n{script}\n"),
+            3,
+            &[&place, words],
+        );
     }
 }
 
@@ -398,11 +568,21 @@ fn what_is_no_preset_at_all_is_refused() {
     check_bad("not-text", b"title: \xff\xfe\n", 1, &["UTF-8"]);
     check_bad("with-nul", b"title: a\x00b\n", 1, &[]);
     let layers = (0..12).map(|n| {
-        format!("l{}: &l{} [*l{n}, *l{n}, *l{n}, *l{n}, *l{n}, *l{n}, *l{n}, *l{n}]\n", n + 1, n + 1)
+        format!(
+            "l{}: &l{} [*l{n}, *l{n}, *l{n}, *l{n}, *l{n}, *l{n}, *l{n}, *l{n}]\n",
+            n + 1,
+            n + 1
+        )
     });
-    let bomb = "title: A\nl0: &l0 [x, x, x, x, x, x, x, x]\n".to_owned() + &layers.collect::<String>();
+    let bomb =
+        "title: A\nl0: &l0 [x, x, x, x, x, x, x, x]\n".to_owned() + &layers.collect::<String>();
     check_bad("bomb", bomb, 0, &["values"]);
-    check_bad("deep", "title: A\ndata: ".to_owned() + &"[".repeat(100_000), 2, &[]);
+    check_bad(
+        "deep",
+        "title: A\ndata: ".to_owned() + &"[".repeat(100_000),
+        2,
+        &[],
+    );
 }
 
 #[test]
@@ -410,13 +590,18 @@ fn what_cannot_be_read_whole_is_refused_at_once() {
     let folder = folder("unreadable");
     let huge = folder.join("huge.yaml");
     // A sparse file: nothing is written.
-    fs::File::create(&huge).and_then(|file| file.set_len(100 << 20)).expect("a file");
+    fs::File::create(&huge)
+        .and_then(|file| file.set_len(100 << 20))
+        .expect("a file");
     let huge = huge.to_str().expect("UTF-8");
     for (path, word) in [
         (huge, "huge.yaml"),
         ("/dev/zero", "/dev/zero"),
         (folder.to_str().expect("UTF-8"), "is a directory"),
-        ("nowhere/at-all.yaml", "there is no file `nowhere/at-all.yaml`"),
+        (
+            "nowhere/at-all.yaml",
+            "there is no file `nowhere/at-all.yaml`",
+        ),
     ] {
         for verb in ["run", "check"] {
             let told = refused([verb, path]);
@@ -442,7 +627,10 @@ fn a_run_says_each_sentence_before_what_follows_it() {
     ];
     let places: Vec<usize> = order
         .iter()
-        .map(|words| told.find(words).unwrap_or_else(|| panic!("no {words:?}\n{told}")))
+        .map(|words| {
+            told.find(words)
+                .unwrap_or_else(|| panic!("no {words:?}\n{told}"))
+        })
         .collect();
     assert!(places.is_sorted(), "{places:?}\n{told}");
 }
@@ -460,12 +648,25 @@ fn a_workload_of_years_gets_a_warning_before_it_begins() {
         "export - --format html",
     ] {
         let mut program = command();
-        program.args(line.split(' ')).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+        program
+            .args(line.split(' '))
+            .stdin(Stdio::piped())
+            .stdout(Stdio::null())
+            .stderr(Stdio::piped());
         let mut child = program.spawn().expect("a program");
-        child.stdin.take().expect("a pipe").write_all(years).expect("it reads");
-        let told = BufReader::new(child.stderr.take().expect("a pipe")).lines().map_while(Result::ok);
-        let kinds: Vec<_> =
-            told.take(2).filter_map(|line| Some(line.split_once(':')?.0.to_owned())).collect();
+        child
+            .stdin
+            .take()
+            .expect("a pipe")
+            .write_all(years)
+            .expect("it reads");
+        let told = BufReader::new(child.stderr.take().expect("a pipe"))
+            .lines()
+            .map_while(Result::ok);
+        let kinds: Vec<_> = told
+            .take(2)
+            .filter_map(|line| Some(line.split_once(':')?.0.to_owned()))
+            .collect();
         child.kill().and_then(|()| child.wait()).expect("an end");
         assert_eq!(kinds, ["warning", "help"], "{line}");
     }

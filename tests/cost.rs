@@ -12,8 +12,8 @@ use laggard::{
     base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
     data::Value,
     lab::{
-        ClockState, CommandSource, ExternalCall, LaboratoryOptions, PausedClockPolicy, StaleReadAction,
-        Timeline, spawn,
+        ClockState, CommandSource, ExternalCall, LaboratoryOptions, PausedClockPolicy,
+        StaleReadAction, Timeline, spawn,
     },
     scenario::Scenario,
 };
@@ -46,18 +46,34 @@ fn slow_cluster(rest: &str) -> Arc<Scenario> {
 }
 
 fn write() -> KeyOperation {
-    KeyOperation::Write { value: Value::text("tea"), context: CausalContext::Last, stamp: None }
+    KeyOperation::Write {
+        value: Value::text("tea"),
+        context: CausalContext::Last,
+        stamp: None,
+    }
 }
 
 fn give(timeline: &mut Timeline, command: Command) {
-    timeline.apply(command, CommandSource::Program).expect("a valid command");
+    timeline
+        .apply(command, CommandSource::Program)
+        .expect("a valid command");
 }
 
 /// A new client performs one operation.
 fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: KeyOperation) {
     let client = ClientId::at(timeline.simulation().clients().len());
-    give(timeline, Command::Join(ClientSpec::new(&format!("pupil{}", client.0), node)));
-    let operation = ClientOperation { client, node: None, key, action, level: None, wait: None };
+    give(
+        timeline,
+        Command::Join(ClientSpec::new(&format!("pupil{}", client.0), node)),
+    );
+    let operation = ClientOperation {
+        client,
+        node: None,
+        key,
+        action,
+        level: None,
+        wait: None,
+    };
     give(timeline, Command::Submit(operation));
 }
 
@@ -65,17 +81,32 @@ fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: Ke
 #[track_caller]
 fn assert_linear(size: usize, cost: impl Fn(usize) -> AllocationInfo) {
     let (small, large) = (cost(size), cost(4 * size));
-    assert!(small.count_total > size as u64, "the work was done on this thread");
-    assert!(large.bytes_total < 6 * small.bytes_total, "allocated: {small:?}, then {large:?}");
-    assert!(large.bytes_max < 6 * small.bytes_max, "held at once: {small:?}, then {large:?}");
+    assert!(
+        small.count_total > size as u64,
+        "the work was done on this thread"
+    );
+    assert!(
+        large.bytes_total < 6 * small.bytes_total,
+        "allocated: {small:?}, then {large:?}"
+    );
+    assert!(
+        large.bytes_max < 6 * small.bytes_max,
+        "held at once: {small:?}, then {large:?}"
+    );
 }
 
 #[test]
 fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
     let calls = async |keys| {
         let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
-        let (handle, _) =
-            spawn(slow_cluster(""), LaboratoryOptions { seed: Seed(1), first_stale_read, clock });
+        let (handle, _) = spawn(
+            slow_cluster(""),
+            LaboratoryOptions {
+                seed: Seed(1),
+                first_stale_read,
+                clock,
+            },
+        );
         for key in 0..keys {
             let call = ExternalCall {
                 client: ClientSpec::new("ada", NodeId(0)),
@@ -90,10 +121,16 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
             };
             handle.call(call).await.expect("an answer");
         }
-        assert!(handle.fresh_snapshot().await.anomaly_counts().0 > keys as u64 / 2, "anomalies hold names");
+        assert!(
+            handle.fresh_snapshot().await.anomaly_counts().0 > keys as u64 / 2,
+            "anomalies hold names"
+        );
     };
     assert_linear(250, |keys| {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_time()
+            .start_paused(true)
+            .build();
         measure(|| runtime.expect("a runtime").block_on(calls(keys)))
     });
 }
@@ -104,10 +141,15 @@ fn a_new_client_costs_the_same_however_many_clients_there_are() {
         let mut timeline = Timeline::new(slow_cluster(""), Seed(1));
         join_and_submit(&mut timeline, NodeId(0), KeyId(0), write());
         let cost = measure(|| {
-            (0..clients)
-                .for_each(|_| join_and_submit(&mut timeline, NodeId(1), KeyId(0), KeyOperation::Read));
+            (0..clients).for_each(|_| {
+                join_and_submit(&mut timeline, NodeId(1), KeyId(0), KeyOperation::Read);
+            });
         });
-        assert_eq!(timeline.ledger().tally.stale_reads, clients as u64, "anomalies hold names");
+        assert_eq!(
+            timeline.ledger().tally.stale_reads,
+            clients as u64,
+            "anomalies hold names"
+        );
         cost
     });
 }
@@ -117,23 +159,34 @@ fn a_client_pays_nothing_for_keys_that_it_never_touches() {
     let bytes = |keys: usize| {
         let mut timeline = Timeline::new(slow_cluster(""), Seed(1));
         (0..keys).for_each(|key| give(&mut timeline, Command::AddKey(format!("key{key}").into())));
-        let mut write_last_key = || join_and_submit(&mut timeline, NodeId(0), KeyId::at(keys), write());
+        let mut write_last_key =
+            || join_and_submit(&mut timeline, NodeId(0), KeyId::at(keys), write());
         write_last_key();
         measure(|| (0..60).for_each(|_| write_last_key())).bytes_total
     };
     let (few, many) = (bytes(100), bytes(1_500));
-    assert!(many < 2 * few, "a class takes {few} bytes beside 100 keys, and {many} beside 1,500");
+    assert!(
+        many < 2 * few,
+        "a class takes {few} bytes beside 100 keys, and {many} beside 1,500"
+    );
 }
 
 #[test]
 fn keyframes_of_many_clients_stay_within_their_memory() {
     for count in [250, 1_000] {
-        let clients: Vec<String> =
-            (0..count).map(|client| format!("{{name: pupil{client}, at: a}}")).collect();
-        let rest =
-            format!("clients: [{}]\nworkload: {{rate: 20/s, reads: 90%, keys: 20}}", clients.join(", "));
+        let clients: Vec<String> = (0..count)
+            .map(|client| format!("{{name: pupil{client}, at: a}}"))
+            .collect();
+        let rest = format!(
+            "clients: [{}]\nworkload: {{rate: 20/s, reads: 90%, keys: 20}}",
+            clients.join(", ")
+        );
         let mut timeline = Timeline::new(slow_cluster(&rest), Seed(1));
         let held = measure(|| timeline.advance_to(SimTime(SimDuration::secs(3_600).0))).bytes_max;
-        assert!(held < 80 << 20, "an hour of {count} clients takes {} MiB", held >> 20);
+        assert!(
+            held < 80 << 20,
+            "an hour of {count} clients takes {} MiB",
+            held >> 20
+        );
     }
 }

@@ -21,17 +21,27 @@ use laggard::{
 
 /// A search with 100,000 runs begins with the same runs.
 const RUNS: u64 = 4_000;
-const QUORUM: &str = "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
+const QUORUM: &str =
+    "system: cassandra\ncluster: {replication: {leaderless: {write: quorum, read: quorum}}}";
 
 fn parse(text: &str) -> Arc<Scenario> {
-    Arc::new(Scenario::from_text("test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}\n{text}")))
+    Arc::new(
+        Scenario::from_text("test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}\n{text}")),
+    )
 }
 
 fn search(goal: &str, preset: &str, faults: &[FaultKind], runs: u64) -> SearchOutcome {
     let threads = NonZeroUsize::new(2).expect("not zero");
-    let options = SearchOptions { runs, seed: Seed(0), faults: faults.to_vec(), threads };
+    let options = SearchOptions {
+        runs,
+        seed: Seed(0),
+        faults: faults.to_vec(),
+        threads,
+    };
     let search = ScriptSearch::new(goal, &parse(&format!("title: Test\n{preset}\n")), options);
-    search.and_then(|search| search.run(&|_| ())).unwrap_or_else(|why| panic!("{goal} in {preset}: {why}"))
+    search
+        .and_then(|search| search.run(&|_| ()))
+        .unwrap_or_else(|why| panic!("{goal} in {preset}: {why}"))
 }
 
 /// The saved preset, read again. It passes `check`.
@@ -41,36 +51,58 @@ fn found(goal: &str, preset: &str, faults: &[FaultKind]) -> Arc<Scenario> {
     };
     let scenario = parse(&saved.text);
     let report = lab::run(&scenario, scenario.seed, |_, _| ());
-    assert!(report.exit_code() == 0 && !report.findings.is_empty(), "{}", saved.text);
+    assert!(
+        report.exit_code() == 0 && !report.findings.is_empty(),
+        "{}",
+        saved.text
+    );
     assert_eq!(saved.commands, commands(&scenario).len());
     scenario
 }
 
 fn commands(scenario: &Scenario) -> Vec<&Command> {
-    let commands = scenario.script.iter().filter_map(|step| match &step.action {
-        StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
-        _ => None,
-    });
+    let commands = scenario
+        .script
+        .iter()
+        .filter_map(|step| match &step.action {
+            StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
+            _ => None,
+        });
     commands.collect()
 }
 
 fn faults(scenario: &Scenario) -> Vec<&'static str> {
-    let faults = commands(scenario).into_iter().filter(|command| !matches!(command, Command::Submit(_)));
+    let faults = commands(scenario)
+        .into_iter()
+        .filter(|command| !matches!(command, Command::Submit(_)));
     faults.map(Command::name).collect()
 }
 
 fn shows(scenario: &Arc<Scenario>, kind: AnomalyKind) -> bool {
-    lab::run(scenario, scenario.seed, |_, _| ()).timeline.ledger().anomalies().of(kind).is_some()
+    lab::run(scenario, scenario.seed, |_, _| ())
+        .timeline
+        .ledger()
+        .anomalies()
+        .of(kind)
+        .is_some()
 }
 
 /// Systems that can show the anomaly, each with the most commands that its script needs.
 fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
     match kind {
         AnomalyKind::StaleRead => &[("cassandra", 2), ("postgres", 2), ("dynamodb", 3)],
-        AnomalyKind::Broken(SessionGuarantee::ReadYourWrites) => &[("cassandra", 2), ("mariadb", 2)],
-        AnomalyKind::Broken(SessionGuarantee::MonotonicReads) => &[("cassandra", 3), ("postgres", 3)],
-        AnomalyKind::Broken(SessionGuarantee::MonotonicWrites) => &[("cassandra", 2), ("couchdb", 2)],
-        AnomalyKind::Broken(SessionGuarantee::WritesFollowReads) => &[("cassandra", 3), ("couchdb", 3)],
+        AnomalyKind::Broken(SessionGuarantee::ReadYourWrites) => {
+            &[("cassandra", 2), ("mariadb", 2)]
+        }
+        AnomalyKind::Broken(SessionGuarantee::MonotonicReads) => {
+            &[("cassandra", 3), ("postgres", 3)]
+        }
+        AnomalyKind::Broken(SessionGuarantee::MonotonicWrites) => {
+            &[("cassandra", 2), ("couchdb", 2)]
+        }
+        AnomalyKind::Broken(SessionGuarantee::WritesFollowReads) => {
+            &[("cassandra", 3), ("couchdb", 3)]
+        }
         AnomalyKind::LostWrite => &[("cassandra", 2), ("redis", 3)],
         AnomalyKind::SplitBrain => &[("postgres", 3)],
         AnomalyKind::Unavailable => &[("mongodb", 2), ("riak", 2)],
@@ -83,7 +115,11 @@ fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
         for (system, shortest) in systems(kind) {
             let scenario = found(kind.name(), &format!("system: {system}"), &FaultKind::ALL);
             assert!(shows(&scenario, kind), "{}", scenario.text);
-            assert!(commands(&scenario).len() <= *shortest.min(&5), "{}", scenario.text);
+            assert!(
+                commands(&scenario).len() <= *shortest.min(&5),
+                "{}",
+                scenario.text
+            );
         }
     }
 }
@@ -91,17 +127,34 @@ fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
 #[test]
 fn the_mildest_cause_wins_and_only_allowed_faults_are_used() {
     let all = &FaultKind::ALL;
-    assert_eq!(faults(&found("violated: monotonic_reads", "system: cassandra", all)), [""; 0]);
-    let quorum = faults(&found("read your writes", QUORUM, &[FaultKind::Skew, FaultKind::Destroy]));
+    assert_eq!(
+        faults(&found(
+            "violated: monotonic_reads",
+            "system: cassandra",
+            all
+        )),
+        [""; 0]
+    );
+    let quorum = faults(&found(
+        "read your writes",
+        QUORUM,
+        &[FaultKind::Skew, FaultKind::Destroy],
+    ));
     assert_eq!(quorum, ["clock skew"]);
     let failover = found("split brain", "system: redis", &[FaultKind::Partition]);
-    assert_eq!((faults(&failover), commands(&failover).len()), (vec!["partition"], 3));
+    assert_eq!(
+        (faults(&failover), commands(&failover).len()),
+        (vec!["partition"], 3)
+    );
     assert!(shows(&failover, AnomalyKind::SplitBrain));
 }
 
 #[test]
 fn quorums_have_no_stale_read_without_faults() {
-    assert!(matches!(search("stale read", QUORUM, &[], 3_000), SearchOutcome::NotFound { cut_off: 0 }));
+    assert!(matches!(
+        search("stale read", QUORUM, &[], 3_000),
+        SearchOutcome::NotFound { cut_off: 0 }
+    ));
 }
 
 #[test]
@@ -110,14 +163,21 @@ fn clients_keep_their_routes_and_the_added_one_has_the_guarantees_of_the_first()
     let sticky = "clients: [{name: ann, route: sticky}]";
     for preset in [token, sticky] {
         let outcome = search("read your writes", preset, &[], 1_000);
-        assert!(matches!(outcome, SearchOutcome::NotFound { .. }), "{outcome:?}");
+        assert!(
+            matches!(outcome, SearchOutcome::NotFound { .. }),
+            "{outcome:?}"
+        );
     }
 }
 
 #[test]
 fn a_client_or_key_is_added_only_if_the_script_needs_it() {
     let sizes = |goal| {
-        let scenario = found(goal, "system: cassandra\nclients: [{name: ann}]\ndata: {cart: old}", &[]);
+        let scenario = found(
+            goal,
+            "system: cassandra\nclients: [{name: ann}]\ndata: {cart: old}",
+            &[],
+        );
         (scenario.clients.len(), scenario.keys.len())
     };
     assert_eq!([sizes("stale read"), sizes("lost write")], [(1, 1), (2, 1)]);
@@ -128,7 +188,12 @@ fn a_goal_may_name_keys_and_values_and_may_hold_only_for_a_moment() {
     let goal = "all: [{replica: b, key: z, holds: tea}, {replica: a, key: z, holds: null}]";
     let scenario = found(goal, "keys: [x, y, z]", &[]);
     assert_eq!((commands(&scenario).len(), scenario.expect.len()), (1, 0));
-    assert_eq!(found("not linearizable", "system: cassandra", &[]).expect.len(), 1);
+    assert_eq!(
+        found("not linearizable", "system: cassandra", &[])
+            .expect
+            .len(),
+        1
+    );
 }
 
 fn folder(name: &str) -> PathBuf {
@@ -149,9 +214,25 @@ fn laggard(folder: &Path, arguments: &[&str]) -> Output {
 #[test]
 fn threads_do_not_change_the_result() {
     let folder = folder("threads");
-    for (goal, preset) in [("lost_writes: 2", "lossy-network"), ("split brain", "redis-failover")] {
+    for (goal, preset) in [
+        ("lost_writes: 2", "lossy-network"),
+        ("split brain", "redis-failover"),
+    ] {
         let on = |threads| {
-            laggard(&folder, &["find", goal, preset, "--runs", "800", "-o", "-", "--threads", threads])
+            laggard(
+                &folder,
+                &[
+                    "find",
+                    goal,
+                    preset,
+                    "--runs",
+                    "800",
+                    "-o",
+                    "-",
+                    "--threads",
+                    threads,
+                ],
+            )
         };
         let (one, three) = (on("1"), on("3"));
         assert!(one.status.success() && one.stderr.is_empty(), "{one:?}");
@@ -165,12 +246,32 @@ fn the_file_passes_check_and_no_file_is_replaced() {
     let status = |arguments: &[&str]| laggard(&folder, arguments).status.code();
     let find = ["find", "stale read", "lesson-quorum", "--set", "levels=one"];
     assert_eq!([status(&find), status(&find)], [Some(0); 2]);
-    let files = ["lesson-quorum-stale-read.yaml", "lesson-quorum-stale-read-2.yaml"];
+    let files = [
+        "lesson-quorum-stale-read.yaml",
+        "lesson-quorum-stale-read-2.yaml",
+    ];
     assert_eq!(status(&["check", files[0], files[1]]), Some(0));
     fs::write(folder.join("mine.yaml"), "mine").expect("writable");
-    assert_eq!(status(&["find", "stale read", "favorite-color", "-o", "mine.yaml"]), Some(2));
-    assert_eq!(fs::read_to_string(folder.join("mine.yaml")).expect("readable"), "mine");
-    assert_eq!(status(&["find", "stale read", "chain", "--faults", "none", "--runs", "50"]), Some(1));
+    assert_eq!(
+        status(&["find", "stale read", "favorite-color", "-o", "mine.yaml"]),
+        Some(2)
+    );
+    assert_eq!(
+        fs::read_to_string(folder.join("mine.yaml")).expect("readable"),
+        "mine"
+    );
+    assert_eq!(
+        status(&[
+            "find",
+            "stale read",
+            "chain",
+            "--faults",
+            "none",
+            "--runs",
+            "50"
+        ]),
+        Some(1)
+    );
     assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 3);
 }
 
@@ -185,13 +286,26 @@ fn malformed_and_trivial_goals_are_refused() {
         "primary: nobody",
         "{refused: 1}, settled",
     ];
-    let pointless = ["converged", "stale_reads: 0", "history: linearizable", "split brain"];
+    let pointless = [
+        "converged",
+        "stale_reads: 0",
+        "history: linearizable",
+        "split brain",
+    ];
     for goal in malformed.into_iter().chain(pointless) {
         let output = laggard(&folder, &["find", goal, "favorite-color"]);
-        assert!(output.status.code() == Some(2) && output.stdout.is_empty(), "{goal}: {output:?}");
+        assert!(
+            output.status.code() == Some(2) && output.stdout.is_empty(),
+            "{goal}: {output:?}"
+        );
     }
     assert_eq!(
-        laggard(&folder, &["find", "stale read", "quorum", "--faults", "fire"]).status.code(),
+        laggard(
+            &folder,
+            &["find", "stale read", "quorum", "--faults", "fire"]
+        )
+        .status
+        .code(),
         Some(2)
     );
 }

@@ -21,7 +21,14 @@ const FLOORS: [&[&str]; 8] = [
     &["protocol", "session", "scenario"],
     &["sim"],
     &["check", "timeline"],
-    &["lab", "histories", "export", "sentences", "statistics", "latencies"],
+    &[
+        "lab",
+        "histories",
+        "export",
+        "sentences",
+        "statistics",
+        "latencies",
+    ],
     &["tui", "serve", "classroom", "sweep"],
     &["cli", "main"],
 ];
@@ -58,18 +65,26 @@ fn floor(room: &str) -> Option<usize> {
 
 /// The room where the file at `place` stands, or what a path names.
 fn room(place: &[String]) -> &str {
-    let Some((room, inside)) = place.split_first() else { return "lib" };
-    let kind =
-        KINDS.iter().find(|(folder, kind, _)| room == folder && inside.iter().any(|part| part == kind));
+    let Some((room, inside)) = place.split_first() else {
+        return "lib";
+    };
+    let kind = KINDS
+        .iter()
+        .find(|(folder, kind, _)| room == folder && inside.iter().any(|part| part == kind));
     kind.map_or(room, |(.., room)| room)
 }
 
 /// What is wrong if one who stands in `own` imports from `other`.
 fn wrong(own: &str, other: &str) -> Option<String> {
     let (mine, theirs) = (floor(own)?, floor(other)?);
-    let beside = || BESIDE.iter().any(|(name, rooms)| *name == own && rooms.contains(&other));
+    let beside = || {
+        BESIDE
+            .iter()
+            .any(|(name, rooms)| *name == own && rooms.contains(&other))
+    };
     let is_wrong = theirs > mine || theirs == mine && other != own && !beside();
-    is_wrong.then(|| format!("stands in {own} on floor {mine} and imports {other} of floor {theirs}"))
+    is_wrong
+        .then(|| format!("stands in {own} on floor {mine} and imports {other} of floor {theirs}"))
 }
 
 fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
@@ -90,7 +105,13 @@ fn all() -> Vec<(String, PathBuf, String)> {
     paths.sort();
     let read = |path: PathBuf| {
         let inside = path.strip_prefix(&root).expect("below src").to_owned();
-        let first = inside.components().next().expect("a name").as_os_str().to_string_lossy().into_owned();
+        let first = inside
+            .components()
+            .next()
+            .expect("a name")
+            .as_os_str()
+            .to_string_lossy()
+            .into_owned();
         let name = first.trim_end_matches(".rs").to_owned();
         let text = fs::read_to_string(&path).expect("readable");
         (name, inside, text)
@@ -108,13 +129,18 @@ fn named(text: &str) -> Vec<Vec<String>> {
             match c {
                 '{' => before.push(path.clone()),
                 ',' | '}' if !before.is_empty() => {
-                    named.push(std::mem::replace(&mut path, before[before.len() - 1].clone()));
+                    named.push(std::mem::replace(
+                        &mut path,
+                        before[before.len() - 1].clone(),
+                    ));
                     if c == '}' {
                         before.pop();
                     }
                 }
                 ':' if path.last().is_some_and(|part| !part.is_empty()) => path.push(String::new()),
-                c if c.is_alphanumeric() || "_$".contains(c) => path.last_mut().expect("a part").push(c),
+                c if c.is_alphanumeric() || "_$".contains(c) => {
+                    path.last_mut().expect("a part").push(c);
+                }
                 c if c == ':' || c.is_whitespace() && !before.is_empty() => {}
                 _ => break,
             }
@@ -133,11 +159,16 @@ fn named(text: &str) -> Vec<Vec<String>> {
 fn imports_point_downward() {
     let mut found = Vec::new();
     for (_, path, text) in all() {
-        let place: Vec<String> =
-            path.with_extension("").iter().map(|part| part.to_string_lossy().into_owned()).collect();
+        let place: Vec<String> = path
+            .with_extension("")
+            .iter()
+            .map(|part| part.to_string_lossy().into_owned())
+            .collect();
         for other in named(&text) {
             let wrong = wrong(room(&place), room(&other));
-            found.extend(wrong.map(|wrong| format!("src/{} {wrong}: {}", path.display(), other.join("::"))));
+            found.extend(
+                wrong.map(|wrong| format!("src/{} {wrong}: {}", path.display(), other.join("::"))),
+            );
         }
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
@@ -146,26 +177,53 @@ fn imports_point_downward() {
 #[test]
 fn every_room_has_a_floor_and_every_file_says_what_it_is() {
     for (room, path, text) in all() {
-        assert!(ROOTS.contains(&&*room) || floor(&room).is_some(), "{room} stands on no floor of this test");
-        assert!(text.starts_with("//!"), "src/{} does not open with what it is", path.display());
+        assert!(
+            ROOTS.contains(&&*room) || floor(&room).is_some(),
+            "{room} stands on no floor of this test"
+        );
+        assert!(
+            text.starts_with("//!"),
+            "src/{} does not open with what it is",
+            path.display()
+        );
     }
 }
 
 /// So that the program is a build away wherever one folder has an answer.
 #[test]
 fn systems_differ_in_one_room() {
-    let own = ["rustix::", "signal_hook", "std::os::", "cfg(unix)", "cfg(windows)", "target_os"];
+    let own = [
+        "rustix::",
+        "signal_hook",
+        "std::os::",
+        "cfg(unix)",
+        "cfg(windows)",
+        "target_os",
+    ];
     for (room, path, text) in all().into_iter().filter(|(room, ..)| room != "system") {
-        let found = own.iter().find(|own| text.contains(**own) && !path.ends_with("tests.rs"));
-        assert_eq!(found, None, "src/{} belongs in src/system ({room})", path.display());
+        let found = own
+            .iter()
+            .find(|own| text.contains(**own) && !path.ends_with("tests.rs"));
+        assert_eq!(
+            found,
+            None,
+            "src/{} belongs in src/system ({room})",
+            path.display()
+        );
     }
 }
 
 #[test]
 fn the_reader_of_imports_sees_nested_lists() {
     let text = "use crate::{\n    base::{A, B},\n    sim,\n    protocol::chain::{policy::C, D},\n};\nfn f() { crate::net::g() }";
-    let named: BTreeSet<String> = named(text).iter().map(|path| room(path).to_owned()).collect();
-    assert_eq!(named.iter().collect::<Vec<_>>(), ["action", "base", "net", "protocol", "sim"]);
+    let named: BTreeSet<String> = named(text)
+        .iter()
+        .map(|path| room(path).to_owned())
+        .collect();
+    assert_eq!(
+        named.iter().collect::<Vec<_>>(),
+        ["action", "base", "net", "protocol", "sim"]
+    );
 }
 
 /// Property tests that name no seed take it from `.cargo/config.toml`, so that a test is not random from day to day.
@@ -183,12 +241,17 @@ const PACKAGES: usize = 119;
 
 #[test]
 fn a_clean_build_compiles_no_more_packages_than_it_did() {
-    let tree =
-        "tree --locked --edges normal,build --target x86_64-unknown-linux-gnu --prefix none --format {p}";
-    let output = Command::new(env!("CARGO")).args(tree.split(' ')).output().expect("cargo");
+    let tree = "tree --locked --edges normal,build --target x86_64-unknown-linux-gnu --prefix none --format {p}";
+    let output = Command::new(env!("CARGO"))
+        .args(tree.split(' '))
+        .output()
+        .expect("cargo");
     assert!(output.status.success(), "{output:?}");
     let told = String::from_utf8(output.stdout).expect("UTF-8");
-    let packages: BTreeSet<Vec<&str>> = told.lines().map(|line| line.split(' ').take(2).collect()).collect();
+    let packages: BTreeSet<Vec<&str>> = told
+        .lines()
+        .map(|line| line.split(' ').take(2).collect())
+        .collect();
     let now = packages.len();
     assert!(
         now <= PACKAGES + PACKAGES / 10,

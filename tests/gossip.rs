@@ -15,11 +15,13 @@ use std::{collections::VecDeque, ops::Range, sync::Arc};
 use laggard::{
     action::{AntiEntropy, AntiEntropyMode, ClusterSettings, DigestKind},
     base::{KeyId, LocalTime, NodeId, Seed, SimDuration, WriteId},
-    data::{ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
+    data::{
+        ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector,
+    },
     net::{ActivePartitions, LatencyDistribution, LinkProfile, Network},
     protocol::{
-        AdminCommand, Placement, ProtocolMessage, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput,
-        Topology, chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
+        AdminCommand, Placement, ProtocolMessage, Replica, ReplicaEvent, ReplicaInputs,
+        ReplicaOutput, Topology, chain::ChainMaster, leaderless::LeaderlessMessage, sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -33,7 +35,10 @@ fn version(key: KeyId, id: WriteId) -> Version {
         key,
         value: Value::text("rumour"),
         stamp: Timestamp::default(),
-        dot: Dot { node: NodeId(0), counter: 1 },
+        dot: Dot {
+            node: NodeId(0),
+            counter: 1,
+        },
         context: VersionVector::EMPTY,
         revisions: RevisionPath::NONE,
         dependencies: None,
@@ -63,15 +68,29 @@ impl Cluster {
         );
         let (up, since) = (vec![true; size], vec![SimDuration::ZERO; size]);
         let topology = scenario.topology();
-        Self { scenario, topology, seed: Seed(seed), replicas, up, since }
+        Self {
+            scenario,
+            topology,
+            seed: Seed(seed),
+            replicas,
+            up,
+            since,
+        }
     }
 
-    fn act(&self, replica: &mut Replica, event: ReplicaEvent<'_>) -> Vec<(NodeId, ProtocolMessage)> {
+    fn act(
+        &self,
+        replica: &mut Replica,
+        event: ReplicaEvent<'_>,
+    ) -> Vec<(NodeId, ProtocolMessage)> {
         let mut next_write = WriteId(1);
         let mut around = ReplicaInputs {
             etcd: &mut LockStore::default(),
             partitions: &ActivePartitions::new(0),
-            network: &Network::new(0, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::ZERO))),
+            network: &Network::new(
+                0,
+                LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::ZERO)),
+            ),
             clock: LocalTime(0),
             placement: Placement::new(&self.topology, &self.scenario.settings),
             settings: &self.scenario.settings,
@@ -84,24 +103,40 @@ impl Cluster {
         };
         let mut outputs = Vec::new();
         replica.handle(event, &mut around, &mut outputs);
-        let sent =
-            |output| if let ReplicaOutput::Send { to, body } = output { Some((to, body)) } else { None };
+        let sent = |output| {
+            if let ReplicaOutput::Send { to, body } = output {
+                Some((to, body))
+            } else {
+                None
+            }
+        };
         outputs.into_iter().filter_map(sent).collect()
     }
 
     /// One synchronous round.
     fn round(&mut self, style: AntiEntropyMode) {
-        let settings =
-            AntiEntropy { every: SimDuration::secs(1), style, fan_out: 1, digest: DigestKind::Full };
+        let settings = AntiEntropy {
+            every: SimDuration::secs(1),
+            style,
+            fan_out: 1,
+            digest: DigestKind::Full,
+        };
         let mut opened = Vec::new();
         let mut replicas = std::mem::take(&mut self.replicas);
         for replica in &mut replicas {
             let from = replica.id;
-            let sent = self.act(replica, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
+            let sent = self.act(
+                replica,
+                ReplicaEvent::Admin(AdminCommand::Exchange(settings)),
+            );
             opened.extend(sent.into_iter().map(|(to, body)| (from, to, body)));
         }
         // Who answers does so as it was when the round began; a push is not answered.
-        let start = if style == AntiEntropyMode::Push { Vec::new() } else { replicas.clone() };
+        let start = if style == AntiEntropyMode::Push {
+            Vec::new()
+        } else {
+            replicas.clone()
+        };
         let mut answers = Vec::new();
         for (from, to, body) in &opened {
             if let Some(mut answering) = start.get(to.index()).cloned() {
@@ -117,12 +152,18 @@ impl Cluster {
     }
 
     fn all_know(&self) -> bool {
-        self.replicas.iter().all(|replica| !replica.held(KEY).is_empty())
+        self.replicas
+            .iter()
+            .all(|replica| !replica.held(KEY).is_empty())
     }
 }
 
 fn message(from: NodeId, body: &ProtocolMessage) -> ReplicaEvent<'_> {
-    ReplicaEvent::Message { from, body, stamp: None }
+    ReplicaEvent::Message {
+        from,
+        body,
+        stamp: None,
+    }
 }
 
 fn rounds(size: usize, style: AntiEntropyMode, seed: u64) -> u32 {
@@ -138,10 +179,16 @@ fn rounds(size: usize, style: AntiEntropyMode, seed: u64) -> u32 {
 
 /// The mean over the seeds, and its standard error.
 fn mean(size: usize, style: AntiEntropyMode, seeds: Range<u32>) -> (f64, f64) {
-    let all: Vec<f64> = seeds.map(|seed| f64::from(rounds(size, style, u64::from(seed)))).collect();
+    let all: Vec<f64> = seeds
+        .map(|seed| f64::from(rounds(size, style, u64::from(seed))))
+        .collect();
     let count = f64::from(u32::try_from(all.len()).expect("few"));
     let mean = all.iter().sum::<f64>() / count;
-    let spread = all.iter().map(|one| (one - mean) * (one - mean)).sum::<f64>() / (count - 1.0);
+    let spread = all
+        .iter()
+        .map(|one| (one - mean) * (one - mean))
+        .sum::<f64>()
+        / (count - 1.0);
     (mean, (spread / count).sqrt())
 }
 
@@ -159,7 +206,10 @@ fn check(style: AntiEntropyMode, (size, seeds): (usize, Range<u32>), expected: f
         (mean - expected).abs() <= 0.1,
         "{style:?} among {size}: {mean:.3} ± {error:.3} rounds over seeds {seeds:?}, expected {expected}"
     );
-    assert!(error < 0.1, "{style:?} among {size}: too few seeds to tell, ± {error:.3}");
+    assert!(
+        error < 0.1,
+        "{style:?} among {size}: too few seeds to tell, ± {error:.3}"
+    );
 }
 
 #[test]
@@ -184,12 +234,27 @@ fn push_pull_takes_as_many_rounds_as_theory_says() {
 /// One exchange between two replicas that hold these values of eight keys or so: how many hashes travel.
 fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> usize {
     let mut cluster = Cluster::new(2, 0);
-    cluster.replicas = [mine, theirs].into_iter().zip(0..).map(|(held, i)| replica(i, held)).collect();
-    let settings = AntiEntropy { every: SimDuration::secs(1), style, fan_out: 1, digest: DigestKind::Merkle };
+    cluster.replicas = [mine, theirs]
+        .into_iter()
+        .zip(0..)
+        .map(|(held, i)| replica(i, held))
+        .collect();
+    let settings = AntiEntropy {
+        every: SimDuration::secs(1),
+        style,
+        fan_out: 1,
+        digest: DigestKind::Merkle,
+    };
     let mut first = cluster.replicas[0].clone();
-    let opened = cluster.act(&mut first, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
+    let opened = cluster.act(
+        &mut first,
+        ReplicaEvent::Admin(AdminCommand::Exchange(settings)),
+    );
     cluster.replicas[0] = first;
-    let mut under_way: VecDeque<_> = opened.into_iter().map(|(to, body)| (NodeId(0), to, body)).collect();
+    let mut under_way: VecDeque<_> = opened
+        .into_iter()
+        .map(|(to, body)| (NodeId(0), to, body))
+        .collect();
     let mut hashes = 0;
     while let Some((from, to, body)) = under_way.pop_front() {
         if let ProtocolMessage::Leaderless(LeaderlessMessage::Compare(comparison)) = &body {
@@ -200,10 +265,18 @@ fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> 
         cluster.replicas[to.index()] = receiver;
         under_way.extend(sent.into_iter().map(|(back, body)| (to, back, body)));
     }
-    let [a, b] = &cluster.replicas[..] else { panic!("two replicas") };
+    let [a, b] = &cluster.replicas[..] else {
+        panic!("two replicas")
+    };
     let newer = |key: u32| mine[key as usize].max(theirs[key as usize]);
     for key in 0..u32::try_from(mine.len()).expect("few") {
-        let held = |replica: &Replica| replica.held(KeyId(key)).versions().first().map_or(0, |v| v.id.0);
+        let held = |replica: &Replica| {
+            replica
+                .held(KeyId(key))
+                .versions()
+                .first()
+                .map_or(0, |v| v.id.0)
+        };
         let (at_a, at_b) = match style {
             AntiEntropyMode::Push => (mine[key as usize], newer(key)),
             AntiEntropyMode::Pull => (newer(key), theirs[key as usize]),
@@ -216,23 +289,43 @@ fn hashes_compared((mine, theirs): (&[u32], &[u32]), style: AntiEntropyMode) -> 
 
 /// A replica that holds of each key the write of this number; 0: nothing.
 fn replica(node: u16, held: &[u32]) -> Replica {
-    let mut replica = Replica::new(NodeId(node), held.len(), &ClusterSettings::plain(1), Seed(0));
+    let mut replica = Replica::new(
+        NodeId(node),
+        held.len(),
+        &ClusterSettings::plain(1),
+        Seed(0),
+    );
     for (index, number) in held.iter().enumerate().filter(|(_, number)| **number > 0) {
         let key = KeyId(u32::try_from(index).expect("few"));
         let stamp = Timestamp::at(i64::from(*number));
-        let version = Version { stamp, ..version(key, WriteId(*number)) };
-        replica.set_initial_value(key, &KeyState::One(Arc::new(version)), ConflictResolution::LastWriteWins);
+        let version = Version {
+            stamp,
+            ..version(key, WriteId(*number))
+        };
+        replica.set_initial_value(
+            key,
+            &KeyState::One(Arc::new(version)),
+            ConflictResolution::LastWriteWins,
+        );
     }
     replica
 }
 
 #[test]
 fn trees_are_compared_only_where_they_differ() {
-    for style in [AntiEntropyMode::Push, AntiEntropyMode::Pull, AntiEntropyMode::PushPull] {
+    for style in [
+        AntiEntropyMode::Push,
+        AntiEntropyMode::Pull,
+        AntiEntropyMode::PushPull,
+    ] {
         for depth in 0..7 {
             let keys = 1 << depth;
             let equal = vec![1; keys];
-            assert_eq!(hashes_compared((&equal, &equal), style), 1, "{style:?}, depth {depth}: equal");
+            assert_eq!(
+                hashes_compared((&equal, &equal), style),
+                1,
+                "{style:?}, depth {depth}: equal"
+            );
             // Who holds nothing at all has nothing to push.
             let others: &[u32] = if keys == 1 { &[2] } else { &[0, 2] };
             for leaf in [0, keys / 2, keys - 1] {
@@ -240,12 +333,24 @@ fn trees_are_compared_only_where_they_differ() {
                     let mut one = equal.clone();
                     one[leaf] = number;
                     let expected = 2 * depth + 1;
-                    assert_eq!(hashes_compared((&one, &equal), style), expected, "{style:?}, depth {depth}");
-                    assert_eq!(hashes_compared((&equal, &one), style), expected, "{style:?}, depth {depth}");
+                    assert_eq!(
+                        hashes_compared((&one, &equal), style),
+                        expected,
+                        "{style:?}, depth {depth}"
+                    );
+                    assert_eq!(
+                        hashes_compared((&equal, &one), style),
+                        expected,
+                        "{style:?}, depth {depth}"
+                    );
                 }
             }
             let all = (1 << (depth + 1)) - 1;
-            assert_eq!(hashes_compared((&vec![2; keys], &equal), style), all, "{style:?}, depth {depth}");
+            assert_eq!(
+                hashes_compared((&vec![2; keys], &equal), style),
+                all,
+                "{style:?}, depth {depth}"
+            );
         }
     }
 }
@@ -253,5 +358,11 @@ fn trees_are_compared_only_where_they_differ() {
 #[test]
 fn keys_that_fill_no_tree_get_one_with_room() {
     // Five keys: depth 3, of which three leaves are empty.
-    assert_eq!(hashes_compared((&[1, 1, 1, 1, 2], &[1, 1, 1, 1, 1]), AntiEntropyMode::PushPull), 7);
+    assert_eq!(
+        hashes_compared(
+            (&[1, 1, 1, 1, 2], &[1, 1, 1, 1, 1]),
+            AntiEntropyMode::PushPull
+        ),
+        7
+    );
 }

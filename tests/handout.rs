@@ -7,9 +7,14 @@ use laggard::scenario::{Scenario, StepAction, lesson_names};
 use regex_lite::Regex;
 
 fn laggard(arguments: &str) -> String {
-    let output = Command::new(env!("CARGO_BIN_EXE_laggard")).args(arguments.split(' ')).output();
+    let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(arguments.split(' '))
+        .output();
     let output = output.expect("a program");
-    assert!(output.status.success() && output.stderr.is_empty(), "{arguments}: {output:?}");
+    assert!(
+        output.status.success() && output.stderr.is_empty(),
+        "{arguments}: {output:?}"
+    );
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
@@ -48,7 +53,12 @@ fn no_sheet_for_the_class_tells_an_answer() {
             .collect();
         for explanation in prompts.split(Option::is_none).skip(1) {
             let lead_in = usize::from(explanation.len() > 1);
-            telling.extend(explanation[..explanation.len() - lead_in].iter().flatten().cloned());
+            telling.extend(
+                explanation[..explanation.len() - lead_in]
+                    .iter()
+                    .flatten()
+                    .cloned(),
+            );
         }
         telling.extend(prompts.last().cloned().flatten());
         let (sheet, answers) = (
@@ -58,13 +68,33 @@ fn no_sheet_for_the_class_tells_an_answer() {
         let page = plain(&laggard(&format!("handout {name} --format html")));
         let open_page = covered.replace_all(&page, "");
         for text in &telling {
-            assert!(!sheet.contains(text) && !open_page.contains(text), "{name} tells: {text}");
-            assert!(answers.contains(text) && page.contains(text), "{name} lacks: {text}");
+            assert!(
+                !sheet.contains(text) && !open_page.contains(text),
+                "{name} tells: {text}"
+            );
+            assert!(
+                answers.contains(text) && page.contains(text),
+                "{name} lacks: {text}"
+            );
         }
-        let pictures: String =
-            sheet.split("```text").skip(1).filter_map(|rest| rest.split("```").next()).collect();
-        for verdict in ["stale", "STALE", "fresh", "LOST", ": OK", "refused", "no answer"] {
-            assert!(!pictures.contains(verdict), "{name} shows {verdict}\n{pictures}");
+        let pictures: String = sheet
+            .split("```text")
+            .skip(1)
+            .filter_map(|rest| rest.split("```").next())
+            .collect();
+        for verdict in [
+            "stale",
+            "STALE",
+            "fresh",
+            "LOST",
+            ": OK",
+            "refused",
+            "no answer",
+        ] {
+            assert!(
+                !pictures.contains(verdict),
+                "{name} shows {verdict}\n{pictures}"
+            );
         }
     }
 }
@@ -79,7 +109,12 @@ fn elements(page: &str) -> Vec<(String, String)> {
     for tag in tag.captures_iter(markup) {
         let (name, attributes) = (tag[2].to_owned(), tag[3].to_owned());
         if &tag[1] == "/" {
-            assert_eq!(open.pop(), Some(name), "after {}", &markup[..tag.get(0).expect("a tag").start()]);
+            assert_eq!(
+                open.pop(),
+                Some(name),
+                "after {}",
+                &markup[..tag.get(0).expect("a tag").start()]
+            );
         } else {
             if !EMPTY.contains(&&*name) && !attributes.ends_with('/') {
                 open.push(name.clone());
@@ -96,34 +131,57 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
     let page = laggard("export lesson-quorum --format html");
     assert!(page.len() < 300_000, "{} bytes", page.len());
     let elements = elements(&page);
-    let count =
-        |name: &str, with: &str| elements.iter().filter(|it| it.0 == name && it.1.contains(with)).count();
+    let count = |name: &str, with: &str| {
+        elements
+            .iter()
+            .filter(|it| it.0 == name && it.1.contains(with))
+            .count()
+    };
     let script = Scenario::find("lesson-quorum").expect("built in").script;
-    let count_steps = |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
+    let count_steps =
+        |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
     let sentences = count_steps(|deed| matches!(deed, StepAction::Say(_)));
     let questions = count_steps(|deed| matches!(deed, StepAction::Predict { .. }));
     // The reason for an answer is covered together with it.
     assert_eq!(count("li", "data-at"), sentences);
-    assert_eq!((count("fieldset", ""), count("details", "data-at")), (questions, questions));
+    assert_eq!(
+        (count("fieldset", ""), count("details", "data-at")),
+        (questions, questions)
+    );
     assert_eq!(count("label", "right"), questions);
     assert_eq!(count("input", "type=\"radio\""), 6);
-    assert!(count("figure", "still") >= sentences, "each sentence has its picture");
-    assert_eq!((count("script", ""), count("img", ""), count("iframe", "")), (0, 0, 0));
-    let elsewhere = Regex::new(r"https?:|url\(|@import|fetch").expect("a pattern").find(&page);
+    assert!(
+        count("figure", "still") >= sentences,
+        "each sentence has its picture"
+    );
+    assert_eq!(
+        (count("script", ""), count("img", ""), count("iframe", "")),
+        (0, 0, 0)
+    );
+    let elsewhere = Regex::new(r"https?:|url\(|@import|fetch")
+        .expect("a pattern")
+        .find(&page);
     assert_eq!(elsewhere.map(|it| it.as_str()), None);
 }
 
 #[test]
 fn a_sentence_that_compares_two_runs_has_both_below_it() {
     let page = laggard("handout tests/cases/handout-compare.yaml --format html");
-    let figures =
-        elements(&page).into_iter().filter(|(name, with)| name == "figure" && with.contains("compared"));
+    let figures = elements(&page)
+        .into_iter()
+        .filter(|(name, with)| name == "figure" && with.contains("compared"));
     assert_eq!(figures.count(), 2);
     for seed in 0..20 {
-        let handout =
-            |how: &str| laggard(&format!("handout tests/cases/handout-compare.yaml --seed {seed}{how}"));
+        let handout = |how: &str| {
+            laggard(&format!(
+                "handout tests/cases/handout-compare.yaml --seed {seed}{how}"
+            ))
+        };
         let sheets = handout("") + &handout(" --answers");
-        assert!(sheets.contains("with QUORUM for both") && sheets.contains("with ALL for both"), "{sheets}");
+        assert!(
+            sheets.contains("with QUORUM for both") && sheets.contains("with ALL for both"),
+            "{sheets}"
+        );
         let stale = Regex::new(r"stale reads +1 of 1.* 0 of 1").expect("a pattern");
         assert_eq!(stale.find_iter(&sheets).count(), 2, "{sheets}");
     }
@@ -135,19 +193,35 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
     let page = laggard("handout 1 --format html");
     let all = |pattern: &str| -> Vec<String> {
         let pattern = Regex::new(pattern).expect("a pattern");
-        pattern.captures_iter(&page).map(|found| found[1].to_owned()).collect()
+        pattern
+            .captures_iter(&page)
+            .map(|found| found[1].to_owned())
+            .collect()
     };
     let names = all(r#"data-names="([^"]*)""#).concat();
     let names: Vec<&str> = names.split(' ').collect();
-    assert!(names.len() > 50 && names.contains(&"0s") && names.contains(&"86402.5s"), "{names:?}");
+    assert!(
+        names.len() > 50 && names.contains(&"0s") && names.contains(&"86402.5s"),
+        "{names:?}"
+    );
     let addresses = all(r##"href="#t=([^"]*)""##);
     assert!(addresses.len() > 12, "{addresses:?}");
-    assert_eq!(addresses.iter().find(|address| !names.contains(&&***address)), None);
-    let moments = all(r#"data-at="(\d+)""#).into_iter().map(|at| at.parse::<usize>().expect("a number"));
+    assert_eq!(
+        addresses
+            .iter()
+            .find(|address| !names.contains(&&***address)),
+        None
+    );
+    let moments = all(r#"data-at="(\d+)""#)
+        .into_iter()
+        .map(|at| at.parse::<usize>().expect("a number"));
     assert!(moments.max() < Some(names.len()));
     for part in all(r#"data-s="([^"]*)""#) {
         let (from, to) = part.split_once(' ').expect("two numbers");
-        let (from, to): (usize, usize) = (from.parse().expect("a number"), to.parse().expect("a number"));
+        let (from, to): (usize, usize) = (
+            from.parse().expect("a number"),
+            to.parse().expect("a number"),
+        );
         assert!(from < to && to <= names.len(), "{part}");
     }
 }
@@ -155,8 +229,15 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
 #[test]
 fn what_is_no_lesson_is_refused() {
     let refused = |arguments: &[&str]| {
-        let output = Command::new(env!("CARGO_BIN_EXE_laggard")).args(arguments).output().expect("a program");
-        assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "{output:?}");
+        let output = Command::new(env!("CARGO_BIN_EXE_laggard"))
+            .args(arguments)
+            .output()
+            .expect("a program");
+        assert_eq!(
+            (output.status.code(), output.stdout.len()),
+            (Some(2), 0),
+            "{output:?}"
+        );
         String::from_utf8(output.stderr).expect("UTF-8")
     };
     assert!(refused(&["handout", "99"]).contains("the lessons are 1 to "));
@@ -169,6 +250,7 @@ fn what_is_no_lesson_is_refused() {
     std::fs::remove_file(&empty).expect("it is there");
     assert!(refused(&["export", "quorum", "--format", "html", "--at", "2s"]).contains("--at"));
     assert!(
-        refused(&["export", "quorum", "--format", "html", "--key", "x"]).contains("a page has every event")
+        refused(&["export", "quorum", "--format", "html", "--key", "x"])
+            .contains("a page has every event")
     );
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, Condition, ConsistencyLevel,
-        CountRange, KeyOperation, NodeFault, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, Condition,
+        ConsistencyLevel, CountRange, KeyOperation, NodeFault, WorkloadSwitch,
     },
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     check::Verdict,
@@ -32,7 +32,11 @@ fn submit(at: u16, act: KeyOperation, level: Option<ConsistencyLevel>) -> Comman
 fn write(at: u16, value: &str) -> Command {
     submit(
         at,
-        KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None },
+        KeyOperation::Write {
+            value: Value::text(value),
+            context: CausalContext::Last,
+            stamp: None,
+        },
         None,
     )
 }
@@ -58,14 +62,20 @@ fn scenario(deeds: impl IntoIterator<Item = StepAction>, expect: &[Condition]) -
     scenario.script = (10..).zip(deeds).map(step).collect();
     scenario.expect = (50..)
         .zip(expect)
-        .map(|(line, it)| Expectation { text: String::new(), condition: it.clone(), line })
+        .map(|(line, it)| Expectation {
+            text: String::new(),
+            condition: it.clone(),
+            line,
+        })
         .collect();
     scenario
 }
 
 fn run_all(scenario: Scenario) -> (RunReport, Vec<Fact>) {
     let mut facts = Vec::new();
-    let report = run(&Arc::new(scenario), Seed(42), |_, fact| facts.push(fact.clone()));
+    let report = run(&Arc::new(scenario), Seed(42), |_, fact| {
+        facts.push(fact.clone());
+    });
     (report, facts)
 }
 
@@ -84,7 +94,11 @@ fn findings(report: &RunReport) -> Vec<(usize, Came)> {
         Verdict::Violated(_) => Came::Violated,
         Verdict::Unknown(_) => Came::Unknown,
     };
-    report.findings.iter().map(|finding| (finding.line, came(&finding.verdict))).collect()
+    report
+        .findings
+        .iter()
+        .map(|finding| (finding.line, came(&finding.verdict)))
+        .collect()
 }
 
 #[test]
@@ -101,12 +115,24 @@ fn all_that_holds_exits_with_0() {
     );
     scenario.script[3].claim = Some(CONVERGED);
     let (report, _) = run_all(scenario);
-    let expected =
-        [(11, Came::Holds), (13, Came::Holds), (14, Came::Holds), (50, Came::Holds), (51, Came::Holds)];
+    let expected = [
+        (11, Came::Holds),
+        (13, Came::Holds),
+        (14, Came::Holds),
+        (50, Came::Holds),
+        (51, Came::Holds),
+    ];
     assert_eq!(findings(&report), expected);
     assert_eq!(report.exit_code(), 0);
-    let said: Vec<_> = report.said.iter().map(|(position, said)| (position.at, said.clone())).collect();
-    assert_eq!(said, [(SimTime(80_000_000), LessonPrompt::Text("Agreed.".into()))]);
+    let said: Vec<_> = report
+        .said
+        .iter()
+        .map(|(position, said)| (position.at, said.clone()))
+        .collect();
+    assert_eq!(
+        said,
+        [(SimTime(80_000_000), LessonPrompt::Text("Agreed.".into()))]
+    );
 }
 
 #[test]
@@ -115,10 +141,18 @@ fn what_does_not_hold_exits_with_1_and_names_its_step() {
         StepAction::Do(write(0, "jam")),
         read(2, None, "jam"),
         StepAction::Do(Command::Fault(NodeFault::Thaw, NodeId(1))),
-        StepAction::Until(Condition::LostWrites(CountRange::at_least(1)), SimDuration::secs(3)),
+        StepAction::Until(
+            Condition::LostWrites(CountRange::at_least(1)),
+            SimDuration::secs(3),
+        ),
     ];
-    let (report, _) =
-        run_all(scenario(deeds, &[Condition::Diverged, Condition::Available(Probability::ALWAYS)]));
+    let (report, _) = run_all(scenario(
+        deeds,
+        &[
+            Condition::Diverged,
+            Condition::Available(Probability::ALWAYS),
+        ],
+    ));
     let expected = [
         (11, Came::Violated),
         (12, Came::Violated),
@@ -143,14 +177,25 @@ fn what_cannot_be_told_exits_with_3_and_a_violation_outweighs_it() {
 #[test]
 fn an_empty_run_holds_and_takes_no_time() {
     let (report, facts) = run_all(scenario([], &[]));
-    assert_eq!((report.exit_code(), report.timeline.position(), facts), (0, RunPosition::default(), vec![]));
+    assert_eq!(
+        (report.exit_code(), report.timeline.position(), facts),
+        (0, RunPosition::default(), vec![])
+    );
 }
 
 #[test]
 fn a_when_that_never_comes_is_an_error_and_its_deed_is_not_done() {
-    let mut scenario = scenario([StepAction::Do(write(0, "jam")), StepAction::Do(write(0, "fig"))], &[]);
-    scenario.script[1].timing =
-        StepTiming::When(Condition::StaleReads(CountRange::at_least(1)), SimDuration::secs(2));
+    let mut scenario = scenario(
+        [
+            StepAction::Do(write(0, "jam")),
+            StepAction::Do(write(0, "fig")),
+        ],
+        &[],
+    );
+    scenario.script[1].timing = StepTiming::When(
+        Condition::StaleReads(CountRange::at_least(1)),
+        SimDuration::secs(2),
+    );
     let (report, _) = run_all(scenario);
     let expected = (11, Came::Violated);
     assert_eq!(findings(&report), [expected]);
@@ -169,8 +214,13 @@ script:
   - write: {by: ann, key: x, value: 1, wait: {replicas: 1, timeout: 0s}}
   - read: {by: ann, key: x}
 ";
-    let (report, _) = run_all(Scenario::from_text("waits.yaml", text.as_bytes()).expect("a preset"));
-    assert_eq!(findings(&report), [(9, Came::Violated)], "the read waits for the write's answer");
+    let (report, _) =
+        run_all(Scenario::from_text("waits.yaml", text.as_bytes()).expect("a preset"));
+    assert_eq!(
+        findings(&report),
+        [(9, Came::Violated)],
+        "the read waits for the write's answer"
+    );
 }
 
 #[test]
@@ -180,8 +230,16 @@ fn steps_come_at_their_times() {
     scenario.script[2].timing = StepTiming::At(SimTime(1_000_000_000));
     scenario.script[3].timing = StepTiming::After(SimDuration::millis(1_500));
     let (report, _) = run_all(scenario);
-    let times: Vec<String> = report.said.iter().map(|(position, _)| position.at.to_string()).collect();
-    assert_eq!(times, ["0.00s", "5.00s", "5.00s", "6.50s"], "a time that has passed is now");
+    let times: Vec<String> = report
+        .said
+        .iter()
+        .map(|(position, _)| position.at.to_string())
+        .collect();
+    assert_eq!(
+        times,
+        ["0.00s", "5.00s", "5.00s", "6.50s"],
+        "a time that has passed is now"
+    );
 }
 
 fn with_workload(count: usize, gap: SimDuration, stop: Option<SimTime>) -> Scenario {
@@ -195,7 +253,11 @@ fn with_workload(count: usize, gap: SimDuration, stop: Option<SimTime>) -> Scena
         skew: 0.0,
         stop_at: stop,
     });
-    scenario.expect = vec![Expectation { text: String::new(), condition: Condition::Settled, line: 1 }];
+    scenario.expect = vec![Expectation {
+        text: String::new(),
+        condition: Condition::Settled,
+        line: 1,
+    }];
     scenario
 }
 
@@ -208,7 +270,10 @@ fn a_workload_without_an_end_is_stopped_and_everybody_gets_an_answer() {
     let last = timeline.log().last().expect("a command");
     assert_eq!(
         (&last.command, &last.cause),
-        (&Command::Workload(WorkloadSwitch::Stop), &CommandSource::Program)
+        (
+            &Command::Workload(WorkloadSwitch::Stop),
+            &CommandSource::Program
+        )
     );
     assert_eq!(last.at.at, SimTime(10_000_000_000));
     assert_eq!(report.exit_code(), 0);
@@ -226,9 +291,14 @@ fn a_workload_with_an_end_runs_to_it() {
 
 #[test]
 fn an_operation_that_nobody_answers_times_out_before_the_end() {
-    let deeds =
-        [StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))), StepAction::Do(write(0, "jam"))];
-    let (report, _) = run_all(scenario(deeds, &[Condition::TimedOut(CountRange::exactly(1))]));
+    let deeds = [
+        StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))),
+        StepAction::Do(write(0, "jam")),
+    ];
+    let (report, _) = run_all(scenario(
+        deeds,
+        &[Condition::TimedOut(CountRange::exactly(1))],
+    ));
     assert_eq!(findings(&report), [(50, Came::Holds)]);
     assert_eq!(report.timeline.position().at, SimTime(2_000_000_000));
 }
@@ -243,7 +313,9 @@ fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
         match commands.next_if(|logged| logged.at.step == timeline.position().step) {
             Some(logged) => {
                 timeline.rest_until(logged.at.at);
-                timeline.apply(logged.command.clone(), logged.cause.clone()).expect("accepted again");
+                timeline
+                    .apply(logged.command.clone(), logged.cause.clone())
+                    .expect("accepted again");
             }
             None => assert!(timeline.step_within(SimTime(u64::MAX))),
         }
@@ -261,7 +333,10 @@ fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
         seen = timeline.position().step;
     }
     assert_eq!(facts.len(), expected.len());
-    let differs = facts.iter().zip(&expected).position(|(one, other)| one != other);
+    let differs = facts
+        .iter()
+        .zip(&expected)
+        .position(|(one, other)| one != other);
     assert_eq!(differs, None);
     facts.len()
 }
@@ -270,7 +345,10 @@ fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
 fn every_fact_is_handed_over_once_and_in_order() {
     let mut split = scenario(
         [
-            StepAction::Do(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(2)) }),
+            StepAction::Do(Command::Partition {
+                name: None,
+                shape: PartitionShape::Isolate(NodeId(2)),
+            }),
             StepAction::Do(write(0, "jam")),
             StepAction::Do(write(2, "fig")),
             StepAction::Pause(SimDuration::secs(3)),
@@ -300,7 +378,10 @@ fn no_fact_of_a_burst_in_a_large_cluster_is_missed() {
 #[test]
 fn no_fact_is_missed_while_the_last_answer_is_awaited() {
     let mut slow = scenario(
-        [StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))), StepAction::Do(write(0, "jam"))],
+        [
+            StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))),
+            StepAction::Do(write(0, "jam")),
+        ],
         &[],
     );
     slow.settings.timeout = SimDuration::secs(3_600);
@@ -317,11 +398,18 @@ fn no_fact_is_missed_while_the_last_answer_is_awaited() {
 #[test]
 fn every_answer_of_a_busy_run_can_be_told_in_full() {
     let mut answers = 0;
-    run(&Arc::new(with_workload(3, SimDuration::micros(500), None)), Seed(42), |timeline, fact| {
-        if let Some(line) = (Narrator { timeline }).line(fact).filter(|line| line.text.contains(" read")) {
-            answers += 1;
-            assert!(line.text.starts_with("you read "), "{}", line.text);
-        }
-    });
+    run(
+        &Arc::new(with_workload(3, SimDuration::micros(500), None)),
+        Seed(42),
+        |timeline, fact| {
+            if let Some(line) = (Narrator { timeline })
+                .line(fact)
+                .filter(|line| line.text.contains(" read"))
+            {
+                answers += 1;
+                assert!(line.text.starts_with("you read "), "{}", line.text);
+            }
+        },
+    );
     assert!(answers > 9_000, "{answers}");
 }

@@ -41,7 +41,12 @@ impl Server {
 
     /// A server that asks for codes, as in a network. The class has [`CLASS`].
     fn start_for_class() -> Self {
-        Self::start_with(&["user-profile", "0.0.0.0", "--host=127.0.0.1", "--code=GREEN7"])
+        Self::start_with(&[
+            "user-profile",
+            "0.0.0.0",
+            "--host=127.0.0.1",
+            "--code=GREEN7",
+        ])
     }
 
     fn start_with(arguments: &[&str]) -> Self {
@@ -51,7 +56,9 @@ impl Server {
     /// Without a folder for its state it keeps no journal.
     fn with_state(arguments: &[&str], state: Option<&Path>) -> Self {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-        command.env_remove("HOME").env("XDG_STATE_HOME", state.unwrap_or(Path::new("")));
+        command
+            .env_remove("HOME")
+            .env("XDG_STATE_HOME", state.unwrap_or(Path::new("")));
         let mut child = command
             .args(["serve", "--when-asked"])
             .args(arguments)
@@ -64,7 +71,10 @@ impl Server {
         // The server prints more lines.
         child.stdout = Some(output.into_inner());
         let url = line.trim().rsplit_once("http://").expect("an address").1;
-        Self { child, address: url.split('/').next().unwrap_or_default().to_owned() }
+        Self {
+            child,
+            address: url.split('/').next().unwrap_or_default().to_owned(),
+        }
     }
 
     /// The status of the answer, and its body.
@@ -76,13 +86,24 @@ impl Server {
     fn ask_with(&self, request: &str, header: &str, body: &str) -> (u16, String) {
         let answer = self.answer(request, header, body);
         let (head, body) = answer.split_once("\r\n\r\n").expect("a head");
-        (head[9..12].parse().expect("a status"), body.trim().to_owned())
+        (
+            head[9..12].parse().expect("a status"),
+            body.trim().to_owned(),
+        )
     }
 
     fn answer(&self, request: &str, header: &str, body: &str) -> String {
         let mut stream = TcpStream::connect(&self.address).expect("somebody listens");
-        let head = format!("Host: {}\r\nConnection: close\r\nContent-Length: {}", self.address, body.len());
-        write!(stream, "{request} HTTP/1.1\r\n{header}\r\n{head}\r\n\r\n{body}").expect("it is heard");
+        let head = format!(
+            "Host: {}\r\nConnection: close\r\nContent-Length: {}",
+            self.address,
+            body.len()
+        );
+        write!(
+            stream,
+            "{request} HTTP/1.1\r\n{header}\r\n{head}\r\n\r\n{body}"
+        )
+        .expect("it is heard");
         let mut answer = String::new();
         stream.read_to_string(&mut answer).expect("it is answered");
         answer
@@ -91,16 +112,29 @@ impl Server {
     /// Lets a phone join; gives its cookie.
     fn join(&self, name: &str) -> String {
         let answer = self.answer("POST /join", "X: ", &format!(r#"{{"name": "{name}"}}"#));
-        let (_, cookie) = answer.split_once("set-cookie: ").unwrap_or_else(|| panic!("{answer}"));
+        let (_, cookie) = answer
+            .split_once("set-cookie: ")
+            .unwrap_or_else(|| panic!("{answer}"));
         format!("Cookie: {}", cookie.split(';').next().unwrap_or_default())
     }
 
     /// What a shell prints for this line.
     fn answers(&self, line: &str) -> String {
-        let line = line.replace(TOLD, &self.address).replace("curl ", "curl -sS --noproxy '*' ");
-        let output = Command::new("sh").args(["-c", &line]).output().expect("a shell");
-        assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
-        String::from_utf8(output.stdout).expect("text").replace('\r', "")
+        let line = line
+            .replace(TOLD, &self.address)
+            .replace("curl ", "curl -sS --noproxy '*' ");
+        let output = Command::new("sh")
+            .args(["-c", &line])
+            .output()
+            .expect("a shell");
+        assert!(
+            output.status.success(),
+            "{line}: {}",
+            String::from_utf8_lossy(&output.stderr)
+        );
+        String::from_utf8(output.stdout)
+            .expect("text")
+            .replace('\r', "")
     }
 }
 
@@ -112,7 +146,9 @@ impl Drop for Server {
 }
 
 fn header<'a>(answer: &'a str, name: &str) -> Option<&'a str> {
-    answer.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
+    answer
+        .lines()
+        .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
 }
 
 /// The commands of a page, each with what it says is answered.
@@ -123,7 +159,11 @@ fn examples(page: &str) -> Vec<(String, Vec<String>)> {
         match (line.strip_prefix("```"), line.strip_prefix("$ ")) {
             (Some(kind), _) => inside = kind == "console",
             (None, Some(command)) if inside => examples.push((command.to_owned(), Vec::new())),
-            (None, _) if inside => examples.last_mut().expect("a command").1.push(line.to_owned()),
+            (None, _) if inside => examples
+                .last_mut()
+                .expect("a command")
+                .1
+                .push(line.to_owned()),
             (None, _) => {}
         }
     }
@@ -138,7 +178,9 @@ fn matches(told: &[String], mut lines: &[&str]) -> bool {
             skips = true;
             continue;
         }
-        let Some(place) = lines.iter().position(|answered| answered == line) else { return false };
+        let Some(place) = lines.iter().position(|answered| answered == line) else {
+            return false;
+        };
         if place > 0 && !skips {
             return false;
         }
@@ -164,8 +206,14 @@ fn every_line_of_the_page_is_answered_as_it_says() {
     let page = include_str!("../docs/http.md");
     let examples = examples(page);
     let server = Server::start("user-profile");
-    let curls = examples.iter().filter(|(line, _)| line.starts_with("curl "));
-    assert_eq!(page.matches("$ curl ").count(), curls.clone().count(), "none is left out");
+    let curls = examples
+        .iter()
+        .filter(|(line, _)| line.starts_with("curl "));
+    assert_eq!(
+        page.matches("$ curl ").count(),
+        curls.clone().count(),
+        "none is left out"
+    );
     let mut secret = TOLD_SECRET.to_owned();
     for (line, told) in curls {
         let answer = server.answers(&line.replace(TOLD_SECRET, &secret));
@@ -184,12 +232,27 @@ fn each_address_takes_the_methods_that_the_document_names() {
     let (_, document) = server.ask("GET /openapi.json", "");
     let document: serde_json::Value = serde_json::from_str(&document).expect("JSON");
     for (path, methods) in document["paths"].as_object().expect("paths") {
-        let answer = server.answer(&format!("OPTIONS {}", path.replace(['{', '}'], "")), "X: ", "");
-        let allowed = answer.lines().find_map(|line| line.strip_prefix("allow: ")).expect("the methods");
-        let mut allowed: Vec<String> =
-            allowed.to_lowercase().split(',').filter(|method| *method != "head").map(str::to_owned).collect();
+        let answer = server.answer(
+            &format!("OPTIONS {}", path.replace(['{', '}'], "")),
+            "X: ",
+            "",
+        );
+        let allowed = answer
+            .lines()
+            .find_map(|line| line.strip_prefix("allow: "))
+            .expect("the methods");
+        let mut allowed: Vec<String> = allowed
+            .to_lowercase()
+            .split(',')
+            .filter(|method| *method != "head")
+            .map(str::to_owned)
+            .collect();
         allowed.sort();
-        let named = methods.as_object().expect("methods").keys().filter(|name| *name != "parameters");
+        let named = methods
+            .as_object()
+            .expect("methods")
+            .keys()
+            .filter(|name| *name != "parameters");
         assert_eq!(allowed, named.cloned().collect::<Vec<_>>(), "{path}");
     }
 }
@@ -207,17 +270,30 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
         server.answers(&line)
     };
     let without_a_judge = Server::start("user-profile");
-    let line = format!("curl -i -X PUT -d '{{}}' -H 'If-Match: \"w7\"' http://{TOLD}/users/new/profile");
-    assert!(without_a_judge.answers(&line).starts_with("HTTP/1.1 501 "), "reading again would not help");
+    let line =
+        format!("curl -i -X PUT -d '{{}}' -H 'If-Match: \"w7\"' http://{TOLD}/users/new/profile");
+    assert!(
+        without_a_judge.answers(&line).starts_with("HTTP/1.1 501 "),
+        "reading again would not help"
+    );
     let line = format!("curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile");
-    assert!(without_a_judge.answers(&line).contains("laggard-client: session1"));
+    assert!(
+        without_a_judge
+            .answers(&line)
+            .contains("laggard-client: session1")
+    );
     // A session has a client to itself, whatever names others take.
     let line = format!(
         "curl 'http://{TOLD}/kv/user123.profile?client=session2'; curl -i -H 'Laggard-Session: new' http://{TOLD}/kv/user123.profile"
     );
-    assert!(without_a_judge.answers(&line).contains("laggard-client: session3"));
+    assert!(
+        without_a_judge
+            .answers(&line)
+            .contains("laggard-client: session3")
+    );
     // What no preset can say is not asked: the session could not be saved.
-    let line = format!("curl -i 'http://{TOLD}/kv/user123.profile?level=9'; curl http://{TOLD}/metrics");
+    let line =
+        format!("curl -i 'http://{TOLD}/kv/user123.profile?level=9'; curl http://{TOLD}/metrics");
     let answer = without_a_judge.answers(&line);
     assert!(
         answer.starts_with("HTTP/1.1 400 ") && answer.contains("\nlaggard_refused_total 0\n"),
@@ -226,7 +302,10 @@ fn a_condition_that_does_not_hold_and_a_session_that_nobody_knows_are_refused() 
     let nothing = without_a_judge.answers(&format!(
         "curl -X DELETE 'http://{TOLD}/users/user123/profile?at=oslo'; curl -i 'http://{TOLD}/users/user123/profile?at=oslo'"
     ));
-    assert!(nothing.contains("HTTP/1.1 404 ") && nothing.contains("laggard-replica: oslo"), "{nothing}");
+    assert!(
+        nothing.contains("HTTP/1.1 404 ") && nothing.contains("laggard-replica: oslo"),
+        "{nothing}"
+    );
     for (options, expected) in [
         ("-X PUT -d 1 -H 'If-None-Match: *'", "200"),
         ("-X PUT -d 2 -H 'If-None-Match: *'", "412"),
@@ -246,7 +325,9 @@ fn counters_count_and_sets_grow_where_they_are() {
     }
     let server = Server::start("counter");
     let ask = |options: &str| {
-        server.answers(&format!("curl -w ' %{{http_code}}' {options} 'http://{TOLD}/kv/likes?at=ams'"))
+        server.answers(&format!(
+            "curl -w ' %{{http_code}}' {options} 'http://{TOLD}/kv/likes?at=ams'"
+        ))
     };
     for (options, expected) in [
         (r#"-X PATCH -d '{"increment": 3}'"#, "OK\n 200"),
@@ -266,7 +347,8 @@ fn counters_count_and_sets_grow_where_they_are() {
         assert!(ask(options).ends_with(status), "{options}");
     }
     let server = Server::start("cart-or-set");
-    let ask = |options: &str| server.answers(&format!("curl {options} 'http://{TOLD}/kv/cart?at=ams'"));
+    let ask =
+        |options: &str| server.answers(&format!("curl {options} 'http://{TOLD}/kv/cart?at=ams'"));
     ask(r#"-X PATCH -d '{"add": "jam"}'"#);
     ask(r#"-X PATCH -d '{"remove": "pen"}'"#);
     assert_eq!(ask(""), "[\"book\",\"jam\"]\n");
@@ -291,22 +373,34 @@ fn who_says_what_an_answer_had_overwrites_that_and_nothing_else() {
     let context = r#"{"ams":1,"lon":1}"#;
     // What was answered a moment ago is known at once.
     for context in [context, r#"{"ams":2,"lon":1}"#] {
-        assert_eq!(server.ask_with(settled, &with(context), "both").0, 200, "{context}");
+        assert_eq!(
+            server.ask_with(settled, &with(context), "both").0,
+            200,
+            "{context}"
+        );
     }
     assert_eq!(server.ask(read, ""), (200, "both".into()));
     // Whoever had not seen that makes a conflict of it, not a loss.
     assert_eq!(server.ask_with(settled, &with(context), "late").0, 200);
     assert_eq!(server.ask(read, ""), (300, r#"["both","late"]"#.into()));
-    assert_eq!(server.ask_with(settled, &with(r#"{"ams":9}"#), "early").0, 409);
+    assert_eq!(
+        server.ask_with(settled, &with(r#"{"ams":9}"#), "early").0,
+        409
+    );
 }
 
 #[test]
 fn time_passes_for_whoever_waits_and_no_longer() {
     let server = Server::start("user-profile");
     let read = "GET /kv/user123.profile?level=quorum";
-    for (request, body, seconds) in [(read, "", 8.0), ("POST /wait", "5s", 13.0), (read, "", 21.0)] {
+    for (request, body, seconds) in [
+        (read, "", 8.0),
+        ("POST /wait", "5s", 13.0),
+        (read, "", 21.0),
+    ] {
         assert_eq!(server.ask(request, body).0, 200);
-        let state: serde_json::Value = serde_json::from_str(&server.ask("GET /state", "").1).expect("JSON");
+        let state: serde_json::Value =
+            serde_json::from_str(&server.ask("GET /state", "").1).expect("JSON");
         assert_eq!(state["time_s"], seconds, "after {request}");
     }
     server.ask(read, "");
@@ -328,7 +422,10 @@ fn who_has_that_version_already_is_not_told_it_again() {
             "curl -o /dev/null -w '%{{http_code}}' -H 'If-None-Match: {tag}' 'http://{TOLD}/kv/user123.profile'"
         ))
     };
-    assert_eq!(["\"w0\"", "\"w7\", W/\"w0\"", "*", "\"w7\""].map(status), ["304", "304", "304", "200"]);
+    assert_eq!(
+        ["\"w0\"", "\"w7\", W/\"w0\"", "*", "\"w7\""].map(status),
+        ["304", "304", "304", "200"]
+    );
 }
 
 #[test]
@@ -337,31 +434,52 @@ fn who_leaves_the_class_is_somebody_else_when_they_come_back() {
     let read = |phone: &str| server.ask_with("POST /class", phone, "{}").0;
     let first = server.join("ada");
     assert_eq!(read(&first), 200);
-    assert_eq!(server.ask_with("DELETE /join", &first, ""), (200, "OK".into()));
-    assert_eq!(server.ask_with("DELETE /join", &first, "").0, 403, "nobody knows them any more");
+    assert_eq!(
+        server.ask_with("DELETE /join", &first, ""),
+        (200, "OK".into())
+    );
+    assert_eq!(
+        server.ask_with("DELETE /join", &first, "").0,
+        403,
+        "nobody knows them any more"
+    );
     assert_eq!(read(&first), 403, "so they join first");
     let second = server.join("ada");
     assert_eq!(read(&second), 200);
     assert_eq!(server.ask("GET /state", "").1.matches("@ada").count(), 1);
     let history = server.ask("GET /history?format=csv", "").1;
-    assert!(history.contains(",@ada,") && history.contains(",@ada#2,"), "{history}");
+    assert!(
+        history.contains(",@ada,") && history.contains(",@ada#2,"),
+        "{history}"
+    );
     assert_eq!(
         server.ask("POST /leave", "@ada").0,
         200,
         "a teacher lets the client leave, and the phone begins anew"
     );
     assert_eq!(read(&second), 200);
-    assert!(server.ask("GET /history?format=csv", "").1.contains(",@ada#3,"));
+    assert!(
+        server
+            .ask("GET /history?format=csv", "")
+            .1
+            .contains(",@ada#3,")
+    );
     let third = server.join("𠮷野");
     assert_eq!(read(&third), 200);
     // As programs write it that keep to ASCII.
-    assert_eq!(server.ask("POST /leave", r#""@\ud842\udfb7\u91ce""#), (200, "OK".into()));
+    assert_eq!(
+        server.ask("POST /leave", r#""@\ud842\udfb7\u91ce""#),
+        (200, "OK".into())
+    );
 }
 
 #[test]
 fn who_finds_no_room_is_told_what_there_is_no_room_for() {
-    let named = |letter: char, many: usize| (0..many).map(move |number| format!("{letter}{number}"));
-    let clients: Vec<String> = named('c', 1_000).map(|name| format!("{{name: {name}}}")).collect();
+    let named =
+        |letter: char, many: usize| (0..many).map(move |number| format!("{letter}{number}"));
+    let clients: Vec<String> = named('c', 1_000)
+        .map(|name| format!("{{name: {name}}}"))
+        .collect();
     let keys = named('k', 10_000).collect::<Vec<_>>().join(", ");
     let preset = format!(
         "title: Full\ncluster: {{replicas: [oslo]}}\nkeys: [{keys}]\nclients: [{}]\n",
@@ -371,16 +489,36 @@ fn who_finds_no_room_is_told_what_there_is_no_room_for() {
     std::fs::write(&path, preset).expect("a file");
     let server = Server::start(path.to_str().expect("UTF-8"));
     for (request, body, why) in [
-        ("PUT /kv/new?client=c1", "jam", "a run has at most 10000 keys"),
-        ("PUT /kv/k1?client=ann", "jam", "at most 1000 clients at once"),
-        ("POST /join", r#"{"name": "ada"}"#, "The class is full: 1000 take part at most"),
+        (
+            "PUT /kv/new?client=c1",
+            "jam",
+            "a run has at most 10000 keys",
+        ),
+        (
+            "PUT /kv/k1?client=ann",
+            "jam",
+            "at most 1000 clients at once",
+        ),
+        (
+            "POST /join",
+            r#"{"name": "ada"}"#,
+            "The class is full: 1000 take part at most",
+        ),
     ] {
         let (status, told) = server.ask(request, body);
-        assert!(status == 507 && told.contains(why), "{request}: {status} {told}");
+        assert!(
+            status == 507 && told.contains(why),
+            "{request}: {status} {told}"
+        );
     }
     assert_eq!(server.ask("POST /leave", "c7").0, 200);
     let ada = server.join("ada");
-    assert_eq!(server.ask_with("POST /class", &ada, r#"{"write": "jam"}"#).0, 200);
+    assert_eq!(
+        server
+            .ask_with("POST /class", &ada, r#"{"write": "jam"}"#)
+            .0,
+        200
+    );
 }
 
 #[test]
@@ -391,17 +529,41 @@ fn what_cannot_be_understood_is_answered_with_what_to_send() {
         ("POST /join", r#"["ada"]"#, r#"{\"name\": \"ada\"}"#),
         ("POST /join", r#"{"nam": "ada"}"#, r#"{\"name\": \"ada\"}"#),
         ("POST /vote", r#"{"choice": "a"}"#, r#"{\"choice\": 0}"#),
-        ("PATCH /kv/likes", r#"{"increment": -1}"#, r#"{\"increment\": 1}"#),
-        ("POST /set", "{timeout: {a: b}}", "{latency: 100ms, loss: 1%}"),
-        ("POST /set", "{min_replicas: x}", "{latency: 100ms, loss: 1%}"),
+        (
+            "PATCH /kv/likes",
+            r#"{"increment": -1}"#,
+            r#"{\"increment\": 1}"#,
+        ),
+        (
+            "POST /set",
+            "{timeout: {a: b}}",
+            "{latency: 100ms, loss: 1%}",
+        ),
+        (
+            "POST /set",
+            "{min_replicas: x}",
+            "{latency: 100ms, loss: 1%}",
+        ),
         ("POST /partition", "3", "[[oslo], [lima, tokyo]]"),
         ("POST /leave", "zoe", "the name of a client"),
         ("POST /skew", "{replica: oslo}", "{replica: oslo, by: 5s}"),
         ("POST /crash", "[]", "the name of a replica"),
     ] {
         let (status, told) = server.ask(request, body);
-        assert!(status == 400 && told.contains(try_this), "{request} {body}: {status} {told}");
-        for ours in ["invalid type", "script", "u32", "usize", "u64", "enum", "struct", "Never"] {
+        assert!(
+            status == 400 && told.contains(try_this),
+            "{request} {body}: {status} {told}"
+        );
+        for ours in [
+            "invalid type",
+            "script",
+            "u32",
+            "usize",
+            "u64",
+            "enum",
+            "struct",
+            "Never",
+        ] {
             assert!(!told.contains(ours), "{request} {body}: {told}");
         }
     }

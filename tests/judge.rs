@@ -17,7 +17,11 @@ use serde_json::Value;
 
 fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.current_dir(env!("CARGO_MANIFEST_DIR")).arg("judge").args(arguments).env("RUST_BACKTRACE", "0");
+    command
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .arg("judge")
+        .args(arguments)
+        .env("RUST_BACKTRACE", "0");
     command
 }
 
@@ -38,7 +42,11 @@ fn judge(arguments: &[&str], input: &[u8]) -> Output {
 fn ends(exit: i32, arguments: &[&str], input: &str) -> String {
     let output = judge(arguments, input.as_bytes());
     let errors = String::from_utf8(output.stderr).expect("UTF-8");
-    assert_eq!((output.status.code(), &*errors), (Some(exit), ""), "{arguments:?}");
+    assert_eq!(
+        (output.status.code(), &*errors),
+        (Some(exit), ""),
+        "{arguments:?}"
+    );
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
@@ -72,7 +80,11 @@ fn the_examples_of_the_document_print_what_it_says() {
             text = format!("{}\n{printed}{}", &text[..line], &text[end..]);
             at = start;
         } else {
-            assert_eq!(&text[line + 1..end], printed, "run UPDATE_DOCS=1 cargo test --test judge");
+            assert_eq!(
+                &text[line + 1..end],
+                printed,
+                "run UPDATE_DOCS=1 cargo test --test judge"
+            );
             at = end;
         }
     }
@@ -88,15 +100,45 @@ fn every_verdict_has_its_exit_status() {
     let holds = ends(0, &[&at("timed-out.log"), "--model", "cas-register"], "");
     assert!(holds.ends_with("holds: linearizable\n"), "{holds}");
     let violated = ends(1, &[&at("stale-read.edn"), "--model", "register"], "");
-    assert!(violated.contains("\n    Process 2 read \"blue\" on lines 8-9,"), "{violated}");
-    assert!(violated.ends_with("violated: not linearizable\n"), "{violated}");
+    assert!(
+        violated.contains("\n    Process 2 read \"blue\" on lines 8-9,"),
+        "{violated}"
+    );
+    assert!(
+        violated.ends_with("violated: not linearizable\n"),
+        "{violated}"
+    );
     let nothing = "[0 :invoke :write 1]\n[0 :ok :write 1]\n";
     let unknown = ends(3, &["-", "--model", "register"], nothing);
     assert!(unknown.contains("nothing was read"), "{unknown}");
-    ends(0, &[&at("intervals.json"), "--model", "register", "--initial", "0"], "");
-    ends(1, &[&at("intervals.json"), "--model", "register", "--initial", "\"0\""], "");
+    ends(
+        0,
+        &[
+            &at("intervals.json"),
+            "--model",
+            "register",
+            "--initial",
+            "0",
+        ],
+        "",
+    );
+    ends(
+        1,
+        &[
+            &at("intervals.json"),
+            "--model",
+            "register",
+            "--initial",
+            "\"0\"",
+        ],
+        "",
+    );
     ends(0, &[&at("set.edn"), "--model", "set"], "");
-    ends(1, &[&at("set.edn"), "--model", "set", "--initial", "#{9}"], "");
+    ends(
+        1,
+        &[&at("set.edn"), "--model", "set", "--initial", "#{9}"],
+        "",
+    );
 }
 
 /// One process writes 1 and is answered; then another reads. It must see 1: nothing else was ever written, and nil was
@@ -105,13 +147,22 @@ fn every_verdict_has_its_exit_status() {
 fn every_way_to_write_a_history_down_is_judged_both_ways() {
     let lines = |before: &str, blank: &str| {
         let line = |operation: &str| format!("{before}{}\n", operation.replace(' ', blank));
-        ["0 :invoke :write 1", "0 :ok :write 1", "1 :invoke :read nil", "1 :ok :read SAW"].map(line).concat()
+        [
+            "0 :invoke :write 1",
+            "0 :ok :write 1",
+            "1 :invoke :read nil",
+            "1 :ok :read SAW",
+        ]
+        .map(line)
+        .concat()
     };
     let edn = |process: u32, kind: &str, f: &str, value: &str| {
         format!("{{:process {process}, :type :{kind}, :f :{f}, :value {value}}}")
     };
     let json = |process: u32, kind: &str, f: &str, value: &str| {
-        format!("{{\"process\": {process}, \"type\": \"{kind}\", \"f\": \"{f}\", \"value\": {value}}}")
+        format!(
+            "{{\"process\": {process}, \"type\": \"{kind}\", \"f\": \"{f}\", \"value\": {value}}}"
+        )
     };
     let events = |event: &dyn Fn(u32, &str, &str, &str) -> String, nil: &str| {
         [
@@ -122,15 +173,36 @@ fn every_way_to_write_a_history_down_is_judged_both_ways() {
         ]
     };
     let ways = [
-        ("jepsen-log", lines("2026-12-01 10:00:00,123{GMT}\tINFO\t[jepsen worker 0] jepsen.print: ", "\t")),
-        ("jepsen-log", lines("2019-12-01 10:00:00,123\tINFO\t[jepsen worker 0] jepsen.util: ", "\t")),
+        (
+            "jepsen-log",
+            lines(
+                "2026-12-01 10:00:00,123{GMT}\tINFO\t[jepsen worker 0] jepsen.print: ",
+                "\t",
+            ),
+        ),
+        (
+            "jepsen-log",
+            lines(
+                "2019-12-01 10:00:00,123\tINFO\t[jepsen worker 0] jepsen.util: ",
+                "\t",
+            ),
+        ),
         ("jepsen-log", lines("INFO  jepsen.util - ", "\t")),
-        ("jepsen-log", lines("INFO [2026-12-01 10:00:00,123] jepsen worker 0 - jepsen.print ", "\t")),
+        (
+            "jepsen-log",
+            lines(
+                "INFO [2026-12-01 10:00:00,123] jepsen worker 0 - jepsen.print ",
+                "\t",
+            ),
+        ),
         ("jepsen-log", lines("", "\t")),
         ("jepsen-log", lines("", "  ")),
         ("edn", events(&edn, "nil").join("\n")),
         ("edn", format!("[{}]", events(&edn, "nil").join(" "))),
-        ("edn", "[0 :invoke :write 1][0 :ok :write 1][1 :invoke :read nil][1 :ok :read SAW]".to_owned()),
+        (
+            "edn",
+            "[0 :invoke :write 1][0 :ok :write 1][1 :invoke :read nil][1 :ok :read SAW]".to_owned(),
+        ),
         ("json", events(&json, "null").join("\n")),
         ("json", format!("[{}]", events(&json, "null").join(","))),
         (
@@ -144,9 +216,15 @@ fn every_way_to_write_a_history_down_is_judged_both_ways() {
         let nil = if format == "json" { "null" } else { "nil" };
         let arguments = ["-", "--model", "register"];
         let holds = ends(0, &arguments, &text.replace("SAW", "1"));
-        assert!(holds.contains(&format!("read as {format}; 2 operations ok")), "{holds}");
+        assert!(
+            holds.contains(&format!("read as {format}; 2 operations ok")),
+            "{holds}"
+        );
         let violated = ends(1, &arguments, &text.replace("SAW", nil));
-        assert!(violated.contains("nothing set the value back to nil"), "{violated}");
+        assert!(
+            violated.contains("nothing set the value back to nil"),
+            "{violated}"
+        );
     }
 }
 
@@ -157,17 +235,29 @@ fn a_failed_write_that_was_read_is_named() {
     let named = "Process 0 write 7 on lines 1-2 would explain it; but that failed, which means that it did not happen, \
                  and yet it was read.";
     for consistency in ["linearizable", "sequential"] {
-        let told = ends(1, &["-", "--model", "register", "--consistency", consistency], text);
+        let told = ends(
+            1,
+            &["-", "--model", "register", "--consistency", consistency],
+            text,
+        );
         assert!(told.contains(named), "{told}");
     }
     // What failed explains an old value as well, but nothing that it did not write.
     let before = "2 :invoke :write 7\n2 :ok :write 7\n2 :invoke :write 8\n2 :ok :write 8\n";
-    let told = ends(1, &["-", "--model", "register"], &(before.to_owned() + text));
+    let told = ends(
+        1,
+        &["-", "--model", "register"],
+        &(before.to_owned() + text),
+    );
     assert!(
         told.contains("7 was old by then") && told.contains("Process 0 write 7 on lines 5-6 would"),
         "{told}"
     );
-    let told = ends(1, &["-", "--model", "register"], &text.replace(":read 7", ":read 9"));
+    let told = ends(
+        1,
+        &["-", "--model", "register"],
+        &text.replace(":read 7", ":read 9"),
+    );
     assert!(!told.contains("would explain it"), "{told}");
 }
 
@@ -179,10 +269,16 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
     let sequential = ["--model", "register", "--consistency", "sequential"];
     let told = ends(1, &[&[file][..], &sequential].concat(), "");
     assert!(told.contains("These 4 operations have no order"), "{told}");
-    assert!(told.ends_with("violated: not sequentially consistent\n"), "{told}");
+    assert!(
+        told.ends_with("violated: not sequentially consistent\n"),
+        "{told}"
+    );
     let text = fs::read_to_string(file).expect("a history");
     for key in ["x", "y"] {
-        let lines: Vec<&str> = text.lines().filter(|line| line.contains(&format!("{key:?}"))).collect();
+        let lines: Vec<&str> = text
+            .lines()
+            .filter(|line| line.contains(&format!("{key:?}")))
+            .collect();
         let told = ends(0, &[&["-"][..], &sequential].concat(), &lines.join("\n"));
         assert!(told.ends_with("holds: sequentially consistent\n"), "{told}");
         ends(1, &["-", "--model", "register"], &lines.join("\n"));
@@ -191,7 +287,11 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
     let late = "0 :invoke :write 1\n0 :info :write 1\n0 :invoke :read nil\n0 :ok :read nil\n\
                 0 :invoke :read nil\n0 :ok :read 1\n";
     ends(0, &[&["-"][..], &sequential].concat(), late);
-    ends(1, &[&["-"][..], &sequential].concat(), &late.replace(":info", ":ok"));
+    ends(
+        1,
+        &[&["-"][..], &sequential].concat(),
+        &late.replace(":info", ":ok"),
+    );
     let refused = refused(&[&[file, "--screen"][..], &sequential].concat(), b"");
     assert!(refused.contains("leave out --screen"), "{refused}");
 }
@@ -200,17 +300,21 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
 fn hard(key: u32) -> String {
     let mut text = String::new();
     let event = |process: u32, kind: &str, f: &str, value: String| {
-        format!("{{:process {}, :type :{kind}, :f :{f}, :key {key}, :value {value}}}\n", key * 100 + process)
+        format!(
+            "{{:process {}, :type :{kind}, :f :{f}, :key {key}, :value {value}}}\n",
+            key * 100 + process
+        )
     };
-    text +=
-        &(event(0, "invoke", "cas", "[nil nil]".to_owned()) + &event(0, "ok", "cas", "[nil nil]".to_owned()));
+    text += &(event(0, "invoke", "cas", "[nil nil]".to_owned())
+        + &event(0, "ok", "cas", "[nil nil]".to_owned()));
     for kind in ["invoke", "ok"] {
         for process in 1..=16 {
             text += &event(process, kind, "write", process.to_string());
         }
     }
     for value in [1, 2] {
-        text += &(event(0, "invoke", "read", "nil".to_owned()) + &event(0, "ok", "read", value.to_string()));
+        text += &(event(0, "invoke", "read", "nil".to_owned())
+            + &event(0, "ok", "read", value.to_string()));
     }
     text
 }
@@ -219,11 +323,23 @@ fn hard(key: u32) -> String {
 fn a_spent_budget_is_unknown_and_says_how_to_raise_it() {
     let arguments = ["-", "--model", "cas-register", "--steps", "500"];
     let told = ends(3, &arguments, &hard(0));
-    assert!(told.contains("the search took its 500 steps; --steps allows more"), "{told}");
-    let stale = ["assets/histories/stale-read.edn", "--model", "register", "--consistency", "sequential"];
+    assert!(
+        told.contains("the search took its 500 steps; --steps allows more"),
+        "{told}"
+    );
+    let stale = [
+        "assets/histories/stale-read.edn",
+        "--model",
+        "register",
+        "--consistency",
+        "sequential",
+    ];
     ends(0, &stale, "");
     let told = ends(3, &[&stale[..], &["--steps", "1"]].concat(), "");
-    assert!(told.contains("the search took its 1 steps; --steps allows more"), "{told}");
+    assert!(
+        told.contains("the search took its 1 steps; --steps allows more"),
+        "{told}"
+    );
 }
 
 #[test]
@@ -232,11 +348,21 @@ fn one_violated_key_ends_the_race_and_json_says_which() {
                 {:process 1, :type :ok, :f :read, :key \"k\", :value 7}\n";
     let text = hard(1) + &hard(2) + easy + &hard(3);
     let first = ends(1, &["-", "--model", "cas-register", "--json"], &text);
-    assert_eq!(first, ends(1, &["-", "--model", "cas-register", "--json"], &text));
+    assert_eq!(
+        first,
+        ends(1, &["-", "--model", "cas-register", "--json"], &text)
+    );
     let told: Value = serde_json::from_str(&first).expect("JSON");
-    assert_eq!((&told["verdict"], &told["exit"]), (&Value::from("violated"), &Value::from(1)));
-    let verdicts: Vec<&str> =
-        told["keys"].as_array().expect("keys").iter().filter_map(|key| key["verdict"].as_str()).collect();
+    assert_eq!(
+        (&told["verdict"], &told["exit"]),
+        (&Value::from("violated"), &Value::from(1))
+    );
+    let verdicts: Vec<&str> = told["keys"]
+        .as_array()
+        .expect("keys")
+        .iter()
+        .filter_map(|key| key["verdict"].as_str())
+        .collect();
     assert_eq!(verdicts, ["unknown", "unknown", "violated", "unknown"]);
     assert_eq!(told["keys"][2]["key"], "\"k\"");
     let witness = &told["keys"][2]["witness"];
@@ -251,8 +377,14 @@ fn many_keys_are_summed_up_and_the_violated_are_shown() {
     let mut text = String::new();
     for key in 0..200 {
         let read = if key == 77 { 5 } else { key };
-        let _ = write!(text, "[0 :invoke :write [{key} {key}]][0 :ok :write [{key} {key}]]");
-        let _ = writeln!(text, "[0 :invoke :read [{key} nil]][0 :ok :read [{key} {read}]]");
+        let _ = write!(
+            text,
+            "[0 :invoke :write [{key} {key}]][0 :ok :write [{key} {key}]]"
+        );
+        let _ = writeln!(
+            text,
+            "[0 :invoke :read [{key} nil]][0 :ok :read [{key} {read}]]"
+        );
     }
     let told = ends(1, &["-", "--model", "register"], &text);
     assert!(told.contains("  violated  key 77\n"), "{told}");
@@ -267,9 +399,15 @@ fn many_keys_are_summed_up_and_the_violated_are_shown() {
 fn malformed_files_are_refused_with_their_place() {
     let register = ["-", "--model", "register"];
     let error = refused(&register, b"[0 :invoke :read nil]\n[0 :invoke :read nil]\n");
-    assert!(error.contains("\n  --> standard input:2:1\nhelp: "), "{error}");
+    assert!(
+        error.contains("\n  --> standard input:2:1\nhelp: "),
+        "{error}"
+    );
     let error = refused(&register, b"[0 :invoke :cas [1 2]]\n[0 :ok :cas [1 2]]\n");
-    assert!(error.contains("--> standard input:1:1") && error.contains("--model cas-register"), "{error}");
+    assert!(
+        error.contains("--> standard input:1:1") && error.contains("--model cas-register"),
+        "{error}"
+    );
     assert!(refused(&register, b"\x00\x01\x02").contains("NUL"));
     assert!(refused(&register, b"").contains("empty"));
     let error = refused(&register, b"\x1f\x8b\x08\x00");
@@ -278,8 +416,11 @@ fn malformed_files_are_refused_with_their_place() {
         "{error}"
     );
     assert!(
-        refused(&["-", "--model", "register", "--format", "json"], b"[0 :invoke :read nil]")
-            .contains("no event")
+        refused(
+            &["-", "--model", "register", "--format", "json"],
+            b"[0 :invoke :read nil]"
+        )
+        .contains("no event")
     );
     assert!(refused(&["no-such-file", "--model", "register"], b"").contains("cannot be read"));
     assert!(refused(&["src", "--model", "register"], b"").contains("cannot be read"));
@@ -292,7 +433,14 @@ fn malformed_files_are_refused_with_their_place() {
 #[test]
 fn the_help_states_the_budgets_and_the_exit_status() {
     let help = ends(0, &["--help"], "");
-    for part in ["cas-register", "jepsen-log", "--steps", "256 MiB", "2,000,000", "3 it could not be told"] {
+    for part in [
+        "cas-register",
+        "jepsen-log",
+        "--steps",
+        "256 MiB",
+        "2,000,000",
+        "3 it could not be told",
+    ] {
         assert!(help.contains(part), "the help lacks {part}");
     }
 }
@@ -302,10 +450,20 @@ fn the_screen_needs_a_terminal_and_no_json() {
     let file = "assets/histories/stale-read.edn";
     let output = judge(&[file, "--model", "register", "--screen"], b"");
     let errors = String::from_utf8(output.stderr).expect("UTF-8");
-    assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0), "{errors}");
-    assert!(errors.contains("there is no terminal to draw on; without --screen"), "{errors}");
+    assert_eq!(
+        (output.status.code(), output.stdout.len()),
+        (Some(2), 0),
+        "{errors}"
+    );
+    assert!(
+        errors.contains("there is no terminal to draw on; without --screen"),
+        "{errors}"
+    );
     let output = judge(&[file, "--model", "register", "--screen", "--json"], b"");
     assert_eq!(output.status.code(), Some(2));
-    let malformed = refused(&["-", "--model", "register", "--screen"], b"[0 :invoke :read nil]\n[0 :ok");
+    let malformed = refused(
+        &["-", "--model", "register", "--screen"],
+        b"[0 :invoke :read nil]\n[0 :ok",
+    );
     assert!(malformed.contains("standard input:2:"), "{malformed}");
 }

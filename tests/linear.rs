@@ -10,7 +10,11 @@ use std::{
 
 fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+        .args(arguments)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
     command.env("RUST_BACKTRACE", "0");
     command
 }
@@ -30,10 +34,18 @@ fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
     let plain = told(command(&["--linear"]), LESSON);
     assert_eq!((plain.status.code(), &*plain.stderr), (Some(0), &b""[..]));
     let text = String::from_utf8(plain.stdout.clone()).expect("UTF-8");
-    for words in ["Favorite color.", "STALE: 1 version behind", "What will fix it:", "reached: converged"] {
+    for words in [
+        "Favorite color.",
+        "STALE: 1 version behind",
+        "What will fix it:",
+        "reached: converged",
+    ] {
         assert!(text.contains(words), "no {words} in {text}");
     }
-    assert!(text.chars().all(|c| c == '\n' || !c.is_control()), "{text:?}");
+    assert!(
+        text.chars().all(|c| c == '\n' || !c.is_control()),
+        "{text:?}"
+    );
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("linear-config");
     fs::create_dir_all(folder.join("laggard")).expect("a folder");
     fs::write(folder.join("laggard/config.yaml"), "thme: nonsense\n").expect("a file");
@@ -51,27 +63,49 @@ fn the_same_lines_have_the_same_bytes_whatever_the_environment() {
 fn each_line_is_answered_before_the_next_is_read() {
     let mut child = command(&["--linear", "quorum"]).spawn().expect("a program");
     let mut input = child.stdin.take().expect("a pipe");
-    let mut lines =
-        BufReader::new(child.stdout.take().expect("a pipe")).lines().map(|line| line.expect("UTF-8"));
+    let mut lines = BufReader::new(child.stdout.take().expect("a pipe"))
+        .lines()
+        .map(|line| line.expect("UTF-8"));
     assert!(lines.any(|line| line.starts_with("help tells what can be said")));
-    for (line, answer) in
-        [("3", "is selected"), ("wait 250ms", "It is 0.25s."), ("nonsense", "nothing is called")]
-    {
+    for (line, answer) in [
+        ("3", "is selected"),
+        ("wait 250ms", "It is 0.25s."),
+        ("nonsense", "nothing is called"),
+    ] {
         writeln!(input, "{line}").expect("it reads");
         input.flush().expect("it reads");
-        assert!(lines.next().is_some_and(|line| line.contains(answer)), "{line}");
+        assert!(
+            lines.next().is_some_and(|line| line.contains(answer)),
+            "{line}"
+        );
     }
     drop(input);
-    assert_eq!((lines.next(), child.wait().expect("a program").code()), (None, Some(0)));
+    assert_eq!(
+        (lines.next(), child.wait().expect("a program").code()),
+        (None, Some(0))
+    );
 }
 
 #[test]
 fn quit_and_the_end_of_the_input_end_it_well() {
-    for input in [&b""[..], b"quit\nw\n", b"q", b"status", b"\xff\xfe\n\x00\x1b[2J\nw\r\n"] {
+    for input in [
+        &b""[..],
+        b"quit\nw\n",
+        b"q",
+        b"status",
+        b"\xff\xfe\n\x00\x1b[2J\nw\r\n",
+    ] {
         let output = told(command(&["--linear"]), input);
         let text = String::from_utf8(output.stdout).expect("UTF-8");
-        assert_eq!((output.status.code(), &*output.stderr), (Some(0), &b""[..]), "{input:?}");
-        assert!(text.chars().all(|c| c == '\n' || !c.is_control()), "{text:?}");
+        assert_eq!(
+            (output.status.code(), &*output.stderr),
+            (Some(0), &b""[..]),
+            "{input:?}"
+        );
+        assert!(
+            text.chars().all(|c| c == '\n' || !c.is_control()),
+            "{text:?}"
+        );
     }
 }
 
@@ -87,7 +121,10 @@ fn what_makes_no_sense_without_a_screen_or_together_is_refused() {
         let output = told(command(arguments), b"");
         let message = String::from_utf8(output.stderr).expect("UTF-8");
         assert_eq!(output.status.code(), Some(2), "{message}");
-        assert!(message.contains(words) && output.stdout.is_empty(), "{message}");
+        assert!(
+            message.contains(words) && output.stdout.is_empty(),
+            "{message}"
+        );
     }
 }
 
@@ -96,7 +133,11 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("linear-names");
     fs::create_dir_all(&folder).expect("a folder");
     let file = folder.join("names.yaml");
-    fs::write(&file, "title: Names\ncluster: {replicas: [c, w, status, oslo, \"1\"]}\n").expect("a file");
+    fs::write(
+        &file,
+        "title: Names\ncluster: {replicas: [c, w, status, oslo, \"1\"]}\n",
+    )
+    .expect("a file");
     let answers = |lines: &[u8]| {
         let output = told(command(&["--linear", file.to_str().expect("UTF-8")]), lines);
         assert_eq!(output.status.code(), Some(0));
@@ -126,9 +167,15 @@ fn a_replica_takes_no_key_and_no_command_away_by_its_name() {
 
 #[test]
 fn an_explanation_ends_with_its_key() {
-    let output =
-        told(command(&["sessions", "--linear"]), b"write x key=zz\nprevious-key\nwhy 2\ntell-back\n");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let output = told(
+        command(&["sessions", "--linear"]),
+        b"write x key=zz\nprevious-key\nwhy 2\ntell-back\n",
+    );
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
 }
 
 #[test]
@@ -136,8 +183,14 @@ fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
     let lines = b"set loss 1\nL 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
     let told = String::from_utf8(told(command(&["--linear"]), lines).stdout).expect("UTF-8");
     for (words, times) in [
-        ("`1` has no unit; write `100%` or `1%`, whichever is meant", 2),
-        ("`0.05` has no unit; write `5%` or `0.05%`, whichever is meant", 1),
+        (
+            "`1` has no unit; write `100%` or `1%`, whichever is meant",
+            2,
+        ),
+        (
+            "`0.05` has no unit; write `5%` or `0.05%`, whichever is meant",
+            1,
+        ),
         ("loss on all links", 2),
     ] {
         assert_eq!(told.matches(words).count(), times, "{words} in {told}");

@@ -5,7 +5,8 @@ use std::process::{Command, Output};
 use laggard::{
     base::Seed,
     lab::{
-        ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, LinkError, RunLink, StaleReadAction,
+        ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, LinkError, RunLink,
+        StaleReadAction,
     },
     scenario::{Scenario, builtin_presets},
 };
@@ -19,8 +20,11 @@ fn laggard(arguments: &[&str]) -> Output {
 }
 
 fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Laboratory {
-    let options =
-        LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Stopped };
+    let options = LaboratoryOptions {
+        seed,
+        first_stale_read: StaleReadAction::Ignore,
+        clock: ClockState::Stopped,
+    };
     let mut laboratory = Laboratory::opened(scenario.into(), options);
     drop(laboratory.handle(request));
     drop(laboratory.run_to_completion(1_000, usize::MAX, |_| ()));
@@ -40,14 +44,28 @@ fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
     for (seed, (name, _)) in (0..).map(Seed).zip(builtin_presets()) {
         let (mut shared, link) = link_into_the_story(name, seed);
         let parsed = RunLink::parse(&link).expect("a link");
-        assert_eq!(parsed.words, [name], "a built-in preset is named, not carried");
+        assert_eq!(
+            parsed.words,
+            [name],
+            "a built-in preset is named, not carried"
+        );
         let text = parsed.preset_text().expect("complete").expect("a session");
         let session = Scenario::from_text("link", text.as_bytes()).expect("a preset");
         assert_eq!(session.seed, seed);
-        let (before, after) =
-            (shared.snapshot(), laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot());
-        assert_eq!((after.view.position, after.tally), (before.view.position, before.tally), "{name}");
-        assert_eq!(format!("{:?}", after.view.replicas), format!("{:?}", before.view.replicas), "{name}");
+        let (before, after) = (
+            shared.snapshot(),
+            laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot(),
+        );
+        assert_eq!(
+            (after.view.position, after.tally),
+            (before.view.position, before.tally),
+            "{name}"
+        );
+        assert_eq!(
+            format!("{:?}", after.view.replicas),
+            format!("{:?}", before.view.replicas),
+            "{name}"
+        );
     }
 }
 
@@ -62,26 +80,63 @@ fn a_link_that_is_cut_off_never_opens_an_earlier_moment() {
 
 #[test]
 fn a_printed_link_runs_as_its_preset_does() {
-    for (preset, seed) in [("lossy-network", "7"), ("lesson-cap", "0"), ("assets/first-lesson.yaml", "3")] {
-        let link =
-            laggard(&["link", preset, "--seed", seed, "--page", "https://example.org/lab/#old"]).stdout;
+    for (preset, seed) in [
+        ("lossy-network", "7"),
+        ("lesson-cap", "0"),
+        ("assets/first-lesson.yaml", "3"),
+    ] {
+        let link = laggard(&[
+            "link",
+            preset,
+            "--seed",
+            seed,
+            "--page",
+            "https://example.org/lab/#old",
+        ])
+        .stdout;
         let link = String::from_utf8(link).expect("UTF-8");
-        assert!(link.starts_with("https://example.org/lab/#") && !link.contains("#old"), "{link}");
-        let (linked, direct) = (laggard(&["run", link.trim()]), laggard(&["run", preset, "--seed", seed]));
+        assert!(
+            link.starts_with("https://example.org/lab/#") && !link.contains("#old"),
+            "{link}"
+        );
+        let (linked, direct) = (
+            laggard(&["run", link.trim()]),
+            laggard(&["run", preset, "--seed", seed]),
+        );
         assert!(!linked.stdout.is_empty(), "{linked:?}");
-        assert_eq!((linked.status.code(), linked.stdout), (direct.status.code(), direct.stdout), "{link}");
+        assert_eq!(
+            (linked.status.code(), linked.stdout),
+            (direct.status.code(), direct.stdout),
+            "{link}"
+        );
     }
 }
 
 #[test]
 fn a_link_only_opens_a_run_and_says_if_its_version_is_another() {
-    for link in ["#new", "#schema", "#serve%20quorum", "#--serve%20quorum", "#lesson --serve"] {
+    for link in [
+        "#new",
+        "#schema",
+        "#serve%20quorum",
+        "#--serve%20quorum",
+        "#lesson --serve",
+    ] {
         let refused = laggard(&[link]);
-        assert_eq!((refused.status.code(), refused.stdout.len()), (Some(2), 0), "{link}");
-        assert!(String::from_utf8_lossy(&refused.stderr).contains("a link may only"), "{link}: {refused:?}");
+        assert_eq!(
+            (refused.status.code(), refused.stdout.len()),
+            (Some(2), 0),
+            "{link}"
+        );
+        assert!(
+            String::from_utf8_lossy(&refused.stderr).contains("a link may only"),
+            "{link}: {refused:?}"
+        );
     }
     let names_a_version =
         |link: &str| String::from_utf8_lossy(&laggard(&[link]).stdout).contains("from version");
     assert!(names_a_version("#--linear%20quorum&v=0.0.1"));
-    assert!(!names_a_version(&format!("#--linear%20quorum&v={}", env!("CARGO_PKG_VERSION"))));
+    assert!(!names_a_version(&format!(
+        "#--linear%20quorum&v={}",
+        env!("CARGO_PKG_VERSION")
+    )));
 }

@@ -26,7 +26,10 @@ const SWEEP: [&str; 6] = [
 
 fn command(arguments: &[&[&str]]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.args(arguments.concat()).stdin(Stdio::null()).current_dir(env!("CARGO_MANIFEST_DIR"));
+    command
+        .args(arguments.concat())
+        .stdin(Stdio::null())
+        .current_dir(env!("CARGO_MANIFEST_DIR"));
     command
 }
 
@@ -37,32 +40,56 @@ fn output(arguments: &[&[&str]]) -> Output {
 #[track_caller]
 fn printed(arguments: &[&[&str]]) -> String {
     let output = output(arguments);
-    assert_eq!(output.status.code(), Some(0), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+    assert_eq!(
+        output.status.code(),
+        Some(0),
+        "{arguments:?}: {}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     String::from_utf8(output.stdout).expect("text")
 }
 
 /// The exit status and the message of a call that fails.
 fn failure(arguments: &[&[&str]]) -> (Option<i32>, String) {
     let output = output(arguments);
-    (output.status.code(), String::from_utf8(output.stderr).expect("text"))
+    (
+        output.status.code(),
+        String::from_utf8(output.stderr).expect("text"),
+    )
 }
 
 fn empty_folder(name: &str) -> String {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("many-runs").join(name);
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR"))
+        .join("many-runs")
+        .join(name);
     drop(fs::remove_dir_all(&folder));
     fs::create_dir_all(&folder).expect("a folder");
     folder.to_str().expect("a path").to_owned()
 }
 
 fn objects(lines: &str) -> Vec<Value> {
-    lines.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+    lines
+        .lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"))
+        .collect()
 }
 
 #[test]
 fn every_format_has_the_same_bytes_on_any_number_of_threads() {
     for format in ["table", "csv", "jsonl", "svg"] {
-        let on =
-            |threads| printed(&[&SWEEP, &["--seeds", "1..150", "--format", format, "--threads", threads]]);
+        let on = |threads| {
+            printed(&[
+                &SWEEP,
+                &[
+                    "--seeds",
+                    "1..150",
+                    "--format",
+                    format,
+                    "--threads",
+                    threads,
+                ],
+            ])
+        };
         let one = on("1");
         assert_eq!((&on("2"), &on("7")), (&one, &one), "{format}");
     }
@@ -70,9 +97,14 @@ fn every_format_has_the_same_bytes_on_any_number_of_threads() {
 
 #[test]
 fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
-    let rows = objects(&printed(&[&SWEEP, &["--seeds", "7..9", "--format", "jsonl"]]));
+    let rows = objects(&printed(&[
+        &SWEEP,
+        &["--seeds", "7..9", "--format", "jsonl"],
+    ]));
     assert_eq!(
-        rows.iter().map(|row| row["seed"].as_u64()).collect::<Vec<_>>(),
+        rows.iter()
+            .map(|row| row["seed"].as_u64())
+            .collect::<Vec<_>>(),
         [7, 8, 9].map(|it| [Some(it); 4]).concat()
     );
     for row in rows {
@@ -89,13 +121,25 @@ fn a_row_has_the_counts_of_the_single_run_with_its_seed_and_settings() {
             "--set",
             &sets[1],
         ]]);
-        let summary = objects(&String::from_utf8_lossy(&single.stdout)).pop().expect("a summary");
-        for count in ["reads", "stale_reads", "writes", "lost_writes", "refused", "timed_out"] {
+        let summary = objects(&String::from_utf8_lossy(&single.stdout))
+            .pop()
+            .expect("a summary");
+        for count in [
+            "reads",
+            "stale_reads",
+            "writes",
+            "lost_writes",
+            "refused",
+            "timed_out",
+        ] {
             assert_eq!(row[count], summary[count], "{count} of {row}");
         }
         assert_eq!(row["messages"], summary["messages"]["sent"]);
         assert_eq!(row["diverged"] == 0, summary["converged"] == true);
-        assert_eq!(row["failed_expectations"] != 0, single.status.code() == Some(1));
+        assert_eq!(
+            row["failed_expectations"] != 0,
+            single.status.code() == Some(1)
+        );
     }
 }
 
@@ -107,7 +151,10 @@ fn only_successful_operations_are_timed() {
         (&row["read_latencies"], &row["write_latencies"]),
         (&"2*0ms 1*800ms".into(), &"1*0ms 1*800ms".into())
     );
-    assert!(row["total_read_ms"].is_f64() && row["slowest_read_ms"] == 800.0, "{row}");
+    assert!(
+        row["total_read_ms"].is_f64() && row["slowest_read_ms"] == 800.0,
+        "{row}"
+    );
 }
 
 #[test]
@@ -119,48 +166,109 @@ fn csv_has_the_values_of_json_lines() {
     for (line, row) in csv.lines().skip(1).zip(objects(&lines)) {
         assert_eq!(row.as_object().map(serde_json::Map::len), Some(names.len()));
         for (name, field) in names.iter().zip(line.split(',')) {
-            assert_eq!(field.trim_matches('"'), row[name].to_string().trim_matches('"'), "{name}");
+            assert_eq!(
+                field.trim_matches('"'),
+                row[name].to_string().trim_matches('"'),
+                "{name}"
+            );
         }
     }
 }
 
 #[test]
 fn run_with_seeds_counts_the_runs_that_go_wrong_and_names_the_first() {
-    let arguments = ["run", "quorum", "--set", "network.loss=3%", "--seeds", "1..200"];
-    let rows = objects(&String::from_utf8_lossy(&output(&[&arguments, &["--json"]]).stdout));
-    let failed: Vec<&Value> = rows.iter().filter(|row| row["failed_expectations"] != 0).collect();
+    let arguments = [
+        "run",
+        "quorum",
+        "--set",
+        "network.loss=3%",
+        "--seeds",
+        "1..200",
+    ];
+    let rows = objects(&String::from_utf8_lossy(
+        &output(&[&arguments, &["--json"]]).stdout,
+    ));
+    let failed: Vec<&Value> = rows
+        .iter()
+        .filter(|row| row["failed_expectations"] != 0)
+        .collect();
     assert!((5..100).contains(&failed.len()), "{}", failed.len());
     let run = output(&[&arguments]);
     let text = String::from_utf8_lossy(&run.stdout);
-    let line = text.lines().find(|line| line.contains("checks")).expect("a line");
-    let numbers: Vec<&str> = line.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
-    assert_eq!(numbers, [&failed.len().to_string(), "200", &failed[0]["seed"].to_string()]);
+    let line = text
+        .lines()
+        .find(|line| line.contains("checks"))
+        .expect("a line");
+    let numbers: Vec<&str> = line
+        .split(|c: char| !c.is_ascii_digit())
+        .filter(|it| !it.is_empty())
+        .collect();
+    assert_eq!(
+        numbers,
+        [
+            &failed.len().to_string(),
+            "200",
+            &failed[0]["seed"].to_string()
+        ]
+    );
     assert_eq!(run.status.code(), Some(1));
     printed(&[&["sweep"], &arguments[1..]]);
 }
 
 #[test]
 fn systems_with_different_protocols_can_be_compared() {
-    let arguments =
-        ["sweep", "tests/cases/replica-cure.yaml", "--over", "system=postgres,redis,cassandra,mongodb"];
-    let rows = objects(&printed(&[&arguments, &["--seeds", "1..1", "--format", "jsonl"]]));
+    let arguments = [
+        "sweep",
+        "tests/cases/replica-cure.yaml",
+        "--over",
+        "system=postgres,redis,cassandra,mongodb",
+    ];
+    let rows = objects(&printed(&[
+        &arguments,
+        &["--seeds", "1..1", "--format", "jsonl"],
+    ]));
     // Only MongoDB waits for a majority, and reads from its primary.
     assert_eq!(
-        rows.iter().map(|row| row["stale_reads"].as_u64()).collect::<Vec<_>>(),
+        rows.iter()
+            .map(|row| row["stale_reads"].as_u64())
+            .collect::<Vec<_>>(),
         [1, 1, 1, 0].map(Some)
     );
 }
 
 #[test]
-fn a_table_over_systems_names_the_settings_that_a_system_lacks_and_redis_clients_find_their_primary() {
-    let workload = ["--set", "script=[]", "--set", "expect=[]", "--set", "workload={stop: 40}"];
-    let arguments =
-        ["sweep", "postgres-saved-profile", "--over", "system=postgres,mariadb,redis", "--seeds", "1..3"];
+fn a_table_over_systems_names_the_settings_that_a_system_lacks_and_redis_clients_find_their_primary()
+ {
+    let workload = [
+        "--set",
+        "script=[]",
+        "--set",
+        "expect=[]",
+        "--set",
+        "workload={stop: 40}",
+    ];
+    let arguments = [
+        "sweep",
+        "postgres-saved-profile",
+        "--over",
+        "system=postgres,mariadb,redis",
+        "--seeds",
+        "1..3",
+    ];
     let table = printed(&[&arguments, &workload]);
-    let caveats: Vec<&str> = table.lines().filter(|line| line.contains("`apply`")).collect();
-    assert!(matches!(caveats[..], [only] if only.contains("redis")), "{table}");
+    let caveats: Vec<&str> = table
+        .lines()
+        .filter(|line| line.contains("`apply`"))
+        .collect();
+    assert!(
+        matches!(caveats[..], [only] if only.contains("redis")),
+        "{table}"
+    );
     for row in objects(&printed(&[&arguments, &workload, &["--format", "jsonl"]])) {
-        assert!(row["refused"] == 0 && (row["system"] == "redis" || row["stale_reads"] != 0), "{row}");
+        assert!(
+            row["refused"] == 0 && (row["system"] == "redis" || row["stale_reads"] != 0),
+            "{row}"
+        );
     }
 }
 
@@ -180,16 +288,32 @@ fn threads_with_presets_of_their_own_play_the_same_runs() {
 
 #[test]
 fn a_tilde_stands_for_the_default_and_quotes_keep_a_comma() {
-    let axes = ["--over", "network.latency=~,80ms", "--over", "title=\"a, b\""];
-    let mut rows = objects(&printed(&[&["sweep", "quorum", "--seeds", "1..1", "--format", "jsonl"], &axes]));
+    let axes = [
+        "--over",
+        "network.latency=~,80ms",
+        "--over",
+        "title=\"a, b\"",
+    ];
+    let mut rows = objects(&printed(&[
+        &["sweep", "quorum", "--seeds", "1..1", "--format", "jsonl"],
+        &axes,
+    ]));
     rows[1]["network.latency"] = "~".into();
-    assert_eq!((rows.len(), &rows[0], &rows[0]["slowest_read_ms"]), (2, &rows[1], &160.0.into()));
+    assert_eq!(
+        (rows.len(), &rows[0], &rows[0]["slowest_read_ms"]),
+        (2, &rows[1], &160.0.into())
+    );
 }
 
 #[test]
 fn wrong_usage_is_refused_with_2_and_names_the_mistake() {
-    let many =
-        format!("seed_of_nothing={}", (0..1_001).map(|it| it.to_string()).collect::<Vec<_>>().join(","));
+    let many = format!(
+        "seed_of_nothing={}",
+        (0..1_001)
+            .map(|it| it.to_string())
+            .collect::<Vec<_>>()
+            .join(",")
+    );
     for (arguments, named) in [
         (&["--seeds", "1000"][..], "FIRST..LAST"),
         (&["--seeds", "9..1"], "1..9"),
@@ -204,9 +328,15 @@ fn wrong_usage_is_refused_with_2_and_names_the_mistake() {
         (&["--over", "network.los=1%"], "loss"),
         (&["--over", &many], "1,000"),
         (&["--threads", "0"], "--threads"),
-        (&["--shard", "1/2", "--out", "never-made", "--format", "csv"], "merge"),
+        (
+            &["--shard", "1/2", "--out", "never-made", "--format", "csv"],
+            "merge",
+        ),
     ] {
         let (code, message) = failure(&[&["sweep", "quorum"], arguments]);
-        assert!(code == Some(2) && message.contains(named), "{arguments:?}: {code:?} {message}");
+        assert!(
+            code == Some(2) && message.contains(named),
+            "{arguments:?}: {code:?} {message}"
+        );
     }
 }

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, HealTarget, KeyOperation,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, HealTarget,
+        KeyOperation,
     },
     base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime},
     data::{CausalOrder, Value},
@@ -14,7 +15,11 @@ use laggard::{
 };
 
 fn write(at: u16, value: &str) -> Command {
-    let act = KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None };
+    let act = KeyOperation::Write {
+        value: Value::text(value),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     Command::Submit(ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(at)),
@@ -27,7 +32,11 @@ fn write(at: u16, value: &str) -> Command {
 
 fn held(timeline: &Timeline, node: u16) -> String {
     let held = timeline.simulation().held(NodeId(node), KeyId(0));
-    held.versions().iter().map(|version| version.value.to_string()).collect::<Vec<_>>().join("+")
+    held.versions()
+        .iter()
+        .map(|version| version.value.to_string())
+        .collect::<Vec<_>>()
+        .join("+")
 }
 
 fn split_brain() -> Timeline {
@@ -41,11 +50,20 @@ fn split_brain() -> Timeline {
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let groups = vec![vec![NodeId(0), NodeId(1)], vec![NodeId(2)]];
-    let mut give = |command| timeline.apply(command, CommandSource::Program).expect("accepted");
-    give(Command::Partition { name: None, shape: PartitionShape::Groups(groups) });
+    let mut give = |command| {
+        timeline
+            .apply(command, CommandSource::Program)
+            .expect("accepted");
+    };
+    give(Command::Partition {
+        name: None,
+        shape: PartitionShape::Groups(groups),
+    });
     give(write(0, "jam"));
     timeline.advance_to(SimTime(10_000_000));
-    timeline.apply(write(2, "fig"), CommandSource::Program).expect("accepted");
+    timeline
+        .apply(write(2, "fig"), CommandSource::Program)
+        .expect("accepted");
     timeline
 }
 
@@ -53,16 +71,28 @@ fn split_brain() -> Timeline {
 fn last_write_wins_loses_an_acknowledged_write_across_a_cut() {
     let mut timeline = split_brain();
     timeline.advance_to(SimTime(300_000_000));
-    assert_eq!([held(&timeline, 0), held(&timeline, 1), held(&timeline, 2)], ["jam", "jam", "fig"]);
+    assert_eq!(
+        [held(&timeline, 0), held(&timeline, 1), held(&timeline, 2)],
+        ["jam", "jam", "fig"]
+    );
     assert!(!timeline.simulation().converged());
-    assert!(timeline.simulation().settled(), "behind the partition nothing can change any more");
-    assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 0, "nothing is lost yet");
+    assert!(
+        timeline.simulation().settled(),
+        "behind the partition nothing can change any more"
+    );
+    assert_eq!(
+        timeline.ledger().lost_writes(timeline.simulation()),
+        0,
+        "nothing is lost yet"
+    );
     assert!(
         timeline.simulation().partitions().active()[0].dropped >= 3,
         "messages die at the partition and are counted"
     );
 
-    timeline.apply(Command::Heal(HealTarget::All), CommandSource::Program).unwrap();
+    timeline
+        .apply(Command::Heal(HealTarget::All), CommandSource::Program)
+        .unwrap();
     timeline.advance_to(SimTime(5_000_000_000));
     assert!(timeline.simulation().converged());
     assert_eq!(held(&timeline, 0), "fig");
@@ -71,7 +101,10 @@ fn last_write_wins_loses_an_acknowledged_write_across_a_cut() {
     assert_eq!(losses[0].value, "jam");
     let (winner, relation, _) = losses[0].dropped_for.unwrap();
     assert_eq!(relation, CausalOrder::Concurrent);
-    assert_eq!(timeline.ledger().find(winner).unwrap().version.value, Value::text("fig"));
+    assert_eq!(
+        timeline.ledger().find(winner).unwrap().version.value,
+        Value::text("fig")
+    );
 }
 
 #[test]
@@ -83,12 +116,21 @@ fn the_run_can_be_rewound_and_branched_and_nothing_is_lost() {
     timeline.seek(RunPosition::default());
     assert_eq!(held(&timeline, 0), "tea");
     timeline.seek(end);
-    assert_eq!(timeline.journal().facts().cloned().collect::<Vec<_>>(), facts, "replay is exact");
+    assert_eq!(
+        timeline.journal().facts().cloned().collect::<Vec<_>>(),
+        facts,
+        "replay is exact"
+    );
     while timeline.step_back().is_ok() {}
     assert_eq!(timeline.position(), RunPosition::default());
-    timeline.apply(write(1, "egg"), CommandSource::Program).unwrap();
+    timeline
+        .apply(write(1, "egg"), CommandSource::Program)
+        .unwrap();
     assert_eq!(timeline.branches().len(), 1);
     timeline.switch(0).unwrap();
     assert_eq!(timeline.position(), end);
-    assert_eq!(timeline.journal().facts().cloned().collect::<Vec<_>>(), facts);
+    assert_eq!(
+        timeline.journal().facts().cloned().collect::<Vec<_>>(),
+        facts
+    );
 }

@@ -42,7 +42,9 @@ fn mutant(number: u64) -> String {
     let mut draws = Seed(number).stream(RandomPurpose::Prediction, [0, 0]);
     let names: Vec<&str> = builtin_presets().map(|(name, _)| name).collect();
     let pool: Vec<&str> = POOL.split_whitespace().collect();
-    let mut text = builtin_text(names[below(&mut draws, names.len())]).expect("a preset").to_owned();
+    let mut text = builtin_text(names[below(&mut draws, names.len())])
+        .expect("a preset")
+        .to_owned();
     for _ in 0..=below(&mut draws, 4) {
         let mut lines: Vec<&str> = text.lines().collect();
         let line = below(&mut draws, lines.len());
@@ -51,7 +53,10 @@ fn mutant(number: u64) -> String {
             1 => lines.insert(line, lines[line]),
             _ => {
                 let is_part = |c: char| c.is_alphanumeric() || "%.+-/".contains(c);
-                let words: Vec<&str> = text.split(|c| !is_part(c)).filter(|word| !word.is_empty()).collect();
+                let words: Vec<&str> = text
+                    .split(|c| !is_part(c))
+                    .filter(|word| !word.is_empty())
+                    .collect();
                 let old = words[below(&mut draws, words.len())];
                 let from = old.as_ptr() as usize - text.as_ptr() as usize;
                 let (before, after) = (&text[..from], &text[from + old.len()..]);
@@ -78,18 +83,32 @@ struct Played {
 
 fn play(number: u64) -> Played {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.args(["check", "-"]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+    command
+        .args(["check", "-"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped());
     let mut child = command.spawn().expect("a program");
-    child.stdin.take().expect("a pipe").write_all(mutant(number).as_bytes()).expect("it reads");
+    child
+        .stdin
+        .take()
+        .expect("a pipe")
+        .write_all(mutant(number).as_bytes())
+        .expect("it reads");
     let errors = child.stderr.take().expect("a pipe");
     let errors = thread::spawn(move || io::read_to_string(errors).expect("UTF-8"));
     let process = child.id();
-    let about = |file: &str| fs::read_to_string(format!("/proc/{process}/{file}")).unwrap_or_default();
+    let about =
+        |file: &str| fs::read_to_string(format!("/proc/{process}/{file}")).unwrap_or_default();
     let (mut time, mut memory) = (0.0, 0);
     let exit = loop {
         let (status, stat) = (about("status"), about("stat"));
-        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.trim().split(' ').next());
-        memory = peak.and_then(|peak| peak.parse().ok()).map_or(memory, |peak: u64| peak / 1_000);
+        let peak = status
+            .lines()
+            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().split(' ').next());
+        memory = peak
+            .and_then(|peak| peak.parse().ok())
+            .map_or(memory, |peak: u64| peak / 1_000);
         let ticks = stat.split(' ').nth(13).and_then(|ticks| ticks.parse().ok());
         time = ticks.map_or(time, |ticks: f64| ticks / 100.0);
         if let Some(exit) = child.try_wait().expect("a child") {
@@ -97,13 +116,25 @@ fn play(number: u64) -> Played {
         }
         thread::sleep(Duration::from_millis(5));
     };
-    Played { number, exit, errors: errors.join().expect("no panic"), time, memory }
+    Played {
+        number,
+        exit,
+        errors: errors.join().expect("no panic"),
+        time,
+        memory,
+    }
 }
 
 #[test]
-#[expect(clippy::print_stdout, reason = "who plays thousands wants to know which took longest")]
+#[expect(
+    clippy::print_stdout,
+    reason = "who plays thousands wants to know which took longest"
+)]
 fn whatever_comes_of_a_preset_is_refused_or_judged() {
-    if let Some(number) = env::var("MUTANT").ok().and_then(|number| number.parse().ok()) {
+    if let Some(number) = env::var("MUTANT")
+        .ok()
+        .and_then(|number| number.parse().ok())
+    {
         let _ = writeln!(io::stderr(), "{}{:?}", mutant(number), play(number));
         return;
     }
@@ -112,13 +143,19 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
             scope.spawn(|| {
-                while let Some(number) = Some(next.fetch_add(1, Ordering::Relaxed)).filter(|it| *it < count) {
+                while let Some(number) =
+                    Some(next.fetch_add(1, Ordering::Relaxed)).filter(|it| *it < count)
+                {
                     let new = play(number);
-                    let has_reason =
-                        !new.errors.contains("panicked") && !new.errors.contains("this cannot be read");
+                    let has_reason = !new.errors.contains("panicked")
+                        && !new.errors.contains("this cannot be read");
                     let is_fine = matches!(new.exit, Some(0..=3)) && has_reason;
                     assert!(is_fine, "MUTANT={number} shows it\n{new:?}");
-                    assert!(new.memory <= MOST_MEMORY, "MUTANT={number} takes {} MB", new.memory);
+                    assert!(
+                        new.memory <= MOST_MEMORY,
+                        "MUTANT={number} takes {} MB",
+                        new.memory
+                    );
                     played.lock().expect("no panic").push(new);
                 }
             });
@@ -128,7 +165,13 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
     played.sort_by(|a, b| b.time.total_cmp(&a.time));
     let refused = played.iter().filter(|it| it.exit == Some(2)).count();
     println!("{refused} of {count} were refused; those that took longest:");
-    for Played { number, time, memory, .. } in played.iter().take(10) {
+    for Played {
+        number,
+        time,
+        memory,
+        ..
+    } in played.iter().take(10)
+    {
         println!("MUTANT={number}: {time:.1} s, {memory} MB");
     }
 }

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget,
-        KeyOperation, NodeFault, NodeStatus, SessionGuarantee, SettingChange, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
+        HealTarget, KeyOperation, NodeFault, NodeStatus, SessionGuarantee, SettingChange,
+        WorkloadSwitch,
     },
     base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, describe_skew},
     data::{Timestamp, Value},
@@ -31,7 +32,14 @@ fn ask(at: NodeId, act: KeyOperation) -> Command {
 }
 
 fn stamped(at: NodeId, value: Value, stamp: Option<i64>) -> Command {
-    ask(at, KeyOperation::Write { value, context: CausalContext::Last, stamp: stamp.map(Timestamp::at) })
+    ask(
+        at,
+        KeyOperation::Write {
+            value,
+            context: CausalContext::Last,
+            stamp: stamp.map(Timestamp::at),
+        },
+    )
 }
 
 fn write(at: NodeId, value: &str) -> Command {
@@ -43,7 +51,10 @@ fn read(at: NodeId) -> Command {
 }
 
 fn level(level: ConsistencyLevel) -> [Command; 2] {
-    [Command::Set(SettingChange::WriteLevel(level)), Command::Set(SettingChange::ReadLevel(level))]
+    [
+        Command::Set(SettingChange::WriteLevel(level)),
+        Command::Set(SettingChange::ReadLevel(level)),
+    ]
 }
 
 fn three() -> Scenario {
@@ -79,12 +90,22 @@ fn told(
     for (gap, command) in commands {
         now += gap * 1_000_000;
         timeline.advance_to(SimTime(now));
-        timeline.apply(command, CommandSource::Program).expect("accepted");
+        timeline
+            .apply(command, CommandSource::Program)
+            .expect("accepted");
     }
     timeline.advance_to(SimTime(now + 2_500_000_000));
-    let narrator = Narrator { timeline: &timeline };
-    let lines = timeline.journal().facts().filter_map(|fact| narrator.line(fact));
-    lines.filter(|line| marks.contains(&line.category)).map(|line| line.text).collect()
+    let narrator = Narrator {
+        timeline: &timeline,
+    };
+    let lines = timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| narrator.line(fact));
+    lines
+        .filter(|line| marks.contains(&line.category))
+        .map(|line| line.text)
+        .collect()
 }
 
 fn at_once(commands: impl IntoIterator<Item = Command>) -> Vec<(u64, Command)> {
@@ -97,7 +118,11 @@ fn a_write_and_its_acknowledgement() {
     let lines = told(
         three(),
         at_once([quorum, write(A, "jam")]),
-        &[EventCategory::Write, EventCategory::Stored, EventCategory::Acknowledged],
+        &[
+            EventCategory::Write,
+            EventCategory::Stored,
+            EventCategory::Acknowledged,
+        ],
     );
     let expected = [
         "alice wrote x=jam (w1) at ams",
@@ -110,13 +135,28 @@ fn a_write_and_its_acknowledgement() {
 
 #[test]
 fn a_write_acknowledged_at_once_needs_no_second_line() {
-    assert_eq!(told(three(), at_once([write(A, "jam")]), &[EventCategory::Acknowledged]), [""; 0]);
+    assert_eq!(
+        told(
+            three(),
+            at_once([write(A, "jam")]),
+            &[EventCategory::Acknowledged]
+        ),
+        [""; 0]
+    );
 }
 
 #[test]
 fn a_delete() {
     let commands = [(0, stamped(A, Value::Tombstone, None)), (200, read(C))];
-    let lines = told(three(), commands, &[EventCategory::Write, EventCategory::Stored, EventCategory::Read]);
+    let lines = told(
+        three(),
+        commands,
+        &[
+            EventCategory::Write,
+            EventCategory::Stored,
+            EventCategory::Read,
+        ],
+    );
     let expected = [
         "alice deleted x (w1) at ams",
         "lon has x=(deleted) (w1)",
@@ -128,10 +168,22 @@ fn a_delete() {
 
 #[test]
 fn reads_fresh_and_stale() {
-    let commands = [(0, read(C)), (0, write(A, "jam")), (10, read(C)), (100, read(C))];
-    let lines = told(three(), commands, &[EventCategory::Read, EventCategory::StaleRead]);
-    let expected =
-        ["alice read tea at nyc", "alice read tea at nyc  STALE: 1 version behind", "alice read jam at nyc"];
+    let commands = [
+        (0, read(C)),
+        (0, write(A, "jam")),
+        (10, read(C)),
+        (100, read(C)),
+    ];
+    let lines = told(
+        three(),
+        commands,
+        &[EventCategory::Read, EventCategory::StaleRead],
+    );
+    let expected = [
+        "alice read tea at nyc",
+        "alice read tea at nyc  STALE: 1 version behind",
+        "alice read jam at nyc",
+    ];
     assert_eq!(lines, expected);
     let commands = [(0, write(A, "jam")), (10, write(A, "fig")), (10, read(C))];
     assert_eq!(
@@ -139,7 +191,10 @@ fn reads_fresh_and_stale() {
         ["alice read tea at nyc  STALE: 2 versions behind"]
     );
     let nothing = Scenario::with_replicas(1);
-    assert_eq!(told(nothing, at_once([read(A)]), &[EventCategory::Read]), ["you read nothing at n1"]);
+    assert_eq!(
+        told(nothing, at_once([read(A)]), &[EventCategory::Read]),
+        ["you read nothing at n1"]
+    );
 }
 
 #[test]
@@ -161,7 +216,10 @@ fn of_two_concurrent_writes_each_replica_says_which_it_dropped() {
 #[test]
 fn equal_stamps_are_called_equal() {
     let stamp = Some(1);
-    let commands = [(0, stamped(A, Value::text("jam"), stamp)), (10, stamped(C, Value::text("fig"), stamp))];
+    let commands = [
+        (0, stamped(A, Value::text("jam"), stamp)),
+        (10, stamped(C, Value::text("fig"), stamp)),
+    ];
     let lines = told(three(), commands, &[EventCategory::Dropped]);
     assert_eq!(
         lines[0],
@@ -171,11 +229,15 @@ fn equal_stamps_are_called_equal() {
 
 #[test]
 fn a_write_that_loses_to_what_it_was_written_after_says_so() {
-    let behind = Command::Skew { node: A, offset: -5_000_000_000 };
+    let behind = Command::Skew {
+        node: A,
+        offset: -5_000_000_000,
+    };
     let commands = [(0, write(C, "tea")), (200, behind), (0, write(A, "jam"))];
     let lines = told(three(), commands, &[EventCategory::Dropped]);
     let why = "it came later, but its stamp is older";
-    let expected = ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (w1), dropped jam (w2): {why}"));
+    let expected =
+        ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (w1), dropped jam (w2): {why}"));
     assert_eq!(lines, expected);
 }
 
@@ -183,25 +245,58 @@ fn a_write_that_loses_to_what_it_was_written_after_says_so() {
 fn messages_die_at_partitions_at_replicas_that_are_down_and_on_the_way() {
     let loss = LinkChange::Loss(Probability::ALWAYS);
     let commands = [
-        Command::SetLink { scope: LinkSelector::OneWay { from: A, to: B }, change: loss },
+        Command::SetLink {
+            scope: LinkSelector::OneWay { from: A, to: B },
+            change: loss,
+        },
         write(A, "jam"),
         Command::Fault(NodeFault::Crash, C),
     ];
     assert_eq!(
         told(three(), at_once(commands), &[EventCategory::Died]),
-        ["ams→lon jam (w1): the link lost it", "ams→nyc jam (w1): nyc is down"]
+        [
+            "ams→lon jam (w1): the link lost it",
+            "ams→nyc jam (w1): nyc is down"
+        ]
     );
     let [quorum, _] = level(ConsistencyLevel::Quorum);
-    let isolate = Command::Partition { name: None, shape: PartitionShape::Isolate(A) };
-    let lines = told(three(), [(0, quorum), (0, write(A, "jam")), (100, isolate)], &[EventCategory::Died]);
-    assert_eq!(lines, ["lon→ams ack: partition 1 stopped it", "nyc→ams ack: partition 1 stopped it"]);
+    let isolate = Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(A),
+    };
+    let lines = told(
+        three(),
+        [(0, quorum), (0, write(A, "jam")), (100, isolate)],
+        &[EventCategory::Died],
+    );
+    assert_eq!(
+        lines,
+        [
+            "lon→ams ack: partition 1 stopped it",
+            "nyc→ams ack: partition 1 stopped it"
+        ]
+    );
 }
 
 #[test]
 fn gossip_that_died_is_told_of_where_it_would_have_taught_something() {
-    let isolate = Command::Partition { name: None, shape: PartitionShape::Isolate(C) };
-    assert_eq!(told(gossiping(), at_once([isolate.clone()]), &[EventCategory::Died]), [""; 0]);
-    let mut lines = told(gossiping(), at_once([isolate, write(A, "jam")]), &[EventCategory::Died]);
+    let isolate = Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(C),
+    };
+    assert_eq!(
+        told(
+            gossiping(),
+            at_once([isolate.clone()]),
+            &[EventCategory::Died]
+        ),
+        [""; 0]
+    );
+    let mut lines = told(
+        gossiping(),
+        at_once([isolate, write(A, "jam")]),
+        &[EventCategory::Died],
+    );
     assert_eq!(lines[0], "ams→nyc jam (w1): partition 1 stopped it");
     lines.sort_unstable();
     lines.dedup();
@@ -219,7 +314,12 @@ fn failures_say_what_is_certain_and_what_is_not() {
         told(scenario, commands, &[EventCategory::Failed])
     };
     let [write_all, read_all] = level(ConsistencyLevel::All);
-    let down = [Command::Fault(NodeFault::Crash, C), write_all.clone(), write(A, "jam"), write(C, "fig")];
+    let down = [
+        Command::Fault(NodeFault::Crash, C),
+        write_all.clone(),
+        write(A, "jam"),
+        write(C, "fig"),
+    ];
     assert_eq!(
         fails(three(), at_once(down)),
         [
@@ -227,8 +327,13 @@ fn failures_say_what_is_certain_and_what_is_not() {
             "write by alice at nyc failed: nyc is down; nothing was done",
         ]
     );
-    let silent =
-        [Command::Fault(NodeFault::Freeze, C), write_all.clone(), read_all, write(A, "jam"), read(B)];
+    let silent = [
+        Command::Fault(NodeFault::Freeze, C),
+        write_all.clone(),
+        read_all,
+        write(A, "jam"),
+        read(B),
+    ];
     assert_eq!(
         fails(three(), at_once(silent)),
         [
@@ -236,7 +341,11 @@ fn failures_say_what_is_certain_and_what_is_not() {
             "read by alice at lon failed: TIMEOUT, lon had 2 of 3 answers in time",
         ]
     );
-    let crash = vec![(0, write_all), (0, write(A, "jam")), (10, Command::Fault(NodeFault::Crash, A))];
+    let crash = vec![
+        (0, write_all),
+        (0, write(A, "jam")),
+        (10, Command::Fault(NodeFault::Crash, A)),
+    ];
     let text = "write by alice at ams failed: ams crashed before it answered; it may have happened";
     assert_eq!(fails(three(), crash), [text]);
     let mut faithful = three();
@@ -248,26 +357,59 @@ fn failures_say_what_is_certain_and_what_is_not() {
 #[test]
 fn partitions_say_what_they_separate() {
     let check = |name: Option<&str>, shape: PartitionShape, text: &str| {
-        let partition = Command::Partition { name: name.map(Into::into), shape };
+        let partition = Command::Partition {
+            name: name.map(Into::into),
+            shape,
+        };
         let healed = [partition.clone(), Command::Heal(HealTarget::All)];
-        assert_eq!(told(three(), at_once([partition]), &[EventCategory::Partition]), [text]);
+        assert_eq!(
+            told(three(), at_once([partition]), &[EventCategory::Partition]),
+            [text]
+        );
         assert_eq!(
             told(three(), at_once(healed), &[EventCategory::Partition]),
             [text],
             "also once it is healed"
         );
     };
-    check(None, PartitionShape::Groups(vec![vec![A, B], vec![C]]), "partition 1: {ams lon} | {nyc}");
-    check(None, PartitionShape::Groups(vec![vec![C]]), "partition 1: {nyc} | all others");
-    check(Some("atlantic"), PartitionShape::Isolate(C), "partition 1 (atlantic): nyc | all others");
-    check(None, PartitionShape::Link(A, C), "partition 1: the link ams–nyc");
-    check(None, PartitionShape::OneWay { from: A, to: C }, "partition 1: the way ams→nyc");
+    check(
+        None,
+        PartitionShape::Groups(vec![vec![A, B], vec![C]]),
+        "partition 1: {ams lon} | {nyc}",
+    );
+    check(
+        None,
+        PartitionShape::Groups(vec![vec![C]]),
+        "partition 1: {nyc} | all others",
+    );
+    check(
+        Some("atlantic"),
+        PartitionShape::Isolate(C),
+        "partition 1 (atlantic): nyc | all others",
+    );
+    check(
+        None,
+        PartitionShape::Link(A, C),
+        "partition 1: the link ams–nyc",
+    );
+    check(
+        None,
+        PartitionShape::OneWay { from: A, to: C },
+        "partition 1: the way ams→nyc",
+    );
 }
 
 #[test]
 fn a_heal_counts_what_died() {
-    let partition = Command::Partition { name: None, shape: PartitionShape::Isolate(C) };
-    let commands = [(0, partition), (0, write(A, "jam")), (100, Command::Heal(HealTarget::All))];
+    let partition = Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(C),
+    };
+    let commands = [
+        (0, partition),
+        (0, write(A, "jam")),
+        (100, Command::Heal(HealTarget::All)),
+    ];
     assert_eq!(
         told(three(), commands, &[EventCategory::Healed]),
         ["partition 1 healed; it had stopped 1 message"]
@@ -284,8 +426,20 @@ fn crashes_and_freezes() {
         (0, write(B, "fig")),
         (100, Command::Fault(NodeFault::Thaw, C)),
     ];
-    let lines = told(three(), commands, &NodeStatus::ALL.map(EventCategory::Stands));
-    assert_eq!(lines, ["lon crashed", "lon is up again", "nyc froze", "nyc thawed: 2 messages had waited"]);
+    let lines = told(
+        three(),
+        commands,
+        &NodeStatus::ALL.map(EventCategory::Stands),
+    );
+    assert_eq!(
+        lines,
+        [
+            "lon crashed",
+            "lon is up again",
+            "nyc froze",
+            "nyc thawed: 2 messages had waited"
+        ]
+    );
 }
 
 #[test]
@@ -299,24 +453,65 @@ fn knobs() {
         digest: laggard::action::DigestKind::Full,
     };
     let knobs = [
-        (Command::Skew { node: C, offset: 2_000_000_000 }, "clock of nyc 2s ahead"),
         (
-            all(LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(300)))),
+            Command::Skew {
+                node: C,
+                offset: 2_000_000_000,
+            },
+            "clock of nyc 2s ahead",
+        ),
+        (
+            all(LinkChange::Delay(LatencyDistribution::Fixed(
+                SimDuration::millis(300),
+            ))),
             "latency of all links: 300ms",
         ),
-        (link(LinkSelector::Between(A, C), LinkChange::Loss(Probability::percent(5))), "loss on ams–nyc: 5%"),
         (
-            link(LinkSelector::OneWay { from: A, to: C }, LinkChange::Duplicate(Probability::percent(1))),
+            link(
+                LinkSelector::Between(A, C),
+                LinkChange::Loss(Probability::percent(5)),
+            ),
+            "loss on ams–nyc: 5%",
+        ),
+        (
+            link(
+                LinkSelector::OneWay { from: A, to: C },
+                LinkChange::Duplicate(Probability::percent(1)),
+            ),
             "duplication on ams→nyc: 1%",
         ),
-        (all(LinkChange::Order(DeliveryOrder::Fifo)), "all links keep order"),
-        (all(LinkChange::Order(DeliveryOrder::Unordered)), "all links may reorder"),
-        (Command::Set(SettingChange::LatencyPercent(150)), "latency ×1.5"),
-        (Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum)), "write level QUORUM"),
-        (Command::Set(SettingChange::ReadLevel(ConsistencyLevel::Exactly(2))), "read level 2"),
-        (Command::Set(SettingChange::AntiEntropy(Some(gossip))), "anti-entropy every 250ms"),
-        (Command::Set(SettingChange::AntiEntropy(None)), "anti-entropy off"),
-        (Command::Set(SettingChange::Timeout(SimDuration::millis(800))), "timeout 800ms"),
+        (
+            all(LinkChange::Order(DeliveryOrder::Fifo)),
+            "all links keep order",
+        ),
+        (
+            all(LinkChange::Order(DeliveryOrder::Unordered)),
+            "all links may reorder",
+        ),
+        (
+            Command::Set(SettingChange::LatencyPercent(150)),
+            "latency ×1.5",
+        ),
+        (
+            Command::Set(SettingChange::WriteLevel(ConsistencyLevel::Quorum)),
+            "write level QUORUM",
+        ),
+        (
+            Command::Set(SettingChange::ReadLevel(ConsistencyLevel::Exactly(2))),
+            "read level 2",
+        ),
+        (
+            Command::Set(SettingChange::AntiEntropy(Some(gossip))),
+            "anti-entropy every 250ms",
+        ),
+        (
+            Command::Set(SettingChange::AntiEntropy(None)),
+            "anti-entropy off",
+        ),
+        (
+            Command::Set(SettingChange::Timeout(SimDuration::millis(800))),
+            "timeout 800ms",
+        ),
         (Command::Workload(WorkloadSwitch::Stop), "workload stopped"),
         (Command::Workload(WorkloadSwitch::Start), "workload started"),
         (Command::Workload(WorkloadSwitch::Stop), "workload stopped"),
@@ -332,9 +527,18 @@ fn knobs() {
         stop_at: None,
     });
     let (commands, expected): (Vec<Command>, Vec<&str>) = knobs.into_iter().unzip();
-    assert_eq!(told(scenario, at_once(commands), &[EventCategory::Knob]), expected);
-    assert_eq!([describe_skew(0), describe_skew(-300_000_000)], ["right", "300ms behind"]);
-    assert_eq!([ratio(100), ratio(25), ratio(1_005)], ["1", "0.25", "10.05"]);
+    assert_eq!(
+        told(scenario, at_once(commands), &[EventCategory::Knob]),
+        expected
+    );
+    assert_eq!(
+        [describe_skew(0), describe_skew(-300_000_000)],
+        ["right", "300ms behind"]
+    );
+    assert_eq!(
+        [ratio(100), ratio(25), ratio(1_005)],
+        ["1", "0.25", "10.05"]
+    );
 }
 
 #[test]
@@ -347,8 +551,11 @@ fn each_line_names_the_key_or_the_script_line_that_caused_it() {
         CommandSource::Program,
     ];
     for (cause, node) in causes.into_iter().zip([A, B, C, A]) {
-        let act =
-            KeyOperation::Write { value: Value::text("jam"), context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::text("jam"),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let level = Some(ConsistencyLevel::Quorum);
         let ask = ClientOperation {
             client: ClientId(0),
@@ -361,11 +568,24 @@ fn each_line_names_the_key_or_the_script_line_that_caused_it() {
         timeline.apply(Command::Submit(ask), cause).unwrap();
     }
     timeline.advance_to(SimTime(1_000_000_000));
-    let narrator = Narrator { timeline: &timeline };
-    let lines = timeline.journal().facts().filter_map(|fact| narrator.line(fact));
-    let asked =
-        lines.filter(|line| matches!(line.category, EventCategory::Write | EventCategory::Acknowledged));
-    let causes: Vec<String> =
-        asked.map(|line| line.cause.map_or("-".into(), |cause| cause.to_string())).collect();
-    assert_eq!(causes, ["w", "line 12", "script", "-", "w", "line 12", "script", "-"]);
+    let narrator = Narrator {
+        timeline: &timeline,
+    };
+    let lines = timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| narrator.line(fact));
+    let asked = lines.filter(|line| {
+        matches!(
+            line.category,
+            EventCategory::Write | EventCategory::Acknowledged
+        )
+    });
+    let causes: Vec<String> = asked
+        .map(|line| line.cause.map_or("-".into(), |cause| cause.to_string()))
+        .collect();
+    assert_eq!(
+        causes,
+        ["w", "line 12", "script", "-", "w", "line 12", "script", "-"]
+    );
 }

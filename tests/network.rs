@@ -24,16 +24,32 @@ fn is_inside(test: &str) -> bool {
     }
     let inside = |script: &str| {
         let mut command = Command::new("unshare");
-        command.args(["--user", "--map-root-user", "--net", "sh", "-c", script, "sh"]);
+        command.args([
+            "--user",
+            "--map-root-user",
+            "--net",
+            "sh",
+            "-c",
+            script,
+            "sh",
+        ]);
         command
     };
-    if !inside(NETWORK).output().is_ok_and(|made| made.status.success()) {
+    if !inside(NETWORK)
+        .output()
+        .is_ok_and(|made| made.status.success())
+    {
         eprintln!("skipped: no network of its own can be made here");
         return false;
     }
     let again = format!("{NETWORK} && exec \"$1\" --exact \"$2\" --nocapture");
     let program = env::current_exe().expect("the test");
-    let status = inside(&again).arg(program).arg(test).env(INSIDE, "1").status().expect("a run");
+    let status = inside(&again)
+        .arg(program)
+        .arg(test)
+        .env(INSIDE, "1")
+        .status()
+        .expect("a run");
     assert!(status.success(), "inside of its network");
     false
 }
@@ -57,10 +73,17 @@ impl Server {
         let mut lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
         let mut after = |mark: &str| {
             let line = lines.next().expect("a line").expect("text");
-            line.split_once(mark).unwrap_or_else(|| panic!("no {mark} in {line}")).1.to_owned()
+            line.split_once(mark)
+                .unwrap_or_else(|| panic!("no {mark} in {line}"))
+                .1
+                .to_owned()
         };
         let join = after(&format!("http://{ADDRESS}:8080/?code="));
-        Self { child, join, admin: after("admin code, for faults: ") }
+        Self {
+            child,
+            join,
+            admin: after("admin code, for faults: "),
+        }
     }
 }
 
@@ -74,7 +97,9 @@ impl Drop for Server {
 fn connect(ip: &str) -> TcpStream {
     let stream = TcpStream::connect((ip, 8080)).expect("a connection");
     // An answer that never comes fails the test.
-    stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a socket");
+    stream
+        .set_read_timeout(Some(Duration::from_secs(60)))
+        .expect("a socket");
     stream
 }
 
@@ -88,7 +113,10 @@ fn tell(ip: &str, text: &str) -> String {
 }
 
 fn ask(ip: &str, line: &str, more: &str) -> String {
-    tell(ip, &format!("{line} HTTP/1.1\r\nHost: {ip}:8080\r\nConnection: close\r\n{more}\r\n"))
+    tell(
+        ip,
+        &format!("{line} HTTP/1.1\r\nHost: {ip}:8080\r\nConnection: close\r\n{more}\r\n"),
+    )
 }
 
 fn status(answer: &str) -> &str {
@@ -107,22 +135,54 @@ fn who_comes_from_the_network_brings_a_code() {
         for (line, more, expected) in [
             (value.to_owned(), String::new(), "401"),
             (format!("{value}?code={join}"), String::new(), "200"),
-            (format!("{value}?code={}&level=one", join.to_lowercase()), String::new(), "200"),
+            (
+                format!("{value}?code={}&level=one", join.to_lowercase()),
+                String::new(),
+                "200",
+            ),
             (value.to_owned(), format!("Cookie: code={join}\r\n"), "200"),
-            (value.to_owned(), format!("Authorization: Bearer {join}\r\n"), "200"),
-            ("GET /state".into(), format!("Cookie: code={join}\r\n"), "403"),
-            ("GET /state".into(), format!("Cookie: code={admin}\r\n"), "200"),
+            (
+                value.to_owned(),
+                format!("Authorization: Bearer {join}\r\n"),
+                "200",
+            ),
+            (
+                "GET /state".into(),
+                format!("Cookie: code={join}\r\n"),
+                "403",
+            ),
+            (
+                "GET /state".into(),
+                format!("Cookie: code={admin}\r\n"),
+                "200",
+            ),
             (format!("POST /heal?code={join}"), String::new(), "403"),
-            (format!("{value}?code={join}"), "Origin: http://example.org\r\n".into(), "403"),
+            (
+                format!("{value}?code={join}"),
+                "Origin: http://example.org\r\n".into(),
+                "403",
+            ),
         ] {
-            assert_eq!(status(&ask(ip, &line, &more)), expected, "{ip} {line} {more}");
+            assert_eq!(
+                status(&ask(ip, &line, &more)),
+                expected,
+                "{ip} {line} {more}"
+            );
         }
-        assert_ne!(status(&ask(ip, "GET /", "")), "401", "the page asks for the code itself");
+        assert_ne!(
+            status(&ask(ip, "GET /", "")),
+            "401",
+            "the page asks for the code itself"
+        );
         let opened = ask(ip, &format!("{value}?code={join}"), "");
-        assert!(opened.contains(&format!("set-cookie: code={join}; ")), "{opened}");
+        assert!(
+            opened.contains(&format!("set-cookie: code={join}; ")),
+            "{opened}"
+        );
     }
     // A name of somebody else that leads here.
-    let rebound = format!("{value}?code={admin} HTTP/1.1\r\nHost: example.org\r\nConnection: close\r\n\r\n");
+    let rebound =
+        format!("{value}?code={admin} HTTP/1.1\r\nHost: example.org\r\nConnection: close\r\n\r\n");
     assert_eq!(status(&tell(ADDRESS, &rebound)), "403");
 }
 
@@ -135,32 +195,56 @@ fn who_asks_or_connects_too_much_is_told_and_others_are_answered() {
     // One answer after the other, until there is one of another kind.
     let mut answers = BufReader::new(connect(ADDRESS));
     let mut next = || {
-        answers.get_mut().write_all(b"GET /favicon.ico HTTP/1.1\r\nHost: localhost\r\n\r\n").expect("sent");
+        answers
+            .get_mut()
+            .write_all(b"GET /favicon.ico HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            .expect("sent");
         let mut head = String::new();
         while !head.ends_with("\r\n\r\n") {
             assert!(answers.read_line(&mut head).expect("a line") > 0, "{head}");
         }
-        let length = head.split_once("content-length: ").expect("a length").1.lines().next();
-        let length = length.and_then(|length| length.parse().ok()).expect("a number");
+        let length = head
+            .split_once("content-length: ")
+            .expect("a length")
+            .1
+            .lines()
+            .next();
+        let length = length
+            .and_then(|length| length.parse().ok())
+            .expect("a number");
         answers.read_exact(&mut vec![0; length]).expect("a body");
         head
     };
     let first = next();
-    let refused = (0..100_000).map(|_| next()).find(|head| status(head) != status(&first));
+    let refused = (0..100_000)
+        .map(|_| next())
+        .find(|head| status(head) != status(&first));
     let refused = refused.expect("it is too much");
-    assert!(status(&refused) == "429" && refused.contains("\r\nretry-after: 1\r\n"), "{refused}");
+    assert!(
+        status(&refused) == "429" && refused.contains("\r\nretry-after: 1\r\n"),
+        "{refused}"
+    );
 
     // Heads that never end take places, but only those of their address.
     let half = |_| {
         let mut stream = connect(ADDRESS);
-        stream.write_all(b"GET / HTTP/1.1\r\nHost: 192").expect("sent");
+        stream
+            .write_all(b"GET / HTTP/1.1\r\nHost: 192")
+            .expect("sent");
         stream
     };
     let _open: Vec<TcpStream> = (0..300).map(half).collect();
     let refused = ask(ADDRESS, "GET /", "");
-    assert!(status(&refused) == "503" && refused.contains("\r\nconnection: close\r\n"), "{refused}");
+    assert!(
+        status(&refused) == "503" && refused.contains("\r\nconnection: close\r\n"),
+        "{refused}"
+    );
     assert_eq!(
-        status(&ask("127.0.0.1", &format!("GET /kv/user123.profile?code={}", server.join), "")),
+        status(&ask(
+            "127.0.0.1",
+            &format!("GET /kv/user123.profile?code={}", server.join),
+            ""
+        )),
         "200"
     );
 }
@@ -176,7 +260,11 @@ fn what_nobody_should_send_is_answered_and_changes_nothing() {
     let long = format!("X-Long: {}\r\n", "x".repeat(100_000));
     for (line, more, expected) in [
         (put, format!("{code}Content-Length: 1000000000\r\n"), "413"),
-        (put, format!("{code}Transfer-Encoding: chunked\r\n\r\nnothing of a chunk\r\n"), "400"),
+        (
+            put,
+            format!("{code}Transfer-Encoding: chunked\r\n\r\nnothing of a chunk\r\n"),
+            "400",
+        ),
         ("GET /", long, "431"),
         ("GET /favicon.ico", code.clone(), "404"),
         ("OPTIONS /kv/user123.profile", code.clone(), "405"),
@@ -190,11 +278,14 @@ fn what_nobody_should_send_is_answered_and_changes_nothing() {
     }
     // A body without end: what is answered can be read although more was sent.
     let mut stream = connect(ADDRESS);
-    let head = format!("{put} HTTP/1.1\r\nHost: {ADDRESS}\r\n{code}Transfer-Encoding: chunked\r\n\r\n");
+    let head =
+        format!("{put} HTTP/1.1\r\nHost: {ADDRESS}\r\n{code}Transfer-Encoding: chunked\r\n\r\n");
     stream.write_all(head.as_bytes()).expect("sent");
     let chunk = format!("1000\r\n{}\r\n", "x".repeat(0x1000));
     for _ in 0..200 {
-        stream.write_all(chunk.as_bytes()).expect("the connection is not broken");
+        stream
+            .write_all(chunk.as_bytes())
+            .expect("the connection is not broken");
     }
     let mut answer = String::new();
     stream.read_to_string(&mut answer).expect("an answer");

@@ -11,8 +11,8 @@ use laggard::{
     base::{RunPosition, Seed, SimDuration},
     classroom::participants::{AnswerState, Classroom, ScreenSummary},
     lab::{
-        AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo, Snapshot,
-        StaleReadAction, outcome, spawn,
+        AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
+        Snapshot, StaleReadAction, outcome, spawn,
     },
     scenario::{PredictionChoice, Scenario, StepAction, builtin_presets, file::PhoneAccess},
     serve,
@@ -35,26 +35,50 @@ type Answer = (u16, String);
 
 impl Class {
     fn open(scenario: &Scenario, seed: Seed, names: &[&str]) -> Self {
-        let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let runtime = Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .expect("a runtime");
         let (listener, server) =
             serve::listen(SocketAddr::from(([127, 0, 0, 1], 0)), None, &[]).expect("a port");
         let address = listener.local_addr().expect("an address");
-        let codes = Some(AccessCodes { join: "CLASS".into(), admin: "ADMIN".into() });
-        let start =
-            LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Stopped };
+        let codes = Some(AccessCodes {
+            join: "CLASS".into(),
+            admin: "ADMIN".into(),
+        });
+        let start = LaboratoryOptions {
+            seed,
+            first_stale_read: StaleReadAction::Ignore,
+            clock: ClockState::Stopped,
+        };
         let handle = runtime.block_on(async { spawn(Arc::new(scenario.clone()), start).0 });
         let server = Arc::new(ServerInfo { codes, ..server });
         let classroom = Arc::new(Classroom::default());
-        runtime.spawn(serve::run((listener, server), handle.clone(), Arc::clone(&classroom)));
-        let mut class = Self { runtime, handle, address, classroom, phones: Vec::new() };
-        class.phones = names.iter().map(|name| (format!("@{name}"), class.join(name))).collect();
+        runtime.spawn(serve::run(
+            (listener, server),
+            handle.clone(),
+            Arc::clone(&classroom),
+        ));
+        let mut class = Self {
+            runtime,
+            handle,
+            address,
+            classroom,
+            phones: Vec::new(),
+        };
+        class.phones = names
+            .iter()
+            .map(|name| (format!("@{name}"), class.join(name)))
+            .collect();
         class
     }
 
     /// Gives the phone's cookie.
     fn join(&self, name: &str) -> String {
         let answer = self.send("POST /join", "", &format!(r#"{{"name": "{name}"}}"#));
-        let (_, cookie) = answer.split_once("set-cookie: ").unwrap_or_else(|| panic!("{answer}"));
+        let (_, cookie) = answer
+            .split_once("set-cookie: ")
+            .unwrap_or_else(|| panic!("{answer}"));
         cookie.split(';').next().unwrap_or_default().to_owned()
     }
 
@@ -71,13 +95,18 @@ impl Class {
             stream.write_all(text.as_bytes())?;
             stream.read_to_string(&mut answer).map(|_| answer)
         });
-        self.runtime.block_on(exchange).expect("no panic").expect("an answer")
+        self.runtime
+            .block_on(exchange)
+            .expect("no panic")
+            .expect("an answer")
     }
 
     /// Opens a phone's stream. Each call of the result waits for the next state.
     fn follow(&self, cookie: &str) -> impl FnMut() -> Value {
         let mut stream = TcpStream::connect(self.address).expect("a server");
-        stream.set_read_timeout(Some(Duration::from_secs(60))).expect("a socket");
+        stream
+            .set_read_timeout(Some(Duration::from_secs(60)))
+            .expect("a socket");
         write!(
             stream,
             "GET /class HTTP/1.1\r\nHost: {}\r\nCookie: code=CLASS; {cookie}\r\n\r\n",
@@ -90,17 +119,26 @@ impl Class {
             let next = self.runtime.spawn_blocking(move || {
                 let mut lines = lines.lock().expect("no panic");
                 // The server sends an empty comment after 15 s without a state.
-                let mut lines = lines.by_ref().map_while(Result::ok).take_while(|line| line != ":");
+                let mut lines = lines
+                    .by_ref()
+                    .map_while(Result::ok)
+                    .take_while(|line| line != ":");
                 lines.find_map(|line| serde_json::from_str(line.strip_prefix("data:")?).ok())
             });
-            self.runtime.block_on(next).expect("no panic").expect("a state")
+            self.runtime
+                .block_on(next)
+                .expect("no panic")
+                .expect("a state")
         }
     }
 
     fn ask(&self, request: &str, cookie: &str, body: &str) -> Answer {
         let answer = self.send(request, cookie, body);
         let (head, body) = answer.split_once("\r\n\r\n").expect("a head");
-        (head[9..12].parse().expect("a status"), body.trim().to_owned())
+        (
+            head[9..12].parse().expect("a status"),
+            body.trim().to_owned(),
+        )
     }
 
     fn request(&self, request: LaboratoryRequest) -> Arc<Snapshot> {
@@ -113,7 +151,12 @@ impl Class {
         self.request(LaboratoryRequest::RunScriptTo(step));
         let mut snapshots = self.handle.snapshots.clone();
         let is_there = |it: &Arc<Snapshot>| it.script.next >= step && it.replay_status.is_none();
-        Arc::clone(&self.runtime.block_on(snapshots.wait_for(is_there)).expect("an actor"))
+        Arc::clone(
+            &self
+                .runtime
+                .block_on(snapshots.wait_for(is_there))
+                .expect("an actor"),
+        )
     }
 
     /// Each phone reads and writes at each address, and so does somebody who has only the code.
@@ -129,10 +172,18 @@ impl Class {
             ];
             for (request, body) in requests {
                 let (status, answer) = self.ask(&request, cookie, body);
-                assert!(![401, 403, 500].contains(&status), "{request} {body}: {answer}");
+                assert!(
+                    ![401, 403, 500].contains(&status),
+                    "{request} {body}: {answer}"
+                );
             }
         }
-        for cookie in self.phones.first().into_iter().flat_map(|(_, cookie)| [cookie.as_str(), ""]) {
+        for cookie in self
+            .phones
+            .first()
+            .into_iter()
+            .flat_map(|(_, cookie)| [cookie.as_str(), ""])
+        {
             self.ask(&format!("GET /kv/{key}"), cookie, "");
             for (request, body) in [
                 (format!("PUT /kv/{key}"), "7"),
@@ -159,14 +210,33 @@ struct StepPicture {
 }
 
 fn picture(snapshot: &Snapshot) -> StepPicture {
-    let (script, told) = (&snapshot.script, &snapshot.scenario.script[..snapshot.script.next]);
-    let question = told.iter().rposition(|step| matches!(step.action, StepAction::Predict { .. }));
-    let held: Vec<_> = snapshot.view.replicas.iter().map(|replica| &replica.held).collect();
+    let (script, told) = (
+        &snapshot.script,
+        &snapshot.scenario.script[..snapshot.script.next],
+    );
+    let question = told
+        .iter()
+        .rposition(|step| matches!(step.action, StepAction::Predict { .. }));
+    let held: Vec<_> = snapshot
+        .view
+        .replicas
+        .iter()
+        .map(|replica| &replica.held)
+        .collect();
     StepPicture {
         position: snapshot.view.position,
         answer: question.and_then(|step| outcome(snapshot, step + 1)),
         claim: script.claim_result.as_ref().map(|(_, holds)| *holds),
-        rest: format!("{:?}", (&script.said, script.changed_by_user, snapshot.tally, held, &snapshot.events)),
+        rest: format!(
+            "{:?}",
+            (
+                &script.said,
+                script.changed_by_user,
+                snapshot.tally,
+                held,
+                &snapshot.events
+            )
+        ),
     }
 }
 
@@ -175,7 +245,11 @@ fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
     let class = Class::open(scenario, seed, names);
     for (_, cookie) in class.phones.iter().filter(|_| scenario.lesson.is_some()) {
         // Before the story, phones are clients of the run.
-        let level = if scenario.settings.sql().is_some() { "" } else { "level=one&" };
+        let level = if scenario.settings.sql().is_some() {
+            ""
+        } else {
+            "level=one&"
+        };
         let write = format!("PUT /kv/early?{level}at={}", scenario.replicas[0].name);
         assert_eq!(class.ask(&write, cookie, "7").0, 200, "{}", scenario.title);
     }
@@ -198,17 +272,30 @@ fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
 fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
     for (name, _) in builtin_presets() {
         let scenario = Scenario::find(name).expect("a preset");
-        if !scenario.script.iter().any(|step| matches!(step.action, StepAction::Predict { .. })) {
+        if !scenario
+            .script
+            .iter()
+            .any(|step| matches!(step.action, StepAction::Predict { .. }))
+        {
             continue;
         }
-        assert_eq!(scenario.phones, PhoneAccess::OwnKey, "{name} has a question");
+        assert_eq!(
+            scenario.phones,
+            PhoneAccess::OwnKey,
+            "{name} has a question"
+        );
         let other_seed = scenario.lesson.is_some().then_some(Seed(7));
         let classes = [&["ada", "ben", "cyn"][..], &["ada", "ben"]];
         for (seed, names) in [scenario.seed].into_iter().chain(other_seed).zip(classes) {
             let alone = tell(&scenario, seed, &[]);
-            for (step, (with_phones, alone)) in tell(&scenario, seed, names).iter().zip(&alone).enumerate() {
+            for (step, (with_phones, alone)) in
+                tell(&scenario, seed, names).iter().zip(&alone).enumerate()
+            {
                 assert_eq!(with_phones, alone, "{name}, {seed:?}, after step {step}");
-                assert!(seed != scenario.seed || with_phones.claim != Some(false), "{name}, step {step}");
+                assert!(
+                    seed != scenario.seed || with_phones.claim != Some(false),
+                    "{name}, step {step}"
+                );
             }
         }
     }
@@ -232,20 +319,35 @@ fn ok(body: &str) -> Answer {
 #[test]
 fn the_stream_of_a_phone_repeats_its_own_vote_and_no_other() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);
-    let choices = ['a', 'b'].map(|letter| PredictionChoice { letter, text: "blue".into() });
+    let choices = ['a', 'b'].map(|letter| PredictionChoice {
+        letter,
+        text: "blue".into(),
+    });
     class.classroom.ask(&"What?".into(), &choices);
     let (ada, ben) = (&class.phones[0].1, &class.phones[1].1);
     let (mut at_ada, mut at_ben) = (class.follow(ada), class.follow(ben));
     assert_eq!(
-        [at_ada()["question"]["vote"].take(), at_ben()["question"]["vote"].take()],
+        [
+            at_ada()["question"]["vote"].take(),
+            at_ben()["question"]["vote"].take()
+        ],
         [Value::Null, Value::Null]
     );
     for choice in [0, 1] {
-        assert_eq!(class.ask("POST /vote", ada, &format!(r#"{{"choice": {choice}}}"#)).0, 200);
+        assert_eq!(
+            class
+                .ask("POST /vote", ada, &format!(r#"{{"choice": {choice}}}"#))
+                .0,
+            200
+        );
         assert_eq!(at_ada()["question"]["vote"], choice);
     }
     class.classroom.withdraw();
-    assert_eq!(at_ben()["question"], Value::Null, "Ben's next state is the end of the question");
+    assert_eq!(
+        at_ben()["question"],
+        Value::Null,
+        "Ben's next state is the end of the question"
+    );
 }
 
 #[test]
@@ -254,9 +356,14 @@ fn a_phone_reads_what_the_replicas_on_the_screen_hold_while_the_clock_is_paused(
     let ada = &class.phones[0].1;
     class.run_to(1);
     assert_eq!(class.ask("GET /kv/color?level=all", ada, ""), ok("green"));
-    let read = || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
+    let read =
+        || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
     let reads = [read(), read()].map(|read| [read["at"].clone(), read["value"].clone()]);
-    assert_eq!(reads, [["lima", "blue"], ["oslo", "green"]], "the first read has repaired nothing");
+    assert_eq!(
+        reads,
+        [["lima", "blue"], ["oslo", "green"]],
+        "the first read has repaired nothing"
+    );
 }
 
 #[test]
@@ -275,14 +382,22 @@ fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() 
     class.request(LaboratoryRequest::Undo);
     assert_eq!(read("lima"), ok("red"));
     assert_eq!(class.ask("DELETE /join", ada, ""), ok("OK"));
-    assert_eq!(class.ask("GET /kv/@ada", &class.join("ada"), "").0, 404, "the next Ada has another key");
+    assert_eq!(
+        class.ask("GET /kv/@ada", &class.join("ada"), "").0,
+        404,
+        "the next Ada has another key"
+    );
 }
 
 #[test]
 fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_preset_lets_them() {
     for (phones, in_story) in [("own_key", 403), ("shared", 200)] {
         let class = Class::open(&story(phones), Seed(1), &["ada"]);
-        let write = || class.ask("PUT /kv/color?at=oslo", &class.phones[0].1, "red").0;
+        let write = || {
+            class
+                .ask("PUT /kv/color?at=oslo", &class.phones[0].1, "red")
+                .0
+        };
         assert_eq!(write(), 200);
         class.run_to(1);
         assert_eq!(write(), in_story);
@@ -296,13 +411,25 @@ fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_pre
 #[test]
 fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
     let text = "{title: T, cluster: {replicas: [oslo, lima]}, network: {latency: 1s}, data: {color: blue, size: big}}";
-    let class =
-        Class::open(&Scenario::from_text("keys", text.as_bytes()).expect("a preset"), Seed(1), &["ada"]);
+    let class = Class::open(
+        &Scenario::from_text("keys", text.as_bytes()).expect("a preset"),
+        Seed(1),
+        &["ada"],
+    );
     let ada = &class.phones[0].1;
-    let read = || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
-    let has_stale = || class.ask("GET /metrics?code=ADMIN", "", "").1.contains("stale{replica=\"lima\"} 1");
+    let read =
+        || serde_json::from_str::<Value>(&class.ask("POST /class", ada, "{}").1).expect("JSON");
+    let has_stale = || {
+        class
+            .ask("GET /metrics?code=ADMIN", "", "")
+            .1
+            .contains("stale{replica=\"lima\"} 1")
+    };
     assert_eq!(read()["value"], "blue");
-    class.classroom.show(ScreenSummary { key: "size".into(), ..ScreenSummary::default() });
+    class.classroom.show(ScreenSummary {
+        key: "size".into(),
+        ..ScreenSummary::default()
+    });
     assert_eq!((&read()["value"], has_stale()), (&"big".into(), false));
     assert_eq!(class.ask("PUT /kv/size?at=oslo", ada, "small"), ok("OK"));
     assert!(has_stale());
@@ -310,7 +437,11 @@ fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
 
 #[test]
 fn phones_use_up_no_action_of_a_goal() {
-    let class = Class::open(&Scenario::find("lesson-replicas").expect("a preset"), Seed(1), &["ada"]);
+    let class = Class::open(
+        &Scenario::find("lesson-replicas").expect("a preset"),
+        Seed(1),
+        &["ada"],
+    );
     class.request(LaboratoryRequest::Try);
     class.use_every_address("color");
     assert_eq!(class.request(LaboratoryRequest::Frame).commands, (0, 0));

@@ -44,8 +44,13 @@ fn first_position(scenario: &Arc<Scenario>) -> GamePosition {
 }
 
 fn session(scenario: Arc<Scenario>) -> GameSession {
-    let mut session =
-        GameSession::new(vec![NamedLevel { name: "one".into(), scenario }], GameProgress::default());
+    let mut session = GameSession::new(
+        vec![NamedLevel {
+            name: "one".into(),
+            scenario,
+        }],
+        GameProgress::default(),
+    );
     session.choose(GameChoice::Level(0));
     session.choose(GameChoice::Begin);
     session
@@ -53,7 +58,10 @@ fn session(scenario: Arc<Scenario>) -> GameSession {
 
 fn has_tone(session: &GameSession, tone: TextTone) -> bool {
     let page = session.page();
-    page.outcome.iter().chain(&page.text).any(|(own, _)| *own == tone)
+    page.outcome
+        .iter()
+        .chain(&page.text)
+        .any(|(own, _)| *own == tone)
 }
 
 #[test]
@@ -62,7 +70,10 @@ fn the_search_confirms_every_level() {
         let report = lab::run(&scenario, scenario.seed, |_, _| ());
         assert_eq!(report.exit_code(), 0, "{name}: {:?}", report.findings);
         let results = check_level(&scenario);
-        assert!(!results.is_empty() && results.iter().all(|it| it.verdict.holds()), "{name}: {results:?}");
+        assert!(
+            !results.is_empty() && results.iter().all(|it| it.verdict.holds()),
+            "{name}: {results:?}"
+        );
     }
 }
 
@@ -71,8 +82,15 @@ fn fewest_moves(session: &mut GameSession) -> Option<usize> {
     if has_tone(session, TextTone::Success) {
         return Some(0);
     }
-    let choices: Vec<GameChoice> = session.page().choices.iter().map(|(_, choice)| *choice).collect();
-    let turns = choices.into_iter().filter(|choice| matches!(choice, GameChoice::Pass | GameChoice::Move(_)));
+    let choices: Vec<GameChoice> = session
+        .page()
+        .choices
+        .iter()
+        .map(|(_, choice)| *choice)
+        .collect();
+    let turns = choices
+        .into_iter()
+        .filter(|choice| matches!(choice, GameChoice::Pass | GameChoice::Move(_)));
     let fewest = turns.filter_map(|choice| {
         session.choose(choice);
         let later = fewest_moves(session);
@@ -90,24 +108,46 @@ fn a_player_who_tries_everything_needs_as_many_moves_as_the_level_says() {
         assert_eq!(fewest_moves(&mut session), claimed, "{name}");
         // The screen's smaller budget is enough for each proof.
         session.choose(GameChoice::ClaimImpossible);
-        assert_eq!(has_tone(&session, TextTone::Success), claimed.is_none(), "{name}");
+        assert_eq!(
+            has_tone(&session, TextTone::Success),
+            claimed.is_none(),
+            "{name}"
+        );
     }
 }
 
 #[test]
 fn the_game_has_its_levels() {
     let levels = shipped();
-    let systems: BTreeSet<&str> =
-        levels.iter().filter_map(|it| Some(it.scenario.system?.profile().name)).collect();
-    let is_unwinnable =
-        |it: &&NamedLevel| it.scenario.level.as_ref().is_some_and(|level| level.least_moves.is_none());
+    let systems: BTreeSet<&str> = levels
+        .iter()
+        .filter_map(|it| Some(it.scenario.system?.profile().name))
+        .collect();
+    let is_unwinnable = |it: &&NamedLevel| {
+        it.scenario
+            .level
+            .as_ref()
+            .is_some_and(|level| level.least_moves.is_none())
+    };
     assert!(levels.len() >= 14 && levels.iter().filter(is_unwinnable).count() >= 2);
-    assert!(["postgres", "redis", "cassandra"].iter().all(|name| systems.contains(name)), "{systems:?}");
-    let folder =
-        fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("presets/levels")).expect("a folder");
-    let files: BTreeSet<String> =
-        folder.flatten().map(|file| file.file_name().to_string_lossy().into_owned()).collect();
-    assert_eq!(files, builtin_level_names().map(|name| format!("{name}.yaml")).collect());
+    assert!(
+        ["postgres", "redis", "cassandra"]
+            .iter()
+            .all(|name| systems.contains(name)),
+        "{systems:?}"
+    );
+    let folder = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("presets/levels"))
+        .expect("a folder");
+    let files: BTreeSet<String> = folder
+        .flatten()
+        .map(|file| file.file_name().to_string_lossy().into_owned())
+        .collect();
+    assert_eq!(
+        files,
+        builtin_level_names()
+            .map(|name| format!("{name}.yaml"))
+            .collect()
+    );
 }
 
 #[test]
@@ -121,23 +161,36 @@ fn the_search_plays_as_many_games_as_one_counts_by_hand() {
         ("moves: 1, allow: [partition], turns: [story]", 7, 2),
         ("moves: 1, allow: [cut], turns: [data]", 7, 2),
         // The copy reaches c after 200 ms: only a partition of 150 ms from the second or third turn covers that.
-        ("moves: 1, allow: [{do: partition, at: [c], for: 150ms}]", 5, 2),
+        (
+            "moves: 1, allow: [{do: partition, at: [c], for: 150ms}]",
+            5,
+            2,
+        ),
         ("moves: 1, allow: [{do: delay, by: 500ms}]", 3, 0),
-        ("moves: 2, allow: [{do: delay, by: 500ms}], turns: [data]", 6, 1),
+        (
+            "moves: 2, allow: [{do: delay, by: 500ms}], turns: [data]",
+            6,
+            1,
+        ),
         // Only a write that has not been sent yet travels slowly.
         ("moves: 1, allow: [{do: slow, at: [c]}]", 5, 1),
     ] {
-        let text =
-            solution_text(&preset(&small_level(&format!("least: 1, {STALE}, {play}")))).expect("a level");
+        let text = solution_text(&preset(&small_level(&format!("least: 1, {STALE}, {play}"))))
+            .expect("a level");
         let line = text.lines().nth(1).expect("a summary");
-        let numbers: Vec<u64> = line.split([' ', ',']).filter_map(|word| word.parse().ok()).collect();
+        let numbers: Vec<u64> = line
+            .split([' ', ','])
+            .filter_map(|word| word.parse().ok())
+            .collect();
         assert_eq!((numbers[0], numbers[2]), (games, wins), "{play}\n{text}");
     }
 }
 
 #[test]
 fn a_released_message_arrives_before_the_story_goes_on() {
-    let scenario = preset(&small_level(&format!("least: 1, {STALE}, moves: 2, allow: [hold, release]")));
+    let scenario = preset(&small_level(&format!(
+        "least: 1, {STALE}, moves: 2, allow: [hold, release]"
+    )));
     let at_c = first_position(&scenario).pass();
     let held = at_c.play(at_c.offers()[0]);
     assert!(held.clone().finish().is_won());
@@ -148,22 +201,57 @@ fn a_released_message_arrives_before_the_story_goes_on() {
 fn check_refuses_what_a_level_claims_wrongly() {
     let cure = |set: &str| format!("cures: [{{say: S, set: ['{set}']}}]");
     for (play, verdicts) in [
-        (format!("least: 1, {STALE}, {}", cure("levels=all")), vec![true, true]),
+        (
+            format!("least: 1, {STALE}, {}", cure("levels=all")),
+            vec![true, true],
+        ),
         (format!("least: 2, {STALE}"), vec![false]),
         (format!("least: never, {STALE}"), vec![false]),
-        ("least: 1, reached: {read: last, returns: other}".into(), vec![false]),
-        ("least: never, reached: {read: last, returns: other}".into(), vec![true]),
-        ("least: 0, reached: {read: last, returns: new}".into(), vec![false]),
-        (format!("least: 1, {STALE}, {}", cure("network.loss=0%")), vec![true, false]),
-        (format!("least: 1, {STALE}, {}", cure("no.such=1")), vec![true, false]),
-        (format!("least: 1, {STALE}, {}", cure("cluster.replicas=[c, a, b]")), vec![true, false]),
-        (format!("least: 1, {STALE}, {}", cure("script.1.pause=3650d")), vec![true, false]),
-        (format!("least: never, {STALE}, turns: [story]"), vec![false]),
-        (format!("least: 1, {STALE}, {}", cure("play.moves=1")), vec![true, false]),
+        (
+            "least: 1, reached: {read: last, returns: other}".into(),
+            vec![false],
+        ),
+        (
+            "least: never, reached: {read: last, returns: other}".into(),
+            vec![true],
+        ),
+        (
+            "least: 0, reached: {read: last, returns: new}".into(),
+            vec![false],
+        ),
+        (
+            format!("least: 1, {STALE}, {}", cure("network.loss=0%")),
+            vec![true, false],
+        ),
+        (
+            format!("least: 1, {STALE}, {}", cure("no.such=1")),
+            vec![true, false],
+        ),
+        (
+            format!("least: 1, {STALE}, {}", cure("cluster.replicas=[c, a, b]")),
+            vec![true, false],
+        ),
+        (
+            format!("least: 1, {STALE}, {}", cure("script.1.pause=3650d")),
+            vec![true, false],
+        ),
+        (
+            format!("least: never, {STALE}, turns: [story]"),
+            vec![false],
+        ),
+        (
+            format!("least: 1, {STALE}, {}", cure("play.moves=1")),
+            vec![true, false],
+        ),
     ] {
-        let results = check_level(&preset(&small_level(&format!("moves: 2, allow: [drop], {play}"))));
+        let results = check_level(&preset(&small_level(&format!(
+            "moves: 2, allow: [drop], {play}"
+        ))));
         assert_eq!(
-            results.iter().map(|it| it.verdict.holds()).collect::<Vec<_>>(),
+            results
+                .iter()
+                .map(|it| it.verdict.holds())
+                .collect::<Vec<_>>(),
             verdicts,
             "{play}: {results:?}"
         );
@@ -172,10 +260,13 @@ fn check_refuses_what_a_level_claims_wrongly() {
 
 #[test]
 fn a_story_that_is_cut_off_proves_nothing() {
-    let text =
-        small_level(&format!("least: never, {STALE}, moves: 1, allow: [drop]")).replace("1s,", "3650d,");
+    let text = small_level(&format!("least: never, {STALE}, moves: 1, allow: [drop]"))
+        .replace("1s,", "3650d,");
     let results = check_level(&preset(&text));
-    assert!(matches!(results[..], [ref one] if matches!(one.verdict, Verdict::Unknown(_))), "{results:?}");
+    assert!(
+        matches!(results[..], [ref one] if matches!(one.verdict, Verdict::Unknown(_))),
+        "{results:?}"
+    );
 }
 
 #[test]
@@ -203,14 +294,23 @@ fn a_wrong_play_section_is_refused_at_its_place() {
 
 fn answers(timeline: &Timeline) -> String {
     let operations = timeline.history().operations.iter();
-    format!("{:?}", operations.map(|it| (it.invoked, it.returned, it.answer.clone())).collect::<Vec<_>>())
+    format!(
+        "{:?}",
+        operations
+            .map(|it| (it.invoked, it.returned, it.answer.clone()))
+            .collect::<Vec<_>>()
+    )
 }
 
 #[test]
 fn without_a_move_a_game_is_the_plain_run_of_its_preset() {
     for NamedLevel { name, scenario } in shipped() {
         let plain = lab::run(&scenario, scenario.seed, |_, _| ()).timeline;
-        assert_eq!(answers(&first_position(&scenario).finish().run.timeline), answers(&plain), "{name}");
+        assert_eq!(
+            answers(&first_position(&scenario).finish().run.timeline),
+            answers(&plain),
+            "{name}"
+        );
     }
 }
 
@@ -221,15 +321,19 @@ fn every_game_is_an_ordinary_run_of_its_commands() {
             let mut dice = Seed(seed).stream(RandomPurpose::GossipPhase, [0, 0]);
             let mut position = first_position(&scenario);
             while !position.offers().is_empty() {
-                let index =
-                    usize::try_from(dice.below(3 * position.offers().len() as u64)).expect("few offers");
+                let index = usize::try_from(dice.below(3 * position.offers().len() as u64))
+                    .expect("few offers");
                 position = match position.offers().get(index) {
                     Some(offer) => position.play(*offer),
                     None => position.pass(),
                 };
             }
             let played = &position.run.timeline;
-            let again = lab::replay(played.restarted(), (played.log(), played.position()), |_, _| ());
+            let again = lab::replay(
+                played.restarted(),
+                (played.log(), played.position()),
+                |_, _| (),
+            );
             assert_eq!(answers(&again), answers(played), "{name}, seed {seed}");
         }
     }
@@ -241,8 +345,10 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
     let play = format!(
         "least: never, {STALE}, moves: 2, allow: [{{do: clock, at: [b], by: 1ms}}, {{do: partition, at: [b], for: 0s}}]"
     );
-    let scenario =
-        preset(&small_level(&play).replace("pause: 1s", "pause: 200ms, read: {by: ben, key: x}, pause: 1s"));
+    let scenario = preset(&small_level(&play).replace(
+        "pause: 1s",
+        "pause: 200ms, read: {by: ben, key: x}, pause: 1s",
+    ));
     let told = |position: GamePosition| {
         let timeline = position.finish().run.timeline;
         timeline
@@ -267,10 +373,14 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
 #[test]
 fn the_end_of_a_move_does_not_undo_a_fault_of_the_story() {
     let play = format!("least: never, {STALE}, moves: 1, allow: [{{do: crash, at: [b], for: 3s}}]");
-    let first =
-        first_position(&preset(&small_level(&play).replace("pause: 1s", "pause: 1s, destroy: b, pause: 5s")));
+    let first = first_position(&preset(
+        &small_level(&play).replace("pause: 1s", "pause: 1s, destroy: b, pause: 5s"),
+    ));
     let end = first.play(first.offers()[0]);
-    assert_eq!(end.run.timeline.simulation().status(NodeId(1)), NodeStatus::Crashed);
+    assert_eq!(
+        end.run.timeline.simulation().status(NodeId(1)),
+        NodeStatus::Crashed
+    );
 }
 
 #[test]
@@ -282,18 +392,23 @@ fn a_move_before_a_timer_that_a_cure_removes_keeps_its_time() {
     session.choose(session.page().choices[1].1);
     let crashed_at = |session: &GameSession| {
         let log = session.page().run.expect("a run").timeline.log();
-        log.iter().find(|logged| matches!(logged.command, Command::Fault(..))).map(|logged| logged.at.at)
+        log.iter()
+            .find(|logged| matches!(logged.command, Command::Fault(..)))
+            .map(|logged| logged.at.at)
     };
     let first = crashed_at(&session);
     session.choose(GameChoice::Cure(1));
-    assert!(has_tone(&session, TextTone::Success) && first.is_some() && crashed_at(&session) == first);
+    assert!(
+        has_tone(&session, TextTone::Success) && first.is_some() && crashed_at(&session) == first
+    );
 }
 
 #[test]
 fn a_cure_meets_the_same_attack_and_shows_its_price() {
     let cures = "cures: [{say: A, set: ['network.latency=300ms']}, {say: B, set: [levels=all]}]";
-    let mut session =
-        session(preset(&small_level(&format!("least: 1, {STALE}, moves: 1, allow: [drop], {cures}"))));
+    let mut session = session(preset(&small_level(&format!(
+        "least: 1, {STALE}, moves: 1, allow: [drop], {cures}"
+    ))));
     session.choose(GameChoice::Pass);
     let drop = session.page().choices[1].1;
     session.choose(drop);
@@ -305,13 +420,22 @@ fn a_cure_meets_the_same_attack_and_shows_its_price() {
     session.choose(GameChoice::Cure(1));
     assert!(has_tone(&session, TextTone::Success) && session.progress != before);
     let page = session.page();
-    assert!(page.outcome.iter().any(|(_, text)| text.contains("400ms")), "{:?}", page.outcome);
+    assert!(
+        page.outcome.iter().any(|(_, text)| text.contains("400ms")),
+        "{:?}",
+        page.outcome
+    );
 }
 
 #[test]
 fn the_name_of_a_preset_leads_to_the_level_with_a_similar_name() {
-    let output = std::process::Command::new(env!("CARGO_BIN_EXE_laggard")).args(["play", "quorum"]).output();
+    let output = std::process::Command::new(env!("CARGO_BIN_EXE_laggard"))
+        .args(["play", "quorum"])
+        .output();
     let output = output.expect("a program");
     assert_eq!(output.status.code(), Some(2));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("`quorum-holds`"), "{output:?}");
+    assert!(
+        String::from_utf8_lossy(&output.stderr).contains("`quorum-holds`"),
+        "{output:?}"
+    );
 }

@@ -22,18 +22,26 @@ fn go(scenario: &Arc<Scenario>, seed: Seed) -> (RunReport, Vec<Fact>) {
 
 /// What does not hold, in words, with the command that shows it again.
 fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
-    let unmet = report.findings.iter().filter(|finding| !finding.verdict.holds());
+    let unmet = report
+        .findings
+        .iter()
+        .filter(|finding| !finding.verdict.holds());
     unmet
         .map(|finding| {
             let why = match &finding.verdict {
                 Verdict::Holds => String::new(),
-                Verdict::Violated(evidence) => {
-                    evidence.iter().map(|e| format!("{} at {}", e.text, e.at)).collect::<Vec<_>>().join("; ")
-                }
+                Verdict::Violated(evidence) => evidence
+                    .iter()
+                    .map(|e| format!("{} at {}", e.text, e.at))
+                    .collect::<Vec<_>>()
+                    .join("; "),
                 Verdict::Unknown(why) => why.clone(),
             };
             let (line, what) = (finding.line, &finding.what);
-            format!("presets/{name}.yaml:{line}: {what}: {why} (laggard check {name} --seed {})", seed.0)
+            format!(
+                "presets/{name}.yaml:{line}: {what}: {why} (laggard check {name} --seed {})",
+                seed.0
+            )
         })
         .collect()
 }
@@ -53,7 +61,10 @@ fn every_preset_keeps_its_expectations() {
 fn every_preset_run_twice_gives_the_same_facts() {
     for (name, _) in builtin_presets() {
         let scenario = preset(name);
-        let (first, second) = (go(&scenario, scenario.seed).1, go(&scenario, scenario.seed).1);
+        let (first, second) = (
+            go(&scenario, scenario.seed).1,
+            go(&scenario, scenario.seed).1,
+        );
         assert!(!first.is_empty(), "{name} does nothing");
         assert!(first == second, "{name} differs from run to run");
     }
@@ -84,7 +95,11 @@ fn every_goal_needs_an_action_and_can_be_reached_under_every_seed() {
         let scenario = preset(name);
         let Some(goal) = &scenario.goal else { continue };
         for seed in (1_000..1_020).map(Seed).chain([scenario.seed]) {
-            assert_eq!(check_goal(&scenario, goal, seed), Verdict::Holds, "{name}, {seed:?}");
+            assert_eq!(
+                check_goal(&scenario, goal, seed),
+                Verdict::Holds,
+                "{name}, {seed:?}"
+            );
         }
     }
 }
@@ -108,8 +123,11 @@ fn a_goal_that_is_impossible_or_already_reached_is_refused() {
         ("{stale_reads: 0}", 2, false),
         ("{elapsed: 5s}", 2, false),
     ] {
-        let goal = format!("{{say: G, actions: {actions}, reached: {reached}, solution: {solution}}}");
-        let scenario = scenario_of(&format!("lesson: {{minutes: 1, predict: P, rule: R, goal: {goal}}}\n"));
+        let goal =
+            format!("{{say: G, actions: {actions}, reached: {reached}, solution: {solution}}}");
+        let scenario = scenario_of(&format!(
+            "lesson: {{minutes: 1, predict: P, rule: R, goal: {goal}}}\n"
+        ));
         let verdict = check_goal(&scenario, scenario.goal.as_ref().expect("a goal"), Seed(1));
         assert_eq!(verdict.holds(), is_sound, "{goal}: {verdict:?}");
     }
@@ -132,8 +150,16 @@ fn conditions_tell_operations_clients_and_models_apart() {
         ("{history: sequential}", true),
         ("{history: causal}", true),
     ] {
-        let (report, _) = go(&scenario_of(&format!("{script}expect: [{condition}]\n")), Seed(1));
-        assert_eq!(report.exit_code(), u8::from(!holds), "{condition}: {:?}", report.findings);
+        let (report, _) = go(
+            &scenario_of(&format!("{script}expect: [{condition}]\n")),
+            Seed(1),
+        );
+        assert_eq!(
+            report.exit_code(),
+            u8::from(!holds),
+            "{condition}: {:?}",
+            report.findings
+        );
     }
 }
 
@@ -148,6 +174,10 @@ fn a_judge_step_answers_with_the_first_choice_that_holds() {
             "script:\n- {{predict: Q, choices: {{a: one, b: two}}}}\n- {{judge: {conditions}, answer: b}}\n"
         );
         let (report, _) = go(&scenario_of(&script), Seed(1));
-        assert_eq!((&*report.judged[0].1, report.exit_code()), (answer, exit_code), "{conditions}");
+        assert_eq!(
+            (&*report.judged[0].1, report.exit_code()),
+            (answer, exit_code),
+            "{conditions}"
+        );
     }
 }

@@ -60,10 +60,22 @@ const WHILE: Duration = Duration::from_secs(2);
 
 fn in_terminal(program: &str) -> CommandBuilder {
     let mut command = CommandBuilder::new(program);
-    for (name, value) in [("TERM", "xterm-256color"), ("LC_ALL", "C.UTF-8"), ("PS1", "ready> ")] {
+    for (name, value) in [
+        ("TERM", "xterm-256color"),
+        ("LC_ALL", "C.UTF-8"),
+        ("PS1", "ready> "),
+    ] {
         command.env(name, value);
     }
-    for name in ["NO_COLOR", "COLORTERM", "COLORFGBG", "ENV", "HOME", "XDG_STATE_HOME", "XDG_CONFIG_HOME"] {
+    for name in [
+        "NO_COLOR",
+        "COLORTERM",
+        "COLORFGBG",
+        "ENV",
+        "HOME",
+        "XDG_STATE_HOME",
+        "XDG_CONFIG_HOME",
+    ] {
         command.env_remove(name);
     }
     command
@@ -77,7 +89,9 @@ fn with(arguments: &[&str]) -> CommandBuilder {
 
 fn start(command: CommandBuilder, width: u16, height: u16) -> Pty {
     let pty = Pty::start(command, width, height);
-    pty.wait("the first picture", |terminal| terminal.alternate() && terminal.text().contains("t="));
+    pty.wait("the first picture", |terminal| {
+        terminal.alternate() && terminal.text().contains("t=")
+    });
     pty
 }
 
@@ -100,7 +114,9 @@ fn in_a_shell_ready(folder: &Path) -> Pty {
 fn in_a_shell(line: &str) -> Pty {
     let mut pty = in_a_shell_ready(Path::new("."));
     pty.send(format!("{line}\n"));
-    pty.wait("the first picture", |terminal| terminal.alternate() && terminal.text().contains("t="));
+    pty.wait("the first picture", |terminal| {
+        terminal.alternate() && terminal.text().contains("t=")
+    });
     pty
 }
 
@@ -143,9 +159,18 @@ fn card(terminal: &Terminal, title: &str) -> String {
     let wanted: Vec<char> = format!(" {title} ").chars().collect();
     for (y, row) in rows.iter().enumerate() {
         if let Some(x) = row.windows(wanted.len()).position(|part| part == wanted) {
-            let inside =
-                |row: &Vec<char>| row.iter().skip(x).take_while(|c| !"│║".contains(**c)).collect::<String>();
-            return rows.iter().skip(y + 1).take(3).map(|row| inside(row) + "\n").collect();
+            let inside = |row: &Vec<char>| {
+                row.iter()
+                    .skip(x)
+                    .take_while(|c| !"│║".contains(**c))
+                    .collect::<String>()
+            };
+            return rows
+                .iter()
+                .skip(y + 1)
+                .take(3)
+                .map(|row| inside(row) + "\n")
+                .collect();
         }
     }
     String::new()
@@ -157,13 +182,25 @@ fn holds(terminal: &Terminal, title: &str, value: &str) -> bool {
 
 /// The value shown on a card.
 fn value(terminal: &Terminal, title: &str) -> String {
-    card(terminal, title).split_whitespace().nth(1).unwrap_or_default().to_owned()
+    card(terminal, title)
+        .split_whitespace()
+        .nth(1)
+        .unwrap_or_default()
+        .to_owned()
 }
 
 fn number_before(terminal: &Terminal, words: &str) -> u32 {
     let text = terminal.text();
-    let before = text.split(words).next().filter(|before| before.len() < text.len()).unwrap_or_default();
-    before.split_whitespace().last().and_then(|number| number.parse().ok()).unwrap_or(0)
+    let before = text
+        .split(words)
+        .next()
+        .filter(|before| before.len() < text.len())
+        .unwrap_or_default();
+    before
+        .split_whitespace()
+        .last()
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(0)
 }
 
 fn shows(terminal: &Terminal, words: &[&str]) -> bool {
@@ -174,7 +211,11 @@ fn shows(terminal: &Terminal, words: &[&str]) -> bool {
 #[test]
 fn a_preset_may_come_from_standard_input_while_keys_come_from_the_terminal() {
     let folder = folder("piped");
-    fs::write(folder.join("mine.yaml"), "title: My own\ncluster: {replicas: [hot, cold]}\n").expect("a file");
+    fs::write(
+        folder.join("mine.yaml"),
+        "title: My own\ncluster: {replicas: [hot, cold]}\n",
+    )
+    .expect("a file");
     let mut command = in_terminal("sh");
     command.args(["-c", &format!("cat mine.yaml | '{LAGGARD}' -")]);
     command.cwd(&folder);
@@ -207,7 +248,11 @@ fn a_bad_preset_is_told_before_the_terminal_is_taken() {
     let pty = Pty::start(with(&[file.to_str().expect("UTF-8")]), 80, 24);
     assert_eq!(pty.wait_exit(), 2);
     let terminal = pty.look();
-    assert!(shows(&terminal, &["bad.yaml:2", "clustre", "cluster"]), "{}", terminal.text());
+    assert!(
+        shows(&terminal, &["bad.yaml:2", "clustre", "cluster"]),
+        "{}",
+        terminal.text()
+    );
     assert!(!String::from_utf8_lossy(terminal.raw()).contains("\x1b[?1049h"));
 }
 
@@ -221,11 +266,16 @@ fn a_seed_may_be_chosen() {
 fn looks(terminal: &Terminal) -> (usize, usize) {
     let (rows, columns) = terminal.screen().size();
     let cells = (0..rows.get()).flat_map(|y| (0..columns.get()).map(move |x| (y, x)));
-    let cells: Vec<_> = cells.filter_map(|(y, x)| terminal.screen().cell(y, x)).collect();
+    let cells: Vec<_> = cells
+        .filter_map(|(y, x)| terminal.screen().cell(y, x))
+        .collect();
     let colour = |cell: &&&vt100::Cell| {
         cell.fgcolor() != vt100::Color::Default || cell.bgcolor() != vt100::Color::Default
     };
-    (cells.iter().filter(colour).count(), cells.iter().filter(|cell| cell.bold()).count())
+    (
+        cells.iter().filter(colour).count(),
+        cells.iter().filter(|cell| cell.bold()).count(),
+    )
 }
 
 /// Something of everything on the screen: a diverged cluster with a partition and a lost link.
@@ -235,7 +285,9 @@ fn busy(pty: &mut Pty) {
     pty.send("3p1x");
     pty.wait_text("The link to which replica?");
     pty.send("2");
-    pty.wait("a partition and a partition link", |terminal| shows(terminal, &["all others", "link oslo"]));
+    pty.wait("a partition and a partition link", |terminal| {
+        shows(terminal, &["all others", "link oslo"])
+    });
 }
 
 #[test]
@@ -246,13 +298,19 @@ fn colours_are_shown_unless_the_theme_or_no_color_forbids_them() {
     let mut pty = laggard(&["--theme", "mono"]);
     busy(&mut pty);
     let (coloured, bold) = looks(&pty.look());
-    assert!(coloured == 0 && bold > 0, "{coloured} coloured, {bold} bold");
+    assert!(
+        coloured == 0 && bold > 0,
+        "{coloured} coloured, {bold} bold"
+    );
     let mut command = with(&["--theme", "dark"]);
     command.env("NO_COLOR", "1");
     let mut pty = start(command, 80, 24);
     busy(&mut pty);
     let (coloured, bold) = looks(&pty.look());
-    assert!(coloured == 0 && bold > 0, "{coloured} coloured, {bold} bold");
+    assert!(
+        coloured == 0 && bold > 0,
+        "{coloured} coloured, {bold} bold"
+    );
 }
 
 #[test]
@@ -297,13 +355,24 @@ fn ascii_glyphs_leave_nothing_else_on_any_screen() {
 #[test]
 fn the_mouse_is_left_to_the_terminal_if_so_asked() {
     let pty = laggard(&["--no-mouse"]);
-    assert_eq!(pty.look().screen().mouse_protocol_mode(), vt100::MouseProtocolMode::None);
+    assert_eq!(
+        pty.look().screen().mouse_protocol_mode(),
+        vt100::MouseProtocolMode::None
+    );
     let mut pty = laggard(&[]);
-    assert_ne!(pty.look().screen().mouse_protocol_mode(), vt100::MouseProtocolMode::None);
-    let picked = |terminal: &Terminal, name: &str| shows(terminal, &[&format!("selected replica ({name})")]);
+    assert_ne!(
+        pty.look().screen().mouse_protocol_mode(),
+        vt100::MouseProtocolMode::None
+    );
+    let picked =
+        |terminal: &Terminal, name: &str| shows(terminal, &[&format!("selected replica ({name})")]);
     pty.wait("the first pick", |terminal| picked(terminal, "oslo"));
     let text = pty.look().text();
-    let (row, line) = text.lines().enumerate().find(|(_, line)| line.contains("3 tokyo")).expect("a card");
+    let (row, line) = text
+        .lines()
+        .enumerate()
+        .find(|(_, line)| line.contains("3 tokyo"))
+        .expect("a card");
     let column = line.chars().take_while(|c| *c != '3').count();
     pty.send(format!("\x1b[<0;{};{}M", column + 1, row + 1));
     pty.wait("a click on a card", |terminal| picked(terminal, "tokyo"));
@@ -315,7 +384,11 @@ fn without_motion_nothing_is_drawn_between_two_events() {
     pty.send("<<<<<<<<<<w");
     pty.wait_text("in flight 2");
     answered(&mut pty);
-    assert!(shows(&pty.look(), &["RUN ×1/1000"]), "{}", pty.look().text());
+    assert!(
+        shows(&pty.look(), &["RUN ×1/1000"]),
+        "{}",
+        pty.look().text()
+    );
     let before = pty.look().raw().len();
     thread::sleep(WHILE);
     assert_eq!(pty.look().raw().len(), before);

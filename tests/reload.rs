@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use laggard::{
-    action::{CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, NodeFault},
+    action::{
+        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, NodeFault,
+    },
     base::{ClientId, KeyId, NodeId, PartitionId, RunPosition, SimDuration, SimTime},
     data::Value,
     lab::{
-        ClockState, CommandSource, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest as Request,
-        Snapshot, Speed, StaleReadAction, encode_session,
+        ClockState, CommandSource, GoalProgress, Laboratory, LaboratoryOptions,
+        LaboratoryRequest as Request, Snapshot, Speed, StaleReadAction, encode_session,
     },
     net::PartitionShape,
     scenario::{Scenario, builtin_presets, builtin_text},
@@ -39,7 +41,11 @@ fn preset(text: &str) -> Arc<Scenario> {
 
 fn open(text: &str) -> Laboratory {
     let (scenario, first_stale_read) = (preset(text), StaleReadAction::Ignore);
-    let start = LaboratoryOptions { seed: scenario.seed, first_stale_read, clock: ClockState::Stopped };
+    let start = LaboratoryOptions {
+        seed: scenario.seed,
+        first_stale_read,
+        clock: ClockState::Stopped,
+    };
     Laboratory::opened(scenario, start)
 }
 
@@ -60,11 +66,22 @@ fn by_hand(command: Command) -> Request {
 
 fn operation(client: usize, node: usize, key: usize, action: KeyOperation) -> Request {
     let (client, node, key) = (ClientId::at(client), Some(NodeId::at(node)), KeyId::at(key));
-    by_hand(Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None }))
+    by_hand(Command::Submit(ClientOperation {
+        client,
+        node,
+        key,
+        action,
+        level: None,
+        wait: None,
+    }))
 }
 
 fn write(value: &str) -> KeyOperation {
-    KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None }
+    KeyOperation::Write {
+        value: Value::text(value),
+        context: CausalContext::Last,
+        stamp: None,
+    }
 }
 
 fn wait(millis: u64) -> Request {
@@ -93,9 +110,34 @@ fn millis(time: SimTime) -> u64 {
 
 /// The run, and the place of the user in it.
 fn state(snapshot: &Snapshot) -> String {
-    let Snapshot { run, script, clock, end, tally, comparison, .. } = snapshot;
-    let story = (script.next, script.performed, &script.said, &script.waits_for, &script.judged);
-    format!("{:#?}", (run.position(), end, story, clock, comparison.is_some(), tally, run.log()))
+    let Snapshot {
+        run,
+        script,
+        clock,
+        end,
+        tally,
+        comparison,
+        ..
+    } = snapshot;
+    let story = (
+        script.next,
+        script.performed,
+        &script.said,
+        &script.waits_for,
+        &script.judged,
+    );
+    format!(
+        "{:#?}",
+        (
+            run.position(),
+            end,
+            story,
+            clock,
+            comparison.is_some(),
+            tally,
+            run.log()
+        )
+    )
 }
 
 #[test]
@@ -126,7 +168,11 @@ fn a_new_comment_changes_nothing_wherever_the_user_stands() {
                 break;
             }
             let after = reload(&mut reloaded, &format!("{text}\n# save {index}\n"));
-            assert_eq!(state(&after), state(&plain.snapshot()), "{name}, request {index}");
+            assert_eq!(
+                state(&after),
+                state(&plain.snapshot()),
+                "{name}, request {index}"
+            );
         }
     }
 }
@@ -135,27 +181,49 @@ fn a_new_comment_changes_nothing_wherever_the_user_stands() {
 fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
     let text = format!("{WORLD}{STORY}");
     for (from, to, sentence) in [
-        ("Now all know.", "Quite other words.", Some("Quite other words.")),
-        ("  - say: One", "  - say: Hello.\n  - pause: 1s\n  - say: One", Some("Now all know.")),
+        (
+            "Now all know.",
+            "Quite other words.",
+            Some("Quite other words."),
+        ),
+        (
+            "  - say: One",
+            "  - say: Hello.\n  - pause: 1s\n  - say: One",
+            Some("Now all know."),
+        ),
         ("  - say: Ida books it.\n", "", Some("Now all know.")),
         (
             "  - say: Now all know.",
             "  - say: Wait.\n  - say: Now all three know.",
             Some("Now all three know."),
         ),
-        ("  - pause: 3s", "  - say: Now all know more.\n  - pause: 3s", Some("Now all know.")),
-        ("  - say: Now all know.\n    claim: {replica: bern, key: seat, holds: ida}\n", "", None),
+        (
+            "  - pause: 3s",
+            "  - say: Now all know more.\n  - pause: 3s",
+            Some("Now all know."),
+        ),
+        (
+            "  - say: Now all know.\n    claim: {replica: bern, key: seat, holds: ida}\n",
+            "",
+            None,
+        ),
     ] {
         let mut laboratory = at_sentence(&text, 3);
         let snapshot = reload(&mut laboratory, &text.replace(from, to));
-        assert_eq!((said(&snapshot), problems(&snapshot)), (sentence, &[][..]), "{to}");
+        assert_eq!(
+            (said(&snapshot), problems(&snapshot)),
+            (sentence, &[][..]),
+            "{to}"
+        );
         assert!(snapshot.run.simulation().converged() && !snapshot.is_running());
     }
 }
 
 #[test]
 fn a_read_at_a_sentence_moves_with_the_sentence() {
-    let (text, read) = (format!("{WORLD}{STORY}"), || operation(1, 2, 0, KeyOperation::Read));
+    let (text, read) = (format!("{WORLD}{STORY}"), || {
+        operation(1, 2, 0, KeyOperation::Read)
+    });
     for latency in [50, 900] {
         let changed = text.replace("200ms", &format!("{latency}ms"));
         let (mut laboratory, mut expected) = (at_sentence(&text, 3), at_sentence(&changed, 3));
@@ -172,7 +240,11 @@ fn a_read_at_a_sentence_moves_with_the_sentence() {
 #[test]
 fn a_story_on_its_way_goes_on_to_its_next_sentence() {
     let text = format!("{WORLD}{STORY}");
-    for (pause, clock) in [(3, ClockState::Running), (5, ClockState::Stopped), (1, ClockState::Running)] {
+    for (pause, clock) in [
+        (3, ClockState::Running),
+        (5, ClockState::Stopped),
+        (1, ClockState::Running),
+    ] {
         let mut laboratory = at_sentence(&text, 3);
         let began = laboratory.timeline().position().at;
         drop(laboratory.handle(Request::NextSentence));
@@ -181,8 +253,18 @@ fn a_story_on_its_way_goes_on_to_its_next_sentence() {
             drop(laboratory.handle(Request::Pause));
         }
         let snapshot = reload(&mut laboratory, &text.replace("3s", &format!("{pause}s")));
-        assert_eq!(snapshot.view.position.at, began + SimDuration::secs(pause.min(2)));
-        assert_eq!(snapshot.clock, if pause < 2 { ClockState::Stopped } else { clock });
+        assert_eq!(
+            snapshot.view.position.at,
+            began + SimDuration::secs(pause.min(2))
+        );
+        assert_eq!(
+            snapshot.clock,
+            if pause < 2 {
+                ClockState::Stopped
+            } else {
+                clock
+            }
+        );
         ask(&mut laboratory, Request::Frame);
         let snapshot = laboratory.snapshot();
         assert_eq!(
@@ -195,13 +277,19 @@ fn a_story_on_its_way_goes_on_to_its_next_sentence() {
 #[test]
 fn failed_claims_and_steps_are_told_with_their_lines() {
     let text = format!("{WORLD}{STORY}");
-    let snapshot = reload(&mut at_sentence(&text, 4), &text.replace("until: converged", "heal: all"));
+    let snapshot = reload(
+        &mut at_sentence(&text, 4),
+        &text.replace("until: converged", "heal: all"),
+    );
     assert_eq!(said(&snapshot), Some("The end."));
     let told = problems(&snapshot);
     assert!(
         matches!(
             told,
-            [ReloadProblem::StepFails { line: 10, .. }, ReloadProblem::ClaimFails { line: 11, .. }]
+            [
+                ReloadProblem::StepFails { line: 10, .. },
+                ReloadProblem::ClaimFails { line: 11, .. }
+            ]
         ),
         "{told:?}"
     );
@@ -210,47 +298,90 @@ fn failed_claims_and_steps_are_told_with_their_lines() {
 #[test]
 fn commands_find_their_replicas_clients_and_keys_by_name() {
     let mut laboratory = open(WORLD);
-    let isolate =
-        |node| by_hand(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(node)) });
+    let isolate = |node| {
+        by_hand(Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(node)),
+        })
+    };
     let heal = by_hand(Command::Heal(HealTarget::One(PartitionId(1))));
     let crash = by_hand(Command::Fault(NodeFault::Crash, NodeId(0)));
     let faster = Request::SetSpeed(Speed::NORMAL.faster());
-    let requests =
-        [wait(500), isolate(0), isolate(2), wait(500), operation(1, 1, 1, write("two")), wait(50), heal];
-    for request in requests.into_iter().chain([crash, wait(950), faster, Request::Play]) {
+    let requests = [
+        wait(500),
+        isolate(0),
+        isolate(2),
+        wait(500),
+        operation(1, 1, 1, write("two")),
+        wait(50),
+        heal,
+    ];
+    for request in requests
+        .into_iter()
+        .chain([crash, wait(950), faster, Request::Play])
+    {
         ask(&mut laboratory, request);
     }
     let changed = "{title: T, cluster: {replicas: [cork, oslo, bern]}, clients: [{name: tom, at: bern}], data: {row: one}}";
     let snapshot = reload(&mut laboratory, changed);
-    let log: Vec<_> =
-        snapshot.run.log().iter().map(|it| (millis(it.at.at), by_hand(it.command.clone()))).collect();
+    let log: Vec<_> = snapshot
+        .run
+        .log()
+        .iter()
+        .map(|it| (millis(it.at.at), by_hand(it.command.clone())))
+        .collect();
     let heal = by_hand(Command::Heal(HealTarget::One(PartitionId(0))));
-    let expected = [(500, isolate(0)), (1_000, operation(0, 2, 0, write("two"))), (1_050, heal)];
+    let expected = [
+        (500, isolate(0)),
+        (1_000, operation(0, 2, 0, write("two"))),
+        (1_050, heal),
+    ];
     assert_eq!(format!("{log:?}"), format!("{expected:?}"));
     let skipped = |command, at: u64| ReloadProblem::NotRepeated {
         command,
         at: SimTime(at * 1_000_000),
         why: SkipReason::UnknownName("replica", "ams".into()),
     };
-    assert_eq!(problems(&snapshot), [skipped("partition", 500), skipped("crash", 1_050)]);
-    assert_eq!((millis(snapshot.view.position.at), snapshot.clock), (2_000, ClockState::Running));
+    assert_eq!(
+        problems(&snapshot),
+        [skipped("partition", 500), skipped("crash", 1_050)]
+    );
+    assert_eq!(
+        (millis(snapshot.view.position.at), snapshot.clock),
+        (2_000, ClockState::Running)
+    );
     assert_eq!(snapshot.speed, Speed::NORMAL.faster());
 }
 
 #[test]
 fn a_message_is_dropped_again_only_in_the_same_run() {
-    for (changed, is_repeated) in
-        [(WORLD.replace("200ms", "300ms"), true), (WORLD.replace("200ms", "20ms"), false)]
-    {
+    for (changed, is_repeated) in [
+        (WORLD.replace("200ms", "300ms"), true),
+        (WORLD.replace("200ms", "20ms"), false),
+    ] {
         let mut laboratory = open(WORLD);
         ask(&mut laboratory, operation(0, 0, 0, write("ida")));
         ask(&mut laboratory, wait(100));
         let id = laboratory.snapshot().view.messages[0].id;
-        ask(&mut laboratory, by_hand(Command::Message { id, fault: MessageFault::Drop }));
+        ask(
+            &mut laboratory,
+            by_hand(Command::Message {
+                id,
+                fault: MessageFault::Drop,
+            }),
+        );
         let snapshot = reload(&mut laboratory, &changed);
-        let is_told =
-            matches!(problems(&snapshot), [ReloadProblem::NotRepeated { why: SkipReason::OtherRun, .. }]);
-        assert_eq!((snapshot.commands.1 == 2, is_told), (is_repeated, !is_repeated));
+        let is_told = matches!(
+            problems(&snapshot),
+            [ReloadProblem::NotRepeated {
+                why: SkipReason::OtherRun,
+                ..
+            }]
+        );
+        assert_eq!(
+            (snapshot.commands.1 == 2, is_told),
+            (is_repeated, !is_repeated)
+        );
     }
 }
 
@@ -259,13 +390,22 @@ fn commands_after_the_playhead_stay_in_the_future_and_branches_are_told() {
     let mut laboratory = open(WORLD);
     let back = || Request::SeekTime(SimTime(400_000_000));
     for (value, delay) in [("ida", 1_000), ("tom", 500)] {
-        for request in [wait(delay), operation(0, 0, 0, write(value)), wait(1_500), back()] {
+        for request in [
+            wait(delay),
+            operation(0, 0, 0, write(value)),
+            wait(1_500),
+            back(),
+        ] {
             ask(&mut laboratory, request);
         }
     }
     let snapshot = reload(&mut laboratory, &WORLD.replace("200ms", "300ms"));
     assert_eq!(
-        (millis(snapshot.view.position.at), millis(snapshot.end.at), snapshot.commands),
+        (
+            millis(snapshot.view.position.at),
+            millis(snapshot.end.at),
+            snapshot.commands
+        ),
         (400, 2_400, (0, 1))
     );
     assert_eq!(problems(&snapshot), [ReloadProblem::BranchesGone]);
@@ -273,15 +413,29 @@ fn commands_after_the_playhead_stay_in_the_future_and_branches_are_told() {
 
 #[test]
 fn after_a_switch_of_branches_the_run_has_the_commands_of_that_branch() {
-    let (text, tom) = (format!("{WORLD}{STORY}"), || operation(1, 1, 0, write("tom")));
+    let (text, tom) = (format!("{WORLD}{STORY}"), || {
+        operation(1, 1, 0, write("tom"))
+    });
     let (next, back) = (|| Request::NextSentence, || Request::PreviousSentence);
-    for requests in [vec![tom(), wait(900), next(), next(), next()], vec![next(), next(), back(), tom()]] {
+    for requests in [
+        vec![tom(), wait(900), next(), next(), next()],
+        vec![next(), next(), back(), tom()],
+    ] {
         let mut laboratory = open(&text);
-        for request in requests.into_iter().chain([Request::Switch(0), Request::ToEnd]) {
+        for request in requests
+            .into_iter()
+            .chain([Request::Switch(0), Request::ToEnd])
+        {
             ask(&mut laboratory, request);
         }
-        let (before, after) = (laboratory.snapshot().run, reload(&mut laboratory, &text).run);
-        assert_eq!((after.log().len(), after.log(), after.position()), (1, before.log(), before.position()));
+        let (before, after) = (
+            laboratory.snapshot().run,
+            reload(&mut laboratory, &text).run,
+        );
+        assert_eq!(
+            (after.log().len(), after.log(), after.position()),
+            (1, before.log(), before.position())
+        );
     }
 }
 
@@ -296,51 +450,112 @@ fn an_attempt_goes_on_with_the_changed_goal() {
     }
     let progress = |snapshot: Snapshot| snapshot.goal_attempt.map(|attempt| attempt.progress());
     let more = text.replace("actions: 2", "actions: 4");
-    assert_eq!(progress(reload(&mut laboratory, &more)), Some(GoalProgress::ActionsLeft(3)));
+    assert_eq!(
+        progress(reload(&mut laboratory, &more)),
+        Some(GoalProgress::ActionsLeft(3))
+    );
     let other = text.replacen("holds: ida", "holds: tom", 1);
-    assert_eq!(progress(reload(&mut laboratory, &other)), Some(GoalProgress::Reached(1)));
+    assert_eq!(
+        progress(reload(&mut laboratory, &other)),
+        Some(GoalProgress::Reached(1))
+    );
 }
 
 #[test]
 fn a_saved_session_keeps_its_playhead_and_its_future() {
     let mut laboratory = open(WORLD);
-    for request in [wait(100), operation(0, 0, 0, write("ida")), wait(900), operation(1, 1, 0, write("tom"))]
-    {
+    for request in [
+        wait(100),
+        operation(0, 0, 0, write("ida")),
+        wait(900),
+        operation(1, 1, 0, write("tom")),
+    ] {
         ask(&mut laboratory, request);
     }
-    let Snapshot { scenario, seed, run, end, .. } = laboratory.snapshot();
+    let Snapshot {
+        scenario,
+        seed,
+        run,
+        end,
+        ..
+    } = laboratory.snapshot();
     let text = encode_session(&scenario, seed, run.log(), end).expect("a session");
     let mut laboratory = open(&text);
     ask(&mut laboratory, Request::SeekTime(SimTime(500_000_000)));
     let before = state(&laboratory.snapshot());
-    assert_eq!(state(&reload(&mut laboratory, &text.replace("title: T", "title: U"))), before);
+    assert_eq!(
+        state(&reload(
+            &mut laboratory,
+            &text.replace("title: T", "title: U")
+        )),
+        before
+    );
 }
 
 #[test]
 fn a_challenge_holds_the_old_commands_to_its_rules() {
     let mut laboratory = open(WORLD);
-    ask(&mut laboratory, by_hand(Command::Fault(NodeFault::Crash, NodeId(0))));
-    let challenge =
-        preset(&format!("{WORLD}play: {{goal: G, reached: diverged, moves: 2, actions: [write]}}\n"));
-    ask(&mut laboratory, Request::Reload(Arc::clone(&challenge), challenge.seed));
+    ask(
+        &mut laboratory,
+        by_hand(Command::Fault(NodeFault::Crash, NodeId(0))),
+    );
+    let challenge = preset(&format!(
+        "{WORLD}play: {{goal: G, reached: diverged, moves: 2, actions: [write]}}\n"
+    ));
+    ask(
+        &mut laboratory,
+        Request::Reload(Arc::clone(&challenge), challenge.seed),
+    );
     let snapshot = laboratory.snapshot();
-    assert_eq!(snapshot.goal_attempt.map(|attempt| attempt.progress()), Some(GoalProgress::ActionsLeft(2)));
-    assert!(snapshot.reload_report.is_some_and(|report| report.problems.len() == 1));
+    assert_eq!(
+        snapshot.goal_attempt.map(|attempt| attempt.progress()),
+        Some(GoalProgress::ActionsLeft(2))
+    );
+    assert!(
+        snapshot
+            .reload_report
+            .is_some_and(|report| report.problems.len() == 1)
+    );
 }
 
 #[test]
 fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() {
-    let mut laboratory =
-        open(&format!("{WORLD}play: {{goal: G, reached: diverged, moves: 1, actions: [write]}}\n"));
-    let action = KeyOperation::Write { value: Value::text("ida"), context: CausalContext::Last, stamp: None };
-    let write =
-        ClientOperation { client: ClientId(0), node: None, key: KeyId(0), action, level: None, wait: None };
+    let mut laboratory = open(&format!(
+        "{WORLD}play: {{goal: G, reached: diverged, moves: 1, actions: [write]}}\n"
+    ));
+    let action = KeyOperation::Write {
+        value: Value::text("ida"),
+        context: CausalContext::Last,
+        stamp: None,
+    };
+    let write = ClientOperation {
+        client: ClientId(0),
+        node: None,
+        key: KeyId(0),
+        action,
+        level: None,
+        wait: None,
+    };
     let mut progress = Vec::new();
-    let (wait, home) = (Request::Wait(SimDuration::secs(1)), Request::Seek(RunPosition::default()));
-    for request in [Request::Try, by_hand(Command::Submit(write)), wait, home, Request::ToEnd, Request::Undo]
-    {
+    let (wait, home) = (
+        Request::Wait(SimDuration::secs(1)),
+        Request::Seek(RunPosition::default()),
+    );
+    for request in [
+        Request::Try,
+        by_hand(Command::Submit(write)),
+        wait,
+        home,
+        Request::ToEnd,
+        Request::Undo,
+    ] {
         ask(&mut laboratory, request);
-        progress.extend(laboratory.snapshot().goal_attempt.map(|attempt| attempt.progress()));
+        progress.extend(
+            laboratory
+                .snapshot()
+                .goal_attempt
+                .map(|attempt| attempt.progress()),
+        );
     }
     let (open, reached) = (GoalProgress::ActionsLeft(1), GoalProgress::Reached(1));
     assert_eq!(progress, [open, reached, reached, open, reached, open]);

@@ -14,7 +14,8 @@ use laggard::{
     check::{ProbeOutcome, ReadProbe},
     lab::RunLink,
     latencies::{
-        FORMATS, FormatSupport, LatencyError, Measurement, PUBLISHED_FITS, expand_preset, parse_unit,
+        FORMATS, FormatSupport, LatencyError, Measurement, PUBLISHED_FITS, expand_preset,
+        parse_unit,
     },
     scenario::{Scenario, file::LatencyUnit},
     sim::Simulation,
@@ -30,7 +31,12 @@ fn samples() -> PathBuf {
 /// Runs the program in the folder of the samples. Blanks divide `words`; `more` may hold blanks.
 fn laggard(words: &str, more: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.current_dir(samples()).args(words.split(' ')).args(more).output().expect("a program")
+    command
+        .current_dir(samples())
+        .args(words.split(' '))
+        .args(more)
+        .output()
+        .expect("a program")
 }
 
 #[track_caller]
@@ -46,16 +52,24 @@ fn text(bytes: &[u8]) -> String {
 
 #[track_caller]
 fn number(value: &Value) -> f64 {
-    value.as_f64().or(value["value"].as_f64()).expect("a number")
+    value
+        .as_f64()
+        .or(value["value"].as_f64())
+        .expect("a number")
 }
 
 #[track_caller]
 fn assert_near(found: f64, expected: f64, tolerance: f64) {
-    assert!((found - expected).abs() <= tolerance, "{found} is not within {tolerance} of {expected}");
+    assert!(
+        (found - expected).abs() <= tolerance,
+        "{found} is not within {tolerance} of {expected}"
+    );
 }
 
 fn temporary_file(name: &str, text: &str) -> String {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("staleness").join(name);
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR"))
+        .join("staleness")
+        .join(name);
     fs::create_dir_all(path.parent().expect("a folder")).expect("writable");
     fs::write(&path, text).expect("writable");
     path.to_string_lossy().into_owned()
@@ -66,9 +80,16 @@ fn check_documented(name: &str, expected: &str) {
     let path = Path::new(ROOT).join("docs/staleness.md");
     let page = fs::read_to_string(&path).expect("the document");
     let (open, close) = (format!("<!-- {name} -->\n"), format!("<!-- /{name} -->"));
-    let (start, end) = (page.find(&open).expect("a start") + open.len(), page.find(&close).expect("an end"));
+    let (start, end) = (
+        page.find(&open).expect("a start") + open.len(),
+        page.find(&close).expect("an end"),
+    );
     if env::var_os("UPDATE_DOCS").is_some() {
-        fs::write(&path, format!("{}{expected}{}", &page[..start], &page[end..])).expect("writable");
+        fs::write(
+            &path,
+            format!("{}{expected}{}", &page[..start], &page[end..]),
+        )
+        .expect("writable");
     } else {
         assert_eq!(
             &page[start..end],
@@ -90,7 +111,9 @@ const RECOMPUTED: [(usize, usize, [f64; 3], [f64; 3]); 6] = [
 
 #[test]
 fn the_fits_give_the_figures_of_the_paper_and_of_the_documentation() {
-    let reports = PUBLISHED_FITS.each_ref().map(|fit| report("--after 0s,10ms --fit", &[fit.name]));
+    let reports = PUBLISHED_FITS
+        .each_ref()
+        .map(|fit| report("--after 0s,10ms --fit", &[fit.name]));
     let [ssd, disk, _, wan] = &reports;
     let mut table = "| R, W | lnkd-ssd | lnkd-disk | ymmr | wan |\n|-|-|-|-|-|\n".to_owned();
     for (read, write, on_ssd, on_wan) in RECOMPUTED {
@@ -98,17 +121,31 @@ fn the_fits_give_the_figures_of_the_paper_and_of_the_documentation() {
             ["read_ms", "write_ms", "fresh_after_ms"]
                 .map(|key| number(&report["quorums"][read * 3 + write - 4][key]))
         };
-        for (found, expected) in
-            figures(ssd).into_iter().zip(on_ssd).chain(figures(wan).into_iter().zip(on_wan))
+        for (found, expected) in figures(ssd)
+            .into_iter()
+            .zip(on_ssd)
+            .chain(figures(wan).into_iter().zip(on_wan))
         {
             assert_near(found, expected, expected * 0.02);
         }
-        let rounded = |millis: f64| format!("{millis:.2e}").parse::<f64>().expect("a number").to_string();
-        let cells = reports.each_ref().map(|report| figures(report).map(rounded).join(" / "));
+        let rounded = |millis: f64| {
+            format!("{millis:.2e}")
+                .parse::<f64>()
+                .expect("a number")
+                .to_string()
+        };
+        let cells = reports
+            .each_ref()
+            .map(|report| figures(report).map(rounded).join(" / "));
         writeln!(table, "| {read}, {write} | {} |", cells.join(" | ")).expect("memory");
     }
     // The paper's headlines come from fewer trials.
-    for (report, wait, expected) in [(ssd, 0, 0.974), (disk, 0, 0.439), (disk, 1, 0.925), (wan, 0, 0.33)] {
+    for (report, wait, expected) in [
+        (ssd, 0, 0.974),
+        (disk, 0, 0.439),
+        (disk, 1, 0.925),
+        (wan, 0, 0.33),
+    ] {
         assert_near(number(&report["reads"][wait]["fresh"]), expected, 0.005);
     }
     check_documented("fits", &table);
@@ -121,12 +158,19 @@ fn k_staleness_is_that_of_the_paper() {
         ("-n 3 -r 1 -w 2", [0.6667, 0.8889, 0.9630, 0.9959, 0.99998]),
         ("-n 3 -r 2 -w 1", [0.6667, 0.8889, 0.9630, 0.9959, 0.99998]),
         ("-n 5 -r 2 -w 2", [0.7, 0.91, 0.973, 0.9976, 0.99999]),
-        ("-n 10 -r 3 -w 3", [0.7083, 0.9149, 0.9752, 0.9979, 0.999_996]),
+        (
+            "-n 10 -r 3 -w 3",
+            [0.7083, 0.9149, 0.9752, 0.9979, 0.999_996],
+        ),
         ("-n 3 -r 2 -w 2", [1.0; 5]),
     ] {
         let report = report(&format!("--fit lnkd-ssd --trials 1000 {sizes}"), &[]);
         for (index, expected) in expected.into_iter().enumerate() {
-            assert_near(number(&report["within_versions"][index]["chance"]), expected, 0.000_05);
+            assert_near(
+                number(&report["within_versions"][index]["chance"]),
+                expected,
+                0.000_05,
+            );
         }
     }
 }
@@ -154,7 +198,9 @@ fn reading_of(
 
 #[test]
 fn every_sample_reads_as_expected_or_is_refused_by_name() {
-    let rows = include_str!("../assets/latencies/expected.tsv").lines().skip(1);
+    let rows = include_str!("../assets/latencies/expected.tsv")
+        .lines()
+        .skip(1);
     for row in rows.map(|row| row.split('\t').collect::<Vec<_>>()) {
         let reading = reading_of(row[0], row[1]);
         let (unit, series) = reading.unwrap_or_default();
@@ -166,15 +212,26 @@ fn every_sample_reads_as_expected_or_is_refused_by_name() {
             );
             continue;
         }
-        let series = opened.unwrap_or_else(|error| panic!("{row:?}: {error:?}")).series;
-        let found = [series.quantile(0.5), series.quantile(0.99), series.quantile(0.999), Some(series.max())];
+        let series = opened
+            .unwrap_or_else(|error| panic!("{row:?}: {error:?}"))
+            .series;
+        let found = [
+            series.quantile(0.5),
+            series.quantile(0.99),
+            series.quantile(0.999),
+            Some(series.max()),
+        ];
         for (found, expected) in found.into_iter().zip(&row[2..6]) {
             assert_eq!(found.is_none(), *expected == "-", "{row:?}: {found:?}");
             let Some(found) = found else { continue };
             let (low, high) = expected.split_once("..").unwrap_or((expected, expected));
-            let [low, high] = [low, high].map(|millis| millis.parse::<f64>().expect("a number") * 1e6);
+            let [low, high] =
+                [low, high].map(|millis| millis.parse::<f64>().expect("a number") * 1e6);
             // The table has four digits, and a bucket of HdrHistogram is 0.1 % wide.
-            assert!(found.low >= low * 0.999 && found.high <= high * 1.001, "{row:?}: {found:?}");
+            assert!(
+                found.low >= low * 0.999 && found.high <= high * 1.001,
+                "{row:?}: {found:?}"
+            );
         }
     }
 }
@@ -193,7 +250,10 @@ fn the_documented_formats_are_those_of_the_program() {
     let heading = "| refused | because | use instead |\n|-|-|-|";
     check_documented(
         "formats",
-        &format!("The program knows these by their content:\n\n{}\n{heading}\n{refused}", read.concat()),
+        &format!(
+            "The program knows these by their content:\n\n{}\n{heading}\n{refused}",
+            read.concat()
+        ),
     );
 }
 
@@ -202,13 +262,28 @@ fn what_a_file_cannot_say_is_asked_for() {
     let open = |name: &str, unit: &str, series| {
         Measurement::open(&samples().join(name), parse_unit(unit).ok(), series)
     };
-    assert!(matches!(open("hdr-go-us.hlog", "", None), Err(LatencyError::UnitMissing(2_300.0..2_400.0))));
-    assert_eq!(open("ping.txt", "us", None), Err(LatencyError::UnitDiffers("ms")));
-    assert_eq!(open("hdr-java-ns.hlog", "s", Some("-st")), Err(LatencyError::TooLong));
+    assert!(matches!(
+        open("hdr-go-us.hlog", "", None),
+        Err(LatencyError::UnitMissing(2_300.0..2_400.0))
+    ));
+    assert_eq!(
+        open("ping.txt", "us", None),
+        Err(LatencyError::UnitDiffers("ms"))
+    );
+    assert_eq!(
+        open("hdr-java-ns.hlog", "s", Some("-st")),
+        Err(LatencyError::TooLong)
+    );
     let tags = ["read-rt", "read-st", "read-wt"].map(String::from).to_vec();
-    assert_eq!(open("hdr-java-ns.hlog", "ns", None), Err(LatencyError::SeriesUnclear(tags)));
+    assert_eq!(
+        open("hdr-java-ns.hlog", "ns", None),
+        Err(LatencyError::SeriesUnclear(tags))
+    );
     assert!(open("ping.txt", "", None).expect("read").series.notes[0].contains("1 of 60"));
-    assert_eq!(laggard("staleness --file wrk.txt", &[]).status.code(), Some(2));
+    assert_eq!(
+        laggard("staleness --file wrk.txt", &[]).status.code(),
+        Some(2)
+    );
 }
 
 #[test]
@@ -216,10 +291,19 @@ fn a_damaged_sample_is_read_or_refused_without_a_panic() {
     for file in fs::read_dir(samples()).expect("a folder").flatten() {
         let whole = fs::read(file.path()).expect("a sample");
         for at in (0..whole.len()).step_by(whole.len() / 60 + 1) {
-            let with = |inserted: &str| [&whole[..at], inserted.as_bytes(), &whole[at + 1..]].concat();
-            for bytes in [whole[..at].to_vec(), with(""), with("-"), with("e999"), with("\n"), with("ä")] {
+            let with =
+                |inserted: &str| [&whole[..at], inserted.as_bytes(), &whole[at + 1..]].concat();
+            for bytes in [
+                whole[..at].to_vec(),
+                with(""),
+                with("-"),
+                with("e999"),
+                with("\n"),
+                with("ä"),
+            ] {
                 for unit in [None, Some(LatencyUnit::Us)] {
-                    let Ok(read) = Measurement::parse(&String::from_utf8_lossy(&bytes), unit, None) else {
+                    let Ok(read) = Measurement::parse(&String::from_utf8_lossy(&bytes), unit, None)
+                    else {
                         continue;
                     };
                     assert!(read.series.max().low.is_finite() && !read.summary().is_empty());
@@ -237,11 +321,16 @@ fn the_ways_of_a_round_trip_and_wide_buckets_give_ranges() {
         let report = report("--trials 200000 --after 0s", more);
         ["low", "value", "high"].map(|end| number(&report["reads"][0]["fresh"][end]))
     };
-    for (more, expected) in
-        [(&[][..], [0.6, 0.75, 0.9]), (&["--there", "80%"], [0.6; 3]), (&["--back", &file], [0.75; 3])]
-    {
+    for (more, expected) in [
+        (&[][..], [0.6, 0.75, 0.9]),
+        (&["--there", "80%"], [0.6; 3]),
+        (&["--back", &file], [0.75; 3]),
+    ] {
         let found = fresh(&[&["--unit", "ms", "--file", &file], more].concat());
-        found.into_iter().zip(expected).for_each(|(found, expected)| assert_near(found, expected, 0.01));
+        found
+            .into_iter()
+            .zip(expected)
+            .for_each(|(found, expected)| assert_near(found, expected, 0.01));
     }
     let [low, _, high] = fresh(&["--file", "prometheus.txt", "--there", "50%"]);
     assert!(high - low > 0.02, "{low} to {high}");
@@ -249,9 +338,18 @@ fn the_ways_of_a_round_trip_and_wide_buckets_give_ranges() {
 
 #[test]
 fn any_number_of_threads_prints_the_same_within_80_columns() {
-    for source in ["--fit wan", "--file prometheus-classic.json", "quorum --set levels=one --runs 300"] {
-        let print =
-            |threads| laggard(&format!("staleness --trials 20000 {source} --threads"), &[threads]).stdout;
+    for source in [
+        "--fit wan",
+        "--file prometheus-classic.json",
+        "quorum --set levels=one --runs 300",
+    ] {
+        let print = |threads| {
+            laggard(
+                &format!("staleness --trials 20000 {source} --threads"),
+                &[threads],
+            )
+            .stdout
+        };
         let printed = text(&print("1"));
         assert_eq!(printed, text(&print("3")));
         assert!(
@@ -272,18 +370,34 @@ data: {x: 0}
 fn the_simulation_agrees_with_the_model_until_messages_are_lost() {
     let preset = temporary_file("exponential.yaml", EXPONENTIAL);
     let compare = |change: &str| {
-        let report = report("--trials 20000 --runs 3000 --after 0s,5ms,20ms --set", &[change, &preset]);
+        let report = report(
+            "--trials 20000 --runs 3000 --after 0s,5ms,20ms --set",
+            &[change, &preset],
+        );
         [0, 1, 2].map(|wait| report["reads"][wait]["simulation"]["differs"] == true)
     };
     assert_eq!(compare("network.loss=0%"), [false; 3]);
-    assert_eq!(compare("cluster.replication.leaderless.read=two"), [false; 3]);
-    assert_eq!(compare("network.loss=30%"), [false, true, true], "at once only the writer's replica has it");
-    assert_eq!(laggard("staleness redis-failover", &[]).status.code(), Some(2));
+    assert_eq!(
+        compare("cluster.replication.leaderless.read=two"),
+        [false; 3]
+    );
+    assert_eq!(
+        compare("network.loss=30%"),
+        [false, true, true],
+        "at once only the writer's replica has it"
+    );
+    assert_eq!(
+        laggard("staleness redis-failover", &[]).status.code(),
+        Some(2)
+    );
 }
 
 #[test]
 fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
-    let report = report("favorite-color --trials 1000 --runs 200 --after 1000d,0s", &[]);
+    let report = report(
+        "favorite-color --trials 1000 --runs 200 --after 1000d,0s",
+        &[],
+    );
     let count = |wait: usize, outcome: &str| number(&report["reads"][wait]["simulation"][outcome]);
     assert!((1.0..20.0).contains(&count(0, "too_long")), "{report}");
     assert_near(count(1, "fresh") + count(1, "stale"), 200.0, 0.0);
@@ -293,12 +407,17 @@ fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
 #[test]
 fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
     let scenario = Scenario::from_text("test", EXPONENTIAL.as_bytes()).expect("a preset");
-    let (probe, simulation) =
-        (ReadProbe::new(&scenario, KeyId(0)), Simulation::new(scenario.into(), Seed(0)));
-    let others: Vec<NodeId> =
-        simulation.node_ids().filter(|node| !simulation.is_owner(*node, KeyId(0))).collect();
-    let is_fresh =
-        |seed| probe.run(Seed(seed), (others[0], others[1]), &[SimDuration::ZERO]) == [ProbeOutcome::Fresh];
+    let (probe, simulation) = (
+        ReadProbe::new(&scenario, KeyId(0)),
+        Simulation::new(scenario.into(), Seed(0)),
+    );
+    let others: Vec<NodeId> = simulation
+        .node_ids()
+        .filter(|node| !simulation.is_owner(*node, KeyId(0)))
+        .collect();
+    let is_fresh = |seed| {
+        probe.run(Seed(seed), (others[0], others[1]), &[SimDuration::ZERO]) == [ProbeOutcome::Fresh]
+    };
     let fresh: u32 = (0..10_000).map(|seed| u32::from(is_fresh(seed))).sum();
     assert_near(f64::from(fresh) / 10_000.0, 0.75, 0.015);
 }
@@ -324,7 +443,13 @@ fn a_measured_latency_becomes_quantiles_and_every_line_keeps_its_number() {
     assert_eq!(expanded.notes.len(), 2);
     let scenario = Scenario::from_text("test", expanded.text.as_bytes()).expect("a preset");
     assert_eq!(scenario.script[0].line, 13);
-    let median = |to| scenario.network.typical(NodeId(0), NodeId(to)).as_secs_f64() * 1e3;
+    let median = |to| {
+        scenario
+            .network
+            .typical(NodeId(0), NodeId(to))
+            .as_secs_f64()
+            * 1e3
+    };
     assert_near(median(1), 2.33 / 2.0, 0.005);
     assert_near(median(2), 21.85, 0.36);
 }
@@ -335,20 +460,35 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
     let latency = "{measured: {file: times.txt, unit: ms}}";
     let preset = EXPONENTIAL.replace("{exponential: {mean: 10ms}}", latency);
     let path = temporary_file("beside/preset.yaml", &preset);
-    let visible_after = |preset: &str| number(&report("--runs 0 --trials 1000", &[preset])["fresh_after_ms"]);
+    let visible_after =
+        |preset: &str| number(&report("--runs 0 --trials 1000", &[preset])["fresh_after_ms"]);
     assert_near(visible_after(&path), 20.0, 0.0);
-    assert_near(visible_after(text(&laggard("link", &[&path]).stdout).trim()), 20.0, 0.0);
+    assert_near(
+        visible_after(text(&laggard("link", &[&path]).stdout).trim()),
+        20.0,
+        0.0,
+    );
 
     let change = "network.latency={measured: {file: ping.txt}}";
-    let changed =
-        laggard("run --set", &[change, "--set", change, &temporary_file("plain.yaml", EXPONENTIAL)]);
+    let changed = laggard(
+        "run --set",
+        &[
+            change,
+            "--set",
+            change,
+            &temporary_file("plain.yaml", EXPONENTIAL),
+        ],
+    );
     assert!(
         changed.status.success() && text(&changed.stderr).matches("ping.txt").count() == 1,
         "{changed:?}"
     );
 
     let text_with_file = preset.replace("times.txt", "ping.txt").into();
-    let scenario = Scenario { text: text_with_file, ..Scenario::with_replicas(3) };
+    let scenario = Scenario {
+        text: text_with_file,
+        ..Scenario::with_replicas(3)
+    };
     let link = format!("laggard.html{}", RunLink::to_preset(&scenario, Seed(0)));
     let refused = laggard("run", &[&link]);
     assert!(
@@ -361,17 +501,25 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
 fn a_link_takes_half_of_a_measured_time_and_an_apply_all_of_it() {
     let slowest = |path: &str| {
         let change = format!("{path}={{measured: {{file: assets/latencies/ping.txt}}}}");
-        let expanded = laggard::latencies::expand_change(&change).expect("a file").text;
+        let expanded = laggard::latencies::expand_change(&change)
+            .expect("a file")
+            .text;
         Scenario::find("postgres-saved-profile")
             .expect("built in")
             .with_changes(std::slice::from_ref(&expanded))
             .expect("a preset");
-        expanded.rsplit("is: ").next().map(|last| last.trim_end_matches(['}', ']']).to_owned())
+        expanded
+            .rsplit("is: ")
+            .next()
+            .map(|last| last.trim_end_matches(['}', ']']).to_owned())
     };
     let paths = [
         "network.latency",
         "cluster.replication.postgres.apply",
         "cluster.replication.postgres.apply_at.db2",
     ];
-    assert_eq!(paths.map(slowest), ["50.5ms", "101ms", "101ms"].map(|time| Some(time.to_owned())));
+    assert_eq!(
+        paths.map(slowest),
+        ["50.5ms", "101ms", "101ms"].map(|time| Some(time.to_owned()))
+    );
 }

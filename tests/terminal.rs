@@ -13,7 +13,12 @@ use rustix::process::Signal;
 use support::pty::Pty;
 
 const PROBE: &str = "LAGGARD_TERMINAL_PROBE";
-const ARGUMENTS: [&str; 4] = ["--exact", "the_probe_is_this_very_program", "--nocapture", "--quiet"];
+const ARGUMENTS: [&str; 4] = [
+    "--exact",
+    "the_probe_is_this_very_program",
+    "--nocapture",
+    "--quiet",
+];
 
 /// Not a test of its own: the program the other tests run. Without the variable it does nothing.
 #[test]

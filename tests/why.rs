@@ -26,14 +26,22 @@ use serde_json::Value;
 
 fn laggard(preset: &str, arguments: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    command.args(["run", "-"]).args(arguments).env("RUST_BACKTRACE", "0");
+    command
+        .args(["run", "-"])
+        .args(arguments)
+        .env("RUST_BACKTRACE", "0");
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .expect("a program");
-    child.stdin.take().expect("a pipe").write_all(preset.as_bytes()).expect("it reads");
+    child
+        .stdin
+        .take()
+        .expect("a pipe")
+        .write_all(preset.as_bytes())
+        .expect("it reads");
     child.wait_with_output().expect("a program")
 }
 
@@ -43,18 +51,28 @@ fn why(preset: &str, what: &str) -> (String, Vec<String>) {
     assert!(output.status.success(), "{output:?}");
     let told: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let list = |name: &str| told[name].as_array().expect("a list").clone();
-    let sentences: Vec<String> =
-        list("sentences").iter().map(|line| line.as_str().expect("text").to_owned()).collect();
+    let sentences: Vec<String> = list("sentences")
+        .iter()
+        .map(|line| line.as_str().expect("text").to_owned())
+        .collect();
     let helps = |tried: &&Value| tried["came"] == "prevented";
     let tried = list("tried");
-    let sets = tried.iter().filter(helps).map(|tried| tried["set"][0].as_str().expect("text").to_owned());
+    let sets = tried
+        .iter()
+        .filter(helps)
+        .map(|tried| tried["set"][0].as_str().expect("text").to_owned());
     (sentences.join("\n"), sets.collect())
 }
 
 /// How many acknowledged writes are lost with this change.
 fn lost(preset: &str, set: &str) -> u64 {
     let output = laggard(preset, &["--json", "--set", set]);
-    let last = output.stdout.trim_ascii_end().rsplit(|byte| *byte == b'\n').next().expect("a line");
+    let last = output
+        .stdout
+        .trim_ascii_end()
+        .rsplit(|byte| *byte == b'\n')
+        .next()
+        .expect("a line");
     let summary: Value = serde_json::from_slice(last).expect("JSON");
     summary["lost_writes"].as_u64().expect("a number")
 }
@@ -68,12 +86,22 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
         let (told, sets) = why(preset, "w2");
         assert!(told.contains("(w2)"), "{told}");
         assert!(sets.contains(&"clocks=right".into()), "{sets:?}");
-        assert_eq!(sets.contains(&"cluster.clocks=hlc".into()), hybrid_clocks_help, "{sets:?}");
-        assert!(!sets.iter().any(|set| set.starts_with("levels=")), "{sets:?}");
+        assert_eq!(
+            sets.contains(&"cluster.clocks=hlc".into()),
+            hybrid_clocks_help,
+            "{sets:?}"
+        );
+        assert!(
+            !sets.iter().any(|set| set.starts_with("levels=")),
+            "{sets:?}"
+        );
     }
-    for (set, losses) in
-        [("clocks=right", 0), ("cluster.clocks=hlc", 0), ("levels=quorum", 1), ("levels=all", 1)]
-    {
+    for (set, losses) in [
+        ("clocks=right", 0),
+        ("cluster.clocks=hlc", 0),
+        ("levels=quorum", 1),
+        ("levels=all", 1),
+    ] {
         assert_eq!(lost(ahead, set), losses, "{set}");
     }
 }
@@ -82,7 +110,10 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
 fn a_forgotten_delete_needs_a_longer_grace_and_nothing_else() {
     let (_, sets) = why(include_str!("cases/tombstone-forgotten.yaml"), "w1");
     let [set] = &sets[..] else { panic!("{sets:?}") };
-    assert!(set.starts_with("cluster.replication.leaderless.tombstones.gc_grace="), "{set}");
+    assert!(
+        set.starts_with("cluster.replication.leaderless.tombstones.gc_grace="),
+        "{set}"
+    );
 }
 
 #[test]
@@ -99,8 +130,14 @@ script:
   - pause: 1s
 ";
     let (told, sets) = why(preset, "b");
-    assert!(told.contains("What will fix it: heal the partition;"), "{told}");
-    assert!(!sets.iter().any(|set| set.starts_with("levels=")), "b alone is no quorum: {sets:?}");
+    assert!(
+        told.contains("What will fix it: heal the partition;"),
+        "{told}"
+    );
+    assert!(
+        !sets.iter().any(|set| set.starts_with("levels=")),
+        "b alone is no quorum: {sets:?}"
+    );
 }
 
 #[test]
@@ -116,7 +153,10 @@ fn what_makes_no_sense_is_refused_with_what_to_try() {
     ] {
         let output = laggard(preset, arguments);
         let message = String::from_utf8(output.stderr).expect("UTF-8");
-        assert!(output.status.code() == Some(2) && message.contains(words), "{arguments:?}: {message}");
+        assert!(
+            output.status.code() == Some(2) && message.contains(words),
+            "{arguments:?}: {message}"
+        );
     }
 }
 
@@ -132,7 +172,10 @@ fn nobody_waits_for_a_moment_after_the_end_of_the_run() {
 #[test]
 fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
     let (told, _) = why(include_str!("cases/cancelled-wait.yaml"), "w0");
-    assert!(told.starts_with("ann wrote sold (w0)") && !told.contains("fresh"), "{told}");
+    assert!(
+        told.starts_with("ann wrote sold (w0)") && !told.contains("fresh"),
+        "{told}"
+    );
     let (_, sets) = why(include_str!("cases/dynamodb-2025.yaml"), "w3");
     assert_eq!(sets, ["if_version.slow=last"]);
 }
@@ -141,25 +184,43 @@ fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
 fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
     let output = laggard(preset, &["--seed", &seed.to_string()]);
     let text = String::from_utf8(output.stdout).expect("UTF-8");
-    let count = |line: &str| line.split_once(" more times")?.0.rsplit('(').next()?.parse::<u64>().ok();
+    let count = |line: &str| {
+        line.split_once(" more times")?
+            .0
+            .rsplit('(')
+            .next()?
+            .parse::<u64>()
+            .ok()
+    };
     let stopped = text.lines().filter(|line| line.contains("stopped it"));
     let mut died = 0;
     lab::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
         died += u64::from(
-            Narrator { timeline }.line(fact).is_some_and(|line| line.category == EventCategory::Died),
+            Narrator { timeline }
+                .line(fact)
+                .is_some_and(|line| line.category == EventCategory::Died),
         );
     });
-    (text.lines().count(), stopped.map(|line| count(line).unwrap_or(1)).sum(), died)
+    (
+        text.lines().count(),
+        stopped.map(|line| count(line).unwrap_or(1)).sum(),
+        died,
+    )
 }
 
 #[test]
 fn a_background_event_that_repeats_is_told_once_and_then_counted() {
     let preset = include_str!("cases/cut-off-for-hours.yaml");
-    let elects = preset.replace("cut_off: refuse", "election: members").replace("3h", "20m");
+    let elects = preset
+        .replace("cut_off: refuse", "election: members")
+        .replace("3h", "20m");
     let runs = (1..=20).map(|seed| (preset, seed)).chain([(&*elects, 1)]);
     for (preset, seed) in runs {
         let (lines, told, died) = lines_and_stopped_messages(preset, seed);
-        assert!(lines < 100 && died > 200, "seed {seed}: {lines} lines for {died} messages of {preset}");
+        assert!(
+            lines < 100 && died > 200,
+            "seed {seed}: {lines} lines for {died} messages of {preset}"
+        );
         assert_eq!(told, died, "seed {seed}: {preset}");
     }
 }

@@ -17,7 +17,8 @@ use std::{
 
 use laggard::{
     action::{
-        ClientOperation, ClusterSettings, Command, NodeFault, Quorum, ReadRepair, ReadTargets, SettingChange,
+        ClientOperation, ClusterSettings, Command, NodeFault, Quorum, ReadRepair, ReadTargets,
+        SettingChange,
     },
     base::{KeyId, NodeId},
     scenario::Scenario,
@@ -77,15 +78,26 @@ pub fn version() -> Result<String, String> {
 /// The reason why Cassandra cannot run the preset's cluster.
 fn unsupported_reason(scenario: &Scenario) -> Option<&'static str> {
     let settings = &scenario.settings;
-    let Some(policy) = settings.leaderless() else { return Some("it has a primary") };
+    let Some(policy) = settings.leaderless() else {
+        return Some("it has a primary");
+    };
     let is_other = policy.asks != ReadTargets::Exactly
         || policy.quorum != Quorum::Strict
         || policy.read_repair == ReadRepair::Async
         || policy.retransmit.is_some();
     let found = [
         (is_other, "its replicas read or write as Cassandra's do not"),
-        (usize::from(settings.copies) != scenario.replicas.len(), "not every replica has every key"),
-        (scenario.replicas.iter().any(|it| it.skew != 0 || it.drift != 0), "nodes here have one clock"),
+        (
+            usize::from(settings.copies) != scenario.replicas.len(),
+            "not every replica has every key",
+        ),
+        (
+            scenario
+                .replicas
+                .iter()
+                .any(|it| it.skew != 0 || it.drift != 0),
+            "nodes here have one clock",
+        ),
         (scenario.workload.is_some(), "it has a workload"),
     ];
     found.into_iter().find_map(|(is, why)| is.then_some(why))
@@ -114,7 +126,9 @@ impl<'a> Cassandra<'a> {
             epoch: 0,
             compaction: None,
         };
-        cassandra.start_with_retries(proxy).map_err(|error| format!("Cassandra did not start: {error}"))?;
+        cassandra
+            .start_with_retries(proxy)
+            .map_err(|error| format!("Cassandra did not start: {error}"))?;
         Ok(cassandra)
     }
 
@@ -151,11 +165,24 @@ impl<'a> Cassandra<'a> {
                 *known == Some(others.to_be_bytes().to_vec())
             })?;
         }
-        let policy = self.scenario.settings.leaderless().cloned().unwrap_or_default();
-        self.retry_query(NodeId(0), &settings::create_keyspace(self.scenario), LEVEL_ALL)?;
+        let policy = self
+            .scenario
+            .settings
+            .leaderless()
+            .cloned()
+            .unwrap_or_default();
+        self.retry_query(
+            NodeId(0),
+            &settings::create_keyspace(self.scenario),
+            LEVEL_ALL,
+        )?;
         self.retry_query(NodeId(0), &settings::create_table(&policy), LEVEL_ALL)?;
         for (key, value) in &self.scenario.initial {
-            self.retry_query(NodeId(0), &client::write(self.scenario, *key, value, Some(1)), LEVEL_ALL)?;
+            self.retry_query(
+                NodeId(0),
+                &client::write(self.scenario, *key, value, Some(1)),
+                LEVEL_ALL,
+            )?;
         }
         for node in self.nodes() {
             self.retry_query(node, "SELECT key FROM lab.data", LEVEL_ALL)?;
@@ -187,16 +214,23 @@ impl<'a> Cassandra<'a> {
     ) -> io::Result<()> {
         let since = now();
         loop {
-            let open =
-                CqlConnection::open(self.environment.server_address(node, PORT), Duration::from_secs(10));
+            let open = CqlConnection::open(
+                self.environment.server_address(node, PORT),
+                Duration::from_secs(10),
+            );
             let why = match open.and_then(|mut it| it.query(cql, level)) {
                 Ok(cell) if will_do(&cell) => return Ok(()),
                 Ok(_) => "the nodes do not know each other".to_owned(),
                 Err(QueryError::Server(why)) => why,
                 Err(_) => "it does not answer".to_owned(),
             };
-            let trouble = self.start_error.lock().unwrap_or_else(PoisonError::into_inner).take();
-            if let Some(why) = trouble.or_else(|| (since.elapsed() > START_TIMEOUT).then_some(why)) {
+            let trouble = self
+                .start_error
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .take();
+            if let Some(why) = trouble.or_else(|| (since.elapsed() > START_TIMEOUT).then_some(why))
+            {
                 return Err(io::Error::other(why));
             }
             thread::sleep(Duration::from_millis(100));
@@ -230,7 +264,10 @@ impl<'a> Cassandra<'a> {
     /// Writes a row to each node alone, again and again. A node compacts after it has written a file, and it
     /// writes one only if it has new data.
     fn start_compaction(&self, every: Duration) -> mpsc::Sender<()> {
-        let nodes: Vec<_> = self.nodes().map(|node| self.environment.server_address(node, PORT)).collect();
+        let nodes: Vec<_> = self
+            .nodes()
+            .map(|node| self.environment.server_address(node, PORT))
+            .collect();
         let (sender, over) = mpsc::channel();
         thread::spawn(move || {
             while over.recv_timeout(every) == Err(mpsc::RecvTimeoutError::Timeout) {
@@ -245,11 +282,19 @@ impl<'a> Cassandra<'a> {
     }
 
     fn repair(&self) -> Result<(), StepError> {
-        let lives = |node: &NodeId| self.processes[node.index()].is_some() && !self.frozen.contains_key(node);
-        let node = self.nodes().find(lives).ok_or(StepError::Unsupported("nobody is there to repair"))?;
+        let lives = |node: &NodeId| {
+            self.processes[node.index()].is_some() && !self.frozen.contains_key(node)
+        };
+        let node = self
+            .nodes()
+            .find(lives)
+            .ok_or(StepError::Unsupported("nobody is there to repair"))?;
         let repair = || {
             let mut program = self.java.nodetool(&self.folder(node), self.jmx_port(node));
-            program.args(["repair", "-full", "lab"]).output().is_ok_and(|output| output.status.success())
+            program
+                .args(["repair", "-full", "lab"])
+                .output()
+                .is_ok_and(|output| output.status.success())
         };
         // The others may not know a node that has just come back.
         if (0..5).any(|_| repair()) {
@@ -261,20 +306,36 @@ impl<'a> Cassandra<'a> {
 
     /// The node's own value.
     fn read(&self, node: NodeId, key: KeyId) -> Option<String> {
-        let mut place = self.connections[node.index()].lock().unwrap_or_else(PoisonError::into_inner);
+        let mut place = self.connections[node.index()]
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
         // A node that is down refuses at once.
-        let open =
-            || CqlConnection::open(self.environment.server_address(node, PORT), Duration::from_secs(10));
+        let open = || {
+            CqlConnection::open(
+                self.environment.server_address(node, PORT),
+                Duration::from_secs(10),
+            )
+        };
         let mut connection = place.take().map_or_else(open, Ok).ok()?;
-        let cell = connection.query(&client::select(self.scenario, key), NODE_LOCAL).ok()?;
+        let cell = connection
+            .query(&client::select(self.scenario, key), NODE_LOCAL)
+            .ok()?;
         *place = Some(connection);
-        Some(client::model_value(client::column(self.scenario, key), &cell))
+        Some(client::model_value(
+            client::column(self.scenario, key),
+            &cell,
+        ))
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "Cassandra stamps by the wall clock")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "Cassandra stamps by the wall clock"
+)]
 fn unix_micros() -> i64 {
-    let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    let since = SystemTime::now()
+        .duration_since(SystemTime::UNIX_EPOCH)
+        .unwrap_or_default();
     i64::try_from(since.as_micros()).unwrap_or(i64::MAX)
 }
 
@@ -312,7 +373,10 @@ impl RealCluster for Cassandra<'_> {
     /// Once all nodes agree, no message on its way changes that.
     fn is_settled(&self) -> bool {
         let same = |key: KeyId| {
-            let held: Vec<_> = self.nodes().map(|node| self.local_value(node, key)).collect();
+            let held: Vec<_> = self
+                .nodes()
+                .map(|node| self.local_value(node, key))
+                .collect();
             held[0].is_some() && held.iter().all(|it| *it == held[0])
         };
         self.frozen.is_empty() && (0..self.scenario.keys.len()).map(KeyId::at).all(same)
@@ -321,27 +385,41 @@ impl RealCluster for Cassandra<'_> {
     fn apply_fault(&mut self, fault: NodeFault, node: NodeId) -> Result<(), StepError> {
         let failed = |_: io::Error| StepError::Unsupported("it did not start again");
         let signal = |process: &Option<Process>, signal: Signal| {
-            process.as_ref().map_or(Err(ErrorKind::NotFound.into()), |process| process.signal(signal))
+            process
+                .as_ref()
+                .map_or(Err(ErrorKind::NotFound.into()), |process| {
+                    process.signal(signal)
+                })
         };
         match fault {
             NodeFault::Crash => self.processes[node.index()] = None,
             NodeFault::Destroy => {
-                return Err(StepError::Unsupported("a new machine would have to bootstrap first"));
+                return Err(StepError::Unsupported(
+                    "a new machine would have to bootstrap first",
+                ));
             }
             NodeFault::Stop => {
                 drop(signal(&self.processes[node.index()], Signal::TERM));
-                self.processes[node.index()].take().iter_mut().for_each(Process::wait);
+                self.processes[node.index()]
+                    .take()
+                    .iter_mut()
+                    .for_each(Process::wait);
             }
             NodeFault::Restart => {
                 self.start_node(node).map_err(failed)?;
-                self.retry_query(node, "SELECT key FROM lab.data LIMIT 1", NODE_LOCAL).map_err(failed)?;
+                self.retry_query(node, "SELECT key FROM lab.data LIMIT 1", NODE_LOCAL)
+                    .map_err(failed)?;
             }
             NodeFault::Freeze => {
-                let held = (0..self.scenario.keys.len()).map(|key| self.read(node, KeyId::at(key))).collect();
+                let held = (0..self.scenario.keys.len())
+                    .map(|key| self.read(node, KeyId::at(key)))
+                    .collect();
                 self.frozen.insert(node, held);
                 return signal(&self.processes[node.index()], Signal::STOP).map_err(failed);
             }
-            NodeFault::Thaw => signal(&self.processes[node.index()], Signal::CONT).map_err(failed)?,
+            NodeFault::Thaw => {
+                signal(&self.processes[node.index()], Signal::CONT).map_err(failed)?;
+            }
         }
         self.frozen.remove(&node);
         Ok(())
@@ -349,11 +427,17 @@ impl RealCluster for Cassandra<'_> {
 
     fn apply_command(&mut self, command: &Command) -> Result<(), StepError> {
         match command {
-            Command::Repair(_) | Command::Set(SettingChange::AntiEntropy(Some(_))) => return self.repair(),
+            Command::Repair(_) | Command::Set(SettingChange::AntiEntropy(Some(_))) => {
+                return self.repair();
+            }
             Command::Set(SettingChange::AntiEntropy(None)) => {}
             Command::Set(SettingChange::WriteLevel(level)) => self.settings.write_level = *level,
             Command::Set(SettingChange::ReadLevel(level)) => self.settings.read_level = *level,
-            _ => return Err(StepError::Unsupported("Cassandra has no such thing, or not while it runs")),
+            _ => {
+                return Err(StepError::Unsupported(
+                    "Cassandra has no such thing, or not while it runs",
+                ));
+            }
         }
         Ok(())
     }

@@ -86,7 +86,11 @@ fn log(text: &str) {
 
 fn run(args: &Args) -> Result<u8, String> {
     let version = args.system.version()?;
-    let names = if args.presets.is_empty() { args.system.presets() } else { args.presets.clone() };
+    let names = if args.presets.is_empty() {
+        args.system.presets()
+    } else {
+        args.presets.clone()
+    };
     let find = |name: String| match Scenario::find(&name) {
         Ok(scenario) => Ok((name, scenario)),
         Err(problems) => Err(problems.render(RenderStyle::Plain)),
@@ -94,7 +98,8 @@ fn run(args: &Args) -> Result<u8, String> {
     let presets = names.into_iter().map(find).collect::<Result<Vec<_>, _>>()?;
     let all = play_all(args, &presets, &version);
     if let Some(file) = &args.write {
-        table::write(file, args.system.name(), &all).map_err(|why| format!("{}: {why}", file.display()))?;
+        table::write(file, args.system.name(), &all)
+            .map_err(|why| format!("{}: {why}", file.display()))?;
     }
     let differs = |row: &ComparisonRow| {
         row.verdict == ComparisonResult::Different
@@ -103,7 +108,12 @@ fn run(args: &Args) -> Result<u8, String> {
     Ok(if all.iter().any(|played| played.failure.is_some()) {
         2
     } else {
-        u8::from(all.iter().flat_map(|played| &played.runs).flatten().any(differs))
+        u8::from(
+            all.iter()
+                .flat_map(|played| &played.runs)
+                .flatten()
+                .any(differs),
+        )
     })
 }
 
@@ -140,12 +150,19 @@ fn play_all(args: &Args, presets: &[(String, Scenario)], version: &str) -> Vec<P
     all.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn play(system: RealSystem, preset: &str, scenario: &Scenario) -> Result<Vec<ComparisonRow>, String> {
+fn play(
+    system: RealSystem,
+    preset: &str,
+    scenario: &Scenario,
+) -> Result<Vec<ComparisonRow>, String> {
     let scenario = &shorter::hours_as_minutes(scenario);
     let model = model::play(scenario, scenario.seed);
     let lasts = model.step_ends.last().copied().unwrap_or_default();
     if lasts > MAX_DURATION {
-        return Err(format!("it lasts {}, and real servers live in real time", record::seconds(lasts)));
+        return Err(format!(
+            "it lasts {}, and real servers live in real time",
+            record::seconds(lasts)
+        ));
     }
     let alike = &luck::with_routes_of(&model, luck::with_promotions_of(&model, scenario));
     for _ in 0..MAX_ATTEMPTS {
@@ -171,16 +188,24 @@ fn play_once(
         environment.folder.display()
     ));
     let proxy = Arc::new(NetworkProxy::new(scenario));
-    let real = system.start(scenario, &environment, &proxy).map(|mut servers| {
-        log(&format!("{preset}: they are ready, and play for about {}", record::seconds(lasts)));
-        let lateness = WakeupLatency::watch();
-        let real = play::play(scenario, servers.as_mut(), &proxy);
-        let late = lateness.worst();
-        if late > MAX_LATENESS {
-            return Err(format!("this machine was busy, and late by {}", record::seconds(late)));
-        }
-        real.map_err(str::to_owned)
-    });
+    let real = system
+        .start(scenario, &environment, &proxy)
+        .map(|mut servers| {
+            log(&format!(
+                "{preset}: they are ready, and play for about {}",
+                record::seconds(lasts)
+            ));
+            let lateness = WakeupLatency::watch();
+            let real = play::play(scenario, servers.as_mut(), &proxy);
+            let late = lateness.worst();
+            if late > MAX_LATENESS {
+                return Err(format!(
+                    "this machine was busy, and late by {}",
+                    record::seconds(late)
+                ));
+            }
+            real.map_err(str::to_owned)
+        });
     proxy.close();
     real
 }

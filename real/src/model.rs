@@ -16,7 +16,8 @@ use laggard::{
 };
 
 use crate::record::{
-    RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole, describe_held, last_action,
+    RecordedOutcome, RunRecord, ServerEvent, ServerEventKind, ServerRole, describe_held,
+    last_action,
 };
 
 pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
@@ -26,51 +27,74 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
     };
     let mut asks = scenario.script.iter().enumerate().filter_map(submits);
     let (mut asked, mut events, mut record) = (BTreeMap::new(), Vec::new(), RunRecord::default());
-    let report = run(&Arc::new(scenario.clone()), seed, |timeline, fact| match &fact.kind {
-        EventKind::Asked { op, node, .. } => {
-            if let Some(place) = asks.next() {
-                asked.insert(*op, (place, fact.at.at));
-                record.routes.insert(place, *node);
-                let has_checks = |it: &SqlPolicy| it.routing.max_lag.is_some() || it.patroni.is_some();
-                if scenario.settings.sql().is_some_and(has_checks) {
-                    record.offered_standbys.insert(place, timeline.simulation().offered(ServerPool::Replica));
+    let report = run(
+        &Arc::new(scenario.clone()),
+        seed,
+        |timeline, fact| match &fact.kind {
+            EventKind::Asked { op, node, .. } => {
+                if let Some(place) = asks.next() {
+                    asked.insert(*op, (place, fact.at.at));
+                    record.routes.insert(place, *node);
+                    let has_checks =
+                        |it: &SqlPolicy| it.routing.max_lag.is_some() || it.patroni.is_some();
+                    if scenario.settings.sql().is_some_and(has_checks) {
+                        record
+                            .offered_standbys
+                            .insert(place, timeline.simulation().offered(ServerPool::Replica));
+                    }
                 }
             }
-        }
-        EventKind::Answered { op, outcome } => {
-            if let Some((place, since)) = asked.get(op) {
-                let took = to_duration(fact.at.at.since(*since));
-                record.answers.insert(*place, (recorded_outcome(scenario, outcome), took));
+            EventKind::Answered { op, outcome } => {
+                if let Some((place, since)) = asked.get(op) {
+                    let took = to_duration(fact.at.at.since(*since));
+                    record
+                        .answers
+                        .insert(*place, (recorded_outcome(scenario, outcome), took));
+                }
             }
-        }
-        EventKind::Replication { node, news } if fact.at.step > 0 => {
-            events.extend(event_kind(news).map(|what| (fact.at, *node, what)));
-        }
-        _ => {}
-    });
+            EventKind::Replication { node, news } if fact.at.step > 0 => {
+                events.extend(event_kind(news).map(|what| (fact.at, *node, what)));
+            }
+            _ => {}
+        },
+    );
     let done = &report.step_positions;
     let since_start = |position: RunPosition| to_duration(position.at.since(SimTime::ZERO));
     record.step_ends = done.iter().map(|position| since_start(*position)).collect();
     record.events = events
         .into_iter()
         .map(|(at, node, what)| {
-            let after = last_action(scenario, |step| done.get(step).is_some_and(|done| done.step <= at.step));
-            ServerEvent { at: since_start(at), after_step: after, node, kind: what }
+            let after = last_action(scenario, |step| {
+                done.get(step).is_some_and(|done| done.step <= at.step)
+            });
+            ServerEvent {
+                at: since_start(at),
+                after_step: after,
+                node,
+                kind: what,
+            }
         })
         .collect();
     for finding in &report.findings {
         if let Verdict::Violated(evidence) = &finding.verdict {
-            let why = evidence.first().map_or_else(|| "does not hold".to_owned(), |it| it.text.clone());
+            let why = evidence
+                .first()
+                .map_or_else(|| "does not hold".to_owned(), |it| it.text.clone());
             record.failures.insert(finding.line, why);
         }
     }
     let ledger = report.timeline.ledger();
     let losses = ledger.losses(report.timeline.simulation());
-    record.lost_writes =
-        losses.iter().map(|loss| format!("{} = {}", scenario.keys[loss.key.index()], loss.value)).collect();
+    record.lost_writes = losses
+        .iter()
+        .map(|loss| format!("{} = {}", scenario.keys[loss.key.index()], loss.value))
+        .collect();
     record.lost_writes.sort();
     let simulation = report.timeline.simulation();
-    record.last_states = simulation.node_ids().filter_map(|node| last_state(simulation, node)).collect();
+    record.last_states = simulation
+        .node_ids()
+        .filter_map(|node| last_state(simulation, node))
+        .collect();
     record
 }
 
@@ -78,7 +102,11 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
 pub fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
     let mut promoted = Vec::new();
     run(&Arc::new(scenario.clone()), scenario.seed, |_, fact| {
-        if let EventKind::Replication { node, news: Told::Sql(SqlEvent::Promoted { .. }) } = &fact.kind {
+        if let EventKind::Replication {
+            node,
+            news: Told::Sql(SqlEvent::Promoted { .. }),
+        } = &fact.kind
+        {
             promoted.push(*node);
         }
     });
@@ -87,7 +115,10 @@ pub fn promoted_servers(scenario: &Scenario) -> Vec<NodeId> {
 
 fn recorded_outcome(scenario: &Scenario, outcome: &OperationOutcome) -> RecordedOutcome {
     let policy = scenario.settings.sql();
-    policy.map_or_else(|| outcome.into(), |policy| RecordedOutcome::of_sql(outcome, policy.dialect))
+    policy.map_or_else(
+        || outcome.into(),
+        |policy| RecordedOutcome::of_sql(outcome, policy.dialect),
+    )
 }
 
 /// `None` unless it is a SQL server.
@@ -101,14 +132,21 @@ fn last_state(simulation: &Simulation, node: NodeId) -> Option<String> {
         SqlRole::Standby => ServerRole::Standby,
         SqlRole::Primary | SqlRole::Promoting(_) => ServerRole::Primary,
     };
-    Some(role.describe(simulation.scenario(), |key| describe_held(simulation.held(node, key))))
+    Some(role.describe(simulation.scenario(), |key| {
+        describe_held(simulation.held(node, key))
+    }))
 }
 
 fn event_kind(news: &Told) -> Option<ServerEventKind> {
     Some(match news {
         Told::BecamePrimary { .. } => ServerEventKind::BecamePrimary,
-        Told::Resynced { how: Resync::Full, .. } => ServerEventKind::FullResync,
-        Told::Resynced { how: Resync::Partial { .. }, .. } => ServerEventKind::PartialResync,
+        Told::Resynced {
+            how: Resync::Full, ..
+        } => ServerEventKind::FullResync,
+        Told::Resynced {
+            how: Resync::Partial { .. },
+            ..
+        } => ServerEventKind::PartialResync,
         _ => return None,
     })
 }

@@ -101,7 +101,9 @@ impl NetworkProxy {
         let mut links = self.lock_state();
         match command {
             Command::Partition { name, shape } => {
-                links.partitions.start(name.clone(), shape.clone(), SimTime::ZERO);
+                links
+                    .partitions
+                    .start(name.clone(), shape.clone(), SimTime::ZERO);
             }
             Command::Heal(target) => {
                 let all = links.partitions.active().iter();
@@ -122,7 +124,9 @@ impl NetworkProxy {
                 links.without_etcd.remove(node);
             }
             Command::SetLink { scope, change } => links.network.change(*scope, change),
-            Command::Set(SettingChange::LatencyPercent(percent)) => links.network.latency_percent = *percent,
+            Command::Set(SettingChange::LatencyPercent(percent)) => {
+                links.network.latency_percent = *percent;
+            }
             _ => return false,
         }
         self.changed.notify_all();
@@ -130,14 +134,24 @@ impl NetworkProxy {
     }
 
     /// Listens for the others at the address that each server announces.
-    pub fn listen(self: &Arc<Self>, environment: &RunEnvironment, nodes: usize, port: u16) -> io::Result<()> {
+    pub fn listen(
+        self: &Arc<Self>,
+        environment: &RunEnvironment,
+        nodes: usize,
+        port: u16,
+    ) -> io::Result<()> {
         for node in (0..nodes).map(NodeId::at) {
             let own = environment.server_address(node, port);
-            self.accept_at(environment.proxy_address(node, port), move |proxy, stream| {
-                if let (Some(from), Ok(there)) = (calling_node(&stream), TcpStream::connect(own)) {
-                    drop(proxy.connect((from, node), &stream, &there));
-                }
-            })?;
+            self.accept_at(
+                environment.proxy_address(node, port),
+                move |proxy, stream| {
+                    if let (Some(from), Ok(there)) =
+                        (calling_node(&stream), TcpStream::connect(own))
+                    {
+                        drop(proxy.connect((from, node), &stream, &there));
+                    }
+                },
+            )?;
         }
         Ok(())
     }
@@ -153,17 +167,27 @@ impl NetworkProxy {
         let all = || (0..nodes).map(NodeId::at);
         for (from, to) in all().flat_map(|from| all().map(move |to| (from, to))) {
             let own = environment.server_address(to, port);
-            self.accept_at(environment.link_address(from, to, port), move |proxy, stream| {
-                let proxy = Arc::clone(proxy);
-                thread::spawn(move || {
-                    let request = Packet { sent_at: now(), delay: Duration::ZERO, bytes: Vec::new() };
-                    proxy.wait((from, to), &request, FIRST_RETRANSMIT_TIMEOUT);
-                    // After the end, the address may belong to another run.
-                    if !proxy.closed.load(Ordering::Relaxed) {
-                        drop(TcpStream::connect(own).and_then(|it| proxy.connect((from, to), &stream, &it)));
-                    }
-                });
-            })?;
+            self.accept_at(
+                environment.link_address(from, to, port),
+                move |proxy, stream| {
+                    let proxy = Arc::clone(proxy);
+                    thread::spawn(move || {
+                        let request = Packet {
+                            sent_at: now(),
+                            delay: Duration::ZERO,
+                            bytes: Vec::new(),
+                        };
+                        proxy.wait((from, to), &request, FIRST_RETRANSMIT_TIMEOUT);
+                        // After the end, the address may belong to another run.
+                        if !proxy.closed.load(Ordering::Relaxed) {
+                            drop(
+                                TcpStream::connect(own)
+                                    .and_then(|it| proxy.connect((from, to), &stream, &it)),
+                            );
+                        }
+                    });
+                },
+            )?;
         }
         Ok(())
     }
@@ -175,12 +199,18 @@ impl NetworkProxy {
     ) -> io::Result<()> {
         let (listener, proxy) = (TcpListener::bind(address)?, Arc::clone(self));
         let thread = thread::spawn(move || {
-            for stream in listener.incoming().flatten().take_while(|_| !proxy.closed.load(Ordering::Relaxed))
+            for stream in listener
+                .incoming()
+                .flatten()
+                .take_while(|_| !proxy.closed.load(Ordering::Relaxed))
             {
                 on_call(&proxy, stream);
             }
         });
-        self.listeners.lock().unwrap_or_else(PoisonError::into_inner).push((address, thread));
+        self.listeners
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .push((address, thread));
         Ok(())
     }
 
@@ -189,7 +219,12 @@ impl NetworkProxy {
         self.closed.store(true, Ordering::Relaxed);
         self.lock_state().without_etcd.clear();
         self.execute(&Command::Heal(HealTarget::All));
-        for (address, proxy) in self.listeners.lock().unwrap_or_else(PoisonError::into_inner).drain(..) {
+        for (address, proxy) in self
+            .listeners
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .drain(..)
+        {
             // A listener notices the end only at its next connection.
             drop(TcpStream::connect(address));
             drop(proxy.join());
@@ -202,12 +237,17 @@ impl NetworkProxy {
         here: &TcpStream,
         there: &TcpStream,
     ) -> io::Result<()> {
-        let first = self.lock_state().blocks(from, to).then_some(FIRST_RETRANSMIT_TIMEOUT);
-        for (link, source, target, first) in
-            [((from, to), here, there, first), ((to, from), there, here, None)]
-        {
+        let first = self
+            .lock_state()
+            .blocks(from, to)
+            .then_some(FIRST_RETRANSMIT_TIMEOUT);
+        for (link, source, target, first) in [
+            ((from, to), here, there, first),
+            ((to, from), there, here, None),
+        ] {
             let (packets, arriving) = mpsc::channel();
-            let (wires, source, target) = (Arc::clone(self), source.try_clone()?, target.try_clone()?);
+            let (wires, source, target) =
+                (Arc::clone(self), source.try_clone()?, target.try_clone()?);
             target.set_nodelay(true)?;
             let sender = Arc::clone(self);
             thread::spawn(move || sender.send(link, source, &packets));
@@ -221,7 +261,15 @@ impl NetworkProxy {
         loop {
             let read = source.read(&mut buffer).unwrap_or(0);
             let (sent_at, delay, bytes) = (now(), self.delay(link), buffer[..read].to_vec());
-            if packets.send(Packet { sent_at, delay, bytes }).is_err() || read == 0 {
+            if packets
+                .send(Packet {
+                    sent_at,
+                    delay,
+                    bytes,
+                })
+                .is_err()
+                || read == 0
+            {
                 return;
             }
         }
@@ -236,7 +284,13 @@ impl NetworkProxy {
         mut first: Option<Duration>,
     ) {
         for packet in arriving {
-            self.wait(link, &packet, first.take().unwrap_or(RETRANSMIT_TIMEOUT + 2 * packet.delay));
+            self.wait(
+                link,
+                &packet,
+                first
+                    .take()
+                    .unwrap_or(RETRANSMIT_TIMEOUT + 2 * packet.delay),
+            );
             if packet.bytes.is_empty() {
                 drop(target.shutdown(Shutdown::Write));
             } else if target.write_all(&packet.bytes).is_err() {
@@ -252,9 +306,14 @@ impl NetworkProxy {
         if from == to {
             return Duration::ZERO;
         }
-        let mut stream = self.seed.stream(RandomPurpose::MessageFate, [links.packet_count, 0]);
+        let mut stream = self
+            .seed
+            .stream(RandomPurpose::MessageFate, [links.packet_count, 0]);
         let profile = links.network.profile(from, to);
-        let delay = profile.delay.sample(&mut stream).scaled(links.network.latency_percent);
+        let delay = profile
+            .delay
+            .sample(&mut stream)
+            .scaled(links.network.latency_percent);
         // TCP sends lost packets again, so they are late.
         let lost = (0..10).take_while(|_| stream.hits(profile.loss)).count();
         Duration::from_nanos(delay.0) + RETRANSMIT_TIMEOUT * ((1 << lost) - 1)

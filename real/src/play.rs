@@ -84,11 +84,21 @@ pub fn play(
     for (index, step) in scenario.script.iter().enumerate() {
         match player.perform(index, step) {
             Ok(true) => {}
-            Ok(false) => drop(player.record.failures.insert(step.line, "waited in vain".into())),
-            Err(StepError::Unsupported(why)) => drop(player.record.skipped.insert(index, why.into())),
+            Ok(false) => drop(
+                player
+                    .record
+                    .failures
+                    .insert(step.line, "waited in vain".into()),
+            ),
+            Err(StepError::Unsupported(why)) => {
+                drop(player.record.skipped.insert(index, why.into()));
+            }
             Err(StepError::Failed(why)) => drop(player.record.failures.insert(step.line, why)),
         }
-        let end = player.command_began.take().unwrap_or_else(|| player.started_at.elapsed());
+        let end = player
+            .command_began
+            .take()
+            .unwrap_or_else(|| player.started_at.elapsed());
         player.record.step_ends.push(end);
         player.collect_replies();
         if let Some(claim) = &step.claim {
@@ -102,13 +112,22 @@ pub fn play(
         player.check_condition(expectation.line, &expectation.condition);
     }
     player.record.lost_writes = player.lost_writes();
-    player.record.last_states = player.nodes().filter_map(|node| player.last_state(node)).collect();
-    let PresetPlayer { servers, mut record, .. } = player;
+    player.record.last_states = player
+        .nodes()
+        .filter_map(|node| player.last_state(node))
+        .collect();
+    let PresetPlayer {
+        servers,
+        mut record,
+        ..
+    } = player;
     record.events = servers.events();
     for news in &mut record.events {
         // A step begins when the previous one is done.
-        let start =
-            |step: usize| step.checked_sub(1).map_or(Duration::ZERO, |before| record.step_ends[before]);
+        let start = |step: usize| {
+            step.checked_sub(1)
+                .map_or(Duration::ZERO, |before| record.step_ends[before])
+        };
         news.after_step = last_action(scenario, |step| start(step) <= news.at);
     }
     Ok(record)
@@ -134,16 +153,25 @@ impl PresetPlayer<'_> {
         }
         match &step.action {
             StepAction::Do(Command::Submit(ask)) => self.submit(index, ask, IMMEDIATE)?,
-            StepAction::Request { command: Command::Submit(ask), .. } => {
+            StepAction::Request {
+                command: Command::Submit(ask),
+                ..
+            } => {
                 self.submit(index, ask, Duration::MAX)?;
             }
-            StepAction::Do(command) | StepAction::Request { command, .. } => self.execute(command)?,
+            StepAction::Do(command) | StepAction::Request { command, .. } => {
+                self.execute(command)?;
+            }
             StepAction::Say(_)
             | StepAction::Predict { .. }
             | StepAction::Judge { .. }
             | StepAction::Compare(_) => {}
-            StepAction::Until(condition, limit) => return self.wait(condition, to_duration(*limit)),
-            StepAction::Pause(span) => self.sleep_until(self.started_at.elapsed() + to_duration(*span)),
+            StepAction::Until(condition, limit) => {
+                return self.wait(condition, to_duration(*limit));
+            }
+            StepAction::Pause(span) => {
+                self.sleep_until(self.started_at.elapsed() + to_duration(*span));
+            }
         }
         Ok(true)
     }
@@ -158,7 +186,9 @@ impl PresetPlayer<'_> {
         loop {
             self.collect_replies();
             match self.holds(condition) {
-                Some(false) if since.elapsed() < limit && self.servers.invalid_run_reason().is_none() => {
+                Some(false)
+                    if since.elapsed() < limit && self.servers.invalid_run_reason().is_none() =>
+                {
                     thread::sleep(POLL_INTERVAL);
                 }
                 Some(holds) => return Ok(holds),
@@ -168,7 +198,11 @@ impl PresetPlayer<'_> {
     }
 
     fn execute(&mut self, command: &Command) -> Result<(), StepError> {
-        self.command_began = self.scenario.settings.sql().map(|_| self.started_at.elapsed());
+        self.command_began = self
+            .scenario
+            .settings
+            .sql()
+            .map(|_| self.started_at.elapsed());
         match command {
             Command::Fault(fault, node) => self.servers.apply_fault(*fault, *node),
             Command::Join(_) | Command::Leave(_) | Command::AddKey(_) => Ok(()),
@@ -186,10 +220,15 @@ impl PresetPlayer<'_> {
     ) -> Result<(), StepError> {
         // A client does one thing at a time.
         self.wait_for_reply(operation.client, Duration::MAX);
-        let home = self.scenario.client(operation.client).map_or(NodeId(0), |client| client.node);
+        let home = self
+            .scenario
+            .client(operation.client)
+            .map_or(NodeId(0), |client| client.node);
         let at = operation.node.unwrap_or(home);
         if operation.action == KeyOperation::Read {
-            self.record.offered_standbys.extend(self.servers.offered_standbys().map(|it| (index, it)));
+            self.record
+                .offered_standbys
+                .extend(self.servers.offered_standbys().map(|it| (index, it)));
         }
         let request = self.servers.prepare_request(operation, at)?;
         let (tell, reply) = mpsc::channel();
@@ -198,8 +237,17 @@ impl PresetPlayer<'_> {
             let told = request();
             drop(tell.send((told, since.elapsed())));
         });
-        self.pending
-            .insert(operation.client, (index, PendingRequest { operation: operation.clone(), at, reply }));
+        self.pending.insert(
+            operation.client,
+            (
+                index,
+                PendingRequest {
+                    operation: operation.clone(),
+                    at,
+                    reply,
+                },
+            ),
+        );
         self.wait_for_reply(operation.client, patience);
         Ok(())
     }
@@ -213,9 +261,14 @@ impl PresetPlayer<'_> {
     }
 
     fn wait_for_reply(&mut self, client: ClientId, patience: Duration) {
-        let Some((index, request)) = self.pending.remove(&client) else { return };
+        let Some((index, request)) = self.pending.remove(&client) else {
+            return;
+        };
         // Longer times would overflow the clock.
-        let Ok((reply, took)) = request.reply.recv_timeout(patience.min(Duration::from_secs(3_600))) else {
+        let Ok((reply, took)) = request
+            .reply
+            .recv_timeout(patience.min(Duration::from_secs(3_600)))
+        else {
             self.pending.insert(client, (index, request));
             return;
         };
@@ -227,10 +280,20 @@ impl PresetPlayer<'_> {
             KeyOperation::Write { value, .. } => Some(value.to_string()),
             KeyOperation::Update(_) => reply.value.clone(),
         };
-        let acknowledged = matches!(reply.outcome, RecordedOutcome::Written | RecordedOutcome::Waited(_));
+        let acknowledged = matches!(
+            reply.outcome,
+            RecordedOutcome::Written | RecordedOutcome::Waited(_)
+        );
         if let (Some(value), true) = (value, acknowledged || reply.outcome.is_uncertain()) {
             let (key, at) = (request.operation.key, request.at);
-            self.writes.push(TrackedWrite { key, value, previous: reply.previous, client, at, acknowledged });
+            self.writes.push(TrackedWrite {
+                key,
+                value,
+                previous: reply.previous,
+                client,
+                at,
+                acknowledged,
+            });
         }
         if let RecordedOutcome::Found(value) = &reply.outcome {
             self.last_read = Some(value.clone());
@@ -244,7 +307,9 @@ impl PresetPlayer<'_> {
 
     /// The values of a key at all servers.
     fn held_values(&self, key: KeyId) -> Vec<Option<String>> {
-        self.nodes().map(|node| self.servers.local_value(node, key)).collect()
+        self.nodes()
+            .map(|node| self.servers.local_value(node, key))
+            .collect()
     }
 
     fn keys(&self) -> impl Iterator<Item = KeyId> + use<> {
@@ -257,25 +322,38 @@ impl PresetPlayer<'_> {
     }
 
     fn converged(&self) -> bool {
-        self.keys()
-            .all(|key| self.held_values(key).windows(2).all(|pair| pair[0].is_some() && pair[0] == pair[1]))
+        self.keys().all(|key| {
+            self.held_values(key)
+                .windows(2)
+                .all(|pair| pair[0].is_some() && pair[0] == pair[1])
+        })
     }
 
     /// Whether it holds now; `None` if that is unknown.
     fn holds(&self, condition: &Condition) -> Option<bool> {
         let count = |answers: fn(&RecordedOutcome) -> bool| {
-            self.record.answers.values().filter(|(answer, _)| answers(answer)).count() as u64
+            self.record
+                .answers
+                .values()
+                .filter(|(answer, _)| answers(answer))
+                .count() as u64
         };
         Some(match condition {
             Condition::Settled => self.pending.is_empty() && self.servers.is_settled(),
             Condition::Converged { .. } => self.converged(),
             Condition::Diverged => !self.converged(),
-            Condition::Replica { node, key, expected } => {
+            Condition::Replica {
+                node,
+                key,
+                expected,
+            } => {
                 let held = self.servers.local_value(*node, *key)?;
                 match expected {
                     ReplicaCondition::Holds(value) => held == value.to_string(),
                     ReplicaCondition::Lacks(value) => held != value.to_string(),
-                    ReplicaCondition::Siblings(values) => held == PredictionChoice::describe(values),
+                    ReplicaCondition::Siblings(values) => {
+                        held == PredictionChoice::describe(values)
+                    }
                     ReplicaCondition::SiblingCount(_) => return None,
                 }
             }
@@ -284,15 +362,17 @@ impl PresetPlayer<'_> {
                 *self.last_read.as_ref()? == PredictionChoice::describe(values)
             }
             Condition::LostWrites(wanted) => wanted.contains(self.lost_writes().len() as u64),
-            Condition::Refused(wanted) => {
-                wanted.contains(count(|answer| matches!(answer, RecordedOutcome::Refused(_))))
-            }
+            Condition::Refused(wanted) => wanted.contains(count(|answer| {
+                matches!(answer, RecordedOutcome::Refused(_))
+            })),
             Condition::TimedOut(wanted) => wanted.contains(count(RecordedOutcome::is_uncertain)),
             Condition::Elapsed(span) => self.started_at.elapsed() >= to_duration(*span),
             Condition::All(parts) => return all_hold(parts.iter().map(|part| self.holds(part))),
-            Condition::Any(parts) => {
-                !all_hold(parts.iter().map(|part| self.holds(part).map(|holds| !holds)))?
-            }
+            Condition::Any(parts) => !all_hold(
+                parts
+                    .iter()
+                    .map(|part| self.holds(part).map(|holds| !holds)),
+            )?,
             Condition::Not(inner) => !self.holds(inner)?,
             _ => return None,
         })
@@ -310,7 +390,11 @@ impl PresetPlayer<'_> {
         let since = self.started_at.elapsed();
         loop {
             self.collect_replies();
-            let last = self.servers.events().last().map_or(since, |news| news.at.max(since));
+            let last = self
+                .servers
+                .events()
+                .last()
+                .map_or(since, |news| news.at.max(since));
             let given_up = self.started_at.elapsed() > last + IDLE_TIMEOUT;
             if self.pending.is_empty() && (self.servers.is_settled() || given_up) {
                 return;
@@ -323,7 +407,10 @@ impl PresetPlayer<'_> {
     /// own client has not replaced.
     fn lost_writes(&self) -> Vec<String> {
         let mut kept = BTreeSet::new();
-        for (node, key) in self.nodes().flat_map(|node| self.keys().map(move |key| (node, key))) {
+        for (node, key) in self
+            .nodes()
+            .flat_map(|node| self.keys().map(move |key| (node, key)))
+        {
             let mut value = self.servers.local_value(node, key);
             if value.is_none() && !self.servers.has_lost_data(node) {
                 // A server that gives no answer may still have the write.
@@ -332,22 +419,36 @@ impl PresetPlayer<'_> {
             let mut later = self.writes.len();
             while let Some(now) = value {
                 let is_it = |write: &TrackedWrite| write.key == key && write.value == now;
-                let Some(place) = self.writes[..later].iter().rposition(is_it) else { break };
+                let Some(place) = self.writes[..later].iter().rposition(is_it) else {
+                    break;
+                };
                 kept.insert(place);
                 later = place;
                 let write = &self.writes[place];
                 // A write without an answer did not report the previous value.
-                let before = || self.writes[..place].iter().rfind(|it| it.key == key && it.at == write.at);
-                value = write.previous.clone().or_else(|| before().map(|it| it.value.clone()));
+                let before = || {
+                    self.writes[..place]
+                        .iter()
+                        .rfind(|it| it.key == key && it.at == write.at)
+                };
+                value = write
+                    .previous
+                    .clone()
+                    .or_else(|| before().map(|it| it.value.clone()));
             }
         }
         let all = || self.writes.iter().enumerate();
         let replaced = |place: usize, write: &TrackedWrite| {
-            let later = all().skip(place + 1).filter(|(later, _)| kept.contains(later));
-            later.map(|(_, it)| it).any(|it| (it.client, it.key) == (write.client, write.key))
+            let later = all()
+                .skip(place + 1)
+                .filter(|(later, _)| kept.contains(later));
+            later
+                .map(|(_, it)| it)
+                .any(|it| (it.client, it.key) == (write.client, write.key))
         };
-        let lost =
-            all().filter(|(place, it)| it.acknowledged && !kept.contains(place) && !replaced(*place, it));
+        let lost = all().filter(|(place, it)| {
+            it.acknowledged && !kept.contains(place) && !replaced(*place, it)
+        });
         let name = |key: KeyId| &self.scenario.keys[key.index()];
         let value = |write: &TrackedWrite| {
             if write.value == PredictionChoice::describe(&[]) {
@@ -356,7 +457,9 @@ impl PresetPlayer<'_> {
                 write.value.clone()
             }
         };
-        let mut lost: Vec<_> = lost.map(|(_, it)| format!("{} = {}", name(it.key), value(it))).collect();
+        let mut lost: Vec<_> = lost
+            .map(|(_, it)| format!("{} = {}", name(it.key), value(it)))
+            .collect();
         lost.sort();
         lost
     }
@@ -365,5 +468,9 @@ impl PresetPlayer<'_> {
 /// True if all hold. One that does not hold decides, even if others are unknown.
 fn all_hold(parts: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     let parts: Vec<_> = parts.collect();
-    if parts.contains(&Some(false)) { Some(false) } else { (!parts.contains(&None)).then_some(true) }
+    if parts.contains(&Some(false)) {
+        Some(false)
+    } else {
+        (!parts.contains(&None)).then_some(true)
+    }
 }

@@ -15,14 +15,24 @@ pub fn remove(host_folder: &Path) {
     // The id of a dead server may be another process's by now.
     let is_the_server = |id: &&str| {
         let arguments = fs::read_to_string(format!("/proc/{id}/cmdline")).unwrap_or_default();
-        arguments.split('\0').any(|argument| Path::new(argument) == data)
+        arguments
+            .split('\0')
+            .any(|argument| Path::new(argument) == data)
     };
-    if let Some(id) = text.lines().next().filter(is_the_server).and_then(|id| Pid::from_raw(id.parse().ok()?))
+    if let Some(id) = text
+        .lines()
+        .next()
+        .filter(is_the_server)
+        .and_then(|id| Pid::from_raw(id.parse().ok()?))
     {
         let _ = kill_process(id, Signal::KILL);
     }
     // The seventh line has the key and the id.
-    if let Some(id) = text.lines().nth(6).and_then(|line| line.split_whitespace().nth(1)) {
+    if let Some(id) = text
+        .lines()
+        .nth(6)
+        .and_then(|line| line.split_whitespace().nth(1))
+    {
         drop(Command::new("ipcrm").args(["-m", id]).output());
     }
     drop(fs::remove_file(file));

@@ -42,7 +42,9 @@ pub fn run_child_role() {
         let may_run = role == SERVER_FLAG || give_up_root().is_ok();
         process::exit(if may_run { become_server(args) } else { 1 });
     } else if role == CLEANUP_FLAG {
-        let is_clean = args.next().is_some_and(|folder| clean_up(Path::new(&folder)));
+        let is_clean = args
+            .next()
+            .is_some_and(|folder| clean_up(Path::new(&folder)));
         process::exit(i32::from(!is_clean));
     }
 }
@@ -60,8 +62,11 @@ fn give_up_root() -> io::Result<()> {
 /// Returns an exit status if that fails.
 fn become_server(mut args: impl Iterator<Item = OsString>) -> i32 {
     let parent = args.next().and_then(|id| id.to_string_lossy().parse().ok());
-    let lives = set_parent_process_death_signal(Some(Signal::KILL)).is_ok() && parent == Some(parent_id());
-    let Some(program) = args.next().filter(|_| lives) else { return 1 };
+    let lives =
+        set_parent_process_death_signal(Some(Signal::KILL)).is_ok() && parent == Some(parent_id());
+    let Some(program) = args.next().filter(|_| lives) else {
+        return 1;
+    };
     let error = Command::new(&program).args(args).exec();
     drop(writeln!(io::stderr(), "{}: {error}", program.display()));
     error.raw_os_error().unwrap_or(1)
@@ -71,7 +76,10 @@ fn become_server(mut args: impl Iterator<Item = OsString>) -> i32 {
 fn clean_up(folder: &Path) -> bool {
     let frozen: Vec<String> = io::stdin().lines().map_while(Result::ok).collect();
     // A server's children end when they notice its death. Frozen ones notice nothing.
-    for id in frozen.iter().filter_map(|id| Pid::from_raw(id.parse().ok()?)) {
+    for id in frozen
+        .iter()
+        .filter_map(|id| Pid::from_raw(id.parse().ok()?))
+    {
         let _ = kill_process(id, Signal::CONT);
     }
     // Dying servers may still write.
@@ -90,7 +98,11 @@ fn clean_up(folder: &Path) -> bool {
 
 /// Makes a file or folder the property of the user who runs unprivileged programs.
 pub fn give_to_unprivileged_user(path: &Path) -> io::Result<()> {
-    if geteuid().is_root() { chown(path, Some(NOBODY), Some(NOBODY)) } else { Ok(()) }
+    if geteuid().is_root() {
+        chown(path, Some(NOBODY), Some(NOBODY))
+    } else {
+        Ok(())
+    }
 }
 
 /// Runs a program to its end, as `nobody` if this is root. The error has the program's output.
@@ -99,8 +111,14 @@ pub fn run_unprivileged(command: &Command) -> io::Result<()> {
     if output.status.success() {
         return Ok(());
     }
-    let program = Path::new(command.get_program()).file_name().unwrap_or_default().display();
-    Err(io::Error::other(format!("{program} failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
+    let program = Path::new(command.get_program())
+        .file_name()
+        .unwrap_or_default()
+        .display();
+    Err(io::Error::other(format!(
+        "{program} failed: {}",
+        String::from_utf8_lossy(&output.stderr).trim()
+    )))
 }
 
 fn unprivileged(command: &Command) -> io::Result<Command> {
@@ -113,8 +131,16 @@ fn unprivileged(command: &Command) -> io::Result<Command> {
 /// The command that starts `command` through this program.
 fn wrap(flag: &str, command: &Command) -> io::Result<Command> {
     let mut ours = Command::new(env::current_exe()?);
-    ours.arg(flag).arg(process::id().to_string()).arg(command.get_program()).args(command.get_args());
-    ours.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?)))).stdin(Stdio::null());
+    ours.arg(flag)
+        .arg(process::id().to_string())
+        .arg(command.get_program())
+        .args(command.get_args());
+    ours.envs(
+        command
+            .get_envs()
+            .filter_map(|(name, value)| Some((name, value?))),
+    )
+    .stdin(Stdio::null());
     Ok(ours)
 }
 
@@ -125,11 +151,20 @@ pub struct Process(Child);
 impl Process {
     /// Starts a server, and passes on each line that it prints. Call it from the main thread: the kernel
     /// takes the end of the starting thread for the end of the parent.
-    pub fn spawn_server(command: &Command, mut line: impl FnMut(&str) + Send + 'static) -> io::Result<Self> {
-        let mut child = wrap(SERVER_FLAG, command)?.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
+    pub fn spawn_server(
+        command: &Command,
+        mut line: impl FnMut(&str) + Send + 'static,
+    ) -> io::Result<Self> {
+        let mut child = wrap(SERVER_FLAG, command)?
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()?;
         if let Some(stdout) = child.stdout.take() {
             thread::spawn(move || {
-                BufReader::new(stdout).lines().map_while(Result::ok).for_each(|told| line(&told));
+                BufReader::new(stdout)
+                    .lines()
+                    .map_while(Result::ok)
+                    .for_each(|told| line(&told));
             });
         }
         Ok(Self(child))
@@ -137,14 +172,24 @@ impl Process {
 
     /// The same for a server that must not run as root. It prints into `log`.
     pub fn spawn_unprivileged(command: &Command, log: File) -> io::Result<Self> {
-        Ok(Self(unprivileged(command)?.stdout(log.try_clone()?).stderr(log).spawn()?))
+        Ok(Self(
+            unprivileged(command)?
+                .stdout(log.try_clone()?)
+                .stderr(log)
+                .spawn()?,
+        ))
     }
 
     /// Removes `folder` after this program has ended; at once if it is dropped.
     pub fn spawn_cleanup(folder: &Path) -> io::Result<CleanupProcess> {
         let mut command = Command::new(env::current_exe()?);
         // Ctrl-C ends this program, but not the process that cleans up.
-        let child = command.arg(CLEANUP_FLAG).arg(folder).stdin(Stdio::piped()).process_group(0).spawn()?;
+        let child = command
+            .arg(CLEANUP_FLAG)
+            .arg(folder)
+            .stdin(Stdio::piped())
+            .process_group(0)
+            .spawn()?;
         Ok(CleanupProcess(child))
     }
 
@@ -157,9 +202,12 @@ impl Process {
         // A stopped process starts no more children.
         drop(self.signal(Signal::STOP));
         let id = self.0.id();
-        let listed = fs::read_to_string(format!("/proc/{id}/task/{id}/children")).unwrap_or_default();
-        let children: Vec<Pid> =
-            listed.split_whitespace().filter_map(|id| Pid::from_raw(id.parse().ok()?)).collect();
+        let listed =
+            fs::read_to_string(format!("/proc/{id}/task/{id}/children")).unwrap_or_default();
+        let children: Vec<Pid> = listed
+            .split_whitespace()
+            .filter_map(|id| Pid::from_raw(id.parse().ok()?))
+            .collect();
         for child in &children {
             let _ = kill_process(*child, signal);
         }
@@ -190,7 +238,9 @@ pub struct CleanupProcess(Child);
 impl CleanupProcess {
     /// Thaws these processes after this program has ended.
     pub fn thaw_at_exit(&self, processes: &[Pid]) {
-        let Some(mut input) = self.0.stdin.as_ref() else { return };
+        let Some(mut input) = self.0.stdin.as_ref() else {
+            return;
+        };
         for id in processes {
             drop(writeln!(input, "{}", id.as_raw_nonzero()));
         }

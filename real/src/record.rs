@@ -143,8 +143,14 @@ impl fmt::Display for RecordedOutcome {
 
 /// The value of a key, as a real server shows it.
 pub fn describe_held(held: &KeyState) -> String {
-    let versions = held.versions().iter().filter(|version| !version.value.is_tombstone());
-    let values: Vec<_> = versions.flat_map(|version| version.value.elements()).cloned().collect();
+    let versions = held
+        .versions()
+        .iter()
+        .filter(|version| !version.value.is_tombstone());
+    let values: Vec<_> = versions
+        .flat_map(|version| version.value.elements())
+        .cloned()
+        .collect();
     PredictionChoice::describe(&values)
 }
 
@@ -179,7 +185,9 @@ impl RecordedOutcome {
             Some(code) if outcome.is_uncertain() => Self::Disconnected(code.to_owned()),
             Some(code) => Self::Refused(code.to_owned()),
             // The application gives up when its timeout has passed.
-            None if *outcome == OperationOutcome::Sql(SqlError::PositionNotReached) => Self::Unknown,
+            None if *outcome == OperationOutcome::Sql(SqlError::PositionNotReached) => {
+                Self::Unknown
+            }
             None => Self::from(outcome),
         }
     }
@@ -216,13 +224,19 @@ impl ServerEventKind {
 impl RunRecord {
     /// The time from the end of the previous step.
     fn step_duration(&self, step: usize) -> Option<Duration> {
-        let before = step.checked_sub(1).map_or(Duration::ZERO, |before| self.step_ends[before]);
+        let before = step
+            .checked_sub(1)
+            .map_or(Duration::ZERO, |before| self.step_ends[before]);
         Some(self.step_ends.get(step)?.saturating_sub(before))
     }
 
     /// The time after the step before it.
     fn time_since_step(&self, news: &ServerEvent) -> (Option<usize>, Duration) {
-        let before = news.after_step.and_then(|step| self.step_ends.get(step)).copied().unwrap_or_default();
+        let before = news
+            .after_step
+            .and_then(|step| self.step_ends.get(step))
+            .copied()
+            .unwrap_or_default();
         (news.after_step, news.at.saturating_sub(before))
     }
 }
@@ -230,7 +244,9 @@ impl RunRecord {
 /// The last step that changed the cluster, among those for which `had_begun` is true.
 pub fn last_action(scenario: &Scenario, had_begun: impl Fn(usize) -> bool) -> Option<usize> {
     let does = |step: &ScriptStep| matches!(&step.action, StepAction::Do(command) if !matches!(command, Command::Submit(_)));
-    (0..scenario.script.len()).rev().find(|place| does(&scenario.script[*place]) && had_begun(*place))
+    (0..scenario.script.len())
+        .rev()
+        .find(|place| does(&scenario.script[*place]) && had_begun(*place))
 }
 
 /// Within a factor of 1.5, or closer than a busy machine can measure.
@@ -251,31 +267,72 @@ pub fn compare(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<
         // After a partition the times of SQL servers depend on TCP, which the proxy ends.
         let is_partition = matches!(step.action, StepAction::Do(Command::Partition { .. }));
         is_timed &= !(is_partition && scenario.settings.sql().is_some());
-        if let (Some(one), Some(other)) =
-            (model.offered_standbys.get(&place), real.offered_standbys.get(&place))
-        {
+        if let (Some(one), Some(other)) = (
+            model.offered_standbys.get(&place),
+            real.offered_standbys.get(&place),
+        ) {
             let what = format!("standbys that pass the check, before {}", step.text);
-            rows.push(compare_texts(what, list_names(scenario, one), list_names(scenario, other)));
+            rows.push(compare_texts(
+                what,
+                list_names(scenario, one),
+                list_names(scenario, other),
+            ));
         }
-        let Some(mut row) = compare_step(place, step, model, real) else { continue };
-        if !is_timed && matches!(row.verdict, ComparisonResult::Same | ComparisonResult::DifferentTime) {
+        let Some(mut row) = compare_step(place, step, model, real) else {
+            continue;
+        };
+        if !is_timed
+            && matches!(
+                row.verdict,
+                ComparisonResult::Same | ComparisonResult::DifferentTime
+            )
+        {
             row.verdict = ComparisonResult::SameUntimed;
         }
         rows.push(row);
     }
-    let wrong: BTreeSet<usize> = model.failures.keys().chain(real.failures.keys()).copied().collect();
-    rows.extend(wrong.into_iter().map(|line| compare_claims(line, model, real)));
+    let wrong: BTreeSet<usize> = model
+        .failures
+        .keys()
+        .chain(real.failures.keys())
+        .copied()
+        .collect();
+    rows.extend(
+        wrong
+            .into_iter()
+            .map(|line| compare_claims(line, model, real)),
+    );
     rows.extend(compare_events(scenario, model, real));
-    for ((replica, model), real) in scenario.replicas.iter().zip(&model.last_states).zip(&real.last_states) {
-        rows.push(compare_texts(format!("{} in the end", replica.name), model.clone(), real.clone()));
+    for ((replica, model), real) in scenario
+        .replicas
+        .iter()
+        .zip(&model.last_states)
+        .zip(&real.last_states)
+    {
+        rows.push(compare_texts(
+            format!("{} in the end", replica.name),
+            model.clone(),
+            real.clone(),
+        ));
     }
     let lost = |record: &RunRecord| {
-        if record.lost_writes.is_empty() { "nothing".into() } else { record.lost_writes.join(", ") }
+        if record.lost_writes.is_empty() {
+            "nothing".into()
+        } else {
+            record.lost_writes.join(", ")
+        }
     };
-    rows.push(compare_texts("lost in the end".into(), lost(model), lost(real)));
+    rows.push(compare_texts(
+        "lost in the end".into(),
+        lost(model),
+        lost(real),
+    ));
     // The table tells events apart by their subjects.
     for place in 1..rows.len() {
-        let before = rows[..place].iter().filter(|row| row.what.starts_with(&rows[place].what)).count();
+        let before = rows[..place]
+            .iter()
+            .filter(|row| row.what.starts_with(&rows[place].what))
+            .count();
         if before > 0 {
             let _ = write!(rows[place].what, " ({})", before + 1);
         }
@@ -293,13 +350,19 @@ fn compare_step(
     let what = step.text.clone();
     if let Some(why) = real.skipped.get(&place) {
         let verdict = ComparisonResult::NotComparable;
-        return Some(ComparisonRow { what, model: "-".into(), real: why.clone(), verdict });
+        return Some(ComparisonRow {
+            what,
+            model: "-".into(),
+            real: why.clone(),
+            verdict,
+        });
     }
     let (one, other) = (model.answers.get(&place), real.answers.get(&place));
     if one.is_none() && other.is_none() {
-        let waits =
-            matches!(step.action, StepAction::Until(..)) || matches!(step.timing, StepTiming::When(..));
-        return waits.then(|| compare_times(what, model.step_duration(place), real.step_duration(place)));
+        let waits = matches!(step.action, StepAction::Until(..))
+            || matches!(step.timing, StepTiming::When(..));
+        return waits
+            .then(|| compare_times(what, model.step_duration(place), real.step_duration(place)));
     }
     let words = |it: Option<&(RecordedOutcome, Duration)>| match it {
         Some((answer, took)) if took.as_millis() < 250 => answer.to_string(),
@@ -307,33 +370,72 @@ fn compare_step(
         None => "never asked".to_owned(),
     };
     let verdict = ComparisonResult::of(one.cloned(), other.cloned());
-    Some(ComparisonRow { what, model: words(one), real: words(other), verdict })
+    Some(ComparisonRow {
+        what,
+        model: words(one),
+        real: words(other),
+        verdict,
+    })
 }
 
 fn list_names(scenario: &Scenario, nodes: &[NodeId]) -> String {
-    let names: Vec<&str> = nodes.iter().map(|node| &*scenario.replicas[node.index()].name).collect();
-    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+    let names: Vec<&str> = nodes
+        .iter()
+        .map(|node| &*scenario.replicas[node.index()].name)
+        .collect();
+    if names.is_empty() {
+        "none".to_owned()
+    } else {
+        names.join(", ")
+    }
 }
 
 fn compare_texts(what: String, model: String, real: String) -> ComparisonRow {
-    let verdict = if model == real { ComparisonResult::Same } else { ComparisonResult::Different };
-    ComparisonRow { what, model, real, verdict }
+    let verdict = if model == real {
+        ComparisonResult::Same
+    } else {
+        ComparisonResult::Different
+    };
+    ComparisonRow {
+        what,
+        model,
+        real,
+        verdict,
+    }
 }
 
 /// The failed condition, claim or expectation of a line.
 fn compare_claims(line: usize, model: &RunRecord, real: &RunRecord) -> ComparisonRow {
-    let words =
-        |record: &RunRecord| record.failures.get(&line).map_or_else(|| "holds".to_owned(), Clone::clone);
+    let words = |record: &RunRecord| {
+        record
+            .failures
+            .get(&line)
+            .map_or_else(|| "holds".to_owned(), Clone::clone)
+    };
     let is_same = model.failures.contains_key(&line) == real.failures.contains_key(&line);
     let what = format!("what line {line} waits for, claims or expects");
-    let verdict = if is_same { ComparisonResult::Same } else { ComparisonResult::Different };
-    ComparisonRow { what, model: words(model), real: words(real), verdict }
+    let verdict = if is_same {
+        ComparisonResult::Same
+    } else {
+        ComparisonResult::Different
+    };
+    ComparisonRow {
+        what,
+        model: words(model),
+        real: words(real),
+        verdict,
+    }
 }
 
 fn compare_times(what: String, model: Option<Duration>, real: Option<Duration>) -> ComparisonRow {
     let words = |time: Option<Duration>| time.map_or_else(|| "never".to_owned(), seconds);
     let verdict = ComparisonResult::of(model.map(|time| ((), time)), real.map(|time| ((), time)));
-    ComparisonRow { what, model: words(model), real: words(real), verdict }
+    ComparisonRow {
+        what,
+        model: words(model),
+        real: words(real),
+        verdict,
+    }
 }
 
 /// Compares the first event of a kind at a server with the first one there, and so on.
@@ -341,32 +443,54 @@ fn compare_events(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> V
     let mut theirs: Vec<&ServerEvent> = real.events.iter().collect();
     let mut pairs = Vec::new();
     for one in &model.events {
-        let same = theirs.iter().position(|other| (one.node, one.kind) == (other.node, other.kind));
+        let same = theirs
+            .iter()
+            .position(|other| (one.node, one.kind) == (other.node, other.kind));
         pairs.push((Some(one), same.map(|place| theirs.remove(place))));
     }
     // The model stops after the last step.
     let end = real.step_ends.last().copied().unwrap_or_default();
-    pairs.extend(theirs.into_iter().filter(|other| other.at <= end).map(|other| (None, Some(other))));
+    pairs.extend(
+        theirs
+            .into_iter()
+            .filter(|other| other.at <= end)
+            .map(|other| (None, Some(other))),
+    );
     let row = |(one, other): (Option<&ServerEvent>, Option<&ServerEvent>)| {
         let news = one.or(other)?;
-        let (one, other) =
-            (one.map(|it| model.time_since_step(it)), other.map(|it| real.time_since_step(it)));
-        let after = |step: Option<usize>| step.map_or("the start", |step| &*scenario.script[step].text);
+        let (one, other) = (
+            one.map(|it| model.time_since_step(it)),
+            other.map(|it| real.time_since_step(it)),
+        );
+        let after =
+            |step: Option<usize>| step.map_or("the start", |step| &*scenario.script[step].text);
         let first = one.or(other)?.0;
         let words = |since: Option<(Option<usize>, Duration)>| match since {
             None => "no".to_owned(),
             Some((step, time)) if step == first => seconds(time),
             Some((step, time)) => format!("{} after {}", seconds(time), after(step)),
         };
-        let verdict = match ComparisonResult::of(one.map(|it| ((), it.1)), other.map(|it| ((), it.1))) {
-            ComparisonResult::Same if one.zip(other).is_some_and(|(one, other)| one.0 != other.0) => {
-                ComparisonResult::DifferentTime
-            }
-            verdict => verdict,
-        };
+        let verdict =
+            match ComparisonResult::of(one.map(|it| ((), it.1)), other.map(|it| ((), it.1))) {
+                ComparisonResult::Same
+                    if one.zip(other).is_some_and(|(one, other)| one.0 != other.0) =>
+                {
+                    ComparisonResult::DifferentTime
+                }
+                verdict => verdict,
+            };
         let name = &scenario.replicas[news.node.index()].name;
-        let what = format!("{name}: {}, after {}", news.kind.description(), after(first));
-        Some(ComparisonRow { what, model: words(one), real: words(other), verdict })
+        let what = format!(
+            "{name}: {}, after {}",
+            news.kind.description(),
+            after(first)
+        );
+        Some(ComparisonRow {
+            what,
+            model: words(one),
+            real: words(other),
+            verdict,
+        })
     };
     pairs.into_iter().filter_map(row).collect()
 }

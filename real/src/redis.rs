@@ -63,10 +63,13 @@ pub struct Redis<'a> {
 /// The version of the installed `redis-server`; without one, advice how to install it.
 pub fn version() -> Result<String, String> {
     let told = Program::new("redis-server").arg("--version").output();
-    let told = told
-        .map_err(|_| "no redis-server here: on Debian and Ubuntu, apt-get install redis-server".to_owned())?;
+    let told = told.map_err(|_| {
+        "no redis-server here: on Debian and Ubuntu, apt-get install redis-server".to_owned()
+    })?;
     let told = String::from_utf8_lossy(&told.stdout).into_owned();
-    let version = told.split_whitespace().find_map(|word| word.strip_prefix("v="));
+    let version = told
+        .split_whitespace()
+        .find_map(|word| word.strip_prefix("v="));
     Ok(format!("Redis {}", version.unwrap_or("of unknown version")))
 }
 
@@ -77,7 +80,10 @@ impl<'a> Redis<'a> {
         environment: &'a RunEnvironment,
         proxy: &Arc<NetworkProxy>,
     ) -> Result<Self, String> {
-        let policy = scenario.settings.primary().filter(|policy| policy.regions.is_none());
+        let policy = scenario
+            .settings
+            .primary()
+            .filter(|policy| policy.regions.is_none());
         let policy = policy.ok_or("it has no primary, as Redis has")?;
         let processes = scenario.replicas.iter().map(|_| Vec::new()).collect();
         let (frozen, events, failure) = (BTreeMap::new(), Arc::default(), Arc::default());
@@ -93,7 +99,9 @@ impl<'a> Redis<'a> {
             failure,
             started_at: now(),
         };
-        redis.start_cluster(proxy).map_err(|error| format!("Redis did not start: {error}"))?;
+        redis
+            .start_cluster(proxy)
+            .map_err(|error| format!("Redis did not start: {error}"))?;
         Ok(redis)
     }
 
@@ -126,7 +134,11 @@ impl<'a> Redis<'a> {
 
     fn wait_or_time_out(&self) -> io::Result<()> {
         thread::sleep(Duration::from_millis(50));
-        if self.started_at.elapsed() < START_TIMEOUT { Ok(()) } else { Err(ErrorKind::TimedOut.into()) }
+        if self.started_at.elapsed() < START_TIMEOUT {
+            Ok(())
+        } else {
+            Err(ErrorKind::TimedOut.into())
+        }
     }
 
     fn command_all(&self, words: &[&str]) -> io::Result<()> {
@@ -162,11 +174,17 @@ impl<'a> Redis<'a> {
             Box::new(move |line: &str| {
                 let _ = parse_failure(line).map(|why| trouble.set(why));
                 let change = parse_event(line).map(|change| (now(), node, change));
-                news.lock().unwrap_or_else(PoisonError::into_inner).extend(change);
+                news.lock()
+                    .unwrap_or_else(PoisonError::into_inner)
+                    .extend(change);
             })
         };
         let mut running = vec![start("redis.conf", &[], listen())?];
-        if self.policy.monitors().is_some_and(|monitors| monitors.nodes.contains(&node)) {
+        if self
+            .policy
+            .monitors()
+            .is_some_and(|monitors| monitors.nodes.contains(&node))
+        {
             running.push(start("sentinel.conf", &["--sentinel"], listen())?);
         }
         self.processes[node.index()] = running;
@@ -176,7 +194,9 @@ impl<'a> Redis<'a> {
     /// True if every Sentinel has heard from every server and every other Sentinel. Before that it gives up
     /// the first failover, and tries none for six minutes.
     fn sentinels_ready(&self) -> bool {
-        let Some(monitors) = self.policy.monitors() else { return true };
+        let Some(monitors) = self.policy.monitors() else {
+            return true;
+        };
         let others = monitors.nodes.len() - 1;
         monitors.nodes.iter().all(|node| {
             let at = self.environment.server_address(*node, SENTINEL_PORT);
@@ -193,7 +213,10 @@ impl<'a> Redis<'a> {
     fn info(&self, node: NodeId) -> BTreeMap<String, String> {
         let told = send_command(self.address(node), &["INFO", "replication"])
             .map_or(String::new(), |reply| reply.text());
-        let pair = |line: &str| line.split_once(':').map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let pair = |line: &str| {
+            line.split_once(':')
+                .map(|(name, value)| (name.to_owned(), value.to_owned()))
+        };
         told.lines().filter_map(pair).collect()
     }
 
@@ -205,8 +228,14 @@ impl<'a> Redis<'a> {
             PromotionMethod::Hand => {
                 send_command(self.address(node), &["REPLICAOF", "NO", "ONE"]);
                 // If no Sentinel does it, the administrator tells the others.
-                let others = nodes().filter(|other| *other != node && self.policy.monitors().is_none());
-                others.for_each(|other| drop(send_command(self.address(other), &["REPLICAOF", &ip, &port])));
+                let others =
+                    nodes().filter(|other| *other != node && self.policy.monitors().is_none());
+                others.for_each(|other| {
+                    drop(send_command(
+                        self.address(other),
+                        &["REPLICAOF", &ip, &port],
+                    ));
+                });
             }
             // The Sentinel chooses the replica. The preset's priorities tell it which one to take.
             PromotionMethod::Sentinel => {
@@ -226,11 +255,16 @@ impl<'a> Redis<'a> {
     }
 
     fn signal(&self, node: NodeId, signal: Signal) {
-        self.processes[node.index()].iter().for_each(|process| drop(process.signal(signal)));
+        self.processes[node.index()]
+            .iter()
+            .for_each(|process| drop(process.signal(signal)));
     }
 
     fn read(&self, node: NodeId, key: KeyId) -> Option<String> {
-        match send_command(self.address(node), &["GET", &self.scenario.keys[key.index()]])? {
+        match send_command(
+            self.address(node),
+            &["GET", &self.scenario.keys[key.index()]],
+        )? {
             RedisReply::Error(_) => None,
             reply => Some(model_value(&reply)),
         }
@@ -241,10 +275,18 @@ impl<'a> Redis<'a> {
 fn parse_event(line: &str) -> Option<ServerEventKind> {
     let signs = [
         ("MASTER MODE enabled", ServerEventKind::BecamePrimary),
-        ("Successful partial resynchronization with master", ServerEventKind::PartialResync),
-        ("MASTER <-> REPLICA sync: Finished with success", ServerEventKind::FullResync),
+        (
+            "Successful partial resynchronization with master",
+            ServerEventKind::PartialResync,
+        ),
+        (
+            "MASTER <-> REPLICA sync: Finished with success",
+            ServerEventKind::FullResync,
+        ),
     ];
-    signs.into_iter().find_map(|(sign, change)| line.contains(sign).then_some(change))
+    signs
+        .into_iter()
+        .find_map(|(sign, change)| line.contains(sign).then_some(change))
 }
 
 /// The reason why a run means nothing, if a line of a Sentinel's log gives one.
@@ -254,9 +296,14 @@ fn parse_failure(line: &str) -> Option<&'static str> {
             "-failover-abort-not-elected",
             "each Sentinel voted for itself, and nobody is promoted for six minutes",
         ),
-        ("+tilt", "a Sentinel found itself asleep, and does nothing for half a minute"),
+        (
+            "+tilt",
+            "a Sentinel found itself asleep, and does nothing for half a minute",
+        ),
     ];
-    signs.into_iter().find_map(|(sign, why)| line.contains(sign).then_some(why))
+    signs
+        .into_iter()
+        .find_map(|(sign, why)| line.contains(sign).then_some(why))
 }
 
 impl RealCluster for Redis<'_> {
@@ -290,16 +337,28 @@ impl RealCluster for Redis<'_> {
     }
 
     fn is_primary(&self, node: NodeId) -> bool {
-        !self.frozen.contains_key(&node) && self.info(node).get("role").is_some_and(|role| role == "master")
+        !self.frozen.contains_key(&node)
+            && self
+                .info(node)
+                .get("role")
+                .is_some_and(|role| role == "master")
     }
 
     fn is_settled(&self) -> bool {
-        let all: Vec<_> = (0..self.processes.len()).map(|node| self.info(NodeId::at(node))).collect();
-        let same =
-            |name: &str| all.iter().all(|info| info.contains_key(name) && info.get(name) == all[0].get(name));
-        let is =
-            |info: &BTreeMap<_, _>, name: &str, value: &str| info.get(name).is_some_and(|it| it == value);
-        let follow = all.iter().filter(|info| is(info, "master_link_status", "up")).count();
+        let all: Vec<_> = (0..self.processes.len())
+            .map(|node| self.info(NodeId::at(node)))
+            .collect();
+        let same = |name: &str| {
+            all.iter()
+                .all(|info| info.contains_key(name) && info.get(name) == all[0].get(name))
+        };
+        let is = |info: &BTreeMap<_, _>, name: &str, value: &str| {
+            info.get(name).is_some_and(|it| it == value)
+        };
+        let follow = all
+            .iter()
+            .filter(|info| is(info, "master_link_status", "up"))
+            .count();
         self.frozen.is_empty()
             && follow == all.len() - 1
             && same("master_replid")
@@ -322,7 +381,9 @@ impl RealCluster for Redis<'_> {
             }
             NodeFault::Stop => {
                 self.signal(node, Signal::TERM);
-                self.processes[node.index()].iter_mut().for_each(Process::wait);
+                self.processes[node.index()]
+                    .iter_mut()
+                    .for_each(Process::wait);
                 self.processes[node.index()].clear();
             }
             NodeFault::Restart => {
@@ -348,10 +409,13 @@ impl RealCluster for Redis<'_> {
                 self.promote(*node, *how);
                 return Ok(());
             }
-            Command::Set(SettingChange::MinReplicas(count)) => ("min-replicas-to-write", count.to_string()),
-            Command::Set(SettingChange::MaxLag(lag)) => {
-                ("min-replicas-max-lag", to_duration(*lag).as_secs().to_string())
+            Command::Set(SettingChange::MinReplicas(count)) => {
+                ("min-replicas-to-write", count.to_string())
             }
+            Command::Set(SettingChange::MaxLag(lag)) => (
+                "min-replicas-max-lag",
+                to_duration(*lag).as_secs().to_string(),
+            ),
             _ => return Err(StepError::Unsupported("Redis has no such thing")),
         };
         for node in (0..self.processes.len()).map(NodeId::at) {

@@ -38,20 +38,28 @@ pub struct RunEnvironment {
 impl RunEnvironment {
     /// Takes the first free addresses, and removes the folders of killed runs.
     pub fn acquire() -> io::Result<Self> {
-        let hold = |number: u8| TcpListener::bind((Ipv4Addr::new(127, number, 0, 1), LOCK_PORT)).ok();
+        let hold =
+            |number: u8| TcpListener::bind((Ipv4Addr::new(127, number, 0, 1), LOCK_PORT)).ok();
         let (number, key) = (1..100).find_map(|number| Some((number, hold(number)?))).ok_or_else(|| {
             io::Error::other("no address of its own on the loopback network 127.0.0.0/8: only Linux has them")
         })?;
         for entry in fs::read_dir(env::temp_dir())?.flatten() {
             let name = entry.file_name().to_string_lossy().into_owned();
-            let left = name.strip_prefix(PREFIX).and_then(|rest| rest.split('-').next()?.parse().ok());
+            let left = name
+                .strip_prefix(PREFIX)
+                .and_then(|rest| rest.split('-').next()?.parse().ok());
             if left.is_some_and(|left| left == number || hold(left).is_some()) {
                 drop(fs::remove_dir_all(entry.path()));
             }
         }
         let folder = env::temp_dir().join(format!("{PREFIX}{number}-{}", process::id()));
         fs::create_dir(&folder)?;
-        Ok(Self { number, cleanup: Process::spawn_cleanup(&folder)?, folder, _lock: key })
+        Ok(Self {
+            number,
+            cleanup: Process::spawn_cleanup(&folder)?,
+            folder,
+            _lock: key,
+        })
     }
 
     /// The address of the first server; the others follow.

@@ -26,7 +26,11 @@ pub fn hours_as_minutes(scenario: &Scenario) -> Scenario {
         }
         step.claim.iter_mut().for_each(shorten_elapsed);
     }
-    if let Some(hints) = scenario.settings.leaderless_mut().and_then(|policy| policy.hints.as_mut()) {
+    if let Some(hints) = scenario
+        .settings
+        .leaderless_mut()
+        .and_then(|policy| policy.hints.as_mut())
+    {
         shorten(&mut hints.window);
     }
     scenario

@@ -70,7 +70,11 @@ pub fn version(dialect: SqlDialect) -> Result<String, String> {
 
 /// The version of the servers that play this preset beside the database.
 pub fn helper_version(scenario: &Scenario) -> Option<String> {
-    scenario.settings.sql()?.patroni.and_then(|_| patroni::version().ok())
+    scenario
+        .settings
+        .sql()?
+        .patroni
+        .and_then(|_| patroni::version().ok())
 }
 
 impl<'a> SqlCluster<'a> {
@@ -81,7 +85,10 @@ impl<'a> SqlCluster<'a> {
         environment: &'a RunEnvironment,
         proxy: &Arc<NetworkProxy>,
     ) -> Result<Self, String> {
-        let policy = scenario.settings.sql().filter(|policy| policy.dialect == dialect);
+        let policy = scenario
+            .settings
+            .sql()
+            .filter(|policy| policy.dialect == dialect);
         let policy = policy.ok_or("it is a preset of another system")?.clone();
         let database = find_database(dialect)?;
         limits::check(scenario, &policy, &*database)?;
@@ -97,22 +104,29 @@ impl<'a> SqlCluster<'a> {
             tokens: RefCell::default(),
             started_at: now(),
         };
-        cluster.start_cluster(environment).map_err(|error| format!("the servers did not start: {error}"))?;
+        cluster
+            .start_cluster(environment)
+            .map_err(|error| format!("the servers did not start: {error}"))?;
         Ok(cluster)
     }
 
     fn start_cluster(&mut self, environment: &'a RunEnvironment) -> io::Result<()> {
-        self.proxy.listen_by_link(environment, self.scenario.replicas.len(), PORT)?;
+        self.proxy
+            .listen_by_link(environment, self.scenario.replicas.len(), PORT)?;
         for node in self.nodes() {
             self.hosts
-                .push(SqlHost::new(node, environment, |folder, user| self.database.client(folder, user))?);
+                .push(SqlHost::new(node, environment, |folder, user| {
+                    self.database.client(folder, user)
+                })?);
         }
         let (primary, nodes) = (self.policy.servers.initial_primary, self.hosts.len());
         let host = &mut self.hosts[primary.index()];
         if let Some(rules) = self.policy.patroni {
             let favourites = model::promoted_servers(self.scenario);
             let patroni = Patroni::new(rules, (environment, &self.proxy), nodes, favourites);
-            self.patroni.insert(patroni.map_err(io::Error::other)?).start(host, &self.policy)?;
+            self.patroni
+                .insert(patroni.map_err(io::Error::other)?)
+                .start(host, &self.policy)?;
             host.check_running()?;
             host.query(postgres::SCHEMA)?;
         } else {
@@ -140,7 +154,8 @@ impl<'a> SqlCluster<'a> {
 
     /// `None` if the server is down or frozen.
     fn answering(&self, node: NodeId) -> Option<&SqlHost<'a>> {
-        Some(&self.hosts[node.index()]).filter(|host| host.is_running() && !self.frozen.contains_key(&node))
+        Some(&self.hosts[node.index()])
+            .filter(|host| host.is_running() && !self.frozen.contains_key(&node))
     }
 
     fn status(&self, node: NodeId) -> Option<ReplicationStatus> {
@@ -152,22 +167,29 @@ impl<'a> SqlCluster<'a> {
         if self.patroni.is_none() {
             return self.answering(node)?.follows;
         }
-        self.nodes().find(|other| self.is_primary(*other)).filter(|primary| *primary != node)
+        self.nodes()
+            .find(|other| self.is_primary(*other))
+            .filter(|primary| *primary != node)
     }
 
     fn monitored_lag(&self, node: NodeId) -> Option<Duration> {
-        self.database.monitored_lag(self.answering(node)?, self.answering(self.upstream(node)?))
+        self.database
+            .monitored_lag(self.answering(node)?, self.answering(self.upstream(node)?))
     }
 
     /// True if the server has applied all that it can get.
     fn is_idle(&self, node: NodeId) -> bool {
-        let Some(primary) = self.upstream(node) else { return true };
-        let source = self.status(primary).filter(|_| !self.proxy.is_cut(node, primary));
+        let Some(primary) = self.upstream(node) else {
+            return true;
+        };
+        let source = self
+            .status(primary)
+            .filter(|_| !self.proxy.is_cut(node, primary));
         self.status(node).is_some_and(|own| match own.activity {
             ReplicationActivity::Applying => false,
-            ReplicationActivity::Writing | ReplicationActivity::Paused | ReplicationActivity::Stranded => {
-                true
-            }
+            ReplicationActivity::Writing
+            | ReplicationActivity::Paused
+            | ReplicationActivity::Stranded => true,
             ReplicationActivity::Waiting => source.is_none_or(|it| {
                 // The positions of a standby say nothing about those who follow it.
                 let is_standby = it.activity != ReplicationActivity::Writing;
@@ -178,8 +200,10 @@ impl<'a> SqlCluster<'a> {
 
     /// Rewinds a server, or makes it a new copy. Then it follows `primary`.
     fn replace_data(&mut self, node: NodeId, primary: NodeId, task: AdminTask) -> io::Result<()> {
-        let [host, source] =
-            self.hosts.get_disjoint_mut([node.index(), primary.index()]).map_err(io::Error::other)?;
+        let [host, source] = self
+            .hosts
+            .get_disjoint_mut([node.index(), primary.index()])
+            .map_err(io::Error::other)?;
         host.follows = Some(primary);
         if task == AdminTask::Copy {
             host.destroy();
@@ -201,7 +225,8 @@ impl<'a> SqlCluster<'a> {
 
     fn perform_fault(&mut self, fault: NodeFault, node: NodeId) -> io::Result<()> {
         if fault == NodeFault::Freeze {
-            let held = (0..self.scenario.keys.len()).map(|key| self.local_value(node, KeyId::at(key)));
+            let held =
+                (0..self.scenario.keys.len()).map(|key| self.local_value(node, KeyId::at(key)));
             self.frozen.insert(node, held.collect());
         } else {
             self.frozen.remove(&node);
@@ -227,7 +252,11 @@ impl<'a> SqlCluster<'a> {
         match (order.task, order.primary) {
             (AdminTask::Follow, primary) => {
                 host.follows = primary;
-                if host.is_running() { self.database.follow(host, &self.policy) } else { Ok(()) }
+                if host.is_running() {
+                    self.database.follow(host, &self.policy)
+                } else {
+                    Ok(())
+                }
             }
             (task @ (AdminTask::Rewind | AdminTask::Copy), Some(primary)) => {
                 self.replace_data(node, primary, task)
@@ -236,14 +265,18 @@ impl<'a> SqlCluster<'a> {
             (AdminTask::KillDatabase, _) => self.perform_fault(NodeFault::Crash, node),
             (AdminTask::StartDatabase, _) => self.perform_fault(NodeFault::Restart, node),
             (task, _) => {
-                let statements = self.database.task_statements(task).ok_or(io::ErrorKind::Unsupported)?;
+                let statements = self
+                    .database
+                    .task_statements(task)
+                    .ok_or(io::ErrorKind::Unsupported)?;
                 host.query(statements).map(drop)
             }
         }
     }
 
     fn configure(&self, node: NodeId) -> io::Result<()> {
-        self.answering(node).map_or(Ok(()), |host| self.database.configure(host, &self.policy))
+        self.answering(node)
+            .map_or(Ok(()), |host| self.database.configure(host, &self.policy))
     }
 
     fn change_setting(&mut self, change: &SettingChange) -> io::Result<()> {
@@ -270,10 +303,17 @@ impl RealCluster for SqlCluster<'_> {
         let is_read = operation.action == KeyOperation::Read;
         // A primary has all its own writes.
         if self.policy.routing.wait_for_own_write && !(is_read && self.is_primary(at)) {
-            request.token = Some(Arc::clone(self.tokens.borrow_mut().entry(operation.client).or_default()));
+            request.token = Some(Arc::clone(
+                self.tokens
+                    .borrow_mut()
+                    .entry(operation.client)
+                    .or_default(),
+            ));
         }
-        let (database, sessions) =
-            (Arc::clone(&self.database), Arc::clone(&self.hosts[at.index()].application));
+        let (database, sessions) = (
+            Arc::clone(&self.database),
+            Arc::clone(&self.hosts[at.index()].application),
+        );
         if self.patroni.is_some() {
             // Patroni may have restarted the server. The request's time must not include the start of a new client.
             sessions.close_idle();
@@ -286,7 +326,10 @@ impl RealCluster for SqlCluster<'_> {
         if let Some(held) = self.frozen.get(&node) {
             return held[key.index()].clone();
         }
-        let row = self.answering(node)?.query(&client::select_statement(key)).ok()?;
+        let row = self
+            .answering(node)?
+            .query(&client::select_statement(key))
+            .ok()?;
         Some(client::model_value(row.get("value")))
     }
 
@@ -309,11 +352,17 @@ impl RealCluster for SqlCluster<'_> {
 
     fn offered_standbys(&self) -> Option<Vec<NodeId>> {
         if let Some(patroni) = &self.patroni {
-            return Some(self.nodes().filter(|node| patroni.is_healthy_replica(*node)).collect());
+            return Some(
+                self.nodes()
+                    .filter(|node| patroni.is_healthy_replica(*node))
+                    .collect(),
+            );
         }
         let max_lag = to_duration(self.policy.routing.max_lag?);
         Some(
-            self.nodes().filter(|node| self.monitored_lag(*node).is_some_and(|lag| lag <= max_lag)).collect(),
+            self.nodes()
+                .filter(|node| self.monitored_lag(*node).is_some_and(|lag| lag <= max_lag))
+                .collect(),
         )
     }
 

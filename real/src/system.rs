@@ -64,25 +64,46 @@ impl RealSystem {
         Ok(match self {
             Self::Redis => Box::new(Redis::start(scenario, environment, proxy)?),
             Self::Cassandra => Box::new(Cassandra::start(scenario, environment, proxy)?),
-            Self::Postgres => {
-                Box::new(SqlCluster::start(SqlDialect::Postgres, scenario, environment, proxy)?)
-            }
-            Self::Mariadb => Box::new(SqlCluster::start(SqlDialect::Mariadb, scenario, environment, proxy)?),
+            Self::Postgres => Box::new(SqlCluster::start(
+                SqlDialect::Postgres,
+                scenario,
+                environment,
+                proxy,
+            )?),
+            Self::Mariadb => Box::new(SqlCluster::start(
+                SqlDialect::Mariadb,
+                scenario,
+                environment,
+                proxy,
+            )?),
         })
     }
 
     /// The built-in presets of the system, and the test cases of the model.
     pub fn presets(self) -> Vec<String> {
-        let shipped = systems::find_profile(self.name()).map_or(&[][..], |profile| &profile.presets[..]);
-        let project = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap_or(Path::new("."));
-        let cases = fs::read_dir(project.join("tests/cases")).into_iter().flatten();
+        let shipped =
+            systems::find_profile(self.name()).map_or(&[][..], |profile| &profile.presets[..]);
+        let project = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .parent()
+            .unwrap_or(Path::new("."));
+        let cases = fs::read_dir(project.join("tests/cases"))
+            .into_iter()
+            .flatten();
         let line = format!("system: {}", self.name());
         let is_its = |path: &PathBuf| {
             fs::read_to_string(path).is_ok_and(|text| text.lines().any(|other| other == line))
         };
-        let mut cases: Vec<PathBuf> = cases.flatten().map(|entry| entry.path()).filter(is_its).collect();
+        let mut cases: Vec<PathBuf> = cases
+            .flatten()
+            .map(|entry| entry.path())
+            .filter(is_its)
+            .collect();
         cases.sort();
         let cases = cases.iter().map(|path| path.display().to_string());
-        shipped.iter().map(|name| (*name).to_owned()).chain(cases).collect()
+        shipped
+            .iter()
+            .map(|name| (*name).to_owned())
+            .chain(cases)
+            .collect()
     }
 }

@@ -25,12 +25,23 @@ fn play() -> Option<Command> {
 fn redis_and_the_model_lose_the_same_write() {
     let Some(mut command) = play() else { return };
     let output = command.output().expect("it runs");
-    let (told, warned) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let (told, warned) = (
+        String::from_utf8_lossy(&output.stdout),
+        String::from_utf8_lossy(&output.stderr),
+    );
     // Which way a replica is brought up to date may be luck; what clients are told is not.
     let about_clients = ["write: ", "read: ", "lost in the end"];
-    let all = told.lines().filter(|line| about_clients.iter().any(|about| line.contains(about)));
-    let wrong: Vec<&str> = all.clone().filter(|line| !line.starts_with([' ', '~'])).collect();
-    assert!(all.count() == 6 && wrong.is_empty(), "{wrong:?}\n{told}{warned}");
+    let all = told
+        .lines()
+        .filter(|line| about_clients.iter().any(|about| line.contains(about)));
+    let wrong: Vec<&str> = all
+        .clone()
+        .filter(|line| !line.starts_with([' ', '~']))
+        .collect();
+    assert!(
+        all.count() == 6 && wrong.is_empty(),
+        "{wrong:?}\n{told}{warned}"
+    );
     assert!(told.contains("k = alice"), "{told}{warned}");
 }
 
@@ -41,7 +52,11 @@ fn killed_at_any_moment_it_leaves_nothing_behind() {
         // As a run leaves it whose cleaner was killed, too.
         let left = env::temp_dir().join(format!("laggard-real-99-{moment}"));
         fs::create_dir_all(&left).expect("a folder");
-        let mut child = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("it runs");
+        let mut child = command
+            .stdout(Stdio::null())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("it runs");
         let line = hear(&mut child, "servers start at ");
         assert!(!left.exists(), "the next start clears the rest");
         let (_, place) = line.split_once("servers start at ").expect("a place");

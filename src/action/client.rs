@@ -96,7 +96,8 @@ impl ClientPolicy {
 
     /// A session that one server remembers is bound to that server.
     pub fn effective_route(&self) -> RoutingPolicy {
-        let has_sticky_session = self.mechanism == SessionMechanism::Sticky && !self.guarantees.is_empty();
+        let has_sticky_session =
+            self.mechanism == SessionMechanism::Sticky && !self.guarantees.is_empty();
         match self.route {
             RoutingPolicy::Fixed if has_sticky_session => RoutingPolicy::Sticky,
             route => route,
@@ -105,5 +106,11 @@ impl ClientPolicy {
 }
 
 impl RoutingPolicy {
-    pub const ALL: [Self; 5] = [Self::Fixed, Self::Sticky, Self::Nearest, Self::RoundRobin, Self::Random];
+    pub const ALL: [Self; 5] = [
+        Self::Fixed,
+        Self::Sticky,
+        Self::Nearest,
+        Self::RoundRobin,
+        Self::Random,
+    ];
 }

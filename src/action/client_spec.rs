@@ -23,6 +23,10 @@ pub struct ClientSpec {
 impl ClientSpec {
     /// A client without settings of its own.
     pub fn new(name: &str, at: NodeId) -> Self {
-        Self { name: name.into(), node: at, ..Self::default() }
+        Self {
+            name: name.into(),
+            node: at,
+            ..Self::default()
+        }
     }
 }

@@ -12,8 +12,8 @@ use crate::{
 };
 
 use super::{
-    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind, PromotionMethod,
-    ReplicaWait, SettingChange,
+    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind,
+    PromotionMethod, ReplicaWait, SettingChange,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -23,7 +23,10 @@ pub enum Command {
     /// Gives a new key its id: the next one.
     AddKey(Arc<str>),
     /// Stops messages between replicas.
-    Partition { name: Option<Arc<str>>, shape: PartitionShape },
+    Partition {
+        name: Option<Arc<str>>,
+        shape: PartitionShape,
+    },
     /// Undoes that.
     Heal(HealTarget),
     /// Crashes, freezes or restarts a replica, for example.
@@ -31,7 +34,10 @@ pub enum Command {
     /// Sets how far a replica's clock is ahead (nanoseconds; negative: behind).
     Skew { node: NodeId, offset: i64 },
     /// Changes what links do.
-    SetLink { scope: LinkSelector, change: LinkChange },
+    SetLink {
+        scope: LinkSelector,
+        change: LinkChange,
+    },
     /// Changes a setting of the whole cluster.
     Set(SettingChange),
     /// Adds a client, with the next id.
@@ -39,7 +45,10 @@ pub enum Command {
     /// Removes a client. Its name is free again; a new client of that name gets a new id.
     Leave(ClientId),
     /// Changes the session rules of a client.
-    SetClient { client: ClientId, change: ClientChange },
+    SetClient {
+        client: ClientId,
+        change: ClientChange,
+    },
     /// An administrator makes a replica the primary of its set.
     Promote(NodeId, PromotionMethod),
     /// Starts or stops the workload.
@@ -115,7 +124,11 @@ pub enum KeyOperation {
     /// Asks for the value.
     Read,
     /// Writing a tombstone deletes.
-    Write { value: Value, context: CausalContext, stamp: Option<Timestamp> },
+    Write {
+        value: Value,
+        context: CausalContext,
+        stamp: Option<Timestamp>,
+    },
     /// To a counter or a set.
     Update(CrdtUpdate),
 }
@@ -123,7 +136,11 @@ pub enum KeyOperation {
 impl KeyOperation {
     /// A write on top of what its client has read, which its coordinator stamps.
     pub fn write(value: Value) -> Self {
-        Self::Write { value, context: CausalContext::Last, stamp: None }
+        Self::Write {
+            value,
+            context: CausalContext::Last,
+            stamp: None,
+        }
     }
 
     pub fn kind(&self) -> OperationKind {
@@ -135,7 +152,9 @@ impl KeyOperation {
 
     /// Parses user input: a value to write; `+2` or `-2` for a counter; `pen` to add it to a set, `-pen` to remove it.
     pub fn parse(kind: ValueKind, text: &str) -> Result<Self, &'static str> {
-        let (less, rest) = text.strip_prefix('-').map_or((false, text), |rest| (true, rest));
+        let (less, rest) = text
+            .strip_prefix('-')
+            .map_or((false, text), |rest| (true, rest));
         let update = match kind {
             ValueKind::Value | ValueKind::Register(_) => {
                 return Ok(Self::write(Value::parse(text)));
@@ -144,7 +163,11 @@ impl KeyOperation {
                 let amount = rest.strip_prefix('+').unwrap_or(rest).parse();
                 let amount = amount.ok().filter(|amount| *amount > 0);
                 let amount = amount.ok_or("by how much? For example +2")?;
-                if less { CrdtUpdate::Decrement(amount) } else { CrdtUpdate::Increment(amount) }
+                if less {
+                    CrdtUpdate::Decrement(amount)
+                } else {
+                    CrdtUpdate::Increment(amount)
+                }
             }
             ValueKind::Set if rest.is_empty() => {
                 return Err("what? For example pen to add it, -pen to remove it");
@@ -159,7 +182,10 @@ impl KeyOperation {
     pub fn verb(&self) -> &'static str {
         match self {
             Self::Read => "read",
-            Self::Write { value: Value::Tombstone, .. } => "delete",
+            Self::Write {
+                value: Value::Tombstone,
+                ..
+            } => "delete",
             Self::Write { .. } => "write",
             Self::Update(update) => update.verb(),
         }
@@ -168,12 +194,18 @@ impl KeyOperation {
     /// The value, amount or element; `None` for a read or a delete.
     pub fn argument(&self) -> Option<Value> {
         match self {
-            Self::Read | Self::Write { value: Value::Tombstone, .. } => None,
+            Self::Read
+            | Self::Write {
+                value: Value::Tombstone,
+                ..
+            } => None,
             Self::Write { value, .. } => Some(value.clone()),
             Self::Update(CrdtUpdate::Increment(amount) | CrdtUpdate::Decrement(amount)) => {
                 Some(Value::Number(i64::from(*amount)))
             }
-            Self::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)) => Some(element.clone()),
+            Self::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)) => {
+                Some(element.clone())
+            }
         }
     }
 }

@@ -20,13 +20,21 @@ pub enum Condition {
     /// Some replicas of a key hold different things.
     Diverged,
     /// What one replica holds of a key.
-    Replica { node: NodeId, key: KeyId, expected: ReplicaCondition },
+    Replica {
+        node: NodeId,
+        key: KeyId,
+        expected: ReplicaCondition,
+    },
     /// It is up and takes itself for the primary of its set.
     Primary(NodeId),
     /// What the last finished read returned, or how stale it was.
     LastRead(ReadCondition),
     /// How the last finished read or write ended, of one client or of any.
-    LastOperation { kind: OperationKind, client: Option<ClientId>, expected: OperationCondition },
+    LastOperation {
+        kind: OperationKind,
+        client: Option<ClientId>,
+        expected: OperationCondition,
+    },
     /// The history of all clients so far satisfies this consistency model.
     History(HistoryModel),
     /// Messages on their way.
@@ -40,13 +48,22 @@ pub enum Condition {
     /// Operations that ended with an unknown outcome.
     TimedOut(CountRange),
     /// No session lost the guarantee.
-    Upholds { guarantee: SessionGuarantee, client: Option<ClientId> },
+    Upholds {
+        guarantee: SessionGuarantee,
+        client: Option<ClientId>,
+    },
     /// A session lost it.
-    Violated { guarantee: SessionGuarantee, client: Option<ClientId> },
+    Violated {
+        guarantee: SessionGuarantee,
+        client: Option<ClientId>,
+    },
     /// The share of finished operations answered without error is at least this.
     Available(Probability),
     /// This quantile of the times to consistency is at most `at_most`.
-    TimeToConsistency { quantile: Probability, at_most: SimDuration },
+    TimeToConsistency {
+        quantile: Probability,
+        at_most: SimDuration,
+    },
     /// The run has lasted at least this long.
     Elapsed(SimDuration),
     /// Each of these.
@@ -161,11 +178,17 @@ impl CountRange {
     pub const ZERO: Self = Self::exactly(0);
 
     pub const fn exactly(count: u64) -> Self {
-        Self { at_least: count, at_most: count }
+        Self {
+            at_least: count,
+            at_most: count,
+        }
     }
 
     pub const fn at_least(count: u64) -> Self {
-        Self { at_least: count, at_most: u64::MAX }
+        Self {
+            at_least: count,
+            at_most: u64::MAX,
+        }
     }
 
     pub fn contains(self, count: u64) -> bool {
@@ -179,8 +202,12 @@ impl SessionGuarantee {
         matches!(self, Self::ReadYourWrites | Self::MonotonicReads)
     }
 
-    pub const ALL: [Self; 4] =
-        [Self::ReadYourWrites, Self::MonotonicReads, Self::MonotonicWrites, Self::WritesFollowReads];
+    pub const ALL: [Self; 4] = [
+        Self::ReadYourWrites,
+        Self::MonotonicReads,
+        Self::MonotonicWrites,
+        Self::WritesFollowReads,
+    ];
 }
 
 impl fmt::Display for CountRange {

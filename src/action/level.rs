@@ -99,12 +99,17 @@ impl ConsistencyLevel {
 
     /// Fails for a level that states the freshness of a read, not a number of replicas.
     pub(crate) fn reject_freshness(self) -> Result<(), LevelError> {
-        self.freshness().map_or(Ok(()), |level| Err(LevelError::NoSuchLevel(level)))
+        self.freshness()
+            .map_or(Ok(()), |level| Err(LevelError::NoSuchLevel(level)))
     }
 
     /// The required freshness; `None` for a level that states a number of replicas.
     pub fn freshness(self) -> Option<ReadConsistency> {
-        if let Self::Fresh(level) = self { Some(level) } else { None }
+        if let Self::Fresh(level) = self {
+            Some(level)
+        } else {
+            None
+        }
     }
 
     pub fn needs_zones(self) -> bool {
@@ -118,7 +123,12 @@ impl ConsistencyLevel {
         named
             .find(|level| level.to_string().eq_ignore_ascii_case(&name))
             .or_else(|| ReadConsistency::parse(&name).map(Self::Fresh))
-            .or_else(|| name.parse().ok().filter(|count| *count > 0).map(Self::Exactly))
+            .or_else(|| {
+                name.parse()
+                    .ok()
+                    .filter(|count| *count > 0)
+                    .map(Self::Exactly)
+            })
     }
 }
 
@@ -166,7 +176,9 @@ mod tests {
 
     #[test]
     fn quorum_is_more_than_half() {
-        let quorums: Vec<u16> = (1..=7).map(|copies| ConsistencyLevel::Quorum.required(copies)).collect();
+        let quorums: Vec<u16> = (1..=7)
+            .map(|copies| ConsistencyLevel::Quorum.required(copies))
+            .collect();
         assert_eq!(quorums, [1, 2, 2, 3, 3, 4, 4]);
     }
 
@@ -177,7 +189,10 @@ mod tests {
             .chain([ConsistencyLevel::Majority, ConsistencyLevel::Exactly(4)])
         {
             assert_eq!(ConsistencyLevel::parse(&level.to_string()), Some(level));
-            assert_eq!(ConsistencyLevel::parse(&level.to_string().to_lowercase()), Some(level));
+            assert_eq!(
+                ConsistencyLevel::parse(&level.to_string().to_lowercase()),
+                Some(level)
+            );
         }
         assert_eq!(ConsistencyLevel::parse("0"), None);
         assert_eq!(ConsistencyLevel::parse("most"), None);

@@ -32,7 +32,9 @@ impl NodeStatus {
 
     /// The command that brings such a replica up again; `None` if it is up.
     pub fn recovery(self) -> Option<NodeFault> {
-        let ends = |words: &NodeFaultInfo| words.status_after == Self::Up && words.applies_to.contains(&self);
+        let ends = |words: &NodeFaultInfo| {
+            words.status_after == Self::Up && words.applies_to.contains(&self)
+        };
         NodeFault::ALL.into_iter().find(|fault| ends(fault.info()))
     }
 }
@@ -119,7 +121,9 @@ faults! {
 impl NodeFault {
     /// By its name in presets.
     pub fn from_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|fault| fault.info().name == name)
+        Self::ALL
+            .into_iter()
+            .find(|fault| fault.info().name == name)
     }
 
     pub fn destroys_disk(self) -> bool {

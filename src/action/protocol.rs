@@ -24,7 +24,9 @@ impl Protocol {
     pub fn has_setting(&self, setting: &SettingChange) -> bool {
         let group = match setting {
             SettingChange::Protocol(rule) => return rule.is_in(self),
-            SettingChange::StandbyNames(_) if !self.has_key("synchronous_standby_names") => return false,
+            SettingChange::StandbyNames(_) if !self.has_key("synchronous_standby_names") => {
+                return false;
+            }
             SettingChange::Apply { .. } | SettingChange::StandbyNames(_) => SettingGroup::Standbys,
             SettingChange::LatencyPercent(_) | SettingChange::Timeout(_) => return true,
             SettingChange::Copies(_) => SettingGroup::Copies,
@@ -42,9 +44,13 @@ impl Protocol {
         match (self, setting) {
             (protocol, SettingChange::Protocol(rule)) => rule.set(protocol),
             (Self::Leaderless(policy), SettingChange::Hints(rules)) => policy.hints = *rules,
-            (Self::Primary(policy), SettingChange::MinReplicas(count)) => policy.min_replicas = *count,
+            (Self::Primary(policy), SettingChange::MinReplicas(count)) => {
+                policy.min_replicas = *count;
+            }
             (Self::Primary(policy), SettingChange::MaxLag(lag)) => policy.max_lag = *lag,
-            (Self::Sql(policy), SettingChange::Apply { standby, delay }) => policy.set_apply(*standby, delay),
+            (Self::Sql(policy), SettingChange::Apply { standby, delay }) => {
+                policy.set_apply(*standby, delay);
+            }
             (Self::Sql(policy), SettingChange::StandbyNames(names)) => {
                 policy.postgres.standby_names = names.clone();
             }
@@ -59,9 +65,13 @@ impl Protocol {
             return by_level;
         }
         // WAIT follows a write that has succeeded.
-        let asks_one =
-            self.has_primary() && (operation.action == KeyOperation::Read || operation.wait.is_some());
-        if asks_one { 1 } else { self.write_quorum(node).unwrap_or(by_level) }
+        let asks_one = self.has_primary()
+            && (operation.action == KeyOperation::Read || operation.wait.is_some());
+        if asks_one {
+            1
+        } else {
+            self.write_quorum(node).unwrap_or(by_level)
+        }
     }
 
     /// The replica set of `node`, which has one primary.
@@ -74,7 +84,11 @@ impl Protocol {
     }
 
     fn as_leaderless(&self) -> Option<&LeaderlessPolicy> {
-        if let Self::Leaderless(policy) = self { Some(policy) } else { None }
+        if let Self::Leaderless(policy) = self {
+            Some(policy)
+        } else {
+            None
+        }
     }
 
     /// How replicas watch each other's heartbeats; `None` where they do not.
@@ -104,7 +118,8 @@ impl Protocol {
 
     /// Whether a read brings the replicas that it finds behind up to date.
     pub fn has_read_repair(&self) -> bool {
-        self.as_leaderless().is_some_and(|policy| policy.read_repair != ReadRepair::Off)
+        self.as_leaderless()
+            .is_some_and(|policy| policy.read_repair != ReadRepair::Off)
     }
 
     /// After how long without enough answers a read asks one replica more; `None`: never.
@@ -114,19 +129,28 @@ impl Protocol {
 
     /// True if the answers of stand-ins count.
     pub fn has_sloppy_quorum(&self) -> bool {
-        self.as_leaderless().is_some_and(|policy| policy.quorum == Quorum::Sloppy)
+        self.as_leaderless()
+            .is_some_and(|policy| policy.quorum == Quorum::Sloppy)
     }
 }
 
 impl ClusterSettings {
     /// As [`Self::leaderless`], for tests that set a run up.
     pub fn leaderless_mut(&mut self) -> Option<&mut LeaderlessPolicy> {
-        if let Protocol::Leaderless(policy) = &mut self.protocol { Some(policy) } else { None }
+        if let Protocol::Leaderless(policy) = &mut self.protocol {
+            Some(policy)
+        } else {
+            None
+        }
     }
 
     /// The leaderless rules; `None` under another protocol.
     pub fn leaderless(&self) -> Option<&LeaderlessPolicy> {
-        if let Protocol::Leaderless(policy) = &self.protocol { Some(policy) } else { None }
+        if let Protocol::Leaderless(policy) = &self.protocol {
+            Some(policy)
+        } else {
+            None
+        }
     }
 
     /// How several regions hold one table; `None` under another protocol.
@@ -137,11 +161,19 @@ impl ClusterSettings {
     /// The rules of PostgreSQL or MariaDB; `None` under another protocol.
     #[inline]
     pub fn sql(&self) -> Option<&SqlPolicy> {
-        if let Protocol::Sql(policy) = &self.protocol { Some(policy) } else { None }
+        if let Protocol::Sql(policy) = &self.protocol {
+            Some(policy)
+        } else {
+            None
+        }
     }
 
     /// The rules of a primary and its replicas; `None` under another protocol.
     pub fn primary(&self) -> Option<&PrimaryPolicy> {
-        if let Protocol::Primary(policy) = &self.protocol { Some(policy) } else { None }
+        if let Protocol::Primary(policy) = &self.protocol {
+            Some(policy)
+        } else {
+            None
+        }
     }
 }

@@ -85,10 +85,12 @@ impl ClusterSettings {
 
     /// How concurrent versions of a key collapse. (Counters and sets always merge.)
     pub fn conflict_resolution(&self, key: KeyId) -> ConflictResolution {
-        self.protocol.conflicts().unwrap_or_else(|| match self.kind(key) {
-            ValueKind::Register(conflicts) => conflicts,
-            _ => self.conflicts,
-        })
+        self.protocol
+            .conflicts()
+            .unwrap_or_else(|| match self.kind(key) {
+                ValueKind::Register(conflicts) => conflicts,
+                _ => self.conflicts,
+            })
     }
 
     /// Sets N.
@@ -109,27 +111,52 @@ impl ClusterSettings {
             } else {
                 CountedReplicas::All
             };
-            return RequiredResponses { count: level.required(self.copies), counted: among };
+            return RequiredResponses {
+                count: level.required(self.copies),
+                counted: among,
+            };
         }
         if level == ConsistencyLevel::EachQuorum {
-            let count = self.per_zone.iter().filter(|copies| **copies > 0).map(|n| quorum(*n)).sum();
-            return RequiredResponses { count, counted: CountedReplicas::EachZone };
+            let count = self
+                .per_zone
+                .iter()
+                .filter(|copies| **copies > 0)
+                .map(|n| quorum(*n))
+                .sum();
+            return RequiredResponses {
+                count,
+                counted: CountedReplicas::EachZone,
+            };
         }
         // A coordinator outside every zone has no local replica: no replica can ever answer it.
         let zone = local.unwrap_or(ZoneId(u16::MAX));
-        RequiredResponses { count: level.required(in_zone(zone)), counted: CountedReplicas::Zone(zone) }
+        RequiredResponses {
+            count: level.required(in_zone(zone)),
+            counted: CountedReplicas::Zone(zone),
+        }
     }
 
     /// Whether `level` means anything for `operation` as N is now.
-    pub fn check_level(&self, level: ConsistencyLevel, operation: OperationKind) -> Result<(), LevelError> {
+    pub fn check_level(
+        &self,
+        level: ConsistencyLevel,
+        operation: OperationKind,
+    ) -> Result<(), LevelError> {
         self.protocol.check_level(level, operation)?;
         let asked = level.required(self.copies);
         if level == ConsistencyLevel::Any && operation == OperationKind::Read {
             Err(LevelError::AnyRead)
         } else if level.needs_zones() {
-            if self.per_zone.is_empty() { Err(LevelError::NeedsZones(level)) } else { Ok(()) }
+            if self.per_zone.is_empty() {
+                Err(LevelError::NeedsZones(level))
+            } else {
+                Ok(())
+            }
         } else if asked > self.copies {
-            Err(LevelError::TooHigh { asked, copies: self.copies })
+            Err(LevelError::TooHigh {
+                asked,
+                copies: self.copies,
+            })
         } else {
             Ok(())
         }
@@ -148,7 +175,9 @@ impl ClusterSettings {
             (Zone(one), Zone(other)) => one == other && within(one, write.count, read.count),
             (EachZone, Zone(zone)) => within(zone, quorum(copies_in(zone)), read.count),
             (Zone(zone), EachZone) => within(zone, write.count, quorum(copies_in(zone))),
-            (All, _) | (_, All) => u32::from(write.count) + u32::from(read.count) > u32::from(self.copies),
+            (All, _) | (_, All) => {
+                u32::from(write.count) + u32::from(read.count) > u32::from(self.copies)
+            }
         }
     }
 }
@@ -232,8 +261,14 @@ mod tests {
         assert_eq!(counts, [1, 1, 2, 3, 4, 6, 1, 2, 4]);
         let among = |level| settings.block_for(level, Some(ZoneId(1))).counted;
         assert_eq!(among(ConsistencyLevel::Quorum), CountedReplicas::All);
-        assert_eq!(among(ConsistencyLevel::LocalQuorum), CountedReplicas::Zone(ZoneId(1)));
-        assert_eq!(among(ConsistencyLevel::EachQuorum), CountedReplicas::EachZone);
+        assert_eq!(
+            among(ConsistencyLevel::LocalQuorum),
+            CountedReplicas::Zone(ZoneId(1))
+        );
+        assert_eq!(
+            among(ConsistencyLevel::EachQuorum),
+            CountedReplicas::EachZone
+        );
     }
 
     /// All sets of acknowledgers against all sets of repliers, one by one.
@@ -249,17 +284,25 @@ mod tests {
             }
         };
         let settings = two_zones_of_three();
-        for (write, read) in (0..81).map(|i| (ConsistencyLevel::NAMED[i / 9], ConsistencyLevel::NAMED[i % 9]))
-        {
+        for (write, read) in (0..81).map(|i| {
+            (
+                ConsistencyLevel::NAMED[i / 9],
+                ConsistencyLevel::NAMED[i % 9],
+            )
+        }) {
             for (here, there) in [(0, 0), (0, 1), (1, 1)] {
                 let write = settings.block_for(write, Some(ZoneId(here)));
                 let read = settings.block_for(read, Some(ZoneId(there)));
                 if read.counted == CountedReplicas::AllAndHints {
                     continue;
                 }
-                let disjoint =
-                    (0..64_u32).any(|w| (0..64_u32).any(|r| w & r == 0 && met(write, w) && met(read, r)));
-                assert_eq!(settings.quorums_overlap(write, read), !disjoint, "{write:?} {read:?}");
+                let disjoint = (0..64_u32)
+                    .any(|w| (0..64_u32).any(|r| w & r == 0 && met(write, w) && met(read, r)));
+                assert_eq!(
+                    settings.quorums_overlap(write, read),
+                    !disjoint,
+                    "{write:?} {read:?}"
+                );
             }
         }
     }

@@ -3,7 +3,8 @@
 use serde::Serialize;
 
 use super::{
-    AdminTask, GuaranteeFallback, ReadConsistency, RoutingPolicy, SessionGuarantee, SessionMechanism,
+    AdminTask, GuaranteeFallback, ReadConsistency, RoutingPolicy, SessionGuarantee,
+    SessionMechanism,
 };
 
 /// The name of a variant without fields in presets, saved sessions and JSON.
@@ -23,4 +24,11 @@ macro_rules! named {
     )*};
 }
 
-named!(ReadConsistency, SessionGuarantee, SessionMechanism, RoutingPolicy, GuaranteeFallback, AdminTask);
+named!(
+    ReadConsistency,
+    SessionGuarantee,
+    SessionMechanism,
+    RoutingPolicy,
+    GuaranteeFallback,
+    AdminTask
+);

@@ -30,7 +30,11 @@ impl NodeSet {
 
     pub fn contains(&self, node: NodeId) -> bool {
         let (word, bit) = (node.index() / BITS, 1 << (node.index() % BITS));
-        let word = if word == 0 { Some(&self.first) } else { self.rest.get(word - 1) };
+        let word = if word == 0 {
+            Some(&self.first)
+        } else {
+            self.rest.get(word - 1)
+        };
         word.is_some_and(|word| word & bit != 0)
     }
 }

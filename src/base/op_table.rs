@@ -44,7 +44,11 @@ impl<T> OperationTable<T> {
     #[inline]
     pub fn remove(&mut self, op: OperationId) -> Option<T> {
         let index = self.find(op).ok()?;
-        let entry = if index + 1 == self.0.len() { self.0.pop_back() } else { self.0.remove(index) };
+        let entry = if index + 1 == self.0.len() {
+            self.0.pop_back()
+        } else {
+            self.0.remove(index)
+        };
         entry.map(|(_, entry)| entry)
     }
 
@@ -62,7 +66,10 @@ impl<T> OperationTable<T> {
 
     /// The operations with such an entry.
     pub fn ids(&self, matches: impl Fn(&T) -> bool) -> Vec<OperationId> {
-        self.iter().filter(|(_, entry)| matches(entry)).map(|(op, _)| op).collect()
+        self.iter()
+            .filter(|(_, entry)| matches(entry))
+            .map(|(op, _)| op)
+            .collect()
     }
 
     /// The index of an operation, or the index where it belongs: mostly the end.

@@ -12,12 +12,20 @@ impl Probability {
 
     /// `None` above one million.
     pub const fn new(parts: u32) -> Option<Self> {
-        if parts <= 1_000_000 { Some(Self(parts)) } else { None }
+        if parts <= 1_000_000 {
+            Some(Self(parts))
+        } else {
+            None
+        }
     }
 
     /// Whole percent, clamped to 100.
     pub const fn percent(percent: u32) -> Self {
-        if percent >= 100 { Self::ALWAYS } else { Self(percent * 10_000) }
+        if percent >= 100 {
+            Self::ALWAYS
+        } else {
+            Self(percent * 10_000)
+        }
     }
 
     pub const fn per_million(self) -> u32 {

@@ -6,7 +6,10 @@ pub(crate) trait PushWith<T> {
 }
 
 impl<T> PushWith<T> for Vec<T> {
-    #[expect(clippy::inline_always, reason = "a call would pass the item's fields through the stack")]
+    #[expect(
+        clippy::inline_always,
+        reason = "a call would pass the item's fields through the stack"
+    )]
     #[inline(always)]
     fn push_with(&mut self, item: impl FnOnce() -> T) {
         self.extend(std::iter::once_with(item));

@@ -68,7 +68,9 @@ impl Seed {
         let name = self.0.wrapping_mul(0x8CB9_2BA7_2F3D_8DD7)
             ^ (purpose as u64).wrapping_mul(0xE703_7ED1_A0B4_28DB)
             ^ identity[0].wrapping_mul(0xD6E8_FEB8_6659_FD93);
-        RandomStream(mix(mix(name) ^ identity[1].wrapping_mul(0xA076_1D64_78BD_642F)))
+        RandomStream(mix(
+            mix(name) ^ identity[1].wrapping_mul(0xA076_1D64_78BD_642F)
+        ))
     }
 }
 
@@ -89,7 +91,10 @@ const STRIDE: u64 = 0x9E37_79B9_7F4A_7C15;
 impl TryRng for RandomStream {
     type Error = Infallible;
 
-    #[expect(clippy::cast_possible_truncation, reason = "half of the bits are asked for")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "half of the bits are asked for"
+    )]
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
         self.try_next_u64().map(|bits| bits as u32)
     }
@@ -142,7 +147,10 @@ impl RandomStream {
     }
 
     /// A uniform index of a slice of length `len`.
-    #[expect(clippy::cast_possible_truncation, reason = "the result is below `len`, a usize")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "the result is below `len`, a usize"
+    )]
     pub fn index(&mut self, len: usize) -> usize {
         self.below(len as u64) as usize
     }
@@ -166,7 +174,11 @@ mod tests {
     #[test]
     fn streams_are_fixed_for_ever() {
         let mut stream = Seed(42).stream(RandomPurpose::MessageFate, [1, 2]);
-        assert_eq!(stream.bits(), FIRST, "a new value here changes every recorded run");
+        assert_eq!(
+            stream.bits(),
+            FIRST,
+            "a new value here changes every recorded run"
+        );
     }
     const FIRST: u64 = 10_233_792_874_324_787_150;
 

@@ -34,7 +34,10 @@ impl<T: Clone> SharedList<T> {
 
 impl<T: Clone> FromIterator<T> for SharedList<T> {
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
-        let mut list = Self { full_chunks: Arc::default(), last_chunk: Arc::default() };
+        let mut list = Self {
+            full_chunks: Arc::default(),
+            last_chunk: Arc::default(),
+        };
         for item in items {
             list.push(item);
         }
@@ -56,7 +59,11 @@ mod tests {
         }
         for (len, clone) in (3..).zip(clones) {
             assert_eq!(clone.len(), len);
-            assert!((0..4 * CHUNK).filter_map(|index| clone.get(index).copied()).eq(0..len));
+            assert!(
+                (0..4 * CHUNK)
+                    .filter_map(|index| clone.get(index).copied())
+                    .eq(0..len)
+            );
         }
     }
 }

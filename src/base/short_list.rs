@@ -27,7 +27,12 @@ impl<T> Deref for ShortList<T> {
 impl<T: Clone> ShortList<T> {
     /// Removes the items that `new` replaces, and appends it. A list of `limit` items loses its oldest.
     #[inline]
-    pub(crate) fn push_replacing(&mut self, new: T, mut is_replaced: impl FnMut(&T) -> bool, limit: usize) {
+    pub(crate) fn push_replacing(
+        &mut self,
+        new: T,
+        mut is_replaced: impl FnMut(&T) -> bool,
+        limit: usize,
+    ) {
         *self = match std::mem::take(self) {
             Self::One(old) if !is_replaced(&old) => Self::Many(Arc::new(vec![old, new])),
             Self::Empty | Self::One(_) => Self::One(new),

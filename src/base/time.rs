@@ -6,7 +6,9 @@ use std::{fmt, ops};
 use serde::{Deserialize, Serialize};
 
 /// Nanoseconds since the start of the run. Only the scheduler owns it; replicas see [`LocalTime`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
 pub struct SimTime(pub u64);
 
 /// A length of time in nanoseconds.
@@ -19,7 +21,9 @@ pub struct LocalTime(pub i64);
 
 /// A position in a run: after `step` steps (an event or a command each), with the clock at `at`. Several
 /// steps share an instant, so the time alone is not enough.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
 pub struct RunPosition {
     pub step: u64,
     pub at: SimTime,
@@ -52,7 +56,10 @@ impl SimDuration {
         Self(n * 1_000_000_000)
     }
 
-    #[expect(clippy::cast_precision_loss, reason = "spans of interest are far below 2^53 ns")]
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "spans of interest are far below 2^53 ns"
+    )]
     pub fn as_nanos_f64(self) -> f64 {
         self.0 as f64
     }
@@ -62,7 +69,11 @@ impl SimDuration {
     }
 
     /// Converts a sample of a distribution, clamped to between 0 and about 292 years.
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "clamped to 0..2^63")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "clamped to 0..2^63"
+    )]
     pub fn from_nanos_f64(nanos: f64) -> Self {
         // The processor converts to a signed number in one step.
         Self(nanos.clamp(0.0, 9.2e18) as i64 as u64)
@@ -71,7 +82,11 @@ impl SimDuration {
     /// This span times `percent` / 100, saturating.
     #[must_use]
     pub fn scaled(self, percent: u32) -> Self {
-        if percent == 100 { self } else { self.multiplied(percent) }
+        if percent == 100 {
+            self
+        } else {
+            self.multiplied(percent)
+        }
     }
 
     #[inline(never)]
@@ -104,11 +119,21 @@ impl fmt::Display for SimTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const HOUR: u64 = 3_600;
         let (seconds, nanos) = (self.0 / 1_000_000_000, self.0 % 1_000_000_000);
-        let (rest, digits) = if f.alternate() { (nanos / 1_000_000, 3) } else { (nanos / 10_000_000, 2) };
+        let (rest, digits) = if f.alternate() {
+            (nanos / 1_000_000, 3)
+        } else {
+            (nanos / 10_000_000, 2)
+        };
         if seconds < HOUR {
             return write!(f, "{seconds}.{rest:0digits$}s");
         }
-        write!(f, "{}:{:02}:{:02}.{rest:0digits$}", seconds / HOUR, seconds / 60 % 60, seconds % 60)
+        write!(
+            f,
+            "{}:{:02}:{:02}.{rest:0digits$}",
+            seconds / HOUR,
+            seconds / 60 % 60,
+            seconds % 60
+        )
     }
 }
 

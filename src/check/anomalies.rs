@@ -87,26 +87,57 @@ impl fmt::Debug for AnomalyChunk {
 
 impl AnomalyChunk {
     fn new(first_number: u64, names: Arc<DisplayNames>) -> Self {
-        Self { first_number, notes: Vec::new(), names, described: OnceLock::new() }
+        Self {
+            first_number,
+            notes: Vec::new(),
+            names,
+            described: OnceLock::new(),
+        }
     }
 
     fn describe(&self, index: usize) -> Arc<Anomaly> {
         let (note, names) = (self.notes[index].clone(), Arc::clone(&self.names));
-        let AnomalyNote { at, key, node, client, op, .. } = note;
+        let AnomalyNote {
+            at,
+            key,
+            node,
+            client,
+            op,
+            ..
+        } = note;
         let (number, kind, write) = (self.first_number + index as u64, note.kind(), note.write());
         let evidence = LazyValue::new(move || note.evidence(&names));
-        Arc::new(Anomaly { number, at, kind, key, node, client, op, write, evidence })
+        Arc::new(Anomaly {
+            number,
+            at,
+            kind,
+            key,
+            node,
+            client,
+            op,
+            write,
+            evidence,
+        })
     }
 
     fn anomalies(&self) -> &[Arc<Anomaly>] {
-        self.described.get_or_init(|| (0..self.notes.len()).map(|index| self.describe(index)).collect())
+        self.described.get_or_init(|| {
+            (0..self.notes.len())
+                .map(|index| self.describe(index))
+                .collect()
+        })
     }
 }
 
 impl Anomalies {
     pub(super) fn new(names: DisplayNames) -> Self {
         let newest = AnomalyChunk::new(1, Arc::new(names));
-        Self { chunks: VecDeque::new(), newest, count: 0, kinds: Vec::new() }
+        Self {
+            chunks: VecDeque::new(),
+            newest,
+            count: 0,
+            kinds: Vec::new(),
+        }
     }
 
     /// The run has new keys or clients.
@@ -133,10 +164,20 @@ impl Anomalies {
     #[inline(never)]
     fn describe_last(&mut self, kind: AnomalyKind) {
         let last = self.newest.describe(self.newest.notes.len() - 1);
-        self.newest.described.get_mut().into_iter().for_each(|described| described.push(Arc::clone(&last)));
+        self.newest
+            .described
+            .get_mut()
+            .into_iter()
+            .for_each(|described| described.push(Arc::clone(&last)));
         match self.kinds.iter_mut().find(|(known, _)| *known == kind) {
             Some((_, anomalies)) => anomalies.count += 1,
-            None => self.kinds.push((kind, AnomalyCount { count: 1, first: last })),
+            None => self.kinds.push((
+                kind,
+                AnomalyCount {
+                    count: 1,
+                    first: last,
+                },
+            )),
         }
     }
 
@@ -151,11 +192,15 @@ impl Anomalies {
             next.notes.clear();
         }
         next.notes.reserve_exact(CHUNK);
-        self.chunks.push_back(Arc::new(std::mem::replace(&mut self.newest, next)));
+        self.chunks
+            .push_back(Arc::new(std::mem::replace(&mut self.newest, next)));
     }
 
     fn chunks_from(&self, first: usize) -> impl DoubleEndedIterator<Item = &AnomalyChunk> {
-        self.chunks.range(first..).map(|chunk| &**chunk).chain([&self.newest])
+        self.chunks
+            .range(first..)
+            .map(|chunk| &**chunk)
+            .chain([&self.newest])
     }
 
     /// How many there were, forgotten ones included.
@@ -165,7 +210,10 @@ impl Anomalies {
 
     /// Those of one kind.
     pub fn of(&self, kind: AnomalyKind) -> Option<&AnomalyCount> {
-        self.kinds.iter().find(|(known, _)| *known == kind).map(|(_, anomalies)| anomalies)
+        self.kinds
+            .iter()
+            .find(|(known, _)| *known == kind)
+            .map(|(_, anomalies)| anomalies)
     }
 
     /// The remembered ones, oldest first.
@@ -175,12 +223,15 @@ impl Anomalies {
 
     /// The positions of the remembered ones, oldest first. Describes none of them.
     pub fn positions(&self) -> impl Iterator<Item = RunPosition> {
-        self.chunks_from(0).flat_map(|chunk| &chunk.notes).map(|note| note.at)
+        self.chunks_from(0)
+            .flat_map(|chunk| &chunk.notes)
+            .map(|note| note.at)
     }
 
     /// Those that came to light in step `step`.
     pub fn in_step(&self, step: u64) -> impl Iterator<Item = &Arc<Anomaly>> {
-        self.from(step).take_while(move |anomaly| anomaly.at.step == step)
+        self.from(step)
+            .take_while(move |anomaly| anomaly.at.step == step)
     }
 
     /// The first of them about `key`. Describes no others.
@@ -209,8 +260,13 @@ impl Anomalies {
 
     /// Whether one of this kind, or any, has been seen since there were `count`.
     pub fn since(&self, count: u64, kind: Option<AnomalyKind>) -> Option<&Arc<Anomaly>> {
-        let newer = self.iter().rev().take_while(|anomaly| anomaly.number > count);
-        newer.filter(|anomaly| kind.is_none_or(|kind| kind == anomaly.kind)).last()
+        let newer = self
+            .iter()
+            .rev()
+            .take_while(|anomaly| anomaly.number > count);
+        newer
+            .filter(|anomaly| kind.is_none_or(|kind| kind == anomaly.kind))
+            .last()
     }
 
     /// From the first of step `step` on.
@@ -218,8 +274,11 @@ impl Anomalies {
         let ends_before =
             move |chunk: &AnomalyChunk| chunk.notes.last().is_none_or(|last| last.at.step < step);
         let chunks = self.chunks_from(self.chunks.partition_point(|chunk| ends_before(chunk)));
-        let first = move |chunk: &AnomalyChunk| chunk.notes.partition_point(|note| note.at.step < step);
-        chunks.filter(move |it| !ends_before(it)).flat_map(move |it| &it.anomalies()[first(it)..])
+        let first =
+            move |chunk: &AnomalyChunk| chunk.notes.partition_point(|note| note.at.step < step);
+        chunks
+            .filter(move |it| !ends_before(it))
+            .flat_map(move |it| &it.anomalies()[first(it)..])
     }
 }
 
@@ -239,10 +298,24 @@ mod tests {
 
     fn at(step: u64, kind: AnomalyKind) -> AnomalyNote {
         let (at, detail) = (
-            RunPosition { step, at: SimTime(step) },
-            AnomalyDetail::Described { kind, write: None, evidence: Vec::new() },
+            RunPosition {
+                step,
+                at: SimTime(step),
+            },
+            AnomalyDetail::Described {
+                kind,
+                write: None,
+                evidence: Vec::new(),
+            },
         );
-        AnomalyNote { at, key: KeyId(0), node: NodeId(0), client: None, op: None, detail }
+        AnomalyNote {
+            at,
+            key: KeyId(0),
+            node: NodeId(0),
+            client: None,
+            op: None,
+            detail,
+        }
     }
 
     #[test]
@@ -266,14 +339,25 @@ mod tests {
         let mut log = empty_log();
         for step in 1..=10_000 {
             let kinds = AnomalyKind::ALL;
-            log.push(at(step, kinds[usize::try_from(step).unwrap() % kinds.len()]));
+            log.push(at(
+                step,
+                kinds[usize::try_from(step).unwrap() % kinds.len()],
+            ));
         }
         assert!(log.iter().count() <= CHUNK * MAX_CHUNKS);
         assert_eq!(log.count(), 10_000);
         let stale = log.of(AnomalyKind::StaleRead).unwrap();
         assert_eq!((stale.count, stale.first.at.step), (1_250, 8));
-        assert_eq!(log.since(9_992, Some(AnomalyKind::LostWrite)).map(|a| a.number), Some(9_997));
-        assert_eq!(log.since(9_998, Some(AnomalyKind::LostWrite)).map(|a| a.number), None);
+        assert_eq!(
+            log.since(9_992, Some(AnomalyKind::LostWrite))
+                .map(|a| a.number),
+            Some(9_997)
+        );
+        assert_eq!(
+            log.since(9_998, Some(AnomalyKind::LostWrite))
+                .map(|a| a.number),
+            None
+        );
     }
 
     #[test]

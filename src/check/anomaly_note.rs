@@ -6,7 +6,9 @@ use std::{borrow::Cow, sync::Arc};
 use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
 use crate::{
     action::{KeyOperation, SessionGuarantee, SharedOperation},
-    base::{ClientId, KeyId, NodeId, OperationId, Prefetch, RunPosition, SimTime, WriteId, sentence},
+    base::{
+        ClientId, KeyId, NodeId, OperationId, Prefetch, RunPosition, SimTime, WriteId, sentence,
+    },
     data::{KeyState, Version},
     protocol::sql::SqlError,
     sim::{DisplayNames, OperationOutcome},
@@ -80,9 +82,8 @@ impl AnomalyNote {
     pub(super) fn kind(&self) -> AnomalyKind {
         match self.detail {
             AnomalyDetail::StaleRead { .. } => AnomalyKind::StaleRead,
-            AnomalyDetail::BrokenRead { guarantee, .. } | AnomalyDetail::BrokenOrder { guarantee, .. } => {
-                AnomalyKind::Broken(guarantee)
-            }
+            AnomalyDetail::BrokenRead { guarantee, .. }
+            | AnomalyDetail::BrokenOrder { guarantee, .. } => AnomalyKind::Broken(guarantee),
             AnomalyDetail::Lost(_) => AnomalyKind::LostWrite,
             AnomalyDetail::Unavailable { .. } => AnomalyKind::Unavailable,
             AnomalyDetail::Described { kind, .. } => kind,
@@ -99,7 +100,9 @@ impl AnomalyNote {
     pub(super) fn write(&self) -> Option<WriteId> {
         match &self.detail {
             AnomalyDetail::StaleRead { staleness, .. } => staleness.missing.first().copied(),
-            AnomalyDetail::BrokenRead { missed: version, .. }
+            AnomalyDetail::BrokenRead {
+                missed: version, ..
+            }
             | AnomalyDetail::BrokenOrder { shown: version, .. } => Some(version.id),
             AnomalyDetail::Lost(loss) => Some(loss.origin.version.id),
             AnomalyDetail::Unavailable { .. } => None,
@@ -108,6 +111,7 @@ impl AnomalyNote {
     }
 
     /// What came before, then what happened.
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of anomaly")]
     pub(super) fn evidence(&self, names: &DisplayNames) -> Vec<Evidence> {
         let id = self.client.unwrap_or_default();
         let (client, node) = (names.client(id), names.node(self.node));
@@ -115,41 +119,104 @@ impl AnomalyNote {
             let found = match found.versions() {
                 [] => sentence!("nothing of {}", names.key(self.key)),
                 [one] => names.write(one),
-                all => all.iter().map(|version| names.write(version)).collect::<Vec<_>>().join(" and "),
+                all => all
+                    .iter()
+                    .map(|version| names.write(version))
+                    .collect::<Vec<_>>()
+                    .join(" and "),
             };
             sentence!("{client}, who asked {node} at {asked}, read {found}")
         };
-        let acknowledged =
-            |at: &Option<SimTime>| at.map_or_else(String::new, |at| sentence!(" and acknowledged at {at}"));
+        let acknowledged = |at: &Option<SimTime>| {
+            at.map_or_else(String::new, |at| sentence!(" and acknowledged at {at}"))
+        };
         let (before, text) = match &self.detail {
-            AnomalyDetail::StaleRead { asked, found, staleness, missed } => (
-                missed.as_ref().map(|(origin, acked)| origin.evidence(&acknowledged(acked), names)),
-                sentence!("{}: {} behind", read(asked, found), pluralize(staleness.versions, "version")),
+            AnomalyDetail::StaleRead {
+                asked,
+                found,
+                staleness,
+                missed,
+            } => (
+                missed
+                    .as_ref()
+                    .map(|(origin, acked)| origin.evidence(&acknowledged(acked), names)),
+                sentence!(
+                    "{}: {} behind",
+                    read(asked, found),
+                    pluralize(staleness.versions, "version")
+                ),
             ),
-            AnomalyDetail::BrokenRead { guarantee, asked, found, missed, since } => {
-                let verb = if *guarantee == SessionGuarantee::MonotonicReads { "read" } else { "written" };
+            AnomalyDetail::BrokenRead {
+                guarantee,
+                asked,
+                found,
+                missed,
+                since,
+            } => {
+                let verb = if *guarantee == SessionGuarantee::MonotonicReads {
+                    "read"
+                } else {
+                    "written"
+                };
                 // Two readings of a counter may have the same value and the same newest update.
                 let missed = names.write(missed);
-                let looks_same = found.versions().iter().any(|version| names.write(version) == missed);
-                let before = since.map(|at| Evidence { at, text: sentence!("{client} had {verb} {missed}") });
-                let lacked = if looks_same { "an update that the earlier result included" } else { &missed };
-                (before, sentence!("{}, without {lacked}", read(asked, found)))
+                let looks_same = found
+                    .versions()
+                    .iter()
+                    .any(|version| names.write(version) == missed);
+                let before = since.map(|at| Evidence {
+                    at,
+                    text: sentence!("{client} had {verb} {missed}"),
+                });
+                let lacked = if looks_same {
+                    "an update that the earlier result included"
+                } else {
+                    &missed
+                };
+                (
+                    before,
+                    sentence!("{}, without {lacked}", read(asked, found)),
+                )
             }
-            AnomalyDetail::BrokenOrder { guarantee, shown, lacked } => {
-                let verb = if *guarantee == SessionGuarantee::WritesFollowReads { "read" } else { "wrote" };
-                let order = sentence!("; {client} {verb} it, and then wrote {}", names.write(shown));
-                let text = broken_order_text(*guarantee, (id, self.node), [shown, &lacked.version], names);
+            AnomalyDetail::BrokenOrder {
+                guarantee,
+                shown,
+                lacked,
+            } => {
+                let verb = if *guarantee == SessionGuarantee::WritesFollowReads {
+                    "read"
+                } else {
+                    "wrote"
+                };
+                let order = sentence!(
+                    "; {client} {verb} it, and then wrote {}",
+                    names.write(shown)
+                );
+                let text =
+                    broken_order_text(*guarantee, (id, self.node), [shown, &lacked.version], names);
                 (Some(lacked.evidence(&order, names)), text)
             }
             AnomalyDetail::Lost(loss) => {
-                let winner = loss.winner.as_ref().map_or_else(String::new, |(winner, first)| {
-                    sentence!(": it gave way to {}, first at {first}", names.write(winner))
-                });
+                let winner = loss
+                    .winner
+                    .as_ref()
+                    .map_or_else(String::new, |(winner, first)| {
+                        sentence!(": it gave way to {}, first at {first}", names.write(winner))
+                    });
                 let (write, why) = (names.write(&loss.origin.version), &loss.why);
-                let text = sentence!("no replica holds {write} any more, and none will{winner} ({why})");
-                (Some(loss.origin.evidence(&acknowledged(&loss.acked), names)), text)
+                let text =
+                    sentence!("no replica holds {write} any more, and none will{winner} ({why})");
+                (
+                    Some(loss.origin.evidence(&acknowledged(&loss.acked), names)),
+                    text,
+                )
             }
-            AnomalyDetail::Unavailable { asked, action, may_have_happened, why } => {
+            AnomalyDetail::Unavailable {
+                asked,
+                action,
+                may_have_happened,
+                why,
+            } => {
                 let (key, verb) = (names.key(self.key), verb_of(action));
                 let text = if *may_have_happened {
                     sentence!(
@@ -159,11 +226,20 @@ impl AnomalyNote {
                     sentence!("{node} did not {verb} {key} for {client}: {why}")
                 };
                 let request = sentence!("{client} asked {node} to {verb} {key}");
-                (Some(Evidence { at: *asked, text: request }), text)
+                (
+                    Some(Evidence {
+                        at: *asked,
+                        text: request,
+                    }),
+                    text,
+                )
             }
             AnomalyDetail::Described { evidence, .. } => return evidence.clone(),
         };
-        before.into_iter().chain([Evidence { at: self.at, text }]).collect()
+        before
+            .into_iter()
+            .chain([Evidence { at: self.at, text }])
+            .collect()
     }
 }
 
@@ -171,9 +247,10 @@ impl WriteOrigin {
     fn evidence(&self, ending: &str, names: &DisplayNames) -> Evidence {
         let write = names.write(&self.version);
         match self.accepted {
-            Some((at, node)) => {
-                Evidence { at, text: sentence!("{write} was written at {}{ending}", names.node(node)) }
-            }
+            Some((at, node)) => Evidence {
+                at,
+                text: sentence!("{write} was written at {}{ending}", names.node(node)),
+            },
             None => Evidence {
                 at: RunPosition::default(),
                 text: sentence!("{write} was there from the beginning{ending}"),
@@ -188,13 +265,19 @@ pub(super) fn broken_order_text(
     versions: [&Version; 2],
     names: &DisplayNames,
 ) -> String {
-    let ([shown, lacked], client) = (versions.map(|version| names.write(version)), names.client(client));
+    let ([shown, lacked], client) = (
+        versions.map(|version| names.write(version)),
+        names.client(client),
+    );
     let order = if guarantee == SessionGuarantee::WritesFollowReads {
         "read before writing it"
     } else {
         "written before it"
     };
-    sentence!("{} shows {shown} without {lacked}, which {client} had {order}", names.node(node))
+    sentence!(
+        "{} shows {shown} without {lacked}, which {client} had {order}",
+        names.node(node)
+    )
 }
 
 pub(super) fn broken_read_text(
@@ -204,8 +287,16 @@ pub(super) fn broken_read_text(
     names: &DisplayNames,
 ) -> String {
     let (client, key) = (names.client(client), names.key(key));
-    let values: Vec<String> = found.versions().iter().map(|it| format!("{} ({})", it.value, it.id)).collect();
-    let found = if values.is_empty() { "nothing".to_owned() } else { values.join(", ") };
+    let values: Vec<String> = found
+        .versions()
+        .iter()
+        .map(|it| format!("{} ({})", it.value, it.id))
+        .collect();
+    let found = if values.is_empty() {
+        "nothing".to_owned()
+    } else {
+        values.join(", ")
+    };
     if guarantee == SessionGuarantee::ReadYourWrites {
         sentence!("{client} read {key} = {found}, which misses {client}'s own write")
     } else {
@@ -220,10 +311,16 @@ pub(super) fn split_brain_evidence(
 ) -> Vec<Evidence> {
     let (node, rival) = (names.node(node), names.node(*rival));
     vec![
-        Evidence { at: *first_at, text: format!("{rival} took {} as the primary", names.write(first_write)) },
+        Evidence {
+            at: *first_at,
+            text: format!("{rival} took {} as the primary", names.write(first_write)),
+        },
         Evidence {
             at,
-            text: format!("{node} took {} as the primary, and {rival} is primary, too", names.write(write)),
+            text: format!(
+                "{node} took {} as the primary, and {rival} is primary, too",
+                names.write(write)
+            ),
         },
     ]
 }
@@ -250,9 +347,11 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         }
         Outcome::Throttled { .. } => "another region is as far behind as the bound allows".into(),
         Outcome::CoordinatorDown => "it is down".into(),
-        Outcome::NotFresh(guarantee) => {
-            sentence!("it may not, by the client's {}", guarantee.name().replace('_', " ")).into()
-        }
+        Outcome::NotFresh(guarantee) => sentence!(
+            "it may not, by the client's {}",
+            guarantee.name().replace('_', " ")
+        )
+        .into(),
         Outcome::TimedOut { received, required } => {
             sentence!("in time {received} of {required} answered").into()
         }
@@ -264,7 +363,9 @@ pub(super) fn unavailability_reason(outcome: &OperationOutcome) -> Option<Cow<'s
         Outcome::Sql(SqlError::ShuttingDown) => "it is shutting down".into(),
         Outcome::Sql(SqlError::SessionTerminated) => "it ended the session".into(),
         Outcome::Sql(SqlError::LockTimeout) => "a waiting commit keeps the row locked".into(),
-        Outcome::Sql(SqlError::StatementTimeout) => "the statement waited too long for a lock".into(),
+        Outcome::Sql(SqlError::StatementTimeout) => {
+            "the statement waited too long for a lock".into()
+        }
         Outcome::Sql(SqlError::PositionNotReached) => {
             "it did not reach the client's log position in time".into()
         }

@@ -58,7 +58,10 @@ pub(super) fn search_order(prefix: &mut impl OrderPrefix, max_steps: u64) -> Sea
                 continue;
             };
             if steps >= max_steps {
-                return (OrderSearchResult::Exhausted(ExhaustedResource::Steps), steps);
+                return (
+                    OrderSearchResult::Exhausted(ExhaustedResource::Steps),
+                    steps,
+                );
             }
             steps += 1;
             if prefix.append(choice) {

@@ -13,8 +13,8 @@ use crate::{
 };
 
 use super::{
-    ConsistencyChecker, ConsistencyModel, Evidence, Ledger, Verdict, VerdictSubject, run_history::RunHistory,
-    summary::convergence_blocker,
+    ConsistencyChecker, ConsistencyModel, Evidence, Ledger, Verdict, VerdictSubject,
+    run_history::RunHistory, summary::convergence_blocker,
 };
 
 /// Judges conditions at one instant of a run.
@@ -29,11 +29,19 @@ pub struct ConditionJudge<'a> {
 
 impl<'a> ConditionJudge<'a> {
     pub fn new(simulation: &'a Simulation, ledger: &'a Ledger, history: &'a RunHistory) -> Self {
-        Self { simulation, ledger, history, needs_evidence: true }
+        Self {
+            simulation,
+            ledger,
+            history,
+            needs_evidence: true,
+        }
     }
 
     fn without_evidence(&self) -> Self {
-        Self { needs_evidence: false, ..*self }
+        Self {
+            needs_evidence: false,
+            ..*self
+        }
     }
 
     /// `violation` builds the evidence, if the condition is violated.
@@ -61,7 +69,10 @@ impl<'a> ConditionJudge<'a> {
             self.verdict((!holds).then_some(&|| text.to_string()), at)
         };
         let count = |what: &str, wanted: &CountRange, got: u64| {
-            claim(wanted.contains(got), format_args!("{what}: {got}, expected {wanted}"))
+            claim(
+                wanted.contains(got),
+                format_args!("{what}: {got}, expected {wanted}"),
+            )
         };
         match condition {
             Condition::Settled => claim(
@@ -69,31 +80,50 @@ impl<'a> ConditionJudge<'a> {
                 format_args!("something is still on its way that changes data"),
             ),
             Condition::Converged { within } => self.judge_converged(*within),
-            Condition::Diverged => {
-                claim(!self.simulation.converged(), format_args!("all replicas hold the same"))
-            }
-            Condition::Replica { node, key, expected } => self.judge_replica(*node, *key, expected),
+            Condition::Diverged => claim(
+                !self.simulation.converged(),
+                format_args!("all replicas hold the same"),
+            ),
+            Condition::Replica {
+                node,
+                key,
+                expected,
+            } => self.judge_replica(*node, *key, expected),
             Condition::Primary(node) => self.judge_primary(*node),
             Condition::LastRead(read) => self.judge_read(read),
-            Condition::LastOperation { kind, client, expected } => {
-                self.judge_operation(*kind, *client, *expected)
-            }
+            Condition::LastOperation {
+                kind,
+                client,
+                expected,
+            } => self.judge_operation(*kind, *client, *expected),
             Condition::History(model) => self.judge_history(*model),
-            Condition::InFlight(wanted) => {
-                count("messages in flight", wanted, self.simulation.messages().count() as u64)
+            Condition::InFlight(wanted) => count(
+                "messages in flight",
+                wanted,
+                self.simulation.messages().count() as u64,
+            ),
+            Condition::StaleReads(wanted) => {
+                count("stale reads", wanted, self.ledger.tally.stale_reads)
             }
-            Condition::StaleReads(wanted) => count("stale reads", wanted, self.ledger.tally.stale_reads),
-            Condition::LostWrites(wanted) => {
-                count("lost writes", wanted, self.ledger.lost_writes(self.simulation))
+            Condition::LostWrites(wanted) => count(
+                "lost writes",
+                wanted,
+                self.ledger.lost_writes(self.simulation),
+            ),
+            Condition::Refused(wanted) => {
+                count("refused operations", wanted, self.ledger.tally.refused)
             }
-            Condition::Refused(wanted) => count("refused operations", wanted, self.ledger.tally.refused),
-            Condition::TimedOut(wanted) => count("operations timed out", wanted, self.ledger.tally.timed_out),
+            Condition::TimedOut(wanted) => {
+                count("operations timed out", wanted, self.ledger.tally.timed_out)
+            }
             Condition::Upholds { guarantee, client } => self.ledger.guarantee(*guarantee, *client),
-            Condition::Violated { guarantee, client } => match self.ledger.guarantee(*guarantee, *client) {
-                Verdict::Violated(_) => Verdict::Holds,
-                Verdict::Holds => claim(false, format_args!("{} was upheld", guarantee.name())),
-                unknown @ Verdict::Unknown(_) => unknown,
-            },
+            Condition::Violated { guarantee, client } => {
+                match self.ledger.guarantee(*guarantee, *client) {
+                    Verdict::Violated(_) => Verdict::Holds,
+                    Verdict::Holds => claim(false, format_args!("{} was upheld", guarantee.name())),
+                    unknown @ Verdict::Unknown(_) => unknown,
+                }
+            }
             Condition::Available(share) => self.judge_availability(*share, at),
             Condition::TimeToConsistency { quantile, at_most } => {
                 self.judge_time_to_consistency(*quantile, *at_most)
@@ -105,7 +135,10 @@ impl<'a> ConditionJudge<'a> {
             Condition::All(parts) => self.judge_all(parts),
             Condition::Any(parts) => self.judge_any(parts),
             Condition::Not(inner) => match self.without_evidence().judge(inner) {
-                Verdict::Holds => claim(false, format_args!("the opposite of what was expected holds")),
+                Verdict::Holds => claim(
+                    false,
+                    format_args!("the opposite of what was expected holds"),
+                ),
                 Verdict::Violated(_) => Verdict::Holds,
                 unknown @ Verdict::Unknown(_) => unknown,
             },
@@ -115,16 +148,30 @@ impl<'a> ConditionJudge<'a> {
     fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
         let held = self.simulation.held(node, key);
         let other = || {
-            let (names, found) = (self.simulation.names(), format_versions(held.all_versions()));
+            let (names, found) = (
+                self.simulation.names(),
+                format_versions(held.all_versions()),
+            );
             let (node, key) = (names.node(node), names.key(key));
-            format!("{node} holds {key} = {found}, expected {}", format_expected(expected))
+            format!(
+                "{node} holds {key} = {found}, expected {}",
+                format_expected(expected)
+            )
         };
-        self.verdict((!satisfies(held, expected)).then_some(&other), self.simulation.position())
+        self.verdict(
+            (!satisfies(held, expected)).then_some(&other),
+            self.simulation.position(),
+        )
     }
 
     fn judge_primary(&self, node: NodeId) -> Verdict {
         let is_other = self.simulation.primaries().all(|primary| primary != node);
-        let other = || format!("{} does not take itself for the primary", self.simulation.names().node(node));
+        let other = || {
+            format!(
+                "{} does not take itself for the primary",
+                self.simulation.names().node(node)
+            )
+        };
         self.verdict(is_other.then_some(&other), self.simulation.position())
     }
 
@@ -133,7 +180,8 @@ impl<'a> ConditionJudge<'a> {
         if all == 0 {
             return Verdict::Unknown("no operation has finished".into());
         }
-        let is_enough = u128::from(ok) * 1_000_000 >= u128::from(all) * u128::from(share.per_million());
+        let is_enough =
+            u128::from(ok) * 1_000_000 >= u128::from(all) * u128::from(share.per_million());
         let few = || format!("{ok} of {all} operations were answered, expected at least {share}");
         self.verdict((!is_enough).then_some(&few), at)
     }
@@ -142,8 +190,12 @@ impl<'a> ConditionJudge<'a> {
         let Some(time) = self.time_to_consistency(quantile) else {
             return Verdict::Unknown("no write has reached every replica".into());
         };
-        let late = || format!("time to consistency at {quantile}: {time}, expected at most {at_most}");
-        self.verdict((time > at_most).then_some(&late), self.simulation.position())
+        let late =
+            || format!("time to consistency at {quantile}: {time}, expected at most {at_most}");
+        self.verdict(
+            (time > at_most).then_some(&late),
+            self.simulation.position(),
+        )
     }
 
     /// The time within which at least this share of the recent writes reached every replica.
@@ -152,7 +204,11 @@ impl<'a> ConditionJudge<'a> {
         times.sort_unstable();
         let last = times.len().checked_sub(1)?;
         let rank = (times.len() as u64 * u64::from(quantile.per_million())).div_ceil(1_000_000);
-        Some(times[usize::try_from(rank.saturating_sub(1)).unwrap_or(last).min(last)])
+        Some(
+            times[usize::try_from(rank.saturating_sub(1))
+                .unwrap_or(last)
+                .min(last)],
+        )
     }
 
     fn judge_converged(&self, within: Option<SimDuration>) -> Verdict {
@@ -179,16 +235,25 @@ impl<'a> ConditionJudge<'a> {
         match condition {
             ReadCondition::Returns(values) => {
                 let other = || {
-                    let (found, wanted) =
-                        (format_versions(read.found.versions()), list_values(values.iter()));
+                    let (found, wanted) = (
+                        format_versions(read.found.versions()),
+                        list_values(values.iter()),
+                    );
                     format!("the last read returned {found}, expected {wanted}")
                 };
-                self.verdict((!same_values(read.found.versions(), values)).then_some(&other), read.at)
+                self.verdict(
+                    (!same_values(read.found.versions(), values)).then_some(&other),
+                    read.at,
+                )
             }
             ReadCondition::Stale(wanted) => {
-                let behind = read.staleness.as_ref().map_or(0, |staleness| staleness.versions);
+                let behind = read
+                    .staleness
+                    .as_ref()
+                    .map_or(0, |staleness| staleness.versions);
                 let at = self.simulation.position();
-                let other = || format!("the last read was {behind} versions behind, expected {wanted}");
+                let other =
+                    || format!("the last read was {behind} versions behind, expected {wanted}");
                 self.verdict((!wanted.contains(behind)).then_some(&other), at)
             }
         }
@@ -201,10 +266,11 @@ impl<'a> ConditionJudge<'a> {
         expected: OperationCondition,
     ) -> Verdict {
         let operations = self.history.operations.iter();
-        let matching =
-            operations.filter(|it| it.act.kind() == kind && client.is_none_or(|by| by == it.client));
+        let matching = operations
+            .filter(|it| it.act.kind() == kind && client.is_none_or(|by| by == it.client));
         let finished = matching.filter_map(|it| Some((it, it.returned?, it.answer.as_ref()?)));
-        let Some((operation, returned, answer)) = finished.max_by_key(|(_, returned, _)| *returned) else {
+        let Some((operation, returned, answer)) = finished.max_by_key(|(_, returned, _)| *returned)
+        else {
             return Verdict::Unknown("no such operation has finished".into());
         };
         let took = returned.at.at.since(operation.invoked.at.at);
@@ -218,8 +284,13 @@ impl<'a> ConditionJudge<'a> {
             OperationCondition::Outcome(wanted) => outcome == wanted,
             OperationCondition::TookAtLeast(span) => took >= span,
         };
-        let other =
-            || format!("the last {} took {took} and was {}", operation.act.verb(), outcome.description());
+        let other = || {
+            format!(
+                "the last {} took {took} and was {}",
+                operation.act.verb(),
+                outcome.description()
+            )
+        };
         self.verdict((!holds).then_some(&other), returned.at)
     }
 
@@ -232,8 +303,13 @@ impl<'a> ConditionJudge<'a> {
         };
         let verdicts =
             ConsistencyChecker::default().verdicts((self.history, 0), self.ledger, self.simulation);
-        let judged = verdicts.into_iter().find(|judged| judged.subject == subject);
-        judged.map_or_else(|| Verdict::Unknown("nothing has been read".into()), |judged| judged.verdict)
+        let judged = verdicts
+            .into_iter()
+            .find(|judged| judged.subject == subject);
+        judged.map_or_else(
+            || Verdict::Unknown("nothing has been read".into()),
+            |judged| judged.verdict,
+        )
     }
 
     /// Violated if any part is, with the evidence against all of them.
@@ -247,9 +323,10 @@ impl<'a> ConditionJudge<'a> {
     fn judge_any(&self, parts: &[Condition]) -> Verdict {
         match self.judge_parts(parts) {
             (true, ..) => Verdict::Holds,
-            (_, evidence, unknown) => {
-                unknown.map_or(Verdict::violated(evidence.unwrap_or_default()), Verdict::Unknown)
-            }
+            (_, evidence, unknown) => unknown.map_or(
+                Verdict::violated(evidence.unwrap_or_default()),
+                Verdict::Unknown,
+            ),
         }
     }
 
@@ -259,7 +336,9 @@ impl<'a> ConditionJudge<'a> {
         for part in parts {
             match self.judge(part) {
                 Verdict::Holds => holds = true,
-                Verdict::Violated(more) => evidence.get_or_insert_with(Vec::new).extend_from_slice(&more),
+                Verdict::Violated(more) => evidence
+                    .get_or_insert_with(Vec::new)
+                    .extend_from_slice(&more),
                 Verdict::Unknown(why) => unknown = unknown.or(Some(why)),
             }
         }
@@ -275,12 +354,18 @@ fn satisfies(held: &KeyState, condition: &ReplicaCondition) -> bool {
         ReplicaCondition::Holds(value) => matches!(held.versions(), [one] if one.value == *value),
         ReplicaCondition::Lacks(value) => {
             let has = |held: &Value| held == value || held.elements().contains(value);
-            !held.all_versions().iter().any(|version| has(&version.value))
+            !held
+                .all_versions()
+                .iter()
+                .any(|version| has(&version.value))
         }
         ReplicaCondition::Siblings(values) => same_values(held.all_versions(), values),
-        ReplicaCondition::SiblingCount(wanted) => {
-            wanted.contains(held.all_versions().iter().filter(|v| !v.value.is_tombstone()).count() as u64)
-        }
+        ReplicaCondition::SiblingCount(wanted) => wanted.contains(
+            held.all_versions()
+                .iter()
+                .filter(|v| !v.value.is_tombstone())
+                .count() as u64,
+        ),
     }
 }
 
@@ -290,7 +375,10 @@ fn same_values(versions: &[Arc<Version>], values: &[Value]) -> bool {
         return true;
     }
     let sorted = |values: &mut dyn Iterator<Item = &Value>| {
-        let mut texts: Vec<String> = values.flat_map(Value::elements).map(ToString::to_string).collect();
+        let mut texts: Vec<String> = values
+            .flat_map(Value::elements)
+            .map(ToString::to_string)
+            .collect();
         texts.sort_unstable();
         texts
     };
@@ -304,7 +392,11 @@ fn format_versions(versions: &[Arc<Version>]) -> String {
 /// `a and b`, or `nothing`.
 fn list_values<'a>(values: impl Iterator<Item = &'a Value>) -> String {
     let values: Vec<String> = values.map(ToString::to_string).collect();
-    if values.is_empty() { "nothing".into() } else { values.join(" and ") }
+    if values.is_empty() {
+        "nothing".into()
+    } else {
+        values.join(" and ")
+    }
 }
 
 fn format_expected(condition: &ReplicaCondition) -> String {

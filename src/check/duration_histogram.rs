@@ -21,7 +21,9 @@ pub struct DurationHistogram {
 
 impl Default for DurationHistogram {
     fn default() -> Self {
-        Self { counts: vec![0; BUCKET_COUNT] }
+        Self {
+            counts: vec![0; BUCKET_COUNT],
+        }
     }
 }
 
@@ -47,7 +49,10 @@ impl DurationHistogram {
     }
 
     pub fn merge(&mut self, other: &Self) {
-        self.counts.iter_mut().zip(&other.counts).for_each(|(count, more)| *count += more);
+        self.counts
+            .iter_mut()
+            .zip(&other.counts)
+            .for_each(|(count, more)| *count += more);
     }
 
     /// The share of durations up to `limit`, from 0 to 1. The whole bucket of `limit` counts.
@@ -58,18 +63,24 @@ impl DurationHistogram {
 
     /// The quantile by nearest rank: the number with the fewest digits in its bucket, so that 800 ms stay 800 ms.
     pub fn quantile(&self, share: Probability) -> SimDuration {
-        let rank = (u64::from(self.total()) * u64::from(share.per_million())).div_ceil(1_000_000).max(1);
+        let rank = (u64::from(self.total()) * u64::from(share.per_million()))
+            .div_ceil(1_000_000)
+            .max(1);
         let mut seen = 0;
         let reaches_rank = |(_, count): &(u32, &u32)| {
             seen += u64::from(**count);
             seen >= rank
         };
-        let Some((bucket @ FIRST_ABOVE_ZERO.., _)) = (0..).zip(&self.counts).find(reaches_rank) else {
+        let Some((bucket @ FIRST_ABOVE_ZERO.., _)) = (0..).zip(&self.counts).find(reaches_rank)
+        else {
             return SimDuration::ZERO;
         };
         let edge = |bucket: u32| f64::from(f32::from_bits((bucket + FIRST_BUCKET) << IGNORED_BITS));
-        let [low, high] = [bucket, bucket + 1].map(|bucket| SimDuration::from_nanos_f64(edge(bucket)).0);
-        let mut rounded = (0..19).rev().map(|digits| low.next_multiple_of(10_u64.pow(digits)));
+        let [low, high] =
+            [bucket, bucket + 1].map(|bucket| SimDuration::from_nanos_f64(edge(bucket)).0);
+        let mut rounded = (0..19)
+            .rev()
+            .map(|digits| low.next_multiple_of(10_u64.pow(digits)));
         SimDuration(rounded.find(|nanos| *nanos < high).unwrap_or(low))
     }
 
@@ -85,7 +96,10 @@ fn bucket_of(nanos: f32, zero: f32) -> u32 {
     (nanos.to_bits() >> IGNORED_BITS).wrapping_sub(FIRST_BUCKET)
 }
 
-#[expect(clippy::cast_precision_loss, reason = "a bucket is far wider than the error")]
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "a bucket is far wider than the error"
+)]
 fn bucket_of_duration(duration: SimDuration) -> usize {
     bucket_of(duration.0 as f32, 2.0_f32.next_down()) as usize
 }

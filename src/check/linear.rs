@@ -25,7 +25,8 @@ mod zones;
 
 pub use super::backtracking::ExhaustedResource;
 pub use parallel::{
-    ConsistencyCheck, HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, judge, judge_with_progress,
+    ConsistencyCheck, HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, judge,
+    judge_with_progress,
 };
 pub use problem::Budget;
 pub use sequential::judge_together;

@@ -65,7 +65,11 @@ const AGES: usize = 24;
 
 impl Bucket {
     fn at_level((in_flight, diverged): (u64, u64)) -> Self {
-        Self { in_flight, diverged, ..Self::default() }
+        Self {
+            in_flight,
+            diverged,
+            ..Self::default()
+        }
     }
 
     fn joined(self, later: Self) -> Self {
@@ -88,8 +92,13 @@ impl Meters {
     pub fn observe(&mut self, fact: &Fact, ledger: &Ledger) {
         match &fact.kind {
             EventKind::Sent { kind, .. } => self.count_sent(*kind, 1),
-            EventKind::Answered { outcome: OperationOutcome::Found(_), .. } => self.observe_read(ledger),
-            EventKind::Answered { outcome, .. } if outcome.is_ok() => self.count_written(fact.at.at),
+            EventKind::Answered {
+                outcome: OperationOutcome::Found(_),
+                ..
+            } => self.observe_read(ledger),
+            EventKind::Answered { outcome, .. } if outcome.is_ok() => {
+                self.count_written(fact.at.at);
+            }
             EventKind::Answered { .. } => self.bucket(fact.at.at).failed += 1,
             _ => {}
         }
@@ -135,7 +144,11 @@ impl Meters {
                 is_same
             });
         }
-        self.last = ActiveBucket { since, level_before: self.level, bucket: Bucket::at_level(self.level) };
+        self.last = ActiveBucket {
+            since,
+            level_before: self.level,
+            bucket: Bucket::at_level(self.level),
+        };
         self.until = (since - since % width).saturating_add(width);
     }
 
@@ -161,7 +174,9 @@ impl Meters {
     /// Counts the last read of `ledger`.
     #[inline]
     pub(crate) fn observe_read(&mut self, ledger: &Ledger) {
-        let Some(read) = &ledger.last_read else { return };
+        let Some(read) = &ledger.last_read else {
+            return;
+        };
         let count = |reads: &mut Reads| {
             reads.all += 1;
             reads.stale += u64::from(read.staleness.is_some());
@@ -177,7 +192,12 @@ impl Meters {
     /// The run until now, in equal stretches; the last may not be over. Those without a fact keep the last state.
     pub fn over_time(&self) -> Vec<Bucket> {
         let mut all = Vec::new();
-        for active in self.buckets.iter().chain([&self.last]).filter(|_| self.width > 0) {
+        for active in self
+            .buckets
+            .iter()
+            .chain([&self.last])
+            .filter(|_| self.width > 0)
+        {
             let index = usize::try_from(active.since / self.width).unwrap_or(0);
             all.resize(index + 1, Bucket::at_level(active.level_before));
             all[index] = all[index].joined(active.bucket);
@@ -197,25 +217,36 @@ impl Meters {
     pub fn ages() -> impl Iterator<Item = (SimDuration, SimDuration)> {
         (0..AGES).map(|class| {
             let upper = 1_000_000 << class;
-            (SimDuration(if class == 0 { 0 } else { upper / 2 }), SimDuration(upper))
+            (
+                SimDuration(if class == 0 { 0 } else { upper / 2 }),
+                SimDuration(upper),
+            )
         })
     }
 
     /// Reads by how long before them a write of the key had been acknowledged last: from which age, up to which (not
     /// included), and how many. Only ages that were seen. Reads of keys never written do not count.
     pub fn staleness_by_age(&self) -> Vec<(SimDuration, SimDuration, Reads)> {
-        let classes = Self::ages().zip(&self.ages).filter(|(_, reads)| reads.all > 0);
-        classes.map(|((from, upper), reads)| (from, upper, *reads)).collect()
+        let classes = Self::ages()
+            .zip(&self.ages)
+            .filter(|(_, reads)| reads.all > 0);
+        classes
+            .map(|((from, upper), reads)| (from, upper, *reads))
+            .collect()
     }
 }
 
 fn class_of(age: SimDuration) -> usize {
     let millis = age.0 / 1_000_000;
-    usize::try_from(u64::BITS - millis.leading_zeros()).unwrap_or(AGES).min(AGES - 1)
+    usize::try_from(u64::BITS - millis.leading_zeros())
+        .unwrap_or(AGES)
+        .min(AGES - 1)
 }
 
 fn in_flight(tally: &Tally) -> u64 {
-    tally.sent.saturating_sub(tally.delivered + tally.lost + tally.partition + tally.down)
+    tally
+        .sent
+        .saturating_sub(tally.delivered + tally.lost + tally.partition + tally.down)
 }
 
 #[cfg(test)]
@@ -234,9 +265,15 @@ mod tests {
         for second in 0..10_000_u64 {
             meters.end_step(SimTime(second * 1_000_000_000), &ledger);
             let buckets = meters.over_time().len();
-            assert!(buckets.max(meters.buckets.len()) <= BUCKETS, "{buckets} at {second} s");
+            assert!(
+                buckets.max(meters.buckets.len()) <= BUCKETS,
+                "{buckets} at {second} s"
+            );
             let covered = meters.width * buckets as u64;
-            assert!(covered > second * 1_000_000_000 && covered - meters.width <= second * 1_000_000_000);
+            assert!(
+                covered > second * 1_000_000_000
+                    && covered - meters.width <= second * 1_000_000_000
+            );
         }
     }
 
@@ -245,19 +282,34 @@ mod tests {
         let ledger = ledger();
         let mut meters = Meters::default();
         meters.end_step(SimTime(0), &ledger);
-        meters.last.bucket =
-            Bucket { in_flight: 7, diverged: 2, reads: Reads { all: 3, stale: 1 }, answered: 4, failed: 5 };
+        meters.last.bucket = Bucket {
+            in_flight: 7,
+            diverged: 2,
+            reads: Reads { all: 3, stale: 1 },
+            answered: 4,
+            failed: 5,
+        };
         meters.end_step(SimTime(FIRST_WIDTH), &ledger);
         assert_eq!(
             meters.over_time()[1],
             Bucket::default(),
             "a new bucket begins as things stand, not with a peak"
         );
-        meters.last.bucket =
-            Bucket { in_flight: 3, diverged: 4, reads: Reads { all: 1, stale: 1 }, answered: 1, failed: 1 };
+        meters.last.bucket = Bucket {
+            in_flight: 3,
+            diverged: 4,
+            reads: Reads { all: 1, stale: 1 },
+            answered: 1,
+            failed: 1,
+        };
         meters.end_step(SimTime(FIRST_WIDTH * BUCKETS as u64), &ledger);
-        let joined =
-            Bucket { in_flight: 7, diverged: 4, reads: Reads { all: 4, stale: 2 }, answered: 5, failed: 6 };
+        let joined = Bucket {
+            in_flight: 7,
+            diverged: 4,
+            reads: Reads { all: 4, stale: 2 },
+            answered: 5,
+            failed: 6,
+        };
         assert_eq!(meters.over_time()[0], joined);
         assert_eq!(meters.width, FIRST_WIDTH * 2);
     }
@@ -269,15 +321,31 @@ mod tests {
             ledger.tally.sent = sent;
             meters.end_step(SimTime(bucket * FIRST_WIDTH), &ledger);
         }
-        assert!(meters.over_time().iter().map(|bucket| bucket.in_flight).eq([0, 2, 2, 2, 2, 0, 1]));
+        assert!(
+            meters
+                .over_time()
+                .iter()
+                .map(|bucket| bucket.in_flight)
+                .eq([0, 2, 2, 2, 2, 0, 1])
+        );
     }
 
     #[test]
     fn ages_fall_into_classes_that_double() {
-        for (millis, class) in
-            [(0, 0), (1, 1), (2, 2), (3, 2), (4, 3), (1_000, 10), (u64::MAX / 1_000_000, AGES - 1)]
-        {
-            assert_eq!(class_of(SimDuration(millis * 1_000_000)), class, "{millis} ms");
+        for (millis, class) in [
+            (0, 0),
+            (1, 1),
+            (2, 2),
+            (3, 2),
+            (4, 3),
+            (1_000, 10),
+            (u64::MAX / 1_000_000, AGES - 1),
+        ] {
+            assert_eq!(
+                class_of(SimDuration(millis * 1_000_000)),
+                class,
+                "{millis} ms"
+            );
         }
     }
 }

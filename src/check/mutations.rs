@@ -11,10 +11,10 @@ use super::{
 };
 use crate::{
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, Command, ConsistencyLevel, DigestKind,
-        FailoverMode, GuaranteeFallback, HealTarget, HintHolder, HintRules, KeyOperation, LeaderlessPolicy,
-        NodeFault, PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReadRepair, ReplicationFactor,
-        SessionGuarantee,
+        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, Command, ConsistencyLevel,
+        DigestKind, FailoverMode, GuaranteeFallback, HealTarget, HintHolder, HintRules,
+        KeyOperation, LeaderlessPolicy, NodeFault, PrimaryPolicy, PromotionMethod, Protocol,
+        ReadPreference, ReadRepair, ReplicationFactor, SessionGuarantee,
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::{ConflictResolution, Value},
@@ -33,7 +33,13 @@ const ME: ClientId = ClientId(1);
 const X: KeyId = KeyId(0);
 const Y: KeyId = KeyId(1);
 
-fn submit(client: ClientId, at: u16, key: KeyId, action: KeyOperation, level: ConsistencyLevel) -> Command {
+fn submit(
+    client: ClientId,
+    at: u16,
+    key: KeyId,
+    action: KeyOperation,
+    level: ConsistencyLevel,
+) -> Command {
     Command::Submit(ClientOperation {
         client,
         node: Some(NodeId(at)),
@@ -54,12 +60,18 @@ fn read(client: ClientId, at: u16, key: KeyId, level: ConsistencyLevel) -> Comma
 }
 
 fn isolate(node: u16) -> Command {
-    Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(node)) }
+    Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(NodeId(node)),
+    }
 }
 
 fn one_way(from: u16, to: u16) -> Command {
     let (from, to) = (NodeId(from), NodeId(to));
-    Command::Partition { name: None, shape: PartitionShape::OneWay { from, to } }
+    Command::Partition {
+        name: None,
+        shape: PartitionShape::OneWay { from, to },
+    }
 }
 
 fn heal() -> Command {
@@ -70,7 +82,10 @@ fn heal() -> Command {
 fn three() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.keys = ["x", "y"].map(Into::into).to_vec();
-    scenario.clients = vec![ClientSpec::new("you", NodeId(0)), ClientSpec::new("me", NodeId(1))];
+    scenario.clients = vec![
+        ClientSpec::new("you", NodeId(0)),
+        ClientSpec::new("me", NodeId(1)),
+    ];
     scenario
 }
 
@@ -100,14 +115,23 @@ fn with_read_repair() -> Scenario {
 fn with_anti_entropy() -> Scenario {
     let mut scenario = three();
     let (every, style) = (SimDuration::millis(100), AntiEntropyMode::PushPull);
-    scenario.settings.anti_entropy = Some(AntiEntropy { every, style, fan_out: 1, digest: DigestKind::Full });
+    scenario.settings.anti_entropy = Some(AntiEntropy {
+        every,
+        style,
+        fan_out: 1,
+        digest: DigestKind::Full,
+    });
     scenario
 }
 
 /// Key x has two replicas. The coordinator keeps hints for them.
 fn with_hints() -> Scenario {
     let (window, replay_every) = (SimDuration::secs(600), SimDuration::millis(500));
-    let hints = HintRules { window, holder: HintHolder::Coordinator, replay_every };
+    let hints = HintRules {
+        window,
+        holder: HintHolder::Coordinator,
+        replay_every,
+    };
     let mut scenario = with_policy(|policy| policy.hints = Some(hints));
     scenario.settings.set_copies(&ReplicationFactor::InAll(2));
     scenario
@@ -116,14 +140,20 @@ fn with_hints() -> Scenario {
 /// The first of three is the primary.
 fn with_primary(failover: FailoverMode) -> Scenario {
     let mut scenario = three();
-    let policy = PrimaryPolicy { reads_from: ReadPreference::Any, failover, ..PrimaryPolicy::of(3) };
+    let policy = PrimaryPolicy {
+        reads_from: ReadPreference::Any,
+        failover,
+        ..PrimaryPolicy::of(3)
+    };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario
 }
 
 fn with_elections() -> Scenario {
-    with_primary(FailoverMode::Members { timeout: SimDuration::secs(10) })
+    with_primary(FailoverMode::Members {
+        timeout: SimDuration::secs(10),
+    })
 }
 
 /// The names of the violated verdicts at the end of the schedule; also `no convergence yet`.
@@ -132,7 +162,9 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
     let mut recorder = Recorder::default();
     let mut facts = Vec::new();
     for (command, wait) in schedule {
-        simulation.apply(command, &mut facts).expect("a command that is accepted");
+        simulation
+            .apply(command, &mut facts)
+            .expect("a command that is accepted");
         let until = simulation.position().at + SimDuration::millis(*wait);
         loop {
             ledger.observe_all(&facts, &simulation);
@@ -175,9 +207,14 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
     match history.modelled(None, &simulation) {
         Ok(modelled) => {
             let model = modelled.model;
-            let history = History::new(model, model.initial(), modelled.recorded()).expect("a register");
+            let history =
+                History::new(model, model.initial(), modelled.recorded()).expect("a register");
             let judged = linear::judge(&history, Budget::default(), NonZeroUsize::MIN);
-            if judged.verdicts.iter().any(|verdict| matches!(verdict, linear::ObjectVerdict::Violated(_))) {
+            if judged
+                .verdicts
+                .iter()
+                .any(|verdict| matches!(verdict, linear::ObjectVerdict::Violated(_)))
+            {
                 found.insert("linearizable");
             }
         }
@@ -188,17 +225,37 @@ fn violated(mut simulation: Simulation, schedule: &[ScheduleStep]) -> String {
 }
 
 /// Runs the schedule on the engine as it is, then with the bug, and compares the violated verdicts.
-fn check(scenario: Scenario, schedule: &[ScheduleStep], baseline: &str, bug: InjectedBug, broken: &str) {
+fn check(
+    scenario: Scenario,
+    schedule: &[ScheduleStep],
+    baseline: &str,
+    bug: InjectedBug,
+    broken: &str,
+) {
     let simulation = Simulation::new(Arc::new(scenario), Seed(7));
-    assert_eq!(violated(simulation.clone(), schedule), baseline, "the engine as it is");
-    assert_eq!(violated(simulation.with_bug(bug), schedule), broken, "{bug:?}");
+    assert_eq!(
+        violated(simulation.clone(), schedule),
+        baseline,
+        "the engine as it is"
+    );
+    assert_eq!(
+        violated(simulation.with_bug(bug), schedule),
+        broken,
+        "{bug:?}"
+    );
 }
 
 /// A read finds nothing after a write was acknowledged.
 #[test]
 fn a_blank_answer_is_a_stale_read() {
     let schedule = [(write(ME, 1, X, 1, All), 500), (read(YOU, 0, X, One), 500)];
-    check(three(), &schedule, "", InjectedBug::AnswersEmpty, "k, linearizable, stale");
+    check(
+        three(),
+        &schedule,
+        "",
+        InjectedBug::AnswersEmpty,
+        "k, linearizable, stale",
+    );
 }
 
 /// The writer's own read finds nothing.
@@ -213,11 +270,21 @@ fn a_blank_answer_to_the_writer_breaks_read_your_writes() {
 /// A replica that missed a session's write serves its read.
 #[test]
 fn an_ignored_token_breaks_read_your_writes() {
-    let schedule =
-        [(isolate(2), 0), (write(YOU, 0, X, 1, One), 500), (heal(), 0), (read(YOU, 2, X, One), 500)];
+    let schedule = [
+        (isolate(2), 0),
+        (write(YOU, 0, X, 1, One), 500),
+        (heal(), 0),
+        (read(YOU, 2, X, One), 500),
+    ];
     let scenario = with_guarantees(&[SessionGuarantee::ReadYourWrites]);
     let broken = "PRAM, causal, convergence, k, linearizable, read_your_writes, sequential, stale";
-    check(scenario, &schedule, "convergence", InjectedBug::IgnoresTokens, broken);
+    check(
+        scenario,
+        &schedule,
+        "convergence",
+        InjectedBug::IgnoresTokens,
+        broken,
+    );
 }
 
 /// A replica that missed a value which the session has read serves its next read.
@@ -232,17 +299,33 @@ fn an_ignored_token_breaks_monotonic_reads() {
     ];
     let scenario = with_guarantees(&[SessionGuarantee::MonotonicReads]);
     let broken = "PRAM, causal, convergence, k, linearizable, monotonic_reads, sequential, stale";
-    check(scenario, &schedule, "convergence", InjectedBug::IgnoresTokens, broken);
+    check(
+        scenario,
+        &schedule,
+        "convergence",
+        InjectedBug::IgnoresTokens,
+        broken,
+    );
 }
 
 /// A replica gets the second write of a session without the first.
 #[test]
 fn a_write_that_forgets_what_was_before_it_breaks_monotonic_writes() {
-    let schedule =
-        [(isolate(2), 0), (write(YOU, 0, X, 1, One), 500), (heal(), 0), (write(YOU, 0, Y, 2, One), 500)];
+    let schedule = [
+        (isolate(2), 0),
+        (write(YOU, 0, X, 1, One), 500),
+        (heal(), 0),
+        (write(YOU, 0, Y, 2, One), 500),
+    ];
     let scenario = with_guarantees(&[SessionGuarantee::MonotonicWrites]);
     let broken = "convergence, monotonic_writes";
-    check(scenario, &schedule, "convergence", InjectedBug::DropsDependencies, broken);
+    check(
+        scenario,
+        &schedule,
+        "convergence",
+        InjectedBug::DropsDependencies,
+        broken,
+    );
 }
 
 /// A replica gets a reply without the post that it answers.
@@ -257,13 +340,25 @@ fn a_write_that_forgets_what_was_read_before_it_breaks_writes_follow_reads() {
     ];
     let scenario = with_guarantees(&[SessionGuarantee::WritesFollowReads]);
     let broken = "convergence, writes_follow_reads";
-    check(scenario, &schedule, "convergence", InjectedBug::DropsDependencies, broken);
+    check(
+        scenario,
+        &schedule,
+        "convergence",
+        InjectedBug::DropsDependencies,
+        broken,
+    );
 }
 
 #[test]
 fn a_write_that_is_acknowledged_and_not_stored_leaves_replicas_that_differ_for_good() {
     let schedule = [(write(YOU, 0, X, 1, All), 1_000)];
-    check(three(), &schedule, "", InjectedBug::WritesUnstored, "convergence");
+    check(
+        three(),
+        &schedule,
+        "",
+        InjectedBug::WritesUnstored,
+        "convergence",
+    );
 }
 
 #[test]
@@ -273,16 +368,32 @@ fn a_write_that_only_the_lost_disk_had_is_lost() {
         (Command::Fault(NodeFault::Destroy, NodeId(0)), 0),
         (Command::Fault(NodeFault::Restart, NodeId(0)), 1_000),
     ];
-    check(three(), &schedule, "convergence", InjectedBug::WritesUnstored, "lost");
+    check(
+        three(),
+        &schedule,
+        "convergence",
+        InjectedBug::WritesUnstored,
+        "lost",
+    );
 }
 
 /// The coordinator counts one acknowledgement for all three.
 #[test]
 fn an_acknowledgement_that_is_counted_for_all_makes_an_overlapping_read_stale() {
-    let schedule =
-        [(isolate(2), 0), (write(YOU, 0, X, 1, All), 3_000), (heal(), 0), (read(ME, 2, X, One), 500)];
+    let schedule = [
+        (isolate(2), 0),
+        (write(YOU, 0, X, 1, All), 3_000),
+        (heal(), 0),
+        (read(ME, 2, X, One), 500),
+    ];
     let broken = "convergence, k, linearizable, stale";
-    check(three(), &schedule, "availability, convergence", InjectedBug::CountsOneAckForAll, broken);
+    check(
+        three(),
+        &schedule,
+        "availability, convergence",
+        InjectedBug::CountsOneAckForAll,
+        broken,
+    );
 }
 
 /// Once a partial write was read, every later read must return it: the first read must spread it to a majority.
@@ -297,16 +408,26 @@ fn a_repair_that_is_acknowledged_and_not_stored_is_not_linearizable() {
         (read(ME, 1, X, Quorum), 5_000),
     ];
     let broken = "availability, k, linearizable, no convergence yet";
-    check(with_read_repair(), &schedule, "availability", InjectedBug::RepairsUnstored, broken);
+    check(
+        with_read_repair(),
+        &schedule,
+        "availability",
+        InjectedBug::RepairsUnstored,
+        broken,
+    );
 }
 
 /// The coordinator forgets its hints when the replicas acknowledge them.
 #[test]
 fn a_hint_that_is_acknowledged_and_not_stored_loses_the_write() {
     let scenario = Arc::new(with_hints());
-    let owners: Vec<u16> =
-        Simulation::new(Arc::clone(&scenario), Seed(7)).owners(X).map(|node| node.0).collect();
-    let other = (0..3).find(|node| !owners.contains(node)).expect("two of three");
+    let owners: Vec<u16> = Simulation::new(Arc::clone(&scenario), Seed(7))
+        .owners(X)
+        .map(|node| node.0)
+        .collect();
+    let other = (0..3)
+        .find(|node| !owners.contains(node))
+        .expect("two of three");
     let crash = |index: usize| Command::Fault(NodeFault::Crash, NodeId(owners[index]));
     let restart = |index: usize| Command::Fault(NodeFault::Restart, NodeId(owners[index]));
     let schedule = [
@@ -316,20 +437,42 @@ fn a_hint_that_is_acknowledged_and_not_stored_loses_the_write() {
         (restart(0), 0),
         (restart(1), 5_000),
     ];
-    check(with_hints(), &schedule, "", InjectedBug::HintsUnstored, "lost");
+    check(
+        with_hints(),
+        &schedule,
+        "",
+        InjectedBug::HintsUnstored,
+        "lost",
+    );
 }
 
 #[test]
 fn a_coordinator_that_never_answers_is_unavailable() {
     let schedule = [(write(YOU, 0, X, 1, One), 5_000)];
-    check(three(), &schedule, "", InjectedBug::NeverAnswers, "availability");
+    check(
+        three(),
+        &schedule,
+        "",
+        InjectedBug::NeverAnswers,
+        "availability",
+    );
 }
 
 /// The verdict stays open: the replicas differ, but gossip is still due.
 #[test]
 fn replicas_that_tell_each_other_nothing_do_not_converge() {
-    let schedule = [(isolate(0), 0), (write(YOU, 0, X, 1, One), 1_000), (heal(), 5_000)];
-    check(with_anti_entropy(), &schedule, "", InjectedBug::GossipsNothing, "convergence");
+    let schedule = [
+        (isolate(0), 0),
+        (write(YOU, 0, X, 1, One), 1_000),
+        (heal(), 5_000),
+    ];
+    check(
+        with_anti_entropy(),
+        &schedule,
+        "",
+        InjectedBug::GossipsNothing,
+        "convergence",
+    );
 }
 
 /// The primary's messages are lost and those to it arrive: the others elect a new one.
@@ -342,13 +485,22 @@ fn what_was_acknowledged_for_a_majority_that_never_had_it_is_lost() {
         (write(YOU, 0, X, 1, Quorum), 60_000),
         (heal(), 30_000),
     ];
-    check(with_elections(), &schedule, "availability", InjectedBug::AcknowledgesAhead, "lost");
+    check(
+        with_elections(),
+        &schedule,
+        "availability",
+        InjectedBug::AcknowledgesAhead,
+        "lost",
+    );
 }
 
 #[test]
 fn a_primary_that_does_not_notice_that_it_is_alone_is_one_of_two() {
-    let schedule =
-        [(isolate(0), 60_000), (write(ME, 1, X, 1, One), 1_000), (write(YOU, 0, X, 2, One), 1_000)];
+    let schedule = [
+        (isolate(0), 60_000),
+        (write(ME, 1, X, 1, One), 1_000),
+        (write(YOU, 0, X, 2, One), 1_000),
+    ];
     let broken = "no convergence yet, split brain";
     check(
         with_elections(),
@@ -369,5 +521,11 @@ fn a_member_that_keeps_what_it_should_discard_differs_from_the_others() {
         (write(ME, 1, Y, 2, One), 1_000),
         (heal(), 30_000),
     ];
-    check(with_primary(FailoverMode::Manual), &schedule, "lost", InjectedBug::KeepsOldData, "convergence");
+    check(
+        with_primary(FailoverMode::Manual),
+        &schedule,
+        "lost",
+        InjectedBug::KeepsOldData,
+        "convergence",
+    );
 }

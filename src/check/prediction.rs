@@ -74,7 +74,9 @@ impl<'a> CoordinatorModel<'a> {
             return Err("replicas follow a leader here, and the model is of quorums");
         };
         if settings.propagation == WritePropagation::Gossip {
-            return Err("only anti-entropy carries writes on here, and the model sends them to all replicas");
+            return Err(
+                "only anti-entropy carries writes on here, and the model sends them to all replicas",
+            );
         }
         if settings.is_crdt(key) {
             return Err("what this key holds merges: a read of it is not simply old or new");
@@ -85,12 +87,21 @@ impl<'a> CoordinatorModel<'a> {
             return Err("too many copies to predict");
         }
         let quorums = quorums_by_coordinator(simulation, &replicas, (asks, placement));
-        if quorums.iter().any(|end| end.write.counted == CountedReplicas::AllAndHints) {
+        if quorums
+            .iter()
+            .any(|end| end.write.counted == CountedReplicas::AllAndHints)
+        {
             return Err("a hint is enough for a write here: nobody knows where it is read");
         }
         let writers = coordinators(simulation, &replicas, (key, OperationKind::Write));
         let readers = coordinators(simulation, &replicas, (key, OperationKind::Read));
-        Ok(Self { simulation, replicas, quorums, writers, readers })
+        Ok(Self {
+            simulation,
+            replicas,
+            quorums,
+            writers,
+            readers,
+        })
     }
 
     /// N.
@@ -101,7 +112,10 @@ impl<'a> CoordinatorModel<'a> {
     /// The coordinators of the write and of the read in a trial.
     pub fn coordinators(&self, seed: Seed, trial: u64) -> (NodeId, NodeId) {
         let mut rng = seed.stream(RandomPurpose::Prediction, [trial, 0]);
-        (self.writers[rng.index(self.writers.len())], self.readers[rng.index(self.readers.len())])
+        (
+            self.writers[rng.index(self.writers.len())],
+            self.readers[rng.index(self.readers.len())],
+        )
     }
 
     /// Draws the trial with this number.
@@ -114,15 +128,28 @@ impl<'a> CoordinatorModel<'a> {
         let (writer, reader) = self.coordinators(seed, trial);
         let (from, by) = (&self.quorums[writer.index()], &self.quorums[reader.index()]);
         let draw = |node: &NodeId| {
-            let stream = &mut seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
+            let stream =
+                &mut seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
             let mut delay = |from: NodeId, to: NodeId| {
-                let drawn = network.profile(from, to).delay.sample(stream).scaled(network.latency_percent);
+                let drawn = network
+                    .profile(from, to)
+                    .delay
+                    .sample(stream)
+                    .scaled(network.latency_percent);
                 // Messages from a node to itself take no time.
                 if from == to { SimDuration::ZERO } else { drawn }
             };
             let (write, acknowledgement) = (delay(writer, *node), delay(*node, writer));
             let (read, answer) = (delay(reader, *node), delay(*node, reader));
-            (*node, WarsDelays { write, acknowledgement, read, answer })
+            (
+                *node,
+                WarsDelays {
+                    write,
+                    acknowledgement,
+                    read,
+                    answer,
+                },
+            )
         };
         let delays: Vec<(NodeId, WarsDelays)> = self.replicas.iter().map(draw).collect();
         let written = |nodes: &[NodeId]| is_met(from.write, nodes.iter().copied(), placement);
@@ -149,7 +176,10 @@ impl StalenessForecast {
     /// Of a thousand reads that begin `age` after a write is acknowledged, the number that miss it.
     pub fn stale_at(&self, age: SimDuration) -> u64 {
         let fresh = self.visible.partition_point(|after| *after <= age);
-        per_mille((self.visible.len() - fresh) as u128, self.visible.len() as u128)
+        per_mille(
+            (self.visible.len() - fresh) as u128,
+            self.visible.len() as u128,
+        )
     }
 
     /// The same for reads at a random time between the two.
@@ -186,10 +216,17 @@ fn coordinators(
     let forwards = needs_replica_coordinator(simulation.settings(), key, operation);
     let zone = |node: NodeId| simulation.topology().zone_of(node);
     let coordinator_for = |asked: NodeId| {
-        let nearest = replicas.iter().copied().min_by_key(|node| zone(*node) != zone(asked));
-        nearest.filter(|_| forwards && !replicas.contains(&asked)).unwrap_or(asked)
+        let nearest = replicas
+            .iter()
+            .copied()
+            .min_by_key(|node| zone(*node) != zone(asked));
+        nearest
+            .filter(|_| forwards && !replicas.contains(&asked))
+            .unwrap_or(asked)
     };
-    (0..scenario.replicas.len()).map(|index| coordinator_for(NodeId::at(index))).collect()
+    (0..scenario.replicas.len())
+        .map(|index| coordinator_for(NodeId::at(index)))
+        .collect()
 }
 
 /// For each replica of the cluster.
@@ -208,15 +245,23 @@ fn quorums_by_coordinator(
             ReadTargets::All => near,
             ReadTargets::Exactly => minimal_quorum(read, &near, placement),
         };
-        CoordinatorQuorums { write: settings.block_for(settings.write_level, zone(here)), read, read_targets }
+        CoordinatorQuorums {
+            write: settings.block_for(settings.write_level, zone(here)),
+            read,
+            read_targets,
+        }
     };
-    (0..simulation.scenario().replicas.len()).map(|index| quorums(NodeId::at(index))).collect()
+    (0..simulation.scenario().replicas.len())
+        .map(|index| quorums(NodeId::at(index)))
+        .collect()
 }
 
 /// Rounded, but at least 1 if `part` is not zero.
 fn per_mille(part: u128, all: u128) -> u64 {
     let share = (part * 1_000 + all / 2).checked_div(all).unwrap_or(0);
-    u64::try_from(share).unwrap_or(1_000).max(u64::from(part > 0))
+    u64::try_from(share)
+        .unwrap_or(1_000)
+        .max(u64::from(part > 0))
 }
 
 /// A read sees the write if one of the replicas that answer in time gets the write before the read. `None` if a level
@@ -229,7 +274,8 @@ fn trial_result(
 ) -> Option<TrialResult> {
     let by_time = |mut of: Vec<(SimDuration, NodeId)>| {
         of.sort();
-        of.into_iter().unzip::<SimDuration, NodeId, Vec<SimDuration>, Vec<NodeId>>()
+        of.into_iter()
+            .unzip::<SimDuration, NodeId, Vec<SimDuration>, Vec<NodeId>>()
     };
     // The fewest that are enough: more of them never suffice less.
     let count_needed = |nodes: &[NodeId], met: &dyn Fn(&[NodeId]) -> bool| {
@@ -239,17 +285,35 @@ fn trial_result(
         })
     };
     let round = |legs: &WarsDelays| SimDuration(legs.write.0 + legs.acknowledgement.0);
-    let (times, nodes) = by_time(delays.iter().map(|(node, legs)| (round(legs), *node)).collect());
+    let (times, nodes) = by_time(
+        delays
+            .iter()
+            .map(|(node, legs)| (round(legs), *node))
+            .collect(),
+    );
     let count = count_needed(&nodes, &written)?;
-    let acknowledged = count.checked_sub(1).map_or(SimDuration::ZERO, |last| times[last]);
+    let acknowledged = count
+        .checked_sub(1)
+        .map_or(SimDuration::ZERO, |last| times[last]);
     let reply = |legs: &WarsDelays| SimDuration(legs.read.0 + legs.answer.0);
     let replies = delays.iter().filter(|(node, _)| asked.contains(node));
     let (times, nodes) = by_time(replies.map(|(node, legs)| (reply(legs), *node)).collect());
     let count = count_needed(&nodes, &answered)?;
-    let responders = delays.iter().filter(|(node, _)| nodes[..count].contains(node));
-    let lag = |legs: &WarsDelays| legs.write.0.saturating_sub(legs.read.0).saturating_sub(acknowledged.0);
+    let responders = delays
+        .iter()
+        .filter(|(node, _)| nodes[..count].contains(node));
+    let lag = |legs: &WarsDelays| {
+        legs.write
+            .0
+            .saturating_sub(legs.read.0)
+            .saturating_sub(acknowledged.0)
+    };
     let visible_after = SimDuration(responders.map(|(_, legs)| lag(legs)).min()?);
-    Some(TrialResult { visible_after, read_latency: times[count - 1], write_latency: acknowledged })
+    Some(TrialResult {
+        visible_after,
+        read_latency: times[count - 1],
+        write_latency: acknowledged,
+    })
 }
 
 #[cfg(test)]
@@ -284,29 +348,52 @@ mod tests {
         let delay = || LatencyDistribution::Fixed(SimDuration::millis(200));
         let one = predicted(3, (One, One), delay());
         // Two of three readers are elsewhere; three deviations are 22 in a thousand.
-        assert!(one.stale_at(SimDuration::ZERO).abs_diff(667) < 23, "{}", one.stale_at(SimDuration::ZERO));
-        assert_eq!(one.stale_at(SimDuration::millis(199)), one.stale_at(SimDuration::ZERO));
+        assert!(
+            one.stale_at(SimDuration::ZERO).abs_diff(667) < 23,
+            "{}",
+            one.stale_at(SimDuration::ZERO)
+        );
+        assert_eq!(
+            one.stale_at(SimDuration::millis(199)),
+            one.stale_at(SimDuration::ZERO)
+        );
         assert_eq!(one.stale_at(SimDuration::millis(200)), 0);
         let half = one.stale_between(SimDuration::ZERO, SimDuration::millis(400));
-        assert!(half.abs_diff(one.stale_at(SimDuration::ZERO) / 2) <= 1, "{half}");
+        assert!(
+            half.abs_diff(one.stale_at(SimDuration::ZERO) / 2) <= 1,
+            "{half}"
+        );
         // The acknowledgement of a second takes longer than the write to the third.
-        assert_eq!(predicted(3, (Two, One), delay()).stale_at(SimDuration::ZERO), 0);
+        assert_eq!(
+            predicted(3, (Two, One), delay()).stale_at(SimDuration::ZERO),
+            0
+        );
     }
 
     /// One of four holds no copy, and a workload asks it as often as the others: its writes alone take long to arrive.
     #[test]
     fn whoever_a_workload_asks_coordinates_though_it_holds_no_copy() {
         let mut scenario = Scenario::with_replicas(4);
-        scenario.network =
-            Network::new(4, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(1))));
+        scenario.network = Network::new(
+            4,
+            LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(1))),
+        );
         scenario.settings.set_copies(&ReplicationFactor::InAll(3));
         (scenario.settings.write_level, scenario.settings.read_level) = (One, One);
-        let copies: Vec<NodeId> =
-            Simulation::new(Arc::new(scenario.clone()), Seed(1)).owners(KeyId(0)).collect();
-        let other = (0..4).map(NodeId).find(|node| !copies.contains(node)).expect("three of four");
+        let copies: Vec<NodeId> = Simulation::new(Arc::new(scenario.clone()), Seed(1))
+            .owners(KeyId(0))
+            .collect();
+        let other = (0..4)
+            .map(NodeId)
+            .find(|node| !copies.contains(node))
+            .expect("three of four");
         for to in copies {
-            let slow = LinkChange::Delay(LatencyDistribution::Exponential { mean: SimDuration::secs(1) });
-            scenario.network.change(LinkSelector::OneWay { from: other, to }, &slow);
+            let slow = LinkChange::Delay(LatencyDistribution::Exponential {
+                mean: SimDuration::secs(1),
+            });
+            scenario
+                .network
+                .change(LinkSelector::OneWay { from: other, to }, &slow);
         }
         let stale = |scenario: &Scenario| {
             let simulation = Simulation::new(Arc::new(scenario.clone()), Seed(1));
@@ -328,12 +415,22 @@ mod tests {
 
     #[test]
     fn overlapping_quorums_are_never_stale() {
-        let delay = || LatencyDistribution::Exponential { mean: SimDuration::millis(50) };
+        let delay = || LatencyDistribution::Exponential {
+            mean: SimDuration::millis(50),
+        };
         for levels in [(Quorum, Quorum), (One, All), (All, One)] {
-            assert_eq!(predicted(5, levels, delay()).stale_at(SimDuration::ZERO), 0, "{levels:?}");
+            assert_eq!(
+                predicted(5, levels, delay()).stale_at(SimDuration::ZERO),
+                0,
+                "{levels:?}"
+            );
         }
         let partial = predicted(5, (One, One), delay());
-        assert!(partial.stale_at(SimDuration::ZERO) > 300, "{}", partial.stale_at(SimDuration::ZERO));
+        assert!(
+            partial.stale_at(SimDuration::ZERO) > 300,
+            "{}",
+            partial.stale_at(SimDuration::ZERO)
+        );
     }
 
     /// LNKD-SSD, N = 3, R = W = 1, everybody remote: 99.9 % of reads are fresh after 1.85 ms as published, 1.97 ms by an
@@ -342,8 +439,19 @@ mod tests {
     fn the_time_to_visibility_of_the_paper_comes_out() {
         let share = |millionths| Probability::new(millionths).expect("a share");
         let parts = [
-            (share(912_200), LatencyDistribution::Pareto { scale: SimDuration(235_000), shape: 10.0 }),
-            (share(87_800), LatencyDistribution::Exponential { mean: SimDuration(602_410) }),
+            (
+                share(912_200),
+                LatencyDistribution::Pareto {
+                    scale: SimDuration(235_000),
+                    shape: 10.0,
+                },
+            ),
+            (
+                share(87_800),
+                LatencyDistribution::Exponential {
+                    mean: SimDuration(602_410),
+                },
+            ),
         ];
         let delay = LatencyDistribution::Mixture(parts.into());
         let replicas: Vec<NodeId> = (0..3).map(NodeId).collect();
@@ -352,12 +460,23 @@ mod tests {
         let mut visible: Vec<SimDuration> = (0..trials)
             .map(|trial| {
                 let legs = replicas.iter().map(|node| {
-                    let stream = &mut Seed(7).stream(RandomPurpose::Prediction, [trial, u64::from(node.0)]);
+                    let stream =
+                        &mut Seed(7).stream(RandomPurpose::Prediction, [trial, u64::from(node.0)]);
                     let mut draw = || delay.sample(stream);
                     let (write, acknowledgement, read, answer) = (draw(), draw(), draw(), draw());
-                    (*node, WarsDelays { write, acknowledgement, read, answer })
+                    (
+                        *node,
+                        WarsDelays {
+                            write,
+                            acknowledgement,
+                            read,
+                            answer,
+                        },
+                    )
                 });
-                trial_result(&legs.collect::<Vec<_>>(), &replicas, one, one).expect("met").visible_after
+                trial_result(&legs.collect::<Vec<_>>(), &replicas, one, one)
+                    .expect("met")
+                    .visible_after
             })
             .collect();
         visible.sort_unstable();

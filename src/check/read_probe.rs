@@ -37,9 +37,19 @@ pub struct ReadProbe {
 
 impl ReadProbe {
     pub fn new(scenario: &Scenario, key: KeyId) -> Self {
-        let clients = ["writer", "reader"].map(|name| ClientSpec::new(name, NodeId(0))).into();
-        let scenario = Scenario { clients, workload: None, script: Vec::new(), ..scenario.clone() };
-        Self { scenario: Arc::new(scenario), key }
+        let clients = ["writer", "reader"]
+            .map(|name| ClientSpec::new(name, NodeId(0)))
+            .into();
+        let scenario = Scenario {
+            clients,
+            workload: None,
+            script: Vec::new(),
+            ..scenario.clone()
+        };
+        Self {
+            scenario: Arc::new(scenario),
+            key,
+        }
     }
 
     /// Writes at `writer`. Then reads at `reader` after each of the `waits`, each time in a copy of the run.
@@ -55,7 +65,14 @@ impl ReadProbe {
             Ok(OperationOutcome::Written(write)) => write,
             other => return vec![other.err().unwrap_or(ProbeOutcome::Failed); waits.len()],
         };
-        let read = |wait| self.perform(&mut written.clone(), wait, (READER, reader), KeyOperation::Read);
+        let read = |wait| {
+            self.perform(
+                &mut written.clone(),
+                wait,
+                (READER, reader),
+                KeyOperation::Read,
+            )
+        };
         let judge = |answer: Result<OperationOutcome, ProbeOutcome>| match answer {
             Ok(OperationOutcome::Found(state)) if state.contains_id(write) => ProbeOutcome::Fresh,
             Ok(OperationOutcome::Found(_) | OperationOutcome::NotFound) => ProbeOutcome::Stale,
@@ -72,16 +89,25 @@ impl ReadProbe {
         (client, node): (ClientId, NodeId),
         action: KeyOperation,
     ) -> Result<OperationOutcome, ProbeOutcome> {
-        let (start, mut facts, mut steps) = (simulation.position().at + wait, Vec::new(), 0..MAX_STEPS);
+        let (start, mut facts, mut steps) =
+            (simulation.position().at + wait, Vec::new(), 0..MAX_STEPS);
         while simulation.next_at().is_some_and(|at| at <= start) {
             steps.next().ok_or(ProbeOutcome::TooLong)?;
             simulation.step(&mut facts);
             facts.clear();
         }
         simulation.advance_clock(start);
-        let operation =
-            ClientOperation { client, node: Some(node), key: self.key, action, level: None, wait: None };
-        simulation.apply(&Command::Submit(operation), &mut facts).map_err(|_| ProbeOutcome::Failed)?;
+        let operation = ClientOperation {
+            client,
+            node: Some(node),
+            key: self.key,
+            action,
+            level: None,
+            wait: None,
+        };
+        simulation
+            .apply(&Command::Submit(operation), &mut facts)
+            .map_err(|_| ProbeOutcome::Failed)?;
         for _ in steps {
             for fact in facts.drain(..) {
                 if let EventKind::Answered { outcome, .. } = fact.kind {

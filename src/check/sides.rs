@@ -29,7 +29,11 @@ pub(super) fn side_index(
     sides: &mut Vec<SideAvailability>,
     simulation: &Simulation,
 ) -> Option<usize> {
-    if simulation.partitions().active().is_empty() { None } else { find_or_add_side(node, sides, simulation) }
+    if simulation.partitions().active().is_empty() {
+        None
+    } else {
+        find_or_add_side(node, sides, simulation)
+    }
 }
 
 #[inline(never)]
@@ -42,7 +46,11 @@ fn find_or_add_side(
     if let Some(known) = sides.iter().position(|side| *side.replicas == *own_side) {
         return Some(known);
     }
-    let side = SideAvailability { replicas: own_side.into(), answered: 0, total: 0 };
+    let side = SideAvailability {
+        replicas: own_side.into(),
+        answered: 0,
+        total: 0,
+    };
     (sides.len() < MAX_SIDES).then(|| {
         sides.push(side);
         sides.len() - 1
@@ -53,7 +61,11 @@ impl SideAvailability {
     /// `3 of 3 on the side of a and b`.
     pub(super) fn describe(&self, simulation: &Simulation) -> String {
         let count = self.replicas.len();
-        let named = if count > MAX_NAMES { MAX_NAMES - 1 } else { count };
+        let named = if count > MAX_NAMES {
+            MAX_NAMES - 1
+        } else {
+            count
+        };
         let mut text = sentence!("{} of {} on the side of ", self.answered, self.total);
         for (index, node) in self.replicas[..named].iter().enumerate() {
             let separator = match index {
@@ -61,8 +73,15 @@ impl SideAvailability {
                 _ if index + 1 == count => " and ",
                 _ => ", ",
             };
-            text.extend([separator, &simulation.scenario().replicas[node.index()].name]);
+            text.extend([
+                separator,
+                &simulation.scenario().replicas[node.index()].name,
+            ]);
         }
-        if named < count { sentence!("{text} and {} more", count - named) } else { text }
+        if named < count {
+            sentence!("{text} and {} more", count - named)
+        } else {
+            text
+        }
     }
 }

@@ -50,17 +50,30 @@ pub enum DeliveryObstacle {
 const MAX_TRACES: usize = 3;
 
 /// Explains why `node` is stale on `key` at the present instant.
-pub fn explain(node: NodeId, key: KeyId, simulation: &Simulation, ledger: &Ledger) -> StalenessExplanation {
+pub fn explain(
+    node: NodeId,
+    key: KeyId,
+    simulation: &Simulation,
+    ledger: &Ledger,
+) -> StalenessExplanation {
     let held = simulation.held(node, key);
     // A node without a copy cannot be stale.
     let has_copy = simulation.owners(key).any(|owner| owner == node);
     let staleness = ledger.staleness(key, held, simulation).filter(|_| has_copy);
-    let missing = staleness.as_ref().map_or(&[][..], |staleness| &staleness.missing);
+    let missing = staleness
+        .as_ref()
+        .map_or(&[][..], |staleness| &staleness.missing);
     let trace = |write: &WriteId| trace_write(*write, node, key, simulation, ledger);
     let traces = missing.iter().take(MAX_TRACES).filter_map(trace).collect();
     let is_emptied = held.is_empty() && ledger.lost_its_disk(node);
     let lost_disk = is_emptied.then(|| simulation.status(node));
-    StalenessExplanation { node, key, staleness, lost_disk, traces }
+    StalenessExplanation {
+        node,
+        key,
+        staleness,
+        lost_disk,
+        traces,
+    }
 }
 
 fn trace_write(
@@ -72,37 +85,54 @@ fn trace_write(
 ) -> Option<MissingWriteTrace> {
     use DeliveryObstacle::{Dropped, Held, Retried};
     let record = ledger.record(key, write);
-    let version = record.map(|record| &*record.version).or_else(|| ledger.initial_version(key))?;
+    let version = record
+        .map(|record| &*record.version)
+        .or_else(|| ledger.initial_version(key))?;
     // A SQL standby may have the write in its log, and its messages are labelled with their newest write only.
     let is_received = simulation.hiding(version).any(|other| other == node);
     let in_batch = |id: MessageId| {
         simulation.settings().sql().is_some()
-            && simulation.carriers(version).any(|it| it.id == id && it.body.carries_write(version))
+            && simulation
+                .carriers(version)
+                .any(|it| it.id == id && it.body.carries_write(version))
     };
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()
-        .filter(|it| it.to == node && !is_received && (it.carries == Some(write) || in_batch(it.id)))
+        .filter(|it| {
+            it.to == node && !is_received && (it.carries == Some(write) || in_batch(it.id))
+        })
         .map(|message| {
-            let partition = simulation.partitions().first_partition(message.from, message.to);
+            let partition = simulation
+                .partitions()
+                .first_partition(message.from, message.to);
             let obstacle = match message.blocked_by {
                 Some(BlockedBy::Held(_)) => Some(Held),
                 Some(BlockedBy::Loss) => Some(Dropped(DropReason::Lost)),
                 Some(BlockedBy::AwaitingRetry) => partition.map(Retried),
-                Some(BlockedBy::Partition) | None => partition.map(|id| Dropped(DropReason::Partition(id))),
+                Some(BlockedBy::Partition) | None => {
+                    partition.map(|id| Dropped(DropReason::Partition(id)))
+                }
             };
             (message.id, message.arrives, obstacle)
         })
         .collect();
     in_flight.sort_by_key(|(_, arrives, _)| *arrives);
-    let waits = simulation.held_back(node).find(|waiting| waiting.write == write);
+    let waits = simulation
+        .held_back(node)
+        .find(|waiting| waiting.write == write);
     let waits_for = waits.and_then(|waiting| {
         let (_, first) = waiting.waits_for.first()?;
-        let value = ledger.find(*first).map(|record| record.version.value.to_string());
+        let value = ledger
+            .find(*first)
+            .map(|record| record.version.value.to_string());
         Some(value.map_or_else(|| first.to_string(), |value| format!("{value} ({first})")))
     });
-    let waits_for =
-        waits_for.or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
-    let dropped = record.into_iter().filter_map(|record| record.dropped_copies.as_deref()).flatten();
+    let waits_for = waits_for
+        .or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
+    let dropped = record
+        .into_iter()
+        .filter_map(|record| record.dropped_copies.as_deref())
+        .flatten();
     let dropped = dropped.filter(|(to, _, _)| *to == node && !is_received);
     Some(MissingWriteTrace {
         write,

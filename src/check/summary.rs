@@ -10,8 +10,8 @@ use crate::{
 };
 
 use super::{
-    Anomaly, AnomalyCount, AnomalyKind, ConsistencyModel, EvidenceList, Ledger, Verdict, WriteOutcome,
-    verdict::pluralize,
+    Anomaly, AnomalyCount, AnomalyKind, ConsistencyModel, EvidenceList, Ledger, Verdict,
+    WriteOutcome, verdict::pluralize,
 };
 
 /// The property that a verdict is about.
@@ -41,7 +41,10 @@ impl VerdictSubject {
             Self::Model(model) => sentence!("{} (all keys together)", model.name()),
             Self::Linearizable => "linearizable (each key)".into(),
             Self::StaleReads => "stale reads".into(),
-            Self::Atomicity(key) => format!("k-atomicity of {}", keys.get(key.index()).map_or("?", |it| it)),
+            Self::Atomicity(key) => format!(
+                "k-atomicity of {}",
+                keys.get(key.index()).map_or("?", |it| it)
+            ),
             Self::LostWrites => "lost writes".into(),
             Self::WriteOutcomes => "acknowledged writes".into(),
             Self::SplitBrain => "split brain".into(),
@@ -65,7 +68,13 @@ pub struct PropertyVerdict {
 
 impl PropertyVerdict {
     pub(super) fn new(subject: VerdictSubject, verdict: Verdict, says: String) -> Self {
-        Self { subject, verdict, says, first_anomaly: None, location: None }
+        Self {
+            subject,
+            verdict,
+            says,
+            first_anomaly: None,
+            location: None,
+        }
     }
 
     pub(super) fn unknown(subject: VerdictSubject, why: String) -> Self {
@@ -74,7 +83,11 @@ impl PropertyVerdict {
 
     /// A violation whose only evidence is what it says.
     fn violated(subject: VerdictSubject, says: String, at: RunPosition) -> Self {
-        Self::new(subject, Verdict::from_evidence(Some(says.clone()), at), says)
+        Self::new(
+            subject,
+            Verdict::from_evidence(Some(says.clone()), at),
+            says,
+        )
     }
 }
 
@@ -96,14 +109,22 @@ impl Ledger {
     pub fn guarantee_tallies(&self, client: ClientId) -> [GuaranteeTally; 4] {
         SessionGuarantee::ALL.map(|guarantee| {
             let (checks, violations) = self.observed(client, guarantee);
-            GuaranteeTally { guarantee, checks, violations }
+            GuaranteeTally {
+                guarantee,
+                checks,
+                violations,
+            }
         })
     }
 
     /// Every verdict at the present instant.
     pub fn verdicts(&self, simulation: &Simulation) -> Vec<PropertyVerdict> {
         let mut all = Vec::with_capacity(10 + MAX_KEYS);
-        all.extend(SessionGuarantee::ALL.iter().map(|it| self.guarantee_verdict(*it, simulation)));
+        all.extend(
+            SessionGuarantee::ALL
+                .iter()
+                .map(|it| self.guarantee_verdict(*it, simulation)),
+        );
         all.push(self.stale_reads_verdict());
         all.extend(self.atomicity_verdicts(simulation));
         all.push(self.lost_writes_verdict(simulation));
@@ -117,13 +138,21 @@ impl Ledger {
     }
 
     fn first_anomaly(&self, kind: AnomalyKind) -> Option<Arc<Anomaly>> {
-        self.anomalies().of(kind).map(|anomalies| Arc::clone(&anomalies.first))
+        self.anomalies()
+            .of(kind)
+            .map(|anomalies| Arc::clone(&anomalies.first))
     }
 
-    fn guarantee_verdict(&self, guarantee: SessionGuarantee, simulation: &Simulation) -> PropertyVerdict {
+    fn guarantee_verdict(
+        &self,
+        guarantee: SessionGuarantee,
+        simulation: &Simulation,
+    ) -> PropertyVerdict {
         let clients = || (0..simulation.clients().len()).map(ClientId::at);
         let name = |client: ClientId| &*simulation.clients()[usize::from(client.0)].name;
-        let tests: u64 = clients().map(|client| self.observed(client, guarantee).0).sum();
+        let tests: u64 = clients()
+            .map(|client| self.observed(client, guarantee).0)
+            .sum();
         let verdict = self.guarantee(guarantee, None);
         let says = match &verdict {
             Verdict::Holds => sentence!("held, put to the test {}", times(tests)),
@@ -166,7 +195,8 @@ impl Ledger {
             let skipped = skipped_text(seen.unjudged);
             if seen.k <= 1 {
                 let reads = pluralize(seen.judged, "read");
-                let says = sentence!("no read by itself needs more than k = 1, of {reads}{skipped}");
+                let says =
+                    sentence!("no read by itself needs more than k = 1, of {reads}{skipped}");
                 return PropertyVerdict::new(subject, Verdict::Holds, says);
             }
             let (k, at, writes) = (seen.k, seen.at.at, pluralize(seen.k - 1, "write"));
@@ -175,15 +205,19 @@ impl Ledger {
                  were over before it began{skipped}"
             );
             let first_anomaly = self.anomalies().first_in_step(seen.at.step, key);
-            PropertyVerdict { first_anomaly, ..PropertyVerdict::violated(subject, says, seen.at) }
+            PropertyVerdict {
+                first_anomaly,
+                ..PropertyVerdict::violated(subject, says, seen.at)
+            }
         };
         keys.into_iter().map(judge)
     }
 
     fn lost_writes_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
         let logged = self.anomalies().of(AnomalyKind::LostWrite);
-        let lost =
-            self.lost_writes(simulation).max(logged.map_or(0, |anomalies: &AnomalyCount| anomalies.count));
+        let lost = self
+            .lost_writes(simulation)
+            .max(logged.map_or(0, |anomalies: &AnomalyCount| anomalies.count));
         let acknowledged = pluralize(self.tally.writes, "acknowledged write");
         let first = self.first_anomaly(AnomalyKind::LostWrite);
         let says = match lost {
@@ -208,23 +242,35 @@ impl Ledger {
             return judged(subject, Some(NO_WRITE), None, String::new());
         }
         let parts = WriteOutcome::ALL.map(|outcome| (counts.of(outcome), outcome.name()));
-        let parts = parts.into_iter().chain([(counts.unfollowed, "no longer followed")]);
+        let parts = parts
+            .into_iter()
+            .chain([(counts.unfollowed, "no longer followed")]);
         let (mut says, mut separator) = (sentence!("of {}", counts.total()), ":");
         for (count, name) in parts.filter(|(count, _)| *count > 0) {
-            _ = write!(says, "{} {count} {name}", std::mem::replace(&mut separator, ","));
+            _ = write!(
+                says,
+                "{} {count} {name}",
+                std::mem::replace(&mut separator, ",")
+            );
         }
         if counts.losses() == 0 {
             return judged(subject, None, None, says);
         }
         let first_anomaly = self.first_anomaly(AnomalyKind::LostWrite);
-        PropertyVerdict { first_anomaly, ..PropertyVerdict::violated(subject, says, simulation.position()) }
+        PropertyVerdict {
+            first_anomaly,
+            ..PropertyVerdict::violated(subject, says, simulation.position())
+        }
     }
 
     fn split_brain_verdict(&self) -> PropertyVerdict {
         let first = self.first_anomaly(AnomalyKind::SplitBrain);
         let says = match self.anomalies().of(AnomalyKind::SplitBrain) {
             Some(anomalies) => {
-                sentence!("two members took writes as primary at once, {}", times(anomalies.count))
+                sentence!(
+                    "two members took writes as primary at once, {}",
+                    times(anomalies.count)
+                )
             }
             None => "no two members took writes as primary at once".into(),
         };
@@ -235,9 +281,17 @@ impl Ledger {
     fn convergence_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
         let subject = VerdictSubject::Convergence;
         if let Some(since) = self.converged_since {
-            return judged(subject, None, None, sentence!("all replicas agree, since {since}"));
+            return judged(
+                subject,
+                None,
+                None,
+                sentence!("all replicas agree, since {since}"),
+            );
         }
-        let differ = simulation.key_ids().filter(|key| self.differs(*key)).count() as u64;
+        let differ = simulation
+            .key_ids()
+            .filter(|key| self.differs(*key))
+            .count() as u64;
         let says = sentence!("replicas differ on {}", pluralize(differ, "key"));
         if let Some(end) = convergence_blocker(simulation) {
             PropertyVerdict::unknown(subject, sentence!("{says}: open until {end}"))
@@ -252,7 +306,10 @@ impl Ledger {
     fn availability_verdict(&self, simulation: &Simulation) -> PropertyVerdict {
         let (ok, all) = self.availability();
         let first = self.first_anomaly(AnomalyKind::Unavailable);
-        let mut says = sentence!("{ok} of {} answered without error", pluralize(all, "operation"));
+        let mut says = sentence!(
+            "{ok} of {} answered without error",
+            pluralize(all, "operation")
+        );
         if let Some(sides) = self.availability_by_side(simulation) {
             says.extend(["; while partitioned: ", &sides]);
         }
@@ -279,16 +336,26 @@ fn judged(
     says: String,
 ) -> PropertyVerdict {
     let (verdict, says) = match (&first, unknown_reason) {
-        (Some(anomaly), _) => (Verdict::Violated(EvidenceList::OnDemand(anomaly.evidence.clone())), says),
+        (Some(anomaly), _) => (
+            Verdict::Violated(EvidenceList::OnDemand(anomaly.evidence.clone())),
+            says,
+        ),
         (None, Some(why)) => (Verdict::Unknown(why.into()), why.into()),
         (None, None) => (Verdict::Holds, says),
     };
-    PropertyVerdict { first_anomaly: first, ..PropertyVerdict::new(subject, verdict, says) }
+    PropertyVerdict {
+        first_anomaly: first,
+        ..PropertyVerdict::new(subject, verdict, says)
+    }
 }
 
 /// The end of a sentence on the operations that were judged.
 pub(super) fn skipped_text(unjudged: u64) -> String {
-    if unjudged == 0 { String::new() } else { sentence!("; {unjudged} more could not be judged") }
+    if unjudged == 0 {
+        String::new()
+    } else {
+        sentence!("; {unjudged} more could not be judged")
+    }
 }
 
 fn times(count: u64) -> String {

@@ -54,7 +54,10 @@ impl fmt::Debug for EvidenceList {
 impl Evidence {
     /// States that a key had this value before the run began.
     pub(super) fn of_initial(value: &str) -> Self {
-        Self { at: RunPosition::default(), text: sentence!("{value} was there from the beginning") }
+        Self {
+            at: RunPosition::default(),
+            text: sentence!("{value} was there from the beginning"),
+        }
     }
 }
 
@@ -78,7 +81,9 @@ impl Verdict {
 
     /// A violation with one piece of evidence, or `Holds` where there is none.
     pub fn from_evidence(text: Option<String>, at: RunPosition) -> Self {
-        text.map_or(Self::Holds, |text| Self::violated(vec![Evidence { at, text }]))
+        text.map_or(Self::Holds, |text| {
+            Self::violated(vec![Evidence { at, text }])
+        })
     }
 }
 

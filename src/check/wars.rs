@@ -33,7 +33,11 @@ pub struct DelayTable {
 
 impl DelayTable {
     /// `quantile` gives the nanoseconds for a share between 0 and 1.
-    #[expect(clippy::cast_precision_loss, clippy::cast_possible_truncation, reason = "seven digits suffice")]
+    #[expect(
+        clippy::cast_precision_loss,
+        clippy::cast_possible_truncation,
+        reason = "seven digits suffice"
+    )]
     pub fn new(quantile: &dyn Fn(f64) -> f64) -> Self {
         let table = |from: f64, to: f64| {
             let share = |step: usize| from + (to - from) * (step as f64 + 0.5) / STEPS as f64;
@@ -45,13 +49,19 @@ impl DelayTable {
             body.swap(last, random.index(last + 1));
         }
         let body = Arc::new(std::array::from_fn(|place| body[place % STEPS]));
-        Self { body, tail: Arc::new(table(1.0 - TAIL_SHARE, 1.0)) }
+        Self {
+            body,
+            tail: Arc::new(table(1.0 - TAIL_SHARE, 1.0)),
+        }
     }
 
     /// Copies windows of the body, five for each random number. Within a trial all delays are independent; neighbouring
     /// trials nearly are, since the body is shuffled. Then replaces some delays by draws from the tail.
     /// `next_tail` is the place of the next such draw, and carries over from column to column.
-    #[expect(clippy::cast_possible_truncation, reason = "only the low bits are wanted")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "only the low bits are wanted"
+    )]
     fn fill(&self, column: &mut BatchColumn, next_tail: &mut usize, stream: &mut RandomStream) {
         let mut random = stream.clone();
         for five_windows in column.as_chunks_mut::<{ 5 * WINDOW }>().0 {
@@ -71,7 +81,11 @@ impl DelayTable {
 }
 
 /// Geometric: the same as if each draw fell into the tail by itself.
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "between 0 and 10,000")]
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "between 0 and 10,000"
+)]
 fn draws_before_tail(stream: &mut RandomStream) -> usize {
     /// The logarithm of 1 - `TAIL_SHARE`.
     const LOG_OF_BODY: f64 = -0.003_913_899_321_136_329;
@@ -133,11 +147,15 @@ pub struct WarsSampler<'a> {
 
 impl<'a> WarsSampler<'a> {
     pub fn new(model: &'a WarsModel, quorums: &[QuorumSizes]) -> Self {
-        let partial = quorums.iter().filter(|sizes| sizes.read + sizes.write <= model.replicas);
+        let partial = quorums
+            .iter()
+            .filter(|sizes| sizes.read + sizes.write <= model.replicas);
         let columns = || vec![[0.0; WARS_BATCH]; model.replicas];
         Self {
             model,
-            visible_after: partial.map(|sizes| (*sizes, DurationHistogram::default())).collect(),
+            visible_after: partial
+                .map(|sizes| (*sizes, DurationHistogram::default()))
+                .collect(),
             read_latency: vec![DurationHistogram::default(); model.replicas],
             write_latency: vec![DurationHistogram::default(); model.replicas],
             acknowledged: columns(),
@@ -153,14 +171,21 @@ impl<'a> WarsSampler<'a> {
         // From here on `lag[r]` is the least lag among the first r + 1 replicas that answer.
         for replica in 1..self.model.replicas {
             let (earlier, this) = neighbours(&mut self.lag, replica);
-            this.iter_mut().zip(earlier).for_each(|(lag, earlier)| *lag = lesser(*lag, *earlier));
+            this.iter_mut()
+                .zip(earlier)
+                .for_each(|(lag, earlier)| *lag = lesser(*lag, *earlier));
         }
         for (sizes, histogram) in &mut self.visible_after {
-            let (lag, acknowledged) = (&self.lag[sizes.read - 1], &self.acknowledged[sizes.write - 1]);
+            let (lag, acknowledged) = (
+                &self.lag[sizes.read - 1],
+                &self.acknowledged[sizes.write - 1],
+            );
             histogram.record_all::<WARS_BATCH>(|trial| lag[trial] - acknowledged[trial]);
         }
         let reads = self.read_latency.iter_mut().zip(&self.answered);
-        for (histogram, column) in reads.chain(self.write_latency.iter_mut().zip(&self.acknowledged)) {
+        for (histogram, column) in
+            reads.chain(self.write_latency.iter_mut().zip(&self.acknowledged))
+        {
             histogram.record_all::<WARS_BATCH>(|trial| column[trial]);
         }
     }
@@ -168,7 +193,11 @@ impl<'a> WarsSampler<'a> {
     /// The results for one of the pairs that [`Self::new`] was given.
     pub fn histograms(&self, sizes: QuorumSizes) -> QuorumHistograms {
         let mut visible_after = DurationHistogram::default();
-        match self.visible_after.iter().find(|(partial, _)| *partial == sizes) {
+        match self
+            .visible_after
+            .iter()
+            .find(|(partial, _)| *partial == sizes)
+        {
             Some((_, histogram)) => visible_after.merge(histogram),
             None => visible_after.record(SimDuration::ZERO),
         }
@@ -182,13 +211,18 @@ impl<'a> WarsSampler<'a> {
     #[expect(clippy::cast_precision_loss, reason = "seven digits suffice")]
     #[expect(clippy::cast_possible_truncation, reason = "replicas are few")]
     fn draw(&mut self, stream: &mut RandomStream) {
-        let WarsModel { replicas, legs: tables, distance } = self.model;
+        let WarsModel {
+            replicas,
+            legs: tables,
+            distance,
+        } = self.model;
         // All data centres are alike, so the writer may always sit in the first.
         let mut readers = [0_u16; WARS_BATCH];
         if *distance > SimDuration::ZERO {
             for four in readers.as_chunks_mut::<4>().0 {
                 let bits = stream.bits();
-                *four = [0, 16, 32, 48].map(|at| ((((bits >> at) & 0xFFFF) * *replicas as u64) >> 16) as u16);
+                *four = [0, 16, 32, 48]
+                    .map(|at| ((((bits >> at) & 0xFFFF) * *replicas as u64) >> 16) as u16);
             }
         }
         let (mut legs, mut next_tail) = ([[0.0; WARS_BATCH]; 4], draws_before_tail(stream));
@@ -197,8 +231,15 @@ impl<'a> WarsSampler<'a> {
                 table.fill(column, &mut next_tail, stream);
             }
             let [write, acknowledgement, read, answer] = &legs;
-            let away = |from: u16| if from == replica as u16 { 0.0 } else { distance.0 as f32 };
-            let (acknowledged, answered) = (&mut self.acknowledged[replica], &mut self.answered[replica]);
+            let away = |from: u16| {
+                if from == replica as u16 {
+                    0.0
+                } else {
+                    distance.0 as f32
+                }
+            };
+            let (acknowledged, answered) =
+                (&mut self.acknowledged[replica], &mut self.answered[replica]);
             let lag = &mut self.lag[replica];
             for trial in 0..WARS_BATCH {
                 let (writer, reader) = (away(0), away(readers[trial]));
@@ -253,17 +294,33 @@ mod tests {
     #[test]
     fn trials_that_share_a_window_vary_like_independent_ones() {
         let legs = [(); 4].map(|()| DelayTable::new(&|share| share * share * 1e7));
-        let (model, sizes) =
-            (WarsModel { replicas: 2, legs, distance: SimDuration::ZERO }, QuorumSizes { read: 1, write: 1 });
+        let (model, sizes) = (
+            WarsModel {
+                replicas: 2,
+                legs,
+                distance: SimDuration::ZERO,
+            },
+            QuorumSizes { read: 1, write: 1 },
+        );
         let fresh_share = |batch| {
             let mut sampler = WarsSampler::new(&model, &[sizes]);
             sampler.run_batch(Seed(1), batch);
-            sampler.histograms(sizes).visible_after.share_up_to(SimDuration::ZERO)
+            sampler
+                .histograms(sizes)
+                .visible_after
+                .share_up_to(SimDuration::ZERO)
         };
         let shares: Vec<f64> = (0..1_000).map(fresh_share).collect();
         let mean = shares.iter().sum::<f64>() / 1_000.0;
-        let variance = shares.iter().map(|share| (share - mean) * (share - mean)).sum::<f64>() / 999.0;
+        let variance = shares
+            .iter()
+            .map(|share| (share - mean) * (share - mean))
+            .sum::<f64>()
+            / 999.0;
         let ratio = variance / (mean * (1.0 - mean) / 200.0);
-        assert!(mean < 0.95 && (0.8..1.25).contains(&ratio), "{mean} {ratio}");
+        assert!(
+            mean < 0.95 && (0.8..1.25).contains(&ratio),
+            "{mean} {ratio}"
+        );
     }
 }

@@ -52,7 +52,11 @@ pub struct WriteOutcomeCounts {
 impl WriteOutcomeCounts {
     /// All acknowledged writes.
     pub fn total(&self) -> u64 {
-        WriteOutcome::ALL.into_iter().map(|outcome| self.of(outcome)).sum::<u64>() + self.unfollowed
+        WriteOutcome::ALL
+            .into_iter()
+            .map(|outcome| self.of(outcome))
+            .sum::<u64>()
+            + self.unfollowed
     }
 
     pub fn of(&self, outcome: WriteOutcome) -> u64 {

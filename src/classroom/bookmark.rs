@@ -19,7 +19,9 @@ use crate::{
     lab::Snapshot,
     latencies::find_preset,
     scenario::{Scenario, ScriptStep, builtin_text},
-    system::{WriteMode, describe_io_error, has_exited, process_id, state_folder, write_whole_file},
+    system::{
+        WriteMode, describe_io_error, has_exited, process_id, state_folder, write_whole_file,
+    },
     tui::ui::Ui,
 };
 
@@ -50,13 +52,22 @@ pub enum BookmarkError {
 
 impl Bookmark {
     fn of(ui: &Ui, snapshot: &Snapshot) -> Option<Self> {
-        let scenario = snapshot.scenario.lesson.as_ref().map(|_| &snapshot.scenario)?;
+        let scenario = snapshot
+            .scenario
+            .lesson
+            .as_ref()
+            .map(|_| &snapshot.scenario)?;
         let step = snapshot.script.next;
         Some(Self {
             lesson: absolute_name(ui.preset.as_ref()?),
             step,
             said: last_sentence(scenario, step),
-            course: ui.options.course.iter().map(|lesson| absolute_name(lesson)).collect(),
+            course: ui
+                .options
+                .course
+                .iter()
+                .map(|lesson| absolute_name(lesson))
+                .collect(),
             process: process_id(),
             page: ui.options.server.as_ref().map(|server| server.notes_url()),
         })
@@ -75,18 +86,30 @@ impl Bookmark {
     /// The lesson, if it still says the same at this step.
     pub fn scenario(&self) -> Result<Scenario, BookmarkError> {
         let scenario = find_preset(&self.lesson).map_err(|_| BookmarkError::Unreadable)?;
-        let fits = self.step <= scenario.script.len() && last_sentence(&scenario, self.step) == self.said;
-        if fits { Ok(scenario) } else { Err(BookmarkError::Changed) }
+        let fits =
+            self.step <= scenario.script.len() && last_sentence(&scenario, self.step) == self.said;
+        if fits {
+            Ok(scenario)
+        } else {
+            Err(BookmarkError::Changed)
+        }
     }
 
     /// Where the course goes on: here, or with the next lesson if this one is over. None after the last lesson.
     pub fn resume_point(self) -> Option<Self> {
-        let is_over = self.scenario().is_ok_and(|scenario| self.step == scenario.script.len());
+        let is_over = self
+            .scenario()
+            .is_ok_and(|scenario| self.step == scenario.script.len());
         if !is_over {
             return Some(self);
         }
         let lesson = self.later_lessons().first()?.clone();
-        Some(Self { lesson, step: 0, said: None, ..self })
+        Some(Self {
+            lesson,
+            step: 0,
+            said: None,
+            ..self
+        })
     }
 
     /// The lessons of the course after this one.
@@ -98,15 +121,28 @@ impl Bookmark {
 
 /// The last sentence or question before this step.
 fn last_sentence(scenario: &Scenario, step: usize) -> Option<String> {
-    scenario.script.iter().take(step).rev().find_map(ScriptStep::prompt).map(str::to_owned)
+    scenario
+        .script
+        .iter()
+        .take(step)
+        .rev()
+        .find_map(ScriptStep::prompt)
+        .map(str::to_owned)
 }
 
 /// The name of a preset, valid in any folder.
 fn absolute_name(preset: &str) -> String {
     let path = Path::new(preset);
-    let absolute = path.is_file().then(|| std::path::absolute(path).ok()).flatten();
+    let absolute = path
+        .is_file()
+        .then(|| std::path::absolute(path).ok())
+        .flatten();
     let absolute = absolute.filter(|_| builtin_text(preset).is_none());
-    absolute.as_deref().unwrap_or(path).to_string_lossy().into_owned()
+    absolute
+        .as_deref()
+        .unwrap_or(path)
+        .to_string_lossy()
+        .into_owned()
 }
 
 fn bookmark_path() -> Option<PathBuf> {
@@ -124,7 +160,10 @@ pub(crate) struct BookmarkWriter {
 
 impl BookmarkWriter {
     pub(crate) fn new() -> Self {
-        Self { file: bookmark_path(), last_position: None }
+        Self {
+            file: bookmark_path(),
+            last_position: None,
+        }
     }
 
     /// Writes the bookmark if the lesson has come to another step and does not wait on the way to the next sentence.
@@ -137,9 +176,13 @@ impl BookmarkWriter {
         if snapshot.script.waits_for.is_some() || self.last_position == position {
             return Ok(());
         }
-        let Some(file) = self.file.clone() else { return Ok(()) };
+        let Some(file) = self.file.clone() else {
+            return Ok(());
+        };
         self.last_position = position;
-        let Some(bookmark) = Bookmark::of(ui, snapshot) else { return Ok(()) };
+        let Some(bookmark) = Bookmark::of(ui, snapshot) else {
+            return Ok(());
+        };
         let text = serde_yaml::to_string(&bookmark).unwrap_or_default();
         write_whole_file(&file, &text, WriteMode::Private).map_err(|error| {
             let (why, path) = (describe_io_error(&error), file.display().to_string());

@@ -160,7 +160,12 @@ impl Classroom {
     }
 
     /// Adds a participant at this address, identified by a secret `token` from then on. Returns the full name.
-    pub fn join(&self, address: Option<IpAddr>, name: &str, token: &str) -> Result<Arc<str>, JoinError> {
+    pub fn join(
+        &self,
+        address: Option<IpAddr>,
+        name: &str,
+        token: &str,
+    ) -> Result<Arc<str>, JoinError> {
         let name = normalize_name(name).ok_or(JoinError::NoName)?;
         let mut joined = Err(JoinError::Full);
         self.change(|class| {
@@ -196,8 +201,11 @@ impl Classroom {
     pub fn take_out(&self, name: &str) {
         self.change_for_phones(|class| {
             let mut participants = class.participants.iter_mut();
-            let found = participants.find(|participant| participant.is_here() && *participant.name == *name);
-            found.map(|participant| participant.status = ParticipantStatus::Removed).is_some()
+            let found = participants
+                .find(|participant| participant.is_here() && *participant.name == *name);
+            found
+                .map(|participant| participant.status = ParticipantStatus::Removed)
+                .is_some()
         });
     }
 
@@ -205,14 +213,25 @@ impl Classroom {
     pub fn leave(&self, token: &str) {
         self.change_for_phones(|class| {
             let before = class.participants.len();
-            class.participants.retain(|participant| *participant.token != *token);
+            class
+                .participants
+                .retain(|participant| *participant.token != *token);
             class.participants.len() < before
         });
     }
 
     /// Begins a session, under the next name that no client of the cluster has.
-    pub fn begin_session(&self, address: Option<IpAddr>, secret: &str, view: &ClusterView) -> HttpSession {
-        let mut session = HttpSession { name: "".into(), secret: secret.into(), address };
+    pub fn begin_session(
+        &self,
+        address: Option<IpAddr>,
+        secret: &str,
+        view: &ClusterView,
+    ) -> HttpSession {
+        let mut session = HttpSession {
+            name: "".into(),
+            secret: secret.into(),
+            address,
+        };
         self.change(|class| {
             while session.name.is_empty() || client_named(view, &session.name).is_some() {
                 class.last_session += 1;
@@ -225,7 +244,13 @@ impl Classroom {
     }
 
     pub fn end_session(&self, name: &str) {
-        self.change(|class| class.sessions.extract_if(.., |session| *session.name == *name).count() > 0);
+        self.change(|class| {
+            class
+                .sessions
+                .extract_if(.., |session| *session.name == *name)
+                .count()
+                > 0
+        });
     }
 
     pub fn toggle_names(&self) -> NameVisibility {
@@ -242,9 +267,17 @@ impl Classroom {
     /// Asks a question in place of the one before.
     pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice]) {
         let (text, choices) = (Arc::clone(text), choices.into());
-        let question = ClassQuestion { text, choices, answer: AnswerState::Open, counted: None };
+        let question = ClassQuestion {
+            text,
+            choices,
+            answer: AnswerState::Open,
+            counted: None,
+        };
         self.change_for_phones(|class| {
-            class.participants.iter_mut().for_each(|participant| participant.vote = None);
+            class
+                .participants
+                .iter_mut()
+                .for_each(|participant| participant.vote = None);
             class.question = Some(question);
             true
         });
@@ -267,9 +300,17 @@ impl Classroom {
 
     fn answer(&self, answer: AnswerState) {
         self.change_for_phones(|class| {
-            let Some(question) = &class.question else { return false };
-            let counted = (0..question.choices.len()).map(|choice| class.votes(choice)).collect();
-            class.question = Some(ClassQuestion { answer, counted: Some(counted), ..question.clone() });
+            let Some(question) = &class.question else {
+                return false;
+            };
+            let counted = (0..question.choices.len())
+                .map(|choice| class.votes(choice))
+                .collect();
+            class.question = Some(ClassQuestion {
+                answer,
+                counted: Some(counted),
+                ..question.clone()
+            });
             true
         });
     }
@@ -303,7 +344,11 @@ impl Classroom {
     pub fn restore(&self, saved: ClassState) {
         self.change_for_phones(|class| {
             let run_version = class.run_version.max(saved.run_version) + 1;
-            *class = ClassState { run_version, phone_version: class.phone_version, ..saved };
+            *class = ClassState {
+                run_version,
+                phone_version: class.phone_version,
+                ..saved
+            };
             true
         });
     }
@@ -312,7 +357,10 @@ impl Classroom {
     pub fn vote(&self, token: &str, choice: usize) -> bool {
         let mut is_valid = false;
         self.change(|class| {
-            let open = class.question.as_ref().filter(|question| question.answer == AnswerState::Open);
+            let open = class
+                .question
+                .as_ref()
+                .filter(|question| question.answer == AnswerState::Open);
             is_valid = open.is_some_and(|question| choice < question.choices.len());
             let mut participants = class.participants.iter_mut();
             let voter = participants.find(|participant| *participant.token == *token);
@@ -325,14 +373,18 @@ impl Classroom {
     /// Keeps the value of the own key of the participant with this number. `None`: a deletion.
     pub fn keep_own_value(&self, number: u32, value: Option<String>) {
         self.change(|class| {
-            let owner = class.participants.iter_mut().find(|participant| participant.number == number);
+            let owner = class
+                .participants
+                .iter_mut()
+                .find(|participant| participant.number == number);
             owner.map(|owner| owner.own_value = value).is_some()
         });
     }
 
     /// Tells followers if `change` returns true.
     fn change(&self, change: impl FnOnce(&mut ClassState) -> bool) {
-        self.0.send_if_modified(|class| change(Arc::make_mut(class)));
+        self.0
+            .send_if_modified(|class| change(Arc::make_mut(class)));
     }
 
     /// As [`Self::change`], for what phones show, too.
@@ -348,8 +400,12 @@ impl Classroom {
 impl Participant {
     /// The participant's client in the cluster. There is none before the first read or write.
     pub fn client(&self, view: &ClusterView) -> Option<ClientId> {
-        let mut named = view.active_clients().filter(|(_, client)| client.name == self.name);
-        named.find(|(client, _)| self.clients.contains(*client)).map(|(client, _)| client)
+        let mut named = view
+            .active_clients()
+            .filter(|(_, client)| client.name == self.name);
+        named
+            .find(|(client, _)| self.clients.contains(*client))
+            .map(|(client, _)| client)
     }
 
     fn is_here(&self) -> bool {
@@ -360,24 +416,38 @@ impl Participant {
 impl ClassState {
     /// Without removed participants, in the order in which they joined.
     pub fn present(&self) -> impl Iterator<Item = &Participant> {
-        self.participants.iter().filter(|participant| participant.is_here())
+        self.participants
+            .iter()
+            .filter(|participant| participant.is_here())
     }
 
     pub fn by_token(&self, token: &str) -> Option<&Participant> {
-        self.participants.iter().find(|participant| *participant.token == *token)
+        self.participants
+            .iter()
+            .find(|participant| *participant.token == *token)
     }
 
     pub fn session(&self, secret: &str) -> Option<&HttpSession> {
-        self.sessions.iter().find(|session| *session.secret == *secret)
+        self.sessions
+            .iter()
+            .find(|session| *session.secret == *secret)
     }
 
     /// Sessions, then participants; the oldest of each first.
     pub fn places(&self) -> impl Iterator<Item = ClassPlace<'_>> {
-        let place = |kind, name, secret, address| ClassPlace { kind, name, secret, address };
-        let sessions =
-            self.sessions.iter().map(move |it| place(PlaceKind::Session, &*it.name, &*it.secret, it.address));
-        let participants =
-            self.present().map(move |it| place(PlaceKind::Participant, &*it.name, &*it.token, it.address));
+        let place = |kind, name, secret, address| ClassPlace {
+            kind,
+            name,
+            secret,
+            address,
+        };
+        let sessions = self
+            .sessions
+            .iter()
+            .map(move |it| place(PlaceKind::Session, &*it.name, &*it.secret, it.address));
+        let participants = self
+            .present()
+            .map(move |it| place(PlaceKind::Participant, &*it.name, &*it.token, it.address));
         sessions.chain(participants)
     }
 
@@ -390,17 +460,26 @@ impl ClassState {
 
     /// The number of votes for a choice.
     pub fn votes(&self, choice: usize) -> u32 {
-        if let Some(counted) = self.question.as_ref().and_then(|question| question.counted.as_ref()) {
+        if let Some(counted) = self
+            .question
+            .as_ref()
+            .and_then(|question| question.counted.as_ref())
+        {
             return counted.get(choice).copied().unwrap_or_default();
         }
-        let votes = self.present().filter(|participant| participant.vote == Some(choice)).count();
+        let votes = self
+            .present()
+            .filter(|participant| participant.vote == Some(choice))
+            .count();
         u32::try_from(votes).unwrap_or(u32::MAX)
     }
 }
 
 /// The present client with this name.
 pub fn client_named(view: &ClusterView, name: &str) -> Option<ClientId> {
-    view.active_clients().find(|(_, client)| *client.name == *name).map(|(client, _)| client)
+    view.active_clients()
+        .find(|(_, client)| *client.name == *name)
+        .map(|(client, _)| client)
 }
 
 #[cfg(test)]
@@ -413,7 +492,9 @@ mod tests {
         let mut next = 0;
         let mut join = |name| {
             next += 1;
-            class.join(None, name, &next.to_string()).map(|name| name.to_string())
+            class
+                .join(None, name, &next.to_string())
+                .map(|name| name.to_string())
         };
         assert_eq!(join(" Anna  Maria "), Ok("@Anna-Maria".into()));
         assert_eq!(join("@O'Brien\u{202e}"), Ok("@OBrien".into()));
@@ -429,9 +510,17 @@ mod tests {
             class.join(None, name, name).expect("a place");
         }
         assert!(!class.vote("ada", 0), "nothing is asked");
-        let choice = |letter| PredictionChoice { letter, text: "blue".into() };
+        let choice = |letter| PredictionChoice {
+            letter,
+            text: "blue".into(),
+        };
         class.ask(&"What?".into(), &[choice('a'), choice('b')]);
-        assert!(class.vote("ada", 0) && class.vote("ada", 1) && class.vote("ben", 1) && class.vote("cyn", 0));
+        assert!(
+            class.vote("ada", 0)
+                && class.vote("ada", 1)
+                && class.vote("ben", 1)
+                && class.vote("cyn", 0)
+        );
         assert!(!class.vote("ben", 2), "there is no such answer");
         assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 2]);
         class.take_out("@ben");
@@ -442,7 +531,11 @@ mod tests {
         class.take_out("@ada");
         class.leave("cyn");
         class.reveal(AnswerState::Unspecified, SimTime::ZERO);
-        assert_eq!([0, 1].map(|choice| class.state().votes(choice)), [1, 1], "what was counted stays");
+        assert_eq!(
+            [0, 1].map(|choice| class.state().votes(choice)),
+            [1, 1],
+            "what was counted stays"
+        );
         class.ask(&"And now?".into(), &[choice('a'), choice('b')]);
         assert_eq!(class.state().votes(1), 0);
     }

@@ -14,9 +14,13 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
     let current = (0..next).rev().find(is_prompt);
     let following = (next..script.len()).find(is_prompt);
     let prompt_rows = |label, step: Option<usize>, otherwise| {
-        let text = step.and_then(|step| script[step].prompt()).unwrap_or(otherwise);
+        let text = step
+            .and_then(|step| script[step].prompt())
+            .unwrap_or(otherwise);
         let answer = step.and_then(|step| right_answer(script, step));
-        [(label, text.to_owned())].into_iter().chain(answer.map(|answer| ("right", answer)))
+        [(label, text.to_owned())]
+            .into_iter()
+            .chain(answer.map(|answer| ("right", answer)))
     };
     let mut rows: Vec<NotesRow> = prompt_rows("now", current, "nothing yet").collect();
     let steps = script[current.unwrap_or(0)..following.unwrap_or(script.len())].iter();
@@ -25,28 +29,41 @@ pub fn speaker_notes(scenario: &Scenario, next: usize) -> Vec<NotesRow> {
     if let Some(lesson) = &scenario.lesson {
         let prompts_from = |start: usize| (start..script.len()).filter(is_prompt).count();
         let left = (lesson.minutes as usize * prompts_from(next)).div_ceil(prompts_from(0).max(1));
-        rows.push(("left", format!("{left} of {} minutes, as planned", lesson.minutes)));
+        rows.push((
+            "left",
+            format!("{left} of {} minutes, as planned", lesson.minutes),
+        ));
     }
     rows
 }
 
 /// None if this step is no question.
 fn right_answer(script: &[ScriptStep], step: usize) -> Option<String> {
-    let StepAction::Predict { choices, .. } = &script[step].action else { return None };
-    let answer =
-        find_answer(&script[step + 1..], choices).map(|choice| format!("{}: {}", choice.letter, choice.text));
+    let StepAction::Predict { choices, .. } = &script[step].action else {
+        return None;
+    };
+    let answer = find_answer(&script[step + 1..], choices)
+        .map(|choice| format!("{}: {}", choice.letter, choice.text));
     (!choices.is_empty()).then(|| answer.unwrap_or_else(|| "the run will tell".to_owned()))
 }
 
 /// The choice that the first `answer` before the next question names.
 fn find_answer(after: &[ScriptStep], choices: &[PredictionChoice]) -> Option<PredictionChoice> {
-    let mut until_next = after.iter().take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
+    let mut until_next = after
+        .iter()
+        .take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
     let returned = until_next.find_map(|step| match &step.action {
-        StepAction::Request { returns: Some(values), .. } => Some(PredictionChoice::describe(values)),
+        StepAction::Request {
+            returns: Some(values),
+            ..
+        } => Some(PredictionChoice::describe(values)),
         StepAction::Judge { answer, .. } => Some(answer.to_string()),
         _ => None,
     })?;
-    choices.iter().find(|choice| *choice.text == *returned).cloned()
+    choices
+        .iter()
+        .find(|choice| *choice.text == *returned)
+        .cloned()
 }
 
 #[cfg(test)]
@@ -64,12 +81,18 @@ mod tests {
     fn rows(next: usize) -> String {
         let scenario = Scenario::from_text("lesson", LESSON.as_bytes()).expect("a lesson");
         let rows = speaker_notes(&scenario, next);
-        rows.iter().map(|(head, text)| format!("{head}: {text}")).collect::<Vec<_>>().join("\n")
+        rows.iter()
+            .map(|(head, text)| format!("{head}: {text}"))
+            .collect::<Vec<_>>()
+            .join("\n")
     }
 
     #[test]
     fn a_speaker_knows_what_comes_and_what_is_right_before_it_is_asked() {
-        assert_eq!(rows(0), "now: nothing yet\nnext: One.\nleft: 6 of 6 minutes, as planned");
+        assert_eq!(
+            rows(0),
+            "now: nothing yet\nnext: One.\nleft: 6 of 6 minutes, as planned"
+        );
         let one = "now: One.\nnote: Greet them.\nnote: It is fast.\nnext: Which?\nright: a: blue\n\
                    left: 4 of 6 minutes, as planned";
         assert_eq!((rows(1), rows(2)), (one.to_owned(), one.to_owned()));
@@ -77,6 +100,9 @@ mod tests {
             rows(3),
             "now: Which?\nright: a: blue\nnote: Most say b.\nnext: Three.\nleft: 2 of 6 minutes, as planned"
         );
-        assert_eq!(rows(5), "now: Three.\nnext: the rule, and the end\nleft: 0 of 6 minutes, as planned");
+        assert_eq!(
+            rows(5),
+            "now: Three.\nnext: the rule, and the end\nleft: 0 of 6 minutes, as planned"
+        );
     }
 }

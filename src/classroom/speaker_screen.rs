@@ -55,26 +55,43 @@ impl NotesPage {
             Err(BookmarkError::Unreadable) => "cannot be read any more; `laggard check` says why",
         };
         let rows = vec![("now", format!("{} {error}", bookmark.lesson))];
-        Self { title: bookmark.lesson.clone(), rows, url: None }
+        Self {
+            title: bookmark.lesson.clone(),
+            rows,
+            url: None,
+        }
     }
 
     fn of_lesson(scenario: &Scenario, bookmark: &Bookmark) -> Self {
         let mut rows = speaker_notes(scenario, bookmark.step);
         let later = bookmark.later_lessons().iter();
-        let minutes: u32 = later.filter_map(|lesson| Some(find_preset(lesson).ok()?.lesson?.minutes)).sum();
+        let minutes: u32 = later
+            .filter_map(|lesson| Some(find_preset(lesson).ok()?.lesson?.minutes))
+            .sum();
         if minutes > 0 {
             rows.push(("then", format!("{minutes} minutes of lessons")));
         }
         if bookmark.is_open() {
-            Self { title: scenario.title.clone(), rows, url: bookmark.page.clone() }
+            Self {
+                title: scenario.title.clone(),
+                rows,
+                url: bookmark.page.clone(),
+            }
         } else {
             let title = format!("{} (left here; `laggard lesson` goes on)", scenario.title);
-            Self { title, rows, url: None }
+            Self {
+                title,
+                rows,
+                url: None,
+            }
         }
     }
 
     pub fn text(&self) -> String {
-        let rows = self.rows.iter().map(|(label, text)| format!("{label:<6} {text}\n"));
+        let rows = self
+            .rows
+            .iter()
+            .map(|(label, text)| format!("{label:<6} {text}\n"));
         let url = self.url.iter().map(|url| format!("phone  {url}\n"));
         format!("{}\n", self.title) + &rows.chain(url).collect::<String>()
     }
@@ -104,7 +121,16 @@ pub async fn run(
         }
         let drawn = screen.show(|buffer| {
             let shapes = &ShapeAssignment::default();
-            draw(&mut Painter { buffer, theme: &theme, glyphs, shapes }, &notes, view);
+            draw(
+                &mut Painter {
+                    buffer,
+                    theme: &theme,
+                    glyphs,
+                    shapes,
+                },
+                &notes,
+                view,
+            );
             None
         });
         if drawn.is_err() {
@@ -122,7 +148,11 @@ pub async fn run(
                 | (KeyCode::Char('c'), KeyModifiers::CONTROL) => break,
                 (KeyCode::Char('j' | 'J'), _) => {
                     let shows_code = view == NotesView::Text && notes.url.is_some();
-                    view = if shows_code { NotesView::QrCode } else { NotesView::Text };
+                    view = if shows_code {
+                        NotesView::QrCode
+                    } else {
+                        NotesView::Text
+                    };
                 }
                 _ => {}
             },
@@ -141,7 +171,11 @@ pub async fn run(
 
 fn empty_page() -> NotesPage {
     let text = "no lesson is open yet: `laggard lesson` in another terminal begins one".to_owned();
-    NotesPage { title: "Notes".to_owned(), rows: vec![("now", text)], url: None }
+    NotesPage {
+        title: "Notes".to_owned(),
+        rows: vec![("now", text)],
+        url: None,
+    }
 }
 
 fn draw(paint: &mut Painter<'_>, notes: &NotesPage, view: NotesView) {
@@ -180,10 +214,16 @@ fn draw_rows(paint: &mut Painter<'_>, area: Rect, rows: &[NotesRow]) {
         if ["now", "note"].contains(label) {
             style = bold(style);
         }
-        for (row, line) in wrap(text, area.width.saturating_sub(LABEL_WIDTH + 1)).into_iter().enumerate() {
+        for (row, line) in wrap(text, area.width.saturating_sub(LABEL_WIDTH + 1))
+            .into_iter()
+            .enumerate()
+        {
             let label = if row == 0 { label } else { "" };
             let label = format!("{label:<width$}", width = usize::from(LABEL_WIDTH));
-            lines.push(Line::from(vec![paint.span(label, ColourRole::Dim), Span::styled(line, style)]));
+            lines.push(Line::from(vec![
+                paint.span(label, ColourRole::Dim),
+                Span::styled(line, style),
+            ]));
         }
     }
     paint.lines(area, &lines);

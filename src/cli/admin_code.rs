@@ -10,13 +10,20 @@ use crate::{
 /// Every address, and the admin code for a program that reads standard output. A terminal gets the name of a private file
 /// with the code.
 pub(super) fn startup_text(server: &ServerInfo) -> String {
-    let links: Vec<String> = (0..server.addresses.len()).map(|index| server.join_url(index)).collect();
+    let links: Vec<String> = (0..server.addresses.len())
+        .map(|index| server.join_url(index))
+        .collect();
     let links = links.join("\nor ");
-    let Some(codes) = &server.codes else { return links };
+    let Some(codes) = &server.codes else {
+        return links;
+    };
     if !io::stdout().is_terminal() {
         return format!("{links}\nadmin code, for faults: {}", codes.admin);
     }
-    match write_code(&codes.admin, server.addresses[0].rsplit(':').next().unwrap_or_default()) {
+    match write_code(
+        &codes.admin,
+        server.addresses[0].rsplit(':').next().unwrap_or_default(),
+    ) {
         Ok(file) => format!("{links}\nthe admin code, for faults, is in {file}"),
         Err(why) => format!("{links}\nno file has the admin code: {why}"),
     }

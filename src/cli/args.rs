@@ -39,7 +39,6 @@ pub(super) struct Args {
 }
 
 #[derive(Debug, clap::Args)]
-#[expect(clippy::struct_excessive_bools, reason = "flags of a command line")]
 pub(super) struct ServeArgs {
     /// A built-in name, a YAML file, or - for standard input
     #[arg(required_unless_present = "resume")]

@@ -41,20 +41,30 @@ pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<
 /// `NO_COLOR` is the environment's own word for `color: never`.
 fn apply_no_color(file: ScreenConfig, read: impl Fn(&str) -> Option<OsString>) -> ScreenConfig {
     let unwanted = read("NO_COLOR").is_some_and(|value| !value.is_empty());
-    if unwanted { file.without("color") } else { file }
+    if unwanted {
+        file.without("color")
+    } else {
+        file
+    }
 }
 
 fn read_environment(read: impl Fn(&str) -> Option<OsString>) -> CliResult<ScreenConfig> {
     let mut settings = ScreenConfig::default();
     for ScreenSetting { key, choices, .. } in &SETTINGS {
         let name = variable_name(key);
-        let Some(word) = read(&name).filter(|word| !word.is_empty()) else { continue };
+        let Some(word) = read(&name).filter(|word| !word.is_empty()) else {
+            continue;
+        };
         let word = word.to_string_lossy();
         if !settings.set(key, &word) {
             let words = choices();
             let near = nearest(&word, words.iter().map(String::as_str));
-            let help = near.map_or_else(|| words.join(", "), |near| format!("did you mean {near}?"));
-            return Err(format!("error: {name}: {} is not a choice here\nhelp: {help}", quoted(&word)));
+            let help =
+                near.map_or_else(|| words.join(", "), |near| format!("did you mean {near}?"));
+            return Err(format!(
+                "error: {name}: {} is not a choice here\nhelp: {help}",
+                quoted(&word)
+            ));
         }
     }
     Ok(settings)
@@ -72,8 +82,14 @@ fn read_file(path: &FilePath) -> Result<ScreenConfig, DocumentErrors> {
         }
         // Opening a pipe would wait for a writer.
         Ok(about) if !about.is_file() && !about.is_dir() => {
-            let source = SourceFile { name: name.clone(), text: String::new() };
-            let problem = DocumentError::new(DocumentPath::root(), format!("{} is no file", quoted(&name)));
+            let source = SourceFile {
+                name: name.clone(),
+                text: String::new(),
+            };
+            let problem = DocumentError::new(
+                DocumentPath::root(),
+                format!("{} is no file", quoted(&name)),
+            );
             return Err(DocumentErrors::one(source, problem));
         }
         Ok(_) | Err(_) => {}
@@ -91,8 +107,9 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
     let mut report = ErrorCollector::new(&locations);
     let root = DocumentPath::root();
     if !locations.is_map() {
-        report.add_at_value(&root, "a map of settings is wanted here").help =
-            Some("one a line, such as `theme: light`".to_owned());
+        report
+            .add_at_value(&root, "a map of settings is wanted here")
+            .help = Some("one a line, such as `theme: light`".to_owned());
     }
     for key in locations.keys_in_order(&root) {
         if report.is_full() {
@@ -101,7 +118,9 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
         let path = root.key(key);
         let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else {
             let problem = report.add_at_key(&path, format!("unknown setting {}", quoted(key)));
-            *problem = problem.clone().did_you_mean(key, SETTINGS.iter().map(|setting| setting.key));
+            *problem = problem
+                .clone()
+                .did_you_mean(key, SETTINGS.iter().map(|setting| setting.key));
             continue;
         };
         let words = (setting.choices)();
@@ -120,8 +139,11 @@ fn parse(name: &str, text: &[u8]) -> Result<ScreenConfig, DocumentErrors> {
 
 /// True if there are only comments.
 fn is_blank(text: &[u8]) -> bool {
-    let Ok(text) = str::from_utf8(text) else { return false };
-    text.lines().all(|line| line.trim().is_empty() || line.trim_start().starts_with('#'))
+    let Ok(text) = str::from_utf8(text) else {
+        return false;
+    };
+    text.lines()
+        .all(|line| line.trim().is_empty() || line.trim_start().starts_with('#'))
 }
 
 #[cfg(test)]
@@ -143,10 +165,23 @@ mod tests {
             (Some(ThemeArg::HighContrast), Some(ColorArg::Indexed))
         );
         assert_eq!(
-            (config.get("mouse"), config.get("big"), config.get("remote"), config.get("cast")),
-            (Some(Toggle::Off), Some(Toggle::On), Some(Toggle::On), Some(AsciicastVersion::Three))
+            (
+                config.get("mouse"),
+                config.get("big"),
+                config.get("remote"),
+                config.get("cast")
+            ),
+            (
+                Some(Toggle::Off),
+                Some(Toggle::On),
+                Some(Toggle::On),
+                Some(AsciicastVersion::Three)
+            )
         );
-        assert_eq!(understood("color: '16'\n").expect("right").get("color"), Some(ColorArg::Sixteen));
+        assert_eq!(
+            understood("color: '16'\n").expect("right").get("color"),
+            Some(ColorArg::Sixteen)
+        );
     }
 
     #[test]
@@ -158,7 +193,8 @@ mod tests {
 
     #[test]
     fn everything_that_is_wrong_is_told_at_once_with_its_place() {
-        let message = understood("thme: light\ntheme: lihgt\nmotion: [full]\nbig:\n").expect_err("wrong");
+        let message =
+            understood("thme: light\ntheme: lihgt\nmotion: [full]\nbig:\n").expect_err("wrong");
         insta::assert_snapshot!(message);
         let message = understood("light\n").expect_err("wrong");
         assert!(
@@ -171,36 +207,72 @@ mod tests {
 
     #[test]
     fn no_text_at_all_panics_or_is_taken_for_settings() {
-        for text in
-            [&b"\xff\xfe\x00"[..], b"\x00", b"theme: \xff", b"{", b"- theme", b"a: &a [*a]", b"!!map {}"]
-        {
+        for text in [
+            &b"\xff\xfe\x00"[..],
+            b"\x00",
+            b"theme: \xff",
+            b"{",
+            b"- theme",
+            b"a: &a [*a]",
+            b"!!map {}",
+        ] {
             assert!(parse("config.yaml", text).is_err(), "{text:?}");
         }
-        assert!(parse("config.yaml", &vec![b'#'; 3 << 20][..]).is_ok(), "a long comment");
+        assert!(
+            parse("config.yaml", &vec![b'#'; 3 << 20][..]).is_ok(),
+            "a long comment"
+        );
         assert!(parse("config.yaml", &vec![b'a'; 3 << 20][..]).is_err());
     }
 
     #[test]
     fn the_file_is_where_xdg_says() {
         let with = |pairs: &'static [(&str, &str)]| {
-            config_path(move |name| pairs.iter().find(|(key, _)| *key == name).map(|(_, value)| value.into()))
+            config_path(move |name| {
+                pairs
+                    .iter()
+                    .find(|(key, _)| *key == name)
+                    .map(|(_, value)| value.into())
+            })
         };
         let at = |text: &str| Some(PathBuf::from(text));
-        assert_eq!(with(&[("XDG_CONFIG_HOME", "/c"), ("HOME", "/h")]), at("/c/laggard/config.yaml"));
-        assert_eq!(with(&[("XDG_CONFIG_HOME", "c"), ("HOME", "/h")]), at("/h/.config/laggard/config.yaml"));
+        assert_eq!(
+            with(&[("XDG_CONFIG_HOME", "/c"), ("HOME", "/h")]),
+            at("/c/laggard/config.yaml")
+        );
+        assert_eq!(
+            with(&[("XDG_CONFIG_HOME", "c"), ("HOME", "/h")]),
+            at("/h/.config/laggard/config.yaml")
+        );
         assert_eq!(with(&[]), None);
     }
 
     #[test]
     fn the_environment_goes_over_the_file() {
         let with = |pairs: &'static [(&str, &str)]| {
-            load(move |name| pairs.iter().find(|(key, _)| *key == name).map(|(_, value)| value.into()))
+            load(move |name| {
+                pairs
+                    .iter()
+                    .find(|(key, _)| *key == name)
+                    .map(|(_, value)| value.into())
+            })
         };
-        assert_eq!(with(&[("LAGGARD_THEME", "light")]).expect("right").get("theme"), Some(ThemeArg::Light));
+        assert_eq!(
+            with(&[("LAGGARD_THEME", "light")])
+                .expect("right")
+                .get("theme"),
+            Some(ThemeArg::Light)
+        );
         let message = with(&[("LAGGARD_THEME", "lihgt")]).expect_err("wrong");
-        assert!(message.contains("LAGGARD_THEME") && message.contains("did you mean light?"), "{message}");
+        assert!(
+            message.contains("LAGGARD_THEME") && message.contains("did you mean light?"),
+            "{message}"
+        );
         let file = understood("color: truecolor\n").expect("right");
-        assert_eq!(apply_no_color(file.clone(), |_| Some("1".into())).get::<ColorArg>("color"), None);
+        assert_eq!(
+            apply_no_color(file.clone(), |_| Some("1".into())).get::<ColorArg>("color"),
+            None
+        );
         assert_eq!(
             apply_no_color(file, |_| Some(String::new().into())).get("color"),
             Some(ColorArg::Truecolor)

@@ -22,27 +22,60 @@ const MIN_RUNS: u64 = 16;
 pub(super) fn cures(args: &CuresArgs) -> CliResult {
     let scenario = apply_changes(load(&args.preset)?, &args.set)?;
     if scenario.script.is_empty() && scenario.workload.is_none() {
-        let command = format!("laggard cures {} --set 'workload={{}}'", shell_quote(&args.preset));
+        let command = format!(
+            "laggard cures {} --set 'workload={{}}'",
+            shell_quote(&args.preset)
+        );
         let help = format!("give it a script, or random clients: {command}");
-        return Err(format!("error: nobody reads or writes in this preset\nhelp: {help}"));
+        return Err(format!(
+            "error: nobody reads or writes in this preset\nhelp: {help}"
+        ));
     }
     // A preset refuses a change that its script contradicts. Another change may be in force already.
-    let contents = |it: &Scenario| format!("{:?}", (&it.settings, &it.replicas, &it.clients, &it.script));
+    let contents = |it: &Scenario| {
+        format!(
+            "{:?}",
+            (&it.settings, &it.replicas, &it.clients, &it.script)
+        )
+    };
     let accepted = |change: PresetChange| {
         let changed = apply_changes(Arc::clone(&scenario), &change.set).ok()?;
         (contents(&changed) != contents(&scenario)).then_some((changed, change))
     };
-    let (cured, changes): (Vec<_>, Vec<_>) =
-        cure_candidates(&scenario).into_iter().filter_map(accepted).unzip();
-    let variant = |scenario| SweepVariant { settings: VariantSettings::default(), scenario };
-    let variants: Vec<_> = std::iter::once(Arc::clone(&scenario)).chain(cured).map(variant).collect();
+    let (cured, changes): (Vec<_>, Vec<_>) = cure_candidates(&scenario)
+        .into_iter()
+        .filter_map(accepted)
+        .unzip();
+    let variant = |scenario| SweepVariant {
+        settings: VariantSettings::default(),
+        scenario,
+    };
+    let variants: Vec<_> = std::iter::once(Arc::clone(&scenario))
+        .chain(cured)
+        .map(variant)
+        .collect();
     let mut pooled = vec![PooledFigures::default(); variants.len()];
-    let plan = SweepPlan { variants, seeds: args.seeds, shard: ShardIndex::WHOLE };
-    play_all(&plan, args.threads, |row| pooled[row.variant].add(row.seed, &row.figures));
-    let played = changes.into_iter().zip(pooled[1..].iter().map(PooledFigures::estimates));
+    let plan = SweepPlan {
+        variants,
+        seeds: args.seeds,
+        shard: ShardIndex::WHOLE,
+    };
+    play_all(&plan, args.threads, |row| {
+        pooled[row.variant].add(row.seed, &row.figures);
+    });
+    let played = changes
+        .into_iter()
+        .zip(pooled[1..].iter().map(PooledFigures::estimates));
     let ranking = CureRanking::new(pooled[0].runs(), pooled[0].estimates(), played);
-    print(&heading_text(&scenario, &runs_text(ranking.runs, pooled.len(), args.seeds)));
-    print(&format!("\n{}{}", table_text("", &named_rows(&ranking)), settings_text(&ranking, &scenario)));
+    print(&heading_text(
+        &scenario,
+        &runs_text(ranking.runs, pooled.len(), args.seeds),
+    ));
+    print(&format!(
+        "\n{}{}",
+        table_text("", &named_rows(&ranking)),
+        settings_text(&ranking, &scenario)
+    ));
     if ranking.runs < MIN_RUNS {
         print("\nWith so few runs, chance may decide the order. Try more --seeds.\n");
     }
@@ -50,12 +83,20 @@ pub(super) fn cures(args: &CuresArgs) -> CliResult {
 }
 
 fn named_rows(ranking: &CureRanking) -> Vec<NamedRow<'_>> {
-    let mut rows = vec![NamedRow { group: None, name: "as it is".into(), figures: &ranking.as_it_is }];
+    let mut rows = vec![NamedRow {
+        group: None,
+        name: "as it is".into(),
+        figures: &ranking.as_it_is,
+    }];
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
         for (index, cure) in group.iter().enumerate() {
             let name = format!("{}. {}", rows.len(), cure.change.description);
             let group = (index == 0).then(|| cure.effect.name());
-            rows.push(NamedRow { group, name, figures: &cure.figures });
+            rows.push(NamedRow {
+                group,
+                name,
+                figures: &cure.figures,
+            });
         }
     }
     rows
@@ -68,7 +109,9 @@ fn settings_text(ranking: &CureRanking, scenario: &Scenario) -> String {
     let mut text = String::from("\nTo paste:\n");
     for (number, cure) in (1..).zip(&ranking.cures) {
         let _ = writeln!(text, "{number}. {}", set_options(&cure.change.set));
-        text.extend(own_settings(scenario, &cure.change).map(|settings| format!("   {settings}\n")));
+        text.extend(
+            own_settings(scenario, &cure.change).map(|settings| format!("   {settings}\n")),
+        );
     }
     text
 }

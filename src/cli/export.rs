@@ -31,9 +31,15 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
         return Err("error: --at, --from, --animate, --size, --view, --layout, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out".into());
     }
     if args.key.is_some() && matches!(format, None | Some(ExportFormat::Shiviz)) {
-        let what = if format.is_none() { "a page" } else { "a ShiViz log" };
+        let what = if format.is_none() {
+            "a page"
+        } else {
+            "a ShiViz log"
+        };
         let help = "leave --key out";
-        return Err(format!("error: {what} has every event, and --key picks operations\nhelp: {help}"));
+        return Err(format!(
+            "error: {what} has every event, and --key picks operations\nhelp: {help}"
+        ));
     }
     let Some(format) = format else {
         let content = load_content(&args.preset, args.seed, &args.page)?;
@@ -45,9 +51,13 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
     });
     if lab::is_cut_off(&run.timeline) {
         let end = run.timeline.position().at;
-        print_error(&format!("warning: the run is too long, so the export ends at {end}"));
+        print_error(&format!(
+            "warning: the run is too long, so the export ends at {end}"
+        ));
     }
     let key = args.key.as_deref();
-    let text = run.text(format, key).map_err(|refused| export_error(&refused, key.unwrap_or_default()))?;
+    let text = run
+        .text(format, key)
+        .map_err(|refused| export_error(&refused, key.unwrap_or_default()))?;
     write_output(&text, args.output.as_deref())
 }

@@ -40,18 +40,34 @@ pub(super) fn output_width() -> usize {
 
 /// `1,000 runs each, seeds 1..1000`.
 pub(super) fn runs_text(runs: u64, rows: usize, seeds: SeedRange) -> String {
-    let runs = if runs > 1 { format!("{} runs", group_digits(runs)) } else { pluralize(runs, "run") };
-    format!("{runs}{}, seeds {seeds}", if rows > 1 { " each" } else { "" })
+    let runs = if runs > 1 {
+        format!("{} runs", group_digits(runs))
+    } else {
+        pluralize(runs, "run")
+    };
+    format!(
+        "{runs}{}, seeds {seeds}",
+        if rows > 1 { " each" } else { "" }
+    )
 }
 
 /// The title with the runs, and a line about the workload, which decides the figures as much as the cluster does.
 pub(super) fn heading_text(scenario: &Scenario, runs: &str) -> String {
     let title = paragraph(&format!("{}  ({runs})", scenario.title));
-    let Some(workload) = &scenario.workload else { return title };
-    let [keys, clients] = [(workload.keys.len(), "key"), (scenario.clients.len(), "client")]
-        .map(|(count, what)| pluralize(count as u64, what));
+    let Some(workload) = &scenario.workload else {
+        return title;
+    };
+    let [keys, clients] = [
+        (workload.keys.len(), "key"),
+        (scenario.clients.len(), "client"),
+    ]
+    .map(|(count, what)| pluralize(count as u64, what));
     let rate = format!("an operation every {} on average", workload.mean_interval);
-    title + &paragraph(&format!("Workload: {rate}, {} reads, {keys}, {clients}.", workload.reads))
+    title
+        + &paragraph(&format!(
+            "Workload: {rate}, {} reads, {keys}, {clients}.",
+            workload.reads
+        ))
 }
 
 /// Lines of at most the width of the output, except for longer words.
@@ -61,44 +77,86 @@ pub(super) fn paragraph(text: &str) -> String {
 
 /// The table and its notes. `corner` stands above the names.
 pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
-    let widest = rows.iter().map(|row| row.name.width()).chain([corner.width()]).max().unwrap_or(0);
+    let widest = rows
+        .iter()
+        .map(|row| row.name.width())
+        .chain([corner.width()])
+        .max()
+        .unwrap_or(0);
     let least = widest.min(MIN_NAME_WIDTH);
     let room = terminal_width().map_or(usize::MAX, |width| width.saturating_sub(least));
     let figures: Vec<&FigureEstimates> = rows.iter().map(|row| row.figures).collect();
     let mut table = FigureTable::new(&figures, room);
-    let mut width = Some(output_width().saturating_sub(table.width()).clamp(least, widest));
+    let mut width = Some(
+        output_width()
+            .saturating_sub(table.width())
+            .clamp(least, widest),
+    );
     if table.width() > room {
         (table, width) = (FigureTable::new(&figures, output_width()), None);
     }
     let mut text = match width {
-        Some(_) => row_text("", &table.heading[0], width) + &row_text(corner, &table.heading[1], width),
-        None => row_text(corner, &table.heading[0], width) + &row_text("", &table.heading[1], width),
+        Some(_) => {
+            row_text("", &table.heading[0], width) + &row_text(corner, &table.heading[1], width)
+        }
+        None => {
+            row_text(corner, &table.heading[0], width) + &row_text("", &table.heading[1], width)
+        }
     };
     for (row, figures) in rows.iter().zip(&table.rows) {
         text.extend(row.group.map(|group| format!("\n{group}:\n")));
         text.push_str(&row_text(&row.name, figures, width));
     }
-    let intervals = table.rows.iter().any(|row| row.contains('±')).then(|| "± is the 95 % interval.".into());
-    let notes: Vec<String> = table.notes.iter().cloned().chain(table.legend()).chain(intervals).collect();
-    if notes.is_empty() { text } else { text + "\n" + &paragraph(&notes.join(" ")) }
+    let intervals = table
+        .rows
+        .iter()
+        .any(|row| row.contains('±'))
+        .then(|| "± is the 95 % interval.".into());
+    let notes: Vec<String> = table
+        .notes
+        .iter()
+        .cloned()
+        .chain(table.legend())
+        .chain(intervals)
+        .collect();
+    if notes.is_empty() {
+        text
+    } else {
+        text + "\n" + &paragraph(&notes.join(" "))
+    }
 }
 
 /// The figures stand beside the first line of the name. A word that is too long pushes them to the next line.
 /// Without a `width` for names, they stand below the name.
 fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
     let Some(width) = width else {
-        let name = if name.is_empty() { String::new() } else { paragraph(name) };
+        let name = if name.is_empty() {
+            String::new()
+        } else {
+            paragraph(name)
+        };
         return format!("{name}{}\n", figures.trim_end());
     };
     let mut text = String::new();
     let mut lines = vec![name.to_owned()];
     if name.width() > width {
-        let first = wrap(name, cells(width)).into_iter().next().unwrap_or_default();
-        let rest: Vec<&str> = name.split_whitespace().skip(first.split(' ').count()).collect();
+        let first = wrap(name, cells(width))
+            .into_iter()
+            .next()
+            .unwrap_or_default();
+        let rest: Vec<&str> = name
+            .split_whitespace()
+            .skip(first.split(' ').count())
+            .collect();
         let later = wrap(&rest.join(" "), cells(width.saturating_sub(3)));
-        lines = std::iter::once(first).chain(later.iter().map(|line| format!("   {line}"))).collect();
+        lines = std::iter::once(first)
+            .chain(later.iter().map(|line| format!("   {line}")))
+            .collect();
     }
-    let beside = lines.iter().position(|line| line.width() <= width).unwrap_or(lines.len());
+    let beside = lines
+        .iter()
+        .position(|line| line.width() <= width)
+        .unwrap_or(lines.len());
     lines.resize(lines.len().max(beside + 1), String::new());
     for (index, line) in lines.iter().enumerate() {
         let gap = " ".repeat(width.saturating_sub(line.width()));
@@ -110,7 +168,13 @@ fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
 
 /// Aligns columns to the left. A cell wider than `max_width` pushes the rest of its row aside, and does not widen its column.
 pub(super) fn align_left(rows: &[Vec<String>], max_width: usize) -> String {
-    let width = |column: usize| rows.iter().map(|row| row[column].width()).max().unwrap_or(0).min(max_width);
+    let width = |column: usize| {
+        rows.iter()
+            .map(|row| row[column].width())
+            .max()
+            .unwrap_or(0)
+            .min(max_width)
+    };
     let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(width).collect();
     let mut text = String::new();
     for row in rows {

@@ -9,7 +9,9 @@ use std::{
 use crate::{
     base::Seed,
     check::pluralize,
-    lab::search::{FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script},
+    lab::search::{
+        FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script,
+    },
     scenario::{
         locate::is_forbidden,
         problem::{nearest, quoted},
@@ -34,14 +36,22 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
     let error = |why: String| format!("error: {why}");
     let faults = allowed_faults(&args.faults)?;
     let is_piped = args.output.as_deref() == Some(Path::new("-"));
-    if let Some(path) = args.output.as_deref().filter(|path| !is_piped && path.exists()) {
+    if let Some(path) = args
+        .output
+        .as_deref()
+        .filter(|path| !is_piped && path.exists())
+    {
         return Err(exists_error(path, OTHER_NAME));
     }
     let preset = without_script(&*load(&args.preset)?).map_err(error)?;
     let preset = apply_changes(Arc::new(preset), &args.set)?;
     let threads = thread_count(args.threads);
-    let options =
-        SearchOptions { runs: args.runs, seed: args.seed.map_or(preset.seed, Seed), faults, threads };
+    let options = SearchOptions {
+        runs: args.runs,
+        seed: args.seed.map_or(preset.seed, Seed),
+        faults,
+        threads,
+    };
     let search = ScriptSearch::new(&args.goal, &preset, options).map_err(error)?;
     match run_with_progress(&search, args.runs).map_err(error)? {
         SearchOutcome::NotFound { cut_off } => {
@@ -55,7 +65,10 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
         }
         SearchOutcome::Found { run, preset } => {
             let command = command_line(args);
-            let text = format!("# Found in run {run}, then shortened, by\n#   {command}\n\n{}", preset.text);
+            let text = format!(
+                "# Found in run {run}, then shortened, by\n#   {command}\n\n{}",
+                preset.text
+            );
             if is_piped {
                 return write_output(&text, None);
             }
@@ -70,12 +83,18 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
 fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
     let known = FaultKind::ALL.map(FaultKind::name);
     let fault = |name: &String| {
-        FaultKind::ALL.into_iter().find(|fault| fault.name() == name).ok_or_else(|| {
-            let near =
-                nearest(name, known).map_or_else(String::new, |near| format!("did you mean `{near}`? "));
-            let help = format!("{near}write `none` alone, or some of {}", known.join(","));
-            format!("error: --faults {}: no such fault\nhelp: {help}", quoted(name))
-        })
+        FaultKind::ALL
+            .into_iter()
+            .find(|fault| fault.name() == name)
+            .ok_or_else(|| {
+                let near = nearest(name, known)
+                    .map_or_else(String::new, |near| format!("did you mean `{near}`? "));
+                let help = format!("{near}write `none` alone, or some of {}", known.join(","));
+                format!(
+                    "error: --faults {}: no such fault\nhelp: {help}",
+                    quoted(name)
+                )
+            })
     };
     match names {
         [] => Ok(FaultKind::ALL.into()),
@@ -97,48 +116,82 @@ fn run_with_progress(search: &ScriptSearch, runs: u64) -> Result<SearchOutcome, 
 }
 
 fn found_text(search: &ScriptSearch, run: u64, preset: &FoundPreset) -> String {
-    let steps: Vec<String> = preset.steps.iter().map(|step| format!("  - {step}\n")).collect();
-    let (goal, commands) = (search.goal_name(), pluralize(preset.commands as u64, "command"));
+    let steps: Vec<String> = preset
+        .steps
+        .iter()
+        .map(|step| format!("  - {step}\n"))
+        .collect();
+    let (goal, commands) = (
+        search.goal_name(),
+        pluralize(preset.commands as u64, "command"),
+    );
     let (steps, sentence) = (steps.concat(), &preset.sentence);
     format!("Found in run {run}: {goal}. Shortened to {commands}:\n\n{steps}\n{sentence}\n\n")
 }
 
 fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
     let names: Vec<&str> = search.faults().iter().map(|fault| fault.name()).collect();
-    let faults = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+    let faults = if names.is_empty() {
+        "none".to_owned()
+    } else {
+        names.join(", ")
+    };
     let cut_off = match cut_off {
         0 => String::new(),
-        count => format!("{} had too many events and ended early.\n", pluralize(count, "run")),
+        count => format!(
+            "{} had too many events and ended early.\n",
+            pluralize(count, "run")
+        ),
     };
     let (runs, goal) = (pluralize(runs, "run"), search.goal_name());
-    let advice =
-        "This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.";
+    let advice = "This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.";
     format!("Not found in {runs}: {goal}. Allowed faults: {faults}.\n{cut_off}{advice}\n")
 }
 
 /// The arguments that decide the result, fit for a comment.
 fn command_line(args: &FindArgs) -> String {
-    let preset = if args.preset == "-" { "-".to_owned() } else { shell_quote(&args.preset) };
+    let preset = if args.preset == "-" {
+        "-".to_owned()
+    } else {
+        shell_quote(&args.preset)
+    };
     let mut words = vec![format!("laggard find {} {preset}", shell_quote(&args.goal))];
     words.extend((!args.set.is_empty()).then(|| set_options(&args.set)));
     words.extend((!args.faults.is_empty()).then(|| format!("--faults {}", args.faults.join(","))));
     words.extend((args.runs != DEFAULT_RUNS).then(|| format!("--runs {}", args.runs)));
     words.extend(args.seed.map(|seed| format!("--seed {seed}")));
-    words.join(" ").replace(|c: char| c.is_control() || is_forbidden(c), " ")
+    words
+        .join(" ")
+        .replace(|c: char| c.is_control() || is_forbidden(c), " ")
 }
 
 /// Never replaces a file. Without `-o` the name is `PRESET-GOAL.yaml`, with a number if that exists.
 fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
-    let preset = Path::new(&args.preset).file_stem().unwrap_or_default().to_string_lossy();
-    let parts: Vec<String> =
-        [&*preset, goal].into_iter().map(name_part).filter(|it| !it.is_empty()).collect();
+    let preset = Path::new(&args.preset)
+        .file_stem()
+        .unwrap_or_default()
+        .to_string_lossy();
+    let parts: Vec<String> = [&*preset, goal]
+        .into_iter()
+        .map(name_part)
+        .filter(|it| !it.is_empty())
+        .collect();
     let mut number = 1;
     loop {
-        let suffix = if number == 1 { String::new() } else { format!("-{number}") };
-        let path = args.output.clone().unwrap_or_else(|| format!("{}{suffix}.yaml", parts.join("-")).into());
+        let suffix = if number == 1 {
+            String::new()
+        } else {
+            format!("-{number}")
+        };
+        let path = args
+            .output
+            .clone()
+            .unwrap_or_else(|| format!("{}{suffix}.yaml", parts.join("-")).into());
         match write_whole_file(&path, text, WriteMode::New) {
             Ok(()) => return Ok(path),
-            Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(file_error(&path, &error)),
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                return Err(file_error(&path, &error));
+            }
             Err(_) if args.output.is_some() => return Err(exists_error(&path, OTHER_NAME)),
             Err(_) => number += 1,
         }
@@ -146,7 +199,9 @@ fn save(text: &str, args: &FindArgs, goal: &str) -> CliResult<PathBuf> {
 }
 
 fn name_part(text: &str) -> String {
-    let words: Vec<&str> =
-        text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    let words: Vec<&str> = text
+        .split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .collect();
     words.join("-").chars().take(MAX_NAME_PART).collect()
 }

@@ -20,7 +20,9 @@ use super::{
     threads::{share_out, thread_count},
 };
 
-const COLUMNS: [&str; 7] = ["file", "student", "seed", "result", "commands", "line", "reason"];
+const COLUMNS: [&str; 7] = [
+    "file", "student", "seed", "result", "commands", "line", "reason",
+];
 
 struct Submission {
     path: PathBuf,
@@ -36,12 +38,23 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
     }
     let submission = |path: PathBuf| {
         let student = student_name(&path, args.names);
-        Submission { seed: args.seed.map_or_else(|| challenge.student_seed(&student), Seed), student, path }
+        Submission {
+            seed: args
+                .seed
+                .map_or_else(|| challenge.student_seed(&student), Seed),
+            student,
+            path,
+        }
     };
     let submissions: Vec<Submission> = find_files(args)?.into_iter().map(submission).collect();
     let grades = grade_all(&challenge, &submissions, thread_count(args.threads).get());
     let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
-    rows.extend(submissions.iter().zip(&grades).map(|(submission, grade)| row(submission, grade)));
+    rows.extend(
+        submissions
+            .iter()
+            .zip(&grades)
+            .map(|(submission, grade)| row(submission, grade)),
+    );
     print(&format_rows(&rows, args.format));
     let count = |result: GradeResult| grades.iter().filter(|grade| grade.result == result).count();
     if args.format == GradeFormat::Table {
@@ -61,35 +74,62 @@ fn path_text(path: &Path) -> String {
 fn find_files(args: &GradeArgs) -> CliResult<Vec<PathBuf>> {
     let mut files = SubmissionFiles::default();
     for path in &args.submissions {
-        if path.symlink_metadata().is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound) {
-            return Err(format!("error: there is no file or folder `{}`", path_text(path)));
+        if path
+            .symlink_metadata()
+            .is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound)
+        {
+            return Err(format!(
+                "error: there is no file or folder `{}`",
+                path_text(path)
+            ));
         }
         files.add(path.clone());
     }
     files.remove(Path::new(&args.challenge));
     for path in files.skipped.iter().map(|path| path_text(path)) {
-        print_error(&format!("warning: `{path}` is not graded: it does not end in .yaml or .yml"));
+        print_error(&format!(
+            "warning: `{path}` is not graded: it does not end in .yaml or .yml"
+        ));
     }
     if files.paths.is_empty() {
-        return Err("error: there is no submission\nhelp: name YAML files, or folders that hold them".into());
+        return Err(
+            "error: there is no submission\nhelp: name YAML files, or folders that hold them"
+                .into(),
+        );
     }
     Ok(files.paths)
 }
 
 /// In the order of the submissions.
-fn grade_all(challenge: &Challenge, submissions: &[Submission], threads: usize) -> Vec<SubmissionGrade> {
+fn grade_all(
+    challenge: &Challenge,
+    submissions: &[Submission],
+    threads: usize,
+) -> Vec<SubmissionGrade> {
     let grade_one = |grades: &mut Vec<_>, number: u64| {
-        let Submission { path, seed, .. } = &submissions[usize::try_from(number).expect("an index")];
+        let Submission { path, seed, .. } =
+            &submissions[usize::try_from(number).expect("an index")];
         let grade = |bytes: Vec<u8>| challenge.grade(&bytes, *seed);
-        grades.push((number, read_submission(path).map_or_else(SubmissionGrade::refused, grade)));
+        grades.push((
+            number,
+            read_submission(path).map_or_else(SubmissionGrade::refused, grade),
+        ));
     };
     let mut grades = share_out(submissions.len() as u64, threads, Vec::new, grade_one).concat();
     grades.sort_by_key(|(number, _)| *number);
     grades.into_iter().map(|(_, grade)| grade).collect()
 }
 
-fn row(Submission { path, student, seed }: &Submission, grade: &SubmissionGrade) -> Vec<String> {
-    let number = |number: Option<usize>| number.map_or_else(String::new, |number| number.to_string());
+fn row(
+    Submission {
+        path,
+        student,
+        seed,
+    }: &Submission,
+    grade: &SubmissionGrade,
+) -> Vec<String> {
+    let number =
+        |number: Option<usize>| number.map_or_else(String::new, |number| number.to_string());
     vec![
         path.to_string_lossy().into_owned(),
         student.clone(),
@@ -104,14 +144,21 @@ fn row(Submission { path, student, seed }: &Submission, grade: &SubmissionGrade)
 /// Names the first two files of one student.
 fn repeated_name_warning(submissions: &[Submission], names: NameSource) -> Option<String> {
     let mut paths = BTreeMap::new();
-    let (first, second) = submissions.iter().find_map(|Submission { path, student, .. }| {
-        Some((path_text(paths.insert(student.to_lowercase(), path)?), path_text(path)))
-    })?;
+    let (first, second) = submissions
+        .iter()
+        .find_map(|Submission { path, student, .. }| {
+            Some((
+                path_text(paths.insert(student.to_lowercase(), path)?),
+                path_text(path),
+            ))
+        })?;
     let help = match names {
         NameSource::File => "if each student has a folder, add `--names folder`",
         NameSource::Folder => "if the files have the students' names, leave out `--names folder`",
     };
-    Some(format!("warning: `{first}` and `{second}` have the same student and seed\nhelp: {help}"))
+    Some(format!(
+        "warning: `{first}` and `{second}` have the same student and seed\nhelp: {help}"
+    ))
 }
 
 fn print_seeds(challenge: &Challenge, args: &GradeArgs) -> u8 {
@@ -122,7 +169,10 @@ fn print_seeds(challenge: &Challenge, args: &GradeArgs) -> u8 {
         rows.push(vec![student.clone(), seed.0.to_string()]);
         if let Some(Verdict::Violated(evidence)) = challenge.check_solution(seed) {
             let why = evidence.first().map_or("", |evidence| &evidence.text);
-            print_error(&format!("warning: the goal with the seed of {}: {why}", printable(student)));
+            print_error(&format!(
+                "warning: the goal with the seed of {}: {why}",
+                printable(student)
+            ));
             status = 1;
         }
     }

@@ -20,7 +20,8 @@ pub(super) struct SubmissionFiles {
 impl SubmissionFiles {
     /// Adds a file, or those of a folder. A folder that cannot be listed counts as a submission, so that it has a line.
     pub(super) fn add(&mut self, path: PathBuf) {
-        let Ok(mut entries) = fs::read_dir(&path).and_then(Iterator::collect::<Result<Vec<_>, _>>) else {
+        let Ok(mut entries) = fs::read_dir(&path).and_then(Iterator::collect::<Result<Vec<_>, _>>)
+        else {
             return self.paths.push(path);
         };
         entries.retain(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
@@ -41,19 +42,35 @@ impl SubmissionFiles {
 
     /// The challenge may lie among the submissions.
     pub(super) fn remove(&mut self, challenge: &Path) {
-        let Ok(real) = challenge.canonicalize() else { return };
+        let Ok(real) = challenge.canonicalize() else {
+            return;
+        };
         let is_challenge = |path: &PathBuf| {
-            path.file_name() == challenge.file_name() && path.canonicalize().is_ok_and(|path| path == real)
+            path.file_name() == challenge.file_name()
+                && path.canonicalize().is_ok_and(|path| path == real)
         };
         self.paths.retain(|path| !is_challenge(path));
     }
 }
 
 pub(super) fn student_name(path: &Path, source: NameSource) -> String {
-    let folder = || Some(path.parent()?.join(".").canonicalize().ok()?.file_name()?.to_owned());
+    let folder = || {
+        Some(
+            path.parent()?
+                .join(".")
+                .canonicalize()
+                .ok()?
+                .file_name()?
+                .to_owned(),
+        )
+    };
     let name = match source {
         NameSource::File => path.file_stem().map(ToOwned::to_owned),
-        NameSource::Folder => path.parent().and_then(Path::file_name).map(ToOwned::to_owned).or_else(folder),
+        NameSource::Folder => path
+            .parent()
+            .and_then(Path::file_name)
+            .map(ToOwned::to_owned)
+            .or_else(folder),
     };
     name.unwrap_or_default().to_string_lossy().into_owned()
 }

@@ -13,8 +13,10 @@ const MAX_CELL_WIDTH: usize = 400;
 
 /// The first row is the heading.
 pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
-    let rows: Vec<Vec<String>> =
-        rows.iter().map(|row| row.iter().map(|cell| printable(cell)).collect()).collect();
+    let rows: Vec<Vec<String>> = rows
+        .iter()
+        .map(|row| row.iter().map(|cell| printable(cell)).collect())
+        .collect();
     match format {
         GradeFormat::Table => align_left(&rows, MAX_COLUMN_WIDTH),
         GradeFormat::Csv => rows.iter().map(|row| csv_row(row)).collect(),
@@ -24,22 +26,39 @@ pub(super) fn format_rows(rows: &[Vec<String>], format: GradeFormat) -> String {
 /// Escapes the characters that move the cursor, break a line or turn the direction of the text.
 pub(super) fn printable(text: &str) -> String {
     let escape = |c: char| {
-        let is_layout =
-            matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if is_layout || c.width().is_none() { c.escape_default().to_string() } else { c.to_string() }
+        let is_layout = matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if is_layout || c.width().is_none() {
+            c.escape_default().to_string()
+        } else {
+            c.to_string()
+        }
     };
-    clip(&text.chars().map(escape).collect::<String>(), MAX_CELL_WIDTH, "...")
+    clip(
+        &text.chars().map(escape).collect::<String>(),
+        MAX_CELL_WIDTH,
+        "...",
+    )
 }
 
 fn csv_row(row: &[String]) -> String {
-    row.iter().map(|cell| csv_field(&without_formulas(cell))).collect::<Vec<_>>().join(",") + "\r\n"
+    row.iter()
+        .map(|cell| csv_field(&without_formulas(cell)))
+        .collect::<Vec<_>>()
+        .join(",")
+        + "\r\n"
 }
 
 /// Puts `'` before text that a spreadsheet would compute. In many countries spreadsheets also split a line at `;`.
 fn without_formulas(cell: &str) -> String {
     let defuse = |part: &str| {
-        let is_formula = part.trim_start_matches([' ', '"']).starts_with(['=', '+', '-', '@']);
-        if is_formula { format!("'{part}") } else { part.to_owned() }
+        let is_formula = part
+            .trim_start_matches([' ', '"'])
+            .starts_with(['=', '+', '-', '@']);
+        if is_formula {
+            format!("'{part}")
+        } else {
+            part.to_owned()
+        }
     };
     cell.split(';').map(defuse).collect::<Vec<_>>().join(";")
 }

@@ -34,20 +34,34 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
 fn playable(page: &Path, link: &RunLink) -> Result<String, String> {
     const MARK: &str = "<meta name=\"laggard-run\" content=\"";
     let text = fs::read_to_string(page).map_err(|error| format!("cannot be read: {error}"))?;
-    let parts = text.split_once(MARK).and_then(|(before, rest)| Some((before, rest.split_once('"')?.1)));
-    let (before, after) =
-        parts.filter(|_| text.contains("id=\"program\"")).ok_or("is not the web page in one file")?;
-    Ok(format!("{before}{MARK}{}\"{after}", link.to_string().replace('&', "&amp;")))
+    let parts = text
+        .split_once(MARK)
+        .and_then(|(before, rest)| Some((before, rest.split_once('"')?.1)));
+    let (before, after) = parts
+        .filter(|_| text.contains("id=\"program\""))
+        .ok_or("is not the web page in one file")?;
+    Ok(format!(
+        "{before}{MARK}{}\"{after}",
+        link.to_string().replace('&', "&amp;")
+    ))
 }
 
 /// Plays a preset.
-pub(super) fn load_content(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult<HandoutContent> {
+pub(super) fn load_content(
+    preset: &str,
+    seed: Option<u64>,
+    page: &PageArgs,
+) -> CliResult<HandoutContent> {
     let (scenario, seed) = load_with_seed(preset, seed)?;
     let reference = PresetReference {
         preset: Some(preset.to_owned()).filter(|preset| preset != "-"),
-        lesson: lesson_names().position(|lesson| lesson == preset).map(|place| place + 1),
+        lesson: lesson_names()
+            .position(|lesson| lesson == preset)
+            .map(|place| place + 1),
         page: page.address(),
         link: RunLink::to_preset(&scenario, seed),
     };
-    Ok(with_progress_message(preset, &scenario, || HandoutContent::of(&scenario, seed, reference)))
+    Ok(with_progress_message(preset, &scenario, || {
+        HandoutContent::of(&scenario, seed, reference)
+    }))
 }

@@ -37,12 +37,22 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     let precision = TimePrecision::of(events.iter().map(|(_, line)| line.at.at));
     let mut lines: Vec<RunLine> = Vec::new();
     for (pattern, line) in events {
-        let cause = line.cause.map_or_else(String::new, |cause| format!("  [{cause}]"));
+        let cause = line
+            .cause
+            .map_or_else(String::new, |cause| format!("  [{cause}]"));
         let text = format!("{:>9}  {}{cause}", precision.format(line.at.at), line.text);
-        lines.push(RunLine { at: line.at, text, pattern });
+        lines.push(RunLine {
+            at: line.at,
+            text,
+            pattern,
+        });
     }
     for (at, prompt) in &report.said {
-        lines.push(RunLine { at: *at, text: prompt_text(prompt), pattern: None });
+        lines.push(RunLine {
+            at: *at,
+            text: prompt_text(prompt),
+            pattern: None,
+        });
     }
     // A stable sort: a prompt comes after the events of its moment, and before later ones.
     lines.sort_by_key(|line| line.at);
@@ -57,7 +67,10 @@ fn prompt_text(prompt: &LessonPrompt) -> String {
     match prompt {
         LessonPrompt::Text(text) => format!("           | {text}"),
         LessonPrompt::Question { question, choices } => {
-            let choices: Vec<String> = choices.iter().map(|c| format!("[{}] {}", c.letter, c.text)).collect();
+            let choices: Vec<String> = choices
+                .iter()
+                .map(|c| format!("[{}] {}", c.letter, c.text))
+                .collect();
             format!("           ? {question}  {}", choices.join("  "))
         }
     }
@@ -66,26 +79,57 @@ fn prompt_text(prompt: &LessonPrompt) -> String {
 fn print_summary(report: &RunReport) {
     let (simulation, ledger) = (report.timeline.simulation(), report.timeline.ledger());
     let (tally, lost) = (ledger.tally, ledger.lost_writes(simulation));
-    let agree = if simulation.converged() { "converged" } else { "DIVERGED" };
-    let Tally { writes, reads, stale_reads, sent, .. } = tally;
-    let (failed, died) = (tally.refused + tally.timed_out, tally.lost + tally.partition + tally.down);
-    let operations =
-        format!("{writes} writes, {reads} reads ({stale_reads} stale), {lost} lost writes, {failed} failed");
-    print(&format!("{agree} at {}: {operations}; {sent} messages, {died} died\n", simulation.position().at));
+    let agree = if simulation.converged() {
+        "converged"
+    } else {
+        "DIVERGED"
+    };
+    let Tally {
+        writes,
+        reads,
+        stale_reads,
+        sent,
+        ..
+    } = tally;
+    let (failed, died) = (
+        tally.refused + tally.timed_out,
+        tally.lost + tally.partition + tally.down,
+    );
+    let operations = format!(
+        "{writes} writes, {reads} reads ({stale_reads} stale), {lost} lost writes, {failed} failed"
+    );
+    print(&format!(
+        "{agree} at {}: {operations}; {sent} messages, {died} died\n",
+        simulation.position().at
+    ));
     if let Some(end) = convergence_blocker(simulation).filter(|_| !simulation.converged()) {
-        print(&format!("  open     whether the replicas will agree, until {end}\n"));
+        print(&format!(
+            "  open     whether the replicas will agree, until {end}\n"
+        ));
     }
     if let Some(sides) = ledger.availability_by_side(simulation) {
         let (answered, all) = ledger.availability();
-        print(&format!("  answered {answered} of {all}; while partitioned: {sides}\n"));
+        print(&format!(
+            "  answered {answered} of {all}; while partitioned: {sides}\n"
+        ));
     }
     let losses = ledger.losses(simulation);
     for loss in losses.iter().take(MAX_LOSSES) {
-        print(&format!("  lost     {} ({}): {}\n", loss.value, loss.write, loss.why));
+        print(&format!(
+            "  lost     {} ({}): {}\n",
+            loss.value, loss.write, loss.why
+        ));
     }
     for write in ledger.stranded_writes(simulation).iter().take(MAX_LOSSES) {
-        let why = simulation.newest_primary().map(|newest| stranded_text(newest, &simulation.names()));
-        print(&format!("  stranded {} ({}): {}\n", write.value, write.id, why.unwrap_or_default()));
+        let why = simulation
+            .newest_primary()
+            .map(|newest| stranded_text(newest, &simulation.names()));
+        print(&format!(
+            "  stranded {} ({}): {}\n",
+            write.value,
+            write.id,
+            why.unwrap_or_default()
+        ));
     }
     for finding in &report.findings {
         print(&format!("{}\n", expectation_text(finding)));
@@ -93,15 +137,30 @@ fn print_summary(report: &RunReport) {
 }
 
 pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
-    let place = if finding.line > 0 { format!(" (line {})", finding.line) } else { String::new() };
+    let place = if finding.line > 0 {
+        format!(" (line {})", finding.line)
+    } else {
+        String::new()
+    };
     match &finding.verdict {
         Verdict::Holds => format!("  holds    {}{place}", finding.what),
         Verdict::Unknown(why) => format!("  unknown  {}{place}: {why}", finding.what),
         Verdict::Violated(evidence) => {
-            let place_of =
-                |at| if at == RunPosition::default() { String::new() } else { format!(" at {at}") };
-            let why = evidence.iter().map(|it| format!("{}{}", it.text, place_of(it.at)));
-            format!("  FAILS    {}{place}: {}", finding.what, why.collect::<Vec<_>>().join("; "))
+            let place_of = |at| {
+                if at == RunPosition::default() {
+                    String::new()
+                } else {
+                    format!(" at {at}")
+                }
+            };
+            let why = evidence
+                .iter()
+                .map(|it| format!("{}{}", it.text, place_of(it.at)));
+            format!(
+                "  FAILS    {}{place}: {}",
+                finding.what,
+                why.collect::<Vec<_>>().join("; ")
+            )
         }
     }
 }
@@ -110,20 +169,33 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
 pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     let (mut worst, mut course) = (0, Vec::new());
     for preset in presets {
-        let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(|why| print_error(why)) else {
+        let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(|why| print_error(why))
+        else {
             worst = EXIT_REFUSED;
             continue;
         };
-        let mut report = with_progress_message(preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
+        let mut report =
+            with_progress_message(preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
         report.findings.extend(check_tasks(&scenario, seed));
-        let held = report.findings.iter().filter(|finding| finding.verdict.holds()).count();
+        let held = report
+            .findings
+            .iter()
+            .filter(|finding| finding.verdict.holds())
+            .count();
         let word = match report.exit_code() {
             0 => "ok",
             1 => "FAILS",
             _ => "unknown",
         };
-        print(&format!("{word:<8} {preset}: {held} of {} hold\n", report.findings.len()));
-        for finding in report.findings.iter().filter(|finding| !finding.verdict.holds()) {
+        print(&format!(
+            "{word:<8} {preset}: {held} of {} hold\n",
+            report.findings.len()
+        ));
+        for finding in report
+            .findings
+            .iter()
+            .filter(|finding| !finding.verdict.holds())
+        {
             print(&format!("{}\n", expectation_text(finding)));
         }
         worst = worse_exit_code(worst, report.exit_code());
@@ -145,11 +217,20 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
 
 /// Judges the goal of a lesson or a challenge, and the claims of a level. The students' copy of a challenge has no solution.
 fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
-    let goal = scenario.goal.iter().filter(|goal| !goal.solution.is_empty() || scenario.lesson.is_some());
-    let goal =
-        goal.map(|it| ExpectationResult::other(it.line, "the goal", lab::check_goal(scenario, it, seed)));
-    let level = lab::game::check_level(&Arc::new(Scenario { seed, ..scenario.clone() }));
-    goal.chain(level).chain(unsavable_challenge(scenario)).collect()
+    let goal = scenario
+        .goal
+        .iter()
+        .filter(|goal| !goal.solution.is_empty() || scenario.lesson.is_some());
+    let goal = goal.map(|it| {
+        ExpectationResult::other(it.line, "the goal", lab::check_goal(scenario, it, seed))
+    });
+    let level = lab::game::check_level(&Arc::new(Scenario {
+        seed,
+        ..scenario.clone()
+    }));
+    goal.chain(level)
+        .chain(unsavable_challenge(scenario))
+        .collect()
 }
 
 /// Students hand in what `s` saves, and that needs a preset whose sections begin their lines.
@@ -157,9 +238,12 @@ fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     scenario.allowed_actions.as_ref()?;
     let start = RunPosition::default();
     lab::encode_session(scenario, scenario.seed, &[], start).err()?;
-    let why =
-        "students cannot save an answer with s; write one section a line, without quotes, anchors or `...`";
-    Some(ExpectationResult::other(0, "the form of the file", Verdict::from_evidence(Some(why.into()), start)))
+    let why = "students cannot save an answer with s; write one section a line, without quotes, anchors or `...`";
+    Some(ExpectationResult::other(
+        0,
+        "the form of the file",
+        Verdict::from_evidence(Some(why.into()), start),
+    ))
 }
 
 /// Sorts the lessons of the built-in course by their place in it, and others by their name and the number at its end.
@@ -172,6 +256,11 @@ fn shell_order(preset: &str) -> (Option<usize>, &str, u64) {
 
 /// Refused is worse than violated, then unknown, then fine.
 fn worse_exit_code(a: u8, b: u8) -> u8 {
-    let rank = |code| [0, 3, 1].iter().position(|known| *known == code).unwrap_or(3);
+    let rank = |code| {
+        [0, 3, 1]
+            .iter()
+            .position(|known| *known == code)
+            .unwrap_or(3)
+    };
     if rank(a) >= rank(b) { a } else { b }
 }

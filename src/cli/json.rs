@@ -25,8 +25,16 @@ use crate::{
 use super::{long_run::with_progress_message, output::print};
 
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
-    let replicas: Vec<&str> = scenario.replicas.iter().map(|replica| &*replica.name).collect();
-    let clients: Vec<&str> = scenario.clients.iter().map(|client| &*client.name).collect();
+    let replicas: Vec<&str> = scenario
+        .replicas
+        .iter()
+        .map(|replica| &*replica.name)
+        .collect();
+    let clients: Vec<&str> = scenario
+        .clients
+        .iter()
+        .map(|client| &*client.name)
+        .collect();
     let header = json!({
         "schema": "laggard-run/2", "laggard": env!("CARGO_PKG_VERSION"), "title": scenario.title, "seed": seed.0,
         "replicas": replicas, "clients": clients,
@@ -36,12 +44,18 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
         let moment = json!({"step": fact.at.step, "at_ns": fact.at.at.0});
         print(&format!("{}\n", merged(fact_json(timeline, fact), moment)));
     };
-    let report = with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, print_fact));
+    let report = with_progress_message(&scenario.title, scenario, || {
+        lab::run(scenario, seed, print_fact)
+    });
     for finding in &report.findings {
         let (verdict, evidence) = finding.verdict.name_and_evidence();
         let why = match &finding.verdict {
             Verdict::Holds => Value::Null,
-            Verdict::Violated(_) => evidence.iter().map(|e| e.text.clone()).collect::<Vec<_>>().into(),
+            Verdict::Violated(_) => evidence
+                .iter()
+                .map(|e| e.text.clone())
+                .collect::<Vec<_>>()
+                .into(),
             Verdict::Unknown(why) => why.clone().into(),
         };
         let line = json!({"finding": finding.what.to_string(), "line": finding.line, "verdict": verdict, "why": why});
@@ -61,12 +75,17 @@ fn verdicts(report: &RunReport) -> Vec<Value> {
     let history = (timeline.history(), timeline.generation());
     let line = |judged: PropertyVerdict| {
         let (verdict, evidence) = judged.verdict.name_and_evidence();
-        let evidence =
-            evidence.iter().map(|it| json!({"step": it.at.step, "at_ns": it.at.at.0, "text": it.text}));
+        let evidence = evidence
+            .iter()
+            .map(|it| json!({"step": it.at.step, "at_ns": it.at.at.0, "text": it.text}));
         json!({"judged": judged.subject.name(simulation.keys()), "verdict": verdict, "says": judged.says,
                "evidence": evidence.collect::<Value>()})
     };
-    ConsistencyChecker::default().verdicts(history, ledger, simulation).into_iter().map(line).collect()
+    ConsistencyChecker::default()
+        .verdicts(history, ledger, simulation)
+        .into_iter()
+        .map(line)
+        .collect()
 }
 
 fn totals(report: &RunReport) -> Value {
@@ -107,7 +126,15 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
     let actor = |actor: NodeId| names.scenario().actor_name(actor);
     let replaced = |(write, relation): (WriteId, CausalOrder)| json!({"write": id(&write), "relation": relation.to_string()});
     match &fact.kind {
-        EventKind::Asked { op, client, node, key, level, required, action } => {
+        EventKind::Asked {
+            op,
+            client,
+            node,
+            key,
+            level,
+            required,
+            action,
+        } => {
             let (kind, value) = match &**action {
                 KeyOperation::Read => ("read", Value::Null),
                 KeyOperation::Write { value, .. } => ("write", value_json(value)),
@@ -119,8 +146,11 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
             })
         }
         EventKind::Accepted { op, node, version } => {
-            let context: Value =
-                version.context.entries().map(|(n, count)| (actor(n), Value::from(count))).collect();
+            let context: Value = version
+                .context
+                .entries()
+                .map(|(n, count)| (actor(n), Value::from(count)))
+                .collect();
             json!({
                 "fact": "accepted", "op": op.0, "at": replica(node), "write": id(&version.id),
                 "key": key_name(&version.key), "value": value_json(&version.value), "context": context,
@@ -128,45 +158,99 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
                 "dot": {"node": actor(version.dot.node), "counter": version.dot.counter},
             })
         }
-        EventKind::Sent { message, from, to, kind, carries, arrives, op } => json!({
+        EventKind::Sent {
+            message,
+            from,
+            to,
+            kind,
+            carries,
+            arrives,
+            op,
+        } => json!({
             "fact": "sent", "message": message.0, "from": replica(from), "to": replica(to), "kind": kind.name(),
             "carries": carries.as_ref().map(id), "arrives_ns": arrives.0, "op": op.map(|op| op.0),
         }),
-        EventKind::Delivered { message, from, to, kind, carries, .. } => json!({
+        EventKind::Delivered {
+            message,
+            from,
+            to,
+            kind,
+            carries,
+            ..
+        } => json!({
             "fact": "delivered", "message": message.0, "from": replica(from), "to": replica(to), "kind": kind.name(),
             "carries": carries.as_ref().map(id),
         }),
         EventKind::Queued { message, to } => {
             json!({"fact": "queued", "message": message.0, "to": replica(to)})
         }
-        EventKind::Dropped { message, from, to, kind, carries, reason } => json!({
+        EventKind::Dropped {
+            message,
+            from,
+            to,
+            kind,
+            carries,
+            reason,
+        } => json!({
             "fact": "died", "message": message.0, "from": replica(from), "to": replica(to), "kind": kind.name(),
             "carries": carries.as_ref().map(id), "why": drop_reason(*reason),
         }),
-        EventKind::Stored { node, key, write, over, .. } => json!({
+        EventKind::Stored {
+            node,
+            key,
+            write,
+            over,
+            ..
+        } => json!({
             "fact": "stored", "at": replica(node), "key": key_name(key), "write": id(write), "over": over.map(replaced),
         }),
-        EventKind::Rejected { node, key, write, winner, relation } => json!({
+        EventKind::Rejected {
+            node,
+            key,
+            write,
+            winner,
+            relation,
+        } => json!({
             "fact": "kept", "at": replica(node), "key": key_name(key), "write": id(write), "winner": id(winner),
             "relation": relation.to_string(),
         }),
-        EventKind::HeldBack { node, key, write, waits_for } => json!({
+        EventKind::HeldBack {
+            node,
+            key,
+            write,
+            waits_for,
+        } => json!({
             "fact": "held_back", "at": replica(node), "key": key_name(key), "write": id(write),
             "waits_for": id(waits_for),
         }),
-        EventKind::Redirected { op, from, to, guarantee } => json!({
+        EventKind::Redirected {
+            op,
+            from,
+            to,
+            guarantee,
+        } => json!({
             "fact": "redirected", "op": op.0, "from": replica(from), "to": replica(to), "guarantee": guarantee,
         }),
-        EventKind::Deferred { op, node, guarantee } => {
+        EventKind::Deferred {
+            op,
+            node,
+            guarantee,
+        } => {
             json!({"fact": "waits", "op": op.0, "at": replica(node), "guarantee": guarantee})
         }
         EventKind::SessionMoved { client, from, to } => json!({
             "fact": "rebound", "client": names.client(*client), "from": replica(from), "to": replica(to),
         }),
-        EventKind::Answered { op, outcome } => {
-            merged(outcome_json(outcome), json!({"fact": "answered", "op": op.0}))
-        }
-        EventKind::CoordinatorActed { op, node, key, effort } => {
+        EventKind::Answered { op, outcome } => merged(
+            outcome_json(outcome),
+            json!({"fact": "answered", "op": op.0}),
+        ),
+        EventKind::CoordinatorActed {
+            op,
+            node,
+            key,
+            effort,
+        } => {
             let (fact, details) = match effort {
                 CoordinatorAction::Forwarded { to } => ("forwarded", json!({"to": replica(to)})),
                 CoordinatorAction::DigestsDiffered => ("digests_differed", json!({})),
@@ -174,39 +258,73 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
                 CoordinatorAction::Repaired { to, write } => {
                     ("repaired", json!({"to": replica(to), "write": id(write)}))
                 }
-                CoordinatorAction::StoodIn { node, instead_of } => {
-                    ("stood_in", json!({"by": replica(node), "for": replica(instead_of)}))
-                }
+                CoordinatorAction::StoodIn { node, instead_of } => (
+                    "stood_in",
+                    json!({"by": replica(node), "for": replica(instead_of)}),
+                ),
             };
-            merged(details, json!({"fact": fact, "op": op.0, "at": replica(node), "key": key_name(key)}))
+            merged(
+                details,
+                json!({"fact": fact, "op": op.0, "at": replica(node), "key": key_name(key)}),
+            )
         }
-        EventKind::Discarded { node, key, write, why, instead, .. } => json!({
+        EventKind::Discarded {
+            node,
+            key,
+            write,
+            why,
+            instead,
+            ..
+        } => json!({
             "fact": "discarded", "at": replica(node), "key": key_name(key), "write": id(write),
             "why": why, "instead": instead.as_ref().map(id),
         }),
-        EventKind::Replication { node, news } => {
-            merged(replication_event(*news, replica), json!({"at": replica(node)}))
-        }
-        EventKind::HintStored { holder, target, key, write, over } => json!({
+        EventKind::Replication { node, news } => merged(
+            replication_event(*news, replica),
+            json!({"at": replica(node)}),
+        ),
+        EventKind::HintStored {
+            holder,
+            target,
+            key,
+            write,
+            over,
+        } => json!({
             "fact": "hinted", "at": replica(holder), "for": replica(target), "key": key_name(key), "write": id(write),
             "over": over.map(replaced),
         }),
-        EventKind::HintDelivered { holder, target, key, write } => json!({
+        EventKind::HintDelivered {
+            holder,
+            target,
+            key,
+            write,
+        } => json!({
             "fact": "handed_back", "at": replica(holder), "for": replica(target), "key": key_name(key),
             "write": id(write),
         }),
-        EventKind::HintExpired { holder, target, key, write } => json!({
+        EventKind::HintExpired {
+            holder,
+            target,
+            key,
+            write,
+        } => json!({
             "fact": "hint_expired", "at": replica(holder), "for": replica(target), "key": key_name(key),
             "write": id(write),
         }),
         EventKind::LivenessChanged { by, about, belief } => {
-            let belief = if *belief == Liveness::Up { "up" } else { "down" };
+            let belief = if *belief == Liveness::Up {
+                "up"
+            } else {
+                "down"
+            };
             json!({"fact": "believes", "at": replica(by), "about": replica(about), "belief": belief})
         }
         EventKind::Purged { node, key, write } => {
             json!({"fact": "purged", "at": replica(node), "key": key_name(key), "write": id(write)})
         }
-        EventKind::PartitionStarted { id } => json!({"fact": "partition_started", "partition": id.0}),
+        EventKind::PartitionStarted { id } => {
+            json!({"fact": "partition_started", "partition": id.0})
+        }
         EventKind::PartitionHealed { id, dropped } => {
             json!({"fact": "partition_healed", "partition": id.0, "killed": dropped})
         }
@@ -217,7 +335,12 @@ fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
             }
             line
         }
-        EventKind::MessageFault { message, from, to, fault } => {
+        EventKind::MessageFault {
+            message,
+            from,
+            to,
+            fault,
+        } => {
             let (fault, delay) = match fault {
                 MessageFault::Deliver => ("deliver", None),
                 MessageFault::Drop => ("drop", None),
@@ -251,14 +374,17 @@ fn drop_reason(reason: DropReason) -> Value {
 }
 
 fn outcome_json(outcome: &OperationOutcome) -> Value {
-    let version = |it: &Arc<Version>| json!({"write": it.id.to_string(), "value": value_json(&it.value)});
+    let version =
+        |it: &Arc<Version>| json!({"write": it.id.to_string(), "value": value_json(&it.value)});
     let mut line = export::answer_details(outcome);
     line["outcome"] = outcome_name(outcome).into();
     match outcome {
         OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
             line["write"] = write.to_string().into();
         }
-        OperationOutcome::Found(held) => line["versions"] = held.versions().iter().map(version).collect(),
+        OperationOutcome::Found(held) => {
+            line["versions"] = held.versions().iter().map(version).collect();
+        }
         _ => {}
     }
     line
@@ -282,13 +408,23 @@ fn update_argument(update: &CrdtUpdate) -> Value {
 /// A replication event as JSON; `name` gives the name of a replica.
 fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a str) -> Value {
     match event {
-        ReplicationEvent::BecamePrimary { term, replid, offset, how } => {
+        ReplicationEvent::BecamePrimary {
+            term,
+            replid,
+            offset,
+            how,
+        } => {
             json!({"fact": "became_primary", "term": term, "replid": replid.to_string(), "offset": offset, "how": how})
         }
         ReplicationEvent::BecameReplica { of, term } => {
             json!({"fact": "became_replica", "of": of.as_ref().map(name), "term": term})
         }
-        ReplicationEvent::Resynced { from, how, replid, offset } => {
+        ReplicationEvent::Resynced {
+            from,
+            how,
+            replid,
+            offset,
+        } => {
             let (how, missed) = resync(how);
             json!({"fact": "resynced", "from": name(&from), "how": how, "missed": missed,
                    "replid": replid.to_string(), "offset": offset})
@@ -297,7 +433,9 @@ fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a 
             let (how, missed) = resync(how);
             json!({"fact": "region_resynced", "from": name(&from), "how": how, "missed": missed, "offset": offset})
         }
-        ReplicationEvent::Suspected { node } => json!({"fact": "suspected", "replica": name(&node)}),
+        ReplicationEvent::Suspected { node } => {
+            json!({"fact": "suspected", "replica": name(&node)})
+        }
         ReplicationEvent::Trusted { node } => json!({"fact": "trusted", "replica": name(&node)}),
         ReplicationEvent::AgreedDown { node, agreeing } => {
             json!({"fact": "agreed_down", "replica": name(&node), "agreeing": agreeing})
@@ -311,31 +449,44 @@ fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a 
         }
         ReplicationEvent::StartedElection { term } => json!({"fact": "stood", "term": term}),
         ReplicationEvent::Saved { offset } => json!({"fact": "saved", "offset": offset}),
-        ReplicationEvent::Sql(event) => {
-            merged(sql_fields(event, name), json!({"fact": format!("sql_{}", event.name())}))
-        }
+        ReplicationEvent::Sql(event) => merged(
+            sql_fields(event, name),
+            json!({"fact": format!("sql_{}", event.name())}),
+        ),
     }
 }
 
 fn sql_fields<'a>(event: SqlEvent, name: impl Fn(&NodeId) -> &'a str) -> Value {
     use SqlEvent as Event;
     match event {
-        Event::Ordered(AdminOrder { task, primary, duration }) => {
+        Event::Ordered(AdminOrder {
+            task,
+            primary,
+            duration,
+        }) => {
             json!({"task": task, "primary": primary.as_ref().map(name), "duration_ns": duration.map(|it| it.0)})
         }
         Event::Promoted { timeline } => json!({"timeline": timeline}),
-        Event::Connected { primary, missed } => json!({"primary": name(&primary), "missed": missed}),
-        Event::Repointed { primary } | Event::TimedOut { primary } | Event::Disconnected { primary } => {
+        Event::Connected { primary, missed } => {
+            json!({"primary": name(&primary), "missed": missed})
+        }
+        Event::Repointed { primary }
+        | Event::TimedOut { primary }
+        | Event::Disconnected { primary } => {
             json!({"primary": name(&primary)})
         }
         Event::DroppedStandby { standby } | Event::SwitchoverRefused { candidate: standby } => {
             json!({"replica": name(&standby)})
         }
-        Event::Received { write } | Event::CommitCancelled { write } => json!({"write": write.to_string()}),
+        Event::Received { write } | Event::CommitCancelled { write } => {
+            json!({"write": write.to_string()})
+        }
         Event::Failed(fault) => json!({"why": fault}),
         Event::Demoted(cause) => json!({"why": cause}),
         Event::Rewound { from } | Event::Copied { from } => json!({"from": name(&from)}),
-        Event::ChoseStandbys { first, count } => json!({"first": first.as_ref().map(name), "count": count}),
+        Event::ChoseStandbys { first, count } => {
+            json!({"first": first.as_ref().map(name), "count": count})
+        }
         Event::Offered(pool) | Event::Withdrawn(pool) => json!({"pool": pool}),
         _ => json!({}),
     }

@@ -28,21 +28,41 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
         return Err("error: the screen shows key by key what is linearizable, and sequential consistency is judged of all keys \
              together\nhelp: leave out --screen, and the verdict is printed".into());
     }
-    let name = if args.history == "-" { "standard input" } else { &args.history };
+    let name = if args.history == "-" {
+        "standard input"
+    } else {
+        &args.history
+    };
     let bytes = read_limited(args.history.as_ref(), MAX_BYTES)
         .map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
-    let initial = args.initial.as_deref().map(|text| parse_initial(args.model, text)).transpose()?;
-    let malformed = |HistoryParseError { line, column, message, help }| {
-        format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}")
-    };
+    let initial = args
+        .initial
+        .as_deref()
+        .map(|text| parse_initial(args.model, text))
+        .transpose()?;
+    let malformed =
+        |HistoryParseError {
+             line,
+             column,
+             message,
+             help,
+         }| { format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}") };
     let recording = histories::read(&bytes, args.format).map_err(malformed)?;
     drop(bytes);
     let (format, skipped) = (recording.format, recording.skipped);
     let history = histories::build_history(recording, args.model, initial).map_err(malformed)?;
-    let budget = Budget { steps: args.steps, memory: (args.memory as usize) << 20 };
+    let budget = Budget {
+        steps: args.steps,
+        memory: (args.memory as usize) << 20,
+    };
     let threads = thread_count(None);
     if args.screen {
-        let imported = ImportedHistory { name: name.to_owned(), format, skipped, history: Arc::new(history) };
+        let imported = ImportedHistory {
+            name: name.to_owned(),
+            format,
+            skipped,
+            history: Arc::new(history),
+        };
         return screen::run(imported, budget, threads, &args.appearance);
     }
     let (history, judged) = match args.consistency {
@@ -52,8 +72,19 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
         }
         ConsistencyCheck::Sequential => judge_together(&history, budget, threads),
     };
-    let report = JudgeReport { name, format, skipped, history: &history, verdict: &judged, budget };
-    print(&if args.json { report.json() } else { report.text() });
+    let report = JudgeReport {
+        name,
+        format,
+        skipped,
+        history: &history,
+        verdict: &judged,
+        budget,
+    };
+    print(&if args.json {
+        report.json()
+    } else {
+        report.text()
+    });
     Ok(report.exit_code())
 }
 
@@ -63,19 +94,26 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
         return Ok(InitialState::Any);
     }
     let unfit = |rule, example| {
-        format!("error: {rule}, and --initial is {}\nhelp: write --initial {example}", quoted(text))
+        format!(
+            "error: {rule}, and --initial is {}\nhelp: write --initial {example}",
+            quoted(text)
+        )
     };
-    Ok(InitialState::Known(match (model, histories::parse_value(text)) {
-        (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
-        (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
-        (ObjectModel::Kv, HistoryValue::Nil) => HistoryValue::Text(String::new()),
-        (ObjectModel::Kv, _) => HistoryValue::text(text),
-        (ObjectModel::Set, HistoryValue::List(members) | HistoryValue::Set(members)) => {
-            HistoryValue::set(members)
-        }
-        (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
-        (ObjectModel::Set, _) => return Err(unfit("a set starts as its members", "'#{1 2}'")),
-        (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
-        (ObjectModel::Counter, _) => return Err(unfit("a counter starts as a whole number", "0")),
-    }))
+    Ok(InitialState::Known(
+        match (model, histories::parse_value(text)) {
+            (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
+            (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
+            (ObjectModel::Kv, HistoryValue::Nil) => HistoryValue::Text(String::new()),
+            (ObjectModel::Kv, _) => HistoryValue::text(text),
+            (ObjectModel::Set, HistoryValue::List(members) | HistoryValue::Set(members)) => {
+                HistoryValue::set(members)
+            }
+            (ObjectModel::Set, HistoryValue::Nil) => HistoryValue::set(Vec::new()),
+            (ObjectModel::Set, _) => return Err(unfit("a set starts as its members", "'#{1 2}'")),
+            (ObjectModel::Counter, sum @ HistoryValue::Integer(_)) => sum,
+            (ObjectModel::Counter, _) => {
+                return Err(unfit("a counter starts as a whole number", "0"));
+            }
+        },
+    ))
 }

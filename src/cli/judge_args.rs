@@ -28,7 +28,6 @@ key. Leaving ends with the verdict's status, 3 if it was not waited for.
 Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 it could not be told.";
 
 #[derive(Debug, clap::Args)]
-#[expect(clippy::struct_excessive_bools, reason = "flags of a command line")]
 pub(super) struct JudgeArgs {
     /// A file, or - for standard input
     pub(super) history: String,
@@ -72,15 +71,35 @@ pub(super) struct JudgeArgs {
 
 const MODELS: [(ObjectModel, &str, &str); 5] = [
     (ObjectModel::Register, "register", "read, write"),
-    (ObjectModel::CasRegister, "cas-register", "read, write, cas [old new]"),
+    (
+        ObjectModel::CasRegister,
+        "cas-register",
+        "read, write, cas [old new]",
+    ),
     (ObjectModel::Kv, "kv", "Strings by key: get, put, append"),
-    (ObjectModel::Set, "set", "add, remove, and read of all members"),
-    (ObjectModel::Counter, "counter", "add of a whole number, and read of the sum"),
+    (
+        ObjectModel::Set,
+        "set",
+        "add, remove, and read of all members",
+    ),
+    (
+        ObjectModel::Counter,
+        "counter",
+        "add of a whole number, and read of the sum",
+    ),
 ];
 
 const CONSISTENCIES: [(ConsistencyCheck, &str, &str); 2] = [
-    (ConsistencyCheck::Linearizable, "linearizable", "Real time, key by key"),
-    (ConsistencyCheck::Sequential, "sequential", "The order of each process, all keys together"),
+    (
+        ConsistencyCheck::Linearizable,
+        "linearizable",
+        "Real time, key by key",
+    ),
+    (
+        ConsistencyCheck::Sequential,
+        "sequential",
+        "The order of each process, all keys together",
+    ),
 ];
 
 /// `None`: the content of the file decides. Clap would take a plain `Option` for a flag that may be missing.
@@ -88,13 +107,21 @@ type FormatChoice = Option<HistoryFormat>;
 
 const FORMATS: [(FormatChoice, &str, &str); 5] = [
     (None, "auto", "By the content of the file"),
-    (Some(HistoryFormat::Edn), "edn", "Maps of Jepsen and Knossos, key-value lines of porcupine"),
+    (
+        Some(HistoryFormat::Edn),
+        "edn",
+        "Maps of Jepsen and Knossos, key-value lines of porcupine",
+    ),
     (
         Some(HistoryFormat::JepsenLog),
         "jepsen-log",
         "Lines `0 :invoke :read nil` of Jepsen's log, history.txt or the console, with anything before them",
     ),
-    (Some(HistoryFormat::Json), "json", "Objects, in an array or one after another"),
+    (
+        Some(HistoryFormat::Json),
+        "json",
+        "Objects, in an array or one after another",
+    ),
     (
         Some(HistoryFormat::Etcd),
         "etcd",
@@ -106,8 +133,13 @@ const FORMATS: [(FormatChoice, &str, &str); 5] = [
 fn one_of<T: Copy + Send + Sync>(
     all: &'static [(T, &'static str, &'static str)],
 ) -> impl TypedValueParser<Value = T> {
-    let names = all.iter().map(|(_, name, says)| PossibleValue::new(*name).help(*says));
+    let names = all
+        .iter()
+        .map(|(_, name, says)| PossibleValue::new(*name).help(*says));
     PossibleValuesParser::new(names).try_map(|name| {
-        all.iter().find(|(_, known, _)| *known == name).map(|(value, ..)| *value).ok_or("not one of them")
+        all.iter()
+            .find(|(_, known, _)| *known == name)
+            .map(|(value, ..)| *value)
+            .ok_or("not one of them")
     })
 }

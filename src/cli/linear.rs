@@ -16,7 +16,9 @@ pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     if preset == "-" {
         let help = "name the preset or its file";
-        return Err(format!("error: with --linear standard input has the commands\nhelp: {help}"));
+        return Err(format!(
+            "error: with --linear standard input has the commands\nhelp: {help}"
+        ));
     }
     let (scenario, seed) = load_with_seed(preset, args.seed)?;
     let mut linear = Repl::new(scenario, seed);
@@ -35,6 +37,7 @@ pub(super) fn answer_lines(mut answer: impl FnMut(&str) -> ControlFlow<()> + 'st
         flush();
         next
     };
-    for_each_line(on_line).map_err(|error| format!("error: standard input cannot be read: {error}"))?;
+    for_each_line(on_line)
+        .map_err(|error| format!("error: standard input cannot be read: {error}"))?;
     Ok(0)
 }

@@ -45,7 +45,10 @@ pub(super) fn expand(link: &str) -> Result<(Vec<OsString>, Option<String>), Link
         words.retain(|word| builtin_text(word).is_none());
         words.push(link.to_owned());
     }
-    Ok((words.into_iter().map(OsString::from).collect(), parsed.version.filter(|version| version != VERSION)))
+    Ok((
+        words.into_iter().map(OsString::from).collect(),
+        parsed.version.filter(|version| version != VERSION),
+    ))
 }
 
 impl Args {
@@ -62,7 +65,9 @@ impl Args {
 impl PresentationArgs {
     pub(super) fn version_warning(&self) -> Option<String> {
         let version = self.link_version.as_ref()?;
-        Some(format!("this link is from version {version}, and this is {VERSION}: the run may differ"))
+        Some(format!(
+            "this link is from version {version}, and this is {VERSION}: the run may differ"
+        ))
     }
 }
 
@@ -70,9 +75,18 @@ impl PageArgs {
     /// The page's address from the flag, the environment or the build. Else its file, beside the document with the link.
     pub(super) fn address(&self) -> String {
         let built_in = option_env!("LAGGARD_PAGE").map(str::to_owned);
-        let address = self.page.clone().or_else(|| env::var("LAGGARD_PAGE").ok()).or(built_in);
-        let address = address.as_deref().and_then(|address| address.split('#').next());
-        address.filter(|address| !address.is_empty()).unwrap_or(PAGE_FILE).to_owned()
+        let address = self
+            .page
+            .clone()
+            .or_else(|| env::var("LAGGARD_PAGE").ok())
+            .or(built_in);
+        let address = address
+            .as_deref()
+            .and_then(|address| address.split('#').next());
+        address
+            .filter(|address| !address.is_empty())
+            .unwrap_or(PAGE_FILE)
+            .to_owned()
     }
 
     /// As [`Self::address`], but the file is looked for: in the working directory, and where the build puts it.
@@ -81,12 +95,26 @@ impl PageArgs {
         if address != PAGE_FILE {
             return address;
         }
-        let built = || Some(env::current_exe().ok()?.parent()?.parent()?.join("packages").join("web"));
+        let built = || {
+            Some(
+                env::current_exe()
+                    .ok()?
+                    .parent()?
+                    .parent()?
+                    .join("packages")
+                    .join("web"),
+            )
+        };
         let folders = env::current_dir().ok().into_iter().chain(built());
-        let file = folders.map(|folder| folder.join(PAGE_FILE)).find(|file: &PathBuf| file.is_file());
+        let file = folders
+            .map(|folder| folder.join(PAGE_FILE))
+            .find(|file: &PathBuf| file.is_file());
         file.map_or(address, |file| {
             let path = file.to_string_lossy().replace('\\', "/");
-            format!("file:///{}", utf8_percent_encode(path.trim_start_matches('/'), ESCAPED_IN_PATH))
+            format!(
+                "file:///{}",
+                utf8_percent_encode(path.trim_start_matches('/'), ESCAPED_IN_PATH)
+            )
         })
     }
 }

@@ -17,11 +17,18 @@ const PROGRESS_DELAY: Duration = Duration::from_secs(5);
 
 /// Does `work`, which plays `scenario`. It warns first if the preset asks for much. If the run is slow for any reason, a
 /// person at the terminal also hears that it goes on.
-pub(super) fn with_progress_message<T>(name: &str, scenario: &Scenario, work: impl FnOnce() -> T) -> T {
+pub(super) fn with_progress_message<T>(
+    name: &str,
+    scenario: &Scenario,
+    work: impl FnOnce() -> T,
+) -> T {
     if lab::workload_operations(scenario) > MANY_OPERATIONS {
         let why = format!("its workload asks for more than {MANY_OPERATIONS} operations");
         let help = "give the workload an earlier `stop` or a lower `rate`; Ctrl-C ends the run";
-        let _ = writeln!(io::stderr(), "warning: {name} may take minutes: {why}\nhelp: {help}");
+        let _ = writeln!(
+            io::stderr(),
+            "warning: {name} may take minutes: {why}\nhelp: {help}"
+        );
     }
     if !io::stderr().is_terminal() {
         return work();
@@ -30,7 +37,10 @@ pub(super) fn with_progress_message<T>(name: &str, scenario: &Scenario, work: im
     thread::scope(|scope| {
         scope.spawn(move || {
             if waits.recv_timeout(PROGRESS_DELAY) == Err(mpsc::RecvTimeoutError::Timeout) {
-                let _ = writeln!(io::stderr(), "{name} takes long and goes on; Ctrl-C ends it.");
+                let _ = writeln!(
+                    io::stderr(),
+                    "{name} takes long and goes on; Ctrl-C ends it."
+                );
             }
         });
         let result = work();

@@ -16,8 +16,14 @@ const NAME: &str = "my-lesson.yaml";
 
 pub(super) fn new(name: Option<&str>) -> CliResult {
     let name = name.unwrap_or(NAME);
-    let is_yaml = Path::new(name).extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
-    let name = if is_yaml { name.to_owned() } else { format!("{name}.yaml") };
+    let is_yaml = Path::new(name)
+        .extension()
+        .is_some_and(|ending| ending == "yaml" || ending == "yml");
+    let name = if is_yaml {
+        name.to_owned()
+    } else {
+        format!("{name}.yaml")
+    };
     let path = Path::new(&name);
     write_whole_file(path, &LESSON.replace(NAME, &name), WriteMode::New).map_err(|error| {
         match error.kind() {
@@ -26,6 +32,11 @@ pub(super) fn new(name: Option<&str>) -> CliResult {
         }
     })?;
     let typed = shell_quote(&name);
-    print(&format!("{name} is a whole lesson: watch it, then make it yours\n"));
-    write_output(&format!("  laggard {typed}\n  laggard check {typed}\n"), None)
+    print(&format!(
+        "{name} is a whole lesson: watch it, then make it yours\n"
+    ));
+    write_output(
+        &format!("  laggard {typed}\n  laggard check {typed}\n"),
+        None,
+    )
 }

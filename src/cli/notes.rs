@@ -16,11 +16,15 @@ use super::{
 pub(super) fn notes(look: &AppearanceArgs) -> CliResult {
     if !io::stdout().is_terminal() {
         let page = NotesPage::current();
-        let page = page.ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
+        let page = page
+            .ok_or("error: no lesson was ever opened here\n`laggard lesson` begins the course")?;
         return write_output(&page.text(), None);
     }
     let appearance = resolve_appearance(look)?;
-    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
+    let mut guard =
+        TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let look = (appearance.theme, appearance.glyphs);
-    Ok(run_screen(async move { speaker_screen::run(&mut guard, look, appearance.backdrop).await }))
+    Ok(run_screen(async move {
+        speaker_screen::run(&mut guard, look, appearance.backdrop).await
+    }))
 }

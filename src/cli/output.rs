@@ -54,7 +54,10 @@ fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
         if error.kind() == io::ErrorKind::BrokenPipe {
             std::process::exit(0);
         }
-        let _ = writeln!(io::stderr(), "error: standard output could not be written: {error}");
+        let _ = writeln!(
+            io::stderr(),
+            "error: standard output could not be written: {error}"
+        );
         std::process::exit(FAILED_WRITE_STATUS.load(Ordering::Relaxed).into());
     }
 }
@@ -63,7 +66,8 @@ fn write_or_exit(write: impl FnOnce(&mut BufWriter<Stdout>) -> io::Result<()>) {
 pub(super) fn write_output(text: &str, file: Option<&Path>) -> CliResult {
     match file {
         Some(path) => {
-            write_whole_file(path, text, WriteMode::Replace).map_err(|why| file_error(path, &why))?;
+            write_whole_file(path, text, WriteMode::Replace)
+                .map_err(|why| file_error(path, &why))?;
         }
         None => print(text),
     }
@@ -85,17 +89,28 @@ pub(super) fn failure(error: &io::Error) -> u8 {
 
 /// Says why a file was not written.
 pub(super) fn file_error(path: &Path, error: &io::Error) -> String {
-    format!("error: {} cannot be written: {}", quoted(&path.to_string_lossy()), describe_io_error(error))
+    format!(
+        "error: {} cannot be written: {}",
+        quoted(&path.to_string_lossy()),
+        describe_io_error(error)
+    )
 }
 
 /// Says that a file is in the way.
 pub(super) fn exists_error(path: &Path, help: &str) -> String {
-    format!("error: there is a file {} already\nhelp: {help}", quoted(&path.to_string_lossy()))
+    format!(
+        "error: there is a file {} already\nhelp: {help}",
+        quoted(&path.to_string_lossy())
+    )
 }
 
 /// The errors of a document, in colours if standard error may have them.
 pub(super) fn document_error(problems: &DocumentErrors) -> String {
     let is_coloured =
         io::stderr().is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|it| it.is_empty());
-    problems.render(if is_coloured { RenderStyle::Styled } else { RenderStyle::Plain })
+    problems.render(if is_coloured {
+        RenderStyle::Styled
+    } else {
+        RenderStyle::Plain
+    })
 }

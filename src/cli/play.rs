@@ -12,7 +12,9 @@ use super::{
 };
 use crate::{
     classroom::participants::Classroom,
-    lab::game::{GameChoice, GameSession, NamedLevel, builtin_level, builtin_level_names, solution_text},
+    lab::game::{
+        GameChoice, GameSession, NamedLevel, builtin_level, builtin_level_names, solution_text,
+    },
     scenario::{
         Scenario, builtin_text,
         problem::{nearest, quoted},
@@ -23,34 +25,53 @@ use crate::{
 };
 
 pub(super) fn play(args: &PlayArgs) -> CliResult {
-    let mut levels: Vec<NamedLevel> =
-        args.levels.iter().map(|it| find_level(it)).collect::<CliResult<_>>()?;
+    let mut levels: Vec<NamedLevel> = args
+        .levels
+        .iter()
+        .map(|it| find_level(it))
+        .collect::<CliResult<_>>()?;
     let mut first = (!levels.is_empty()).then_some(0);
     // One built-in level is a start within the game; several are a game of their own.
-    let builtin = builtin_level_names().position(|name| matches!(&levels[..], [one] if one.name == name));
+    let builtin =
+        builtin_level_names().position(|name| matches!(&levels[..], [one] if one.name == name));
     if levels.is_empty() || builtin.is_some() && !args.solve {
-        (levels, first) = (builtin_level_names().filter_map(builtin_level).collect(), builtin);
+        (levels, first) = (
+            builtin_level_names().filter_map(builtin_level).collect(),
+            builtin,
+        );
     }
     if args.solve {
-        let texts: Vec<String> = levels.iter().filter_map(|level| solution_text(&level.scenario)).collect();
+        let texts: Vec<String> = levels
+            .iter()
+            .filter_map(|level| solution_text(&level.scenario))
+            .collect();
         return write_output(&texts.join("\n"), None);
     }
     let (file, progress) = ProgressFile::of_user();
     let mut session = GameSession::new(levels, progress);
     session.choose(first.map_or(GameChoice::Levels, GameChoice::Level));
-    if args.linear { play_by_lines(session, file) } else { open_screen(session, file, args) }
+    if args.linear {
+        play_by_lines(session, file)
+    } else {
+        open_screen(session, file, args)
+    }
 }
 
 fn find_level(argument: &str) -> CliResult<NamedLevel> {
-    let numbered =
-        argument.parse::<usize>().ok().and_then(|number| builtin_level_names().nth(number.checked_sub(1)?));
+    let numbered = argument
+        .parse::<usize>()
+        .ok()
+        .and_then(|number| builtin_level_names().nth(number.checked_sub(1)?));
     if let Some(level) = builtin_level(numbered.unwrap_or(argument)) {
         return Ok(level);
     }
     // No built-in preset is a level, and some have names like one.
     if is_name(argument) || builtin_text(argument).is_some() {
         let names: Vec<&str> = builtin_level_names().collect();
-        let containing = names.iter().copied().find(|name| argument.len() > 2 && name.contains(argument));
+        let containing = names
+            .iter()
+            .copied()
+            .find(|name| argument.len() > 2 && name.contains(argument));
         let near = containing.or_else(|| nearest(argument, builtin_level_names()));
         return Err(unknown_name_error("level", argument, near, &names));
     }
@@ -61,19 +82,30 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
         } else {
             "a level has a `play` section with `allow`: docs/play.md"
         };
-        return Err(format!("error: {} is no level\nhelp: {help}", quoted(argument)));
+        return Err(format!(
+            "error: {} is no level\nhelp: {help}",
+            quoted(argument)
+        ));
     }
-    Ok(NamedLevel { name: format!("file: {}", scenario.title), scenario })
+    Ok(NamedLevel {
+        name: format!("file: {}", scenario.title),
+        scenario,
+    })
 }
 
 fn play_by_lines(mut session: GameSession, mut file: ProgressFile) -> CliResult {
     print(&game::page_text(&session.page(), 0));
-    answer_lines(move |line| game::on_line(&mut session, &mut file, line).map_continue(|text| print(&text)))
+    answer_lines(move |line| {
+        game::on_line(&mut session, &mut file, line).map_continue(|text| print(&text))
+    })
 }
 
 fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> CliResult {
     let appearance = resolve_appearance(&args.appearance)?;
-    let class = args.class.map(|address| open_class(address, args.code.as_deref())).transpose()?;
+    let class = args
+        .class
+        .map(|address| open_class(address, args.code.as_deref()))
+        .transpose()?;
     flush();
     let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| match error {
         EnterError::NoTerminal => {
@@ -84,15 +116,30 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
     let motion = args.motion.unwrap_or(appearance.options.motion);
     let screen = Box::new(GameScreen::new(session, file, motion, class));
     let look = (appearance.theme, appearance.glyphs);
-    Ok(run_screen(async move { Box::pin(game::run(&mut guard, *screen, look, appearance.backdrop)).await }))
+    Ok(run_screen(async move {
+        Box::pin(game::run(&mut guard, *screen, look, appearance.backdrop)).await
+    }))
 }
 
 /// Phones only vote. The server needs a cluster, so it gets an empty one that has nothing to do with the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
     let (listener, server) = serve::listen(address, code, &[])?;
     let (room, server) = (Arc::<Classroom>::default(), Arc::new(server));
-    let empty = Arc::new(Scenario { title: "You are the network".into(), ..Scenario::with_replicas(1) });
-    spawn_server(empty, PLACEHOLDER_OPTIONS, None, (listener, Arc::clone(&server)), Arc::clone(&room))
-        .map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
-    Ok(GameClass { room, server, shown_address: Some(0) })
+    let empty = Arc::new(Scenario {
+        title: "You are the network".into(),
+        ..Scenario::with_replicas(1)
+    });
+    spawn_server(
+        empty,
+        PLACEHOLDER_OPTIONS,
+        None,
+        (listener, Arc::clone(&server)),
+        Arc::clone(&room),
+    )
+    .map_err(|error| format!("error: the server for the class cannot start: {error}"))?;
+    Ok(GameClass {
+        room,
+        server,
+        shown_address: Some(0),
+    })
 }

@@ -6,7 +6,6 @@ use super::appearance_args::AppearanceArgs;
 use crate::tui::ui::Motion;
 
 #[derive(Debug, clap::Args)]
-#[expect(clippy::struct_excessive_bools, reason = "flags of a command line")]
 pub(super) struct PlayArgs {
     /// Where to begin, by its name (razorpay-2019) or number; or several levels, or files of your own, in the order wanted
     /// [default: the list of all levels]

@@ -27,9 +27,17 @@ pub(super) fn background_pattern(event: &EventKind, text: &str) -> Option<String
         EventKind::Dropped { .. } => Some(text.to_owned()),
         EventKind::Replication {
             news:
-                AgreedDown { .. } | Authorised { .. } | NoCandidate { .. } | Saved { .. } | StartedElection { .. },
+                AgreedDown { .. }
+                | Authorised { .. }
+                | NoCandidate { .. }
+                | Saved { .. }
+                | StartedElection { .. },
             ..
-        } => Some(text.split(' ').filter(|word| word.parse::<u64>().is_err()).collect()),
+        } => Some(
+            text.split(' ')
+                .filter(|word| word.parse::<u64>().is_err())
+                .collect(),
+        ),
         _ => None,
     }
 }
@@ -48,7 +56,11 @@ pub(super) fn fold_repetitions(lines: &[RunLine]) -> Vec<String> {
             if index == same[0] || repetitions < MIN_REPETITIONS {
                 folded.push(line.text.clone());
             } else if index == same[repetitions] {
-                folded.push(summary_text(&line.text, repetitions, stretch[same[0]].at.at));
+                folded.push(summary_text(
+                    &line.text,
+                    repetitions,
+                    stretch[same[0]].at.at,
+                ));
             }
         }
     }

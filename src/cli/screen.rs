@@ -38,7 +38,12 @@ pub(super) const DEFAULT_PRESET: &str = "favorite-color";
 pub(super) fn run(args: &ScreenArgs) -> CliResult {
     let preset = args.preset.as_deref().unwrap_or(DEFAULT_PRESET);
     let course = lesson_names().collect();
-    let options = LaunchOptions { preset, seed: args.seed.map(Seed), course, bookmark: None };
+    let options = LaunchOptions {
+        preset,
+        seed: args.seed.map(Seed),
+        course,
+        bookmark: None,
+    };
     open_screen(options, &args.presentation)
 }
 
@@ -58,7 +63,12 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
     let bookmark = Bookmark::read().filter(|_| wanted.is_empty());
     if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
         let (preset, course) = (DEFAULT_PRESET, left.course.clone());
-        let options = LaunchOptions { preset, seed: None, course, bookmark: Some(left) };
+        let options = LaunchOptions {
+            preset,
+            seed: None,
+            course,
+            bookmark: Some(left),
+        };
         return open_screen(options, presentation);
     }
     let mut course = Vec::new();
@@ -77,23 +87,44 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
     let first = course.first().unwrap_or(&all[0]).clone();
     // One lesson is a start within the course; several are a course of their own.
     let course = if course.len() > 1 { course } else { all };
-    open_screen(LaunchOptions { preset: &first, seed: None, course, bookmark: None }, presentation)
+    open_screen(
+        LaunchOptions {
+            preset: &first,
+            seed: None,
+            course,
+            bookmark: None,
+        },
+        presentation,
+    )
 }
 
 fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult {
-    let LaunchOptions { preset, seed, course, bookmark } = options;
+    let LaunchOptions {
+        preset,
+        seed,
+        course,
+        bookmark,
+    } = options;
     let appearance = resolve_appearance(&args.appearance)?;
     // Reads a preset on standard input before the screen takes the terminal.
     let scenario = load(preset)?;
-    let watcher = args.watch.then(|| watch::watcher(preset, &course, seed)).transpose()?;
+    let watcher = args
+        .watch
+        .then(|| watch::watcher(preset, &course, seed))
+        .transpose()?;
     let seed = seed.unwrap_or(scenario.seed);
     let listen = |address| serve::listen(address, args.code.as_deref(), &args.host);
-    let served = args.serve.map(listen).transpose()?.map(|(listener, served)| (listener, Arc::new(served)));
+    let served = args
+        .serve
+        .map(listen)
+        .transpose()?
+        .map(|(listener, served)| (listener, Arc::new(served)));
     if let Some((_, served)) = served.as_ref().filter(|(_, served)| served.codes.is_some()) {
         print(&format!("{}\n", super::admin_code::startup_text(served)));
         flush();
     }
-    let mut guard = TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
+    let mut guard =
+        TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
     let modes = UiOptions {
         big: args.big.unwrap_or(appearance.options.big),
         remote: args.remote.unwrap_or(appearance.options.remote),
@@ -104,22 +135,38 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         page: args.page.local_address(),
         ..appearance.options
     };
-    let ui = Ui::new(appearance.theme, appearance.glyphs).with_options(modes).with_preset(preset);
+    let ui = Ui::new(appearance.theme, appearance.glyphs)
+        .with_options(modes)
+        .with_preset(preset);
     let mut ui = bookmark.iter().fold(ui, Ui::with_lesson_menu);
     if watcher.is_some() {
         ui.status.show("each save of the file plays it again");
     }
     if let Some((_, served)) = &served {
-        let who = if served.codes.is_some() { "phones and programs" } else { "programs" };
-        ui.status.show(format!("{who} take part at {}", served.join_url(0)));
+        let who = if served.codes.is_some() {
+            "phones and programs"
+        } else {
+            "programs"
+        };
+        ui.status
+            .show(format!("{who} take part at {}", served.join_url(0)));
     }
-    args.version_warning().into_iter().for_each(|warning| ui.status.warn(warning));
+    args.version_warning()
+        .into_iter()
+        .for_each(|warning| ui.status.warn(warning));
     let opens_at_end = RunLink::is_link(preset) && scenario.is_saved_session();
     let is_challenge = scenario.allowed_actions.is_some();
     // A pause at the first stale read is for people who begin a run; programs would only meet a stopped clock.
-    let first_stale_read =
-        if served.is_some() || opens_at_end { StaleReadAction::Ignore } else { StaleReadAction::Invite };
-    let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
+    let first_stale_read = if served.is_some() || opens_at_end {
+        StaleReadAction::Ignore
+    } else {
+        StaleReadAction::Invite
+    };
+    let start = LaboratoryOptions {
+        seed,
+        first_stale_read,
+        clock: ClockState::Running,
+    };
     let screen = async move {
         let (folder, class) = (JournalFolder::of_user(), Arc::clone(&ui.class));
         let handle = match served {
@@ -158,15 +205,30 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
     let saved = config::load(|name| std::env::var_os(name))?;
     let variable = |name: &str| std::env::var(name).ok();
     let theme = flags.theme.or(saved.get("theme"));
-    let chosen = theme.and_then(ThemeArg::kind).or_else(|| ThemeKind::detect(variable));
-    let backdrop =
-        if chosen.is_some() { BackgroundQuery::Known } else { BackgroundQuery::of_terminal(variable) };
+    let chosen = theme
+        .and_then(ThemeArg::kind)
+        .or_else(|| ThemeKind::detect(variable));
+    let backdrop = if chosen.is_some() {
+        BackgroundQuery::Known
+    } else {
+        BackgroundQuery::of_terminal(variable)
+    };
     let kind = chosen.unwrap_or(ThemeKind::Dark);
     let color = flags.color.or(saved.get("color"));
-    let depth = color.and_then(ColorArg::depth).unwrap_or_else(|| ColourDepth::detect(variable));
-    let glyphs = flags.glyphs.or(saved.get("glyphs")).unwrap_or(GlyphChoice::Auto).resolve(variable);
+    let depth = color
+        .and_then(ColorArg::depth)
+        .unwrap_or_else(|| ColourDepth::detect(variable));
+    let glyphs = flags
+        .glyphs
+        .or(saved.get("glyphs"))
+        .unwrap_or(GlyphChoice::Auto)
+        .resolve(variable);
     let is_mouse_off = flags.no_mouse || flags.mouse.or(saved.get("mouse")) == Some(Toggle::Off);
-    let mouse = if is_mouse_off { MouseCapture::Off } else { MouseCapture::On };
+    let mouse = if is_mouse_off {
+        MouseCapture::Off
+    } else {
+        MouseCapture::On
+    };
     let options = UiOptions {
         big: saved.get("big").unwrap_or_default(),
         remote: saved.get("remote").unwrap_or_default(),
@@ -175,5 +237,11 @@ pub(super) fn resolve_appearance(flags: &AppearanceArgs) -> CliResult<Appearance
         cast: saved.get("cast").unwrap_or_default(),
         ..UiOptions::default()
     };
-    Ok(Appearance { theme: Theme::new(kind, depth), backdrop, glyphs, mouse, options })
+    Ok(Appearance {
+        theme: Theme::new(kind, depth),
+        backdrop,
+        glyphs,
+        mouse,
+        options,
+    })
 }

@@ -50,32 +50,61 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     crate::system::survive_file_size_limit();
     let folder = JournalFolder::of_user();
     let (scenario, resumed) = find_run(args, folder.as_ref())?;
-    let earlier: Option<ServerState> = resumed.as_ref().and_then(|(run, _)| run.state(StatePart::Server));
-    let address = args.address.or(earlier.as_ref().map(|earlier| earlier.address));
+    let earlier: Option<ServerState> = resumed
+        .as_ref()
+        .and_then(|(run, _)| run.state(StatePart::Server));
+    let address = args
+        .address
+        .or(earlier.as_ref().map(|earlier| earlier.address));
     let address = address.map_or_else(|| serve::parse_address(""), Ok)?;
     let (listener, mut server) = serve::listen(address, args.code.as_deref(), &args.host)?;
-    server.clock = if args.when_asked { ClockMode::OnRequest } else { ClockMode::WallClock };
-    if let (Some(codes), Some(old)) = (&mut server.codes, earlier.and_then(|earlier| earlier.codes)) {
-        *codes = AccessCodes { join: args.code.clone().unwrap_or(old.join), ..old };
+    server.clock = if args.when_asked {
+        ClockMode::OnRequest
+    } else {
+        ClockMode::WallClock
+    };
+    if let (Some(codes), Some(old)) = (&mut server.codes, earlier.and_then(|earlier| earlier.codes))
+    {
+        *codes = AccessCodes {
+            join: args.code.clone().unwrap_or(old.join),
+            ..old
+        };
     }
-    let clock = if args.when_asked { ClockState::Stopped } else { ClockState::Running };
-    let (seed, first_stale_read) = (args.seed.map_or(scenario.seed, Seed), StaleReadAction::Ignore);
+    let clock = if args.when_asked {
+        ClockState::Stopped
+    } else {
+        ClockState::Running
+    };
+    let (seed, first_stale_read) = (
+        args.seed.map_or(scenario.seed, Seed),
+        StaleReadAction::Ignore,
+    );
     let class = Arc::<Classroom>::default();
     let journal = JournalWriter::new(folder, Arc::clone(&class));
     let server = Arc::new(server);
     let port = (listener, Arc::clone(&server));
     let serving = async {
-        let start = LaboratoryOptions { seed, first_stale_read, clock };
+        let start = LaboratoryOptions {
+            seed,
+            first_stale_read,
+            clock,
+        };
         let handle = spawn_cluster(Arc::clone(&scenario), start, journal, &port)?;
         if let Some(session) = resumed {
             resume(&handle, session, &server).await;
         }
-        print(&format!("{}: {}\n", scenario.title, super::admin_code::startup_text(&server)));
+        print(&format!(
+            "{}: {}\n",
+            scenario.title,
+            super::admin_code::startup_text(&server)
+        ));
         flush();
         tokio::spawn(print_journal_failures(handle.clone()));
         serve::run(port, handle, class).await
     };
-    Ok(runtime().and_then(|network| network.block_on(serving)).map_or_else(|error| failure(&error), |()| 0))
+    Ok(runtime()
+        .and_then(|network| network.block_on(serving))
+        .map_or_else(|error| failure(&error), |()| 0))
 }
 
 /// The preset, and with `--resume` its last session.
@@ -83,11 +112,18 @@ fn find_run(
     args: &ServeArgs,
     folder: Option<&JournalFolder>,
 ) -> CliResult<(Arc<Scenario>, Option<ResumedSession>)> {
-    let named = args.preset.as_ref().map(|preset| load(preset)).transpose()?;
+    let named = args
+        .preset
+        .as_ref()
+        .map(|preset| load(preset))
+        .transpose()?;
     let text = named.as_ref().map(|scenario| &*scenario.text);
-    let Some(session) = folder.filter(|_| args.resume).and_then(|folder| folder.last_session(text)) else {
-        let named =
-            named.ok_or("error: there is no session to resume\nhelp: begin one: laggard serve PRESET")?;
+    let Some(session) = folder
+        .filter(|_| args.resume)
+        .and_then(|folder| folder.last_session(text))
+    else {
+        let named = named
+            .ok_or("error: there is no session to resume\nhelp: begin one: laggard serve PRESET")?;
         if args.resume {
             print_error("note: this preset has no session to resume, so a new one begins");
         }
@@ -95,19 +131,27 @@ fn find_run(
     };
     let (run, file) = session.open().map_err(|why| {
         let help = "leave out --resume to begin a new session";
-        format!("error: {} cannot be resumed: {why}\nhelp: {help}", session.path.display())
+        format!(
+            "error: {} cannot be resumed: {why}\nhelp: {help}",
+            session.path.display()
+        )
     })?;
     Ok((Arc::clone(&run.scenario), Some((Arc::new(run), file))))
 }
 
 /// Returns when the session is back. Requests wait at the port meanwhile.
 async fn resume(handle: &ActorHandle, (run, file): ResumedSession, server: &ServerInfo) {
-    run.damage_warning().into_iter().for_each(|warning| print_error(&format!("warning: {warning}")));
+    run.damage_warning()
+        .into_iter()
+        .for_each(|warning| print_error(&format!("warning: {warning}")));
     handle.resume(Arc::clone(&run), file);
     let mut snapshots = handle.snapshots.clone();
-    let back =
-        snapshots.wait_for(|it| Arc::ptr_eq(&it.scenario, &run.scenario) && it.notification.number > 0);
-    let message = back.await.ok().and_then(|snapshot| snapshot.notification.message.clone());
+    let back = snapshots
+        .wait_for(|it| Arc::ptr_eq(&it.scenario, &run.scenario) && it.notification.number > 0);
+    let message = back
+        .await
+        .ok()
+        .and_then(|snapshot| snapshot.notification.message.clone());
     if let Some(why) = message
         && why.is_error()
     {
@@ -137,9 +181,16 @@ pub(super) fn spawn_server(
     port: OpenPort,
     class: Arc<Classroom>,
 ) -> io::Result<ActorHandle> {
-    let handle = spawn_cluster(scenario, start, JournalWriter::new(folder, Arc::clone(&class)), &port)?;
+    let handle = spawn_cluster(
+        scenario,
+        start,
+        JournalWriter::new(folder, Arc::clone(&class)),
+        &port,
+    )?;
     let (answers, network) = (serve::run(port, handle.clone(), class), runtime()?);
-    thread::Builder::new().name("network".into()).spawn(move || network.block_on(answers))?;
+    thread::Builder::new()
+        .name("network".into())
+        .spawn(move || network.block_on(answers))?;
     Ok(handle)
 }
 
@@ -150,7 +201,10 @@ fn spawn_cluster(
     journal: JournalWriter,
     (listener, server): &OpenPort,
 ) -> io::Result<ActorHandle> {
-    let state = ServerState { address: listener.local_addr()?, codes: server.codes.clone() };
+    let state = ServerState {
+        address: listener.local_addr()?,
+        codes: server.codes.clone(),
+    };
     let (started, handle) = std::sync::mpsc::channel();
     let run = move || {
         let cluster = runtime()?;
@@ -161,9 +215,17 @@ fn spawn_cluster(
         cluster.block_on(task).map_err(io::Error::other)
     };
     let thread = thread::Builder::new().name("cluster".into()).spawn(run)?;
-    handle.recv().map_err(|ended| thread.join().ok().and_then(Result::err).unwrap_or(io::Error::other(ended)))
+    handle.recv().map_err(|ended| {
+        thread
+            .join()
+            .ok()
+            .and_then(Result::err)
+            .unwrap_or(io::Error::other(ended))
+    })
 }
 
 pub(super) fn runtime() -> io::Result<tokio::runtime::Runtime> {
-    tokio::runtime::Builder::new_current_thread().enable_all().build()
+    tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()
 }

@@ -81,7 +81,9 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
 ];
 
 fn choice_names<W: ValueEnum>() -> Vec<String> {
-    let values = W::value_variants().iter().filter_map(ValueEnum::to_possible_value);
+    let values = W::value_variants()
+        .iter()
+        .filter_map(ValueEnum::to_possible_value);
     values.map(|value| value.get_name().to_owned()).collect()
 }
 
@@ -97,10 +99,18 @@ impl ScreenConfig {
 
     /// Changes one setting; false if it does not know the word.
     pub(super) fn set(&mut self, key: &str, word: &str) -> bool {
-        let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else { return false };
+        let Some(setting) = SETTINGS.iter().find(|setting| setting.key == key) else {
+            return false;
+        };
         let choices = (setting.choices)();
-        let word = if choices == choice_names::<Toggle>() { toggle_word(word) } else { word };
-        let Some(choice) = choices.into_iter().find(|choice| choice == word) else { return false };
+        let word = if choices == choice_names::<Toggle>() {
+            toggle_word(word)
+        } else {
+            word
+        };
+        let Some(choice) = choices.into_iter().find(|choice| choice == word) else {
+            return false;
+        };
         self.0.insert(setting.key, choice);
         true
     }
@@ -135,9 +145,17 @@ pub(super) fn variable_name(key: &str) -> String {
 pub fn settings_table() -> String {
     let mut table = String::from("| key | words | default | what |\n|---|---|---|---|\n");
     for setting in &SETTINGS {
-        let words = (setting.choices)().iter().map(|word| format!("`{word}`")).collect::<Vec<_>>().join(" ");
+        let words = (setting.choices)()
+            .iter()
+            .map(|word| format!("`{word}`"))
+            .collect::<Vec<_>>()
+            .join(" ");
         // Writing to a String cannot fail.
-        let _ = writeln!(table, "| `{}` | {words} | `{}` | {} |", setting.key, setting.default, setting.doc);
+        let _ = writeln!(
+            table,
+            "| `{}` | {words} | `{}` | {} |",
+            setting.key, setting.default, setting.doc
+        );
     }
     table
 }
@@ -154,7 +172,11 @@ mod tests {
                 assert!(config.set(setting.key, &word), "{}: {word}", setting.key);
                 assert_ne!(config, ScreenConfig::default(), "{}: {word}", setting.key);
             }
-            assert!((setting.choices)().contains(&setting.default.to_owned()), "{}", setting.key);
+            assert!(
+                (setting.choices)().contains(&setting.default.to_owned()),
+                "{}",
+                setting.key
+            );
             let mut config = ScreenConfig::default();
             assert!(!config.set(setting.key, "sideways") && config == ScreenConfig::default());
         }
@@ -169,8 +191,14 @@ mod tests {
             assert!(below.set(setting.key, (setting.choices)().last().expect("a word")));
         }
         let both = above.or(below.clone());
-        assert_eq!((both.get("theme"), both.get("big")), (Some(ThemeArg::Light), Some(Toggle::Off)));
-        assert_eq!((both.get("color"), both.get("motion")), (Some(ColorArg::Truecolor), Some(Motion::Off)));
+        assert_eq!(
+            (both.get("theme"), both.get("big")),
+            (Some(ThemeArg::Light), Some(Toggle::Off))
+        );
+        assert_eq!(
+            (both.get("color"), both.get("motion")),
+            (Some(ColorArg::Truecolor), Some(Motion::Off))
+        );
         assert_eq!(ScreenConfig::default().or(below.clone()), below);
     }
 }

@@ -91,6 +91,9 @@ fn share(text: &str) -> Result<Probability, String> {
 
 /// No number of trials shows that something is certain.
 fn chance(text: &str) -> Result<Probability, String> {
-    let is_open = |chance: &Probability| ![Probability::NEVER, Probability::ALWAYS].contains(chance);
-    Some(share(text)?).filter(is_open).ok_or_else(|| "a chance lies above 0% and below 100%".into())
+    let is_open =
+        |chance: &Probability| ![Probability::NEVER, Probability::ALWAYS].contains(chance);
+    Some(share(text)?)
+        .filter(is_open)
+        .ok_or_else(|| "a chance lies above 0% and below 100%".into())
 }

@@ -56,7 +56,11 @@ impl RangedFigure {
     fn of(readings: &[QuorumHistograms], figure: impl Fn(&QuorumHistograms) -> f64) -> Self {
         let all: Vec<f64> = readings.iter().map(figure).collect();
         let extreme = |pick: fn(f64, f64) -> f64| all.iter().copied().fold(all[0], pick);
-        Self { value: all[0], low: extreme(f64::min), high: extreme(f64::max) }
+        Self {
+            value: all[0],
+            low: extreme(f64::min),
+            high: extreme(f64::max),
+        }
     }
 
     fn fresh(readings: &[QuorumHistograms], wait: SimDuration) -> Self {
@@ -69,13 +73,19 @@ impl RangedFigure {
         of: fn(&QuorumHistograms) -> &DurationHistogram,
         share: Probability,
     ) -> Self {
-        Self::of(readings, |reading| of(reading).quantile(share).as_nanos_f64() / 1e6)
+        Self::of(readings, |reading| {
+            of(reading).quantile(share).as_nanos_f64() / 1e6
+        })
     }
 
     /// One figure if both ends read alike.
     fn range(self, write: fn(f64) -> String) -> String {
         let (low, high) = (write(self.low), write(self.high));
-        if low == high { low } else { format!("{}..{high}", low.trim_end_matches('%')) }
+        if low == high {
+            low
+        } else {
+            format!("{}..{high}", low.trim_end_matches('%'))
+        }
     }
 }
 
@@ -95,7 +105,11 @@ impl QuorumRow {
 
 impl StalenessReport {
     pub(super) fn to_text(&self) -> String {
-        let mut lines: Vec<String> = self.sources.iter().flat_map(|source| wrap(source)).collect();
+        let mut lines: Vec<String> = self
+            .sources
+            .iter()
+            .flat_map(|source| wrap(source))
+            .collect();
         let after = self.fresh_after();
         let when = if after.value > 0.0 {
             format!("{} after the write", duration(after.value))
@@ -103,15 +117,38 @@ impl StalenessReport {
             "at once".into()
         };
         lines.push(String::new());
-        lines.push(format!("N = {}, {}; {} trials", self.replicas, self.levels, group_digits(self.trials)));
-        lines.push(format!("In the model, at least {} of reads are fresh {when}.", self.chance));
+        lines.push(format!(
+            "N = {}, {}; {} trials",
+            self.replicas,
+            self.levels,
+            group_digits(self.trials)
+        ));
+        lines.push(format!(
+            "In the model, at least {} of reads are fresh {when}.",
+            self.chance
+        ));
         let range = after.range(duration);
-        lines.extend((after.low < after.high).then(|| format!("The range of that time is {range}.")));
-        for part in [self.freshness_table(), self.quorum_table(), self.versions_table()] {
+        lines.extend(
+            (after.low < after.high).then(|| format!("The range of that time is {range}.")),
+        );
+        for part in [
+            self.freshness_table(),
+            self.quorum_table(),
+            self.versions_table(),
+        ] {
             lines.extend((!part.is_empty()).then(String::new).into_iter().chain(part));
         }
-        let notes: Vec<String> = self.all_notes().iter().flat_map(|note| wrap(note)).collect();
-        lines.extend((!notes.is_empty()).then(String::new).into_iter().chain(notes));
+        let notes: Vec<String> = self
+            .all_notes()
+            .iter()
+            .flat_map(|note| wrap(note))
+            .collect();
+        lines.extend(
+            (!notes.is_empty())
+                .then(String::new)
+                .into_iter()
+                .chain(notes),
+        );
         lines.join("\n") + "\n"
     }
 
@@ -123,43 +160,74 @@ impl StalenessReport {
         let (trials, chance) = (u64::from(self.trials), self.chance);
         let is_rough = trials * u64::from(1_000_000 - chance.per_million()) < 100 * 1_000_000;
         let rough = format!("Fewer than 100 trials lie beyond {chance}, so those times are rough.");
-        self.notes.iter().cloned().chain(is_rough.then_some(rough)).collect()
+        self.notes
+            .iter()
+            .cloned()
+            .chain(is_rough.then_some(rough))
+            .collect()
     }
 
     fn freshness_table(&self) -> Vec<String> {
         let is_ranged = self.readings.len() > 1;
-        let mut header =
-            vec!["read after", if self.simulated.is_empty() { "fresh" } else { "fresh in the model" }];
+        let mut header = vec![
+            "read after",
+            if self.simulated.is_empty() {
+                "fresh"
+            } else {
+                "fresh in the model"
+            },
+        ];
         header.extend(is_ranged.then_some("range"));
-        header.extend(self.simulated.first().iter().flat_map(|_| ["in the simulation", "failed"]));
+        header.extend(
+            self.simulated
+                .first()
+                .iter()
+                .flat_map(|_| ["in the simulation", "failed"]),
+        );
         let mut rows = vec![header.into_iter().map(String::from).collect()];
         for (index, wait) in self.waits.iter().enumerate() {
             let fresh = RangedFigure::fresh(&self.readings, *wait);
             let mut row = vec![wait.to_string(), percent(fresh.value)];
             row.extend(is_ranged.then(|| fresh.range(percent)));
             if let Some(counts) = self.simulated.get(index) {
-                let failed =
-                    f64::from(counts.failed) / f64::from(counts.fresh + counts.stale + counts.failed);
+                let failed = f64::from(counts.failed)
+                    / f64::from(counts.fresh + counts.stale + counts.failed);
                 row.push(simulated_share(counts).map_or_else(|| "-".into(), percent));
-                row.push(if counts.too_long > 0 { "-".into() } else { percent(failed) });
+                row.push(if counts.too_long > 0 {
+                    "-".into()
+                } else {
+                    percent(failed)
+                });
                 row.extend(self.differs(fresh.value, counts).then(|| "differs".into()));
             }
             rows.push(row);
         }
         let mut lines = align(&rows);
-        let runs = self.simulated.iter().map(|it| it.fresh + it.stale + it.failed + it.too_long).max();
+        let runs = self
+            .simulated
+            .iter()
+            .map(|it| it.fresh + it.stale + it.failed + it.too_long)
+            .max();
         lines.extend(runs.map(|runs| {
-            format!("{} runs; the simulation's share is of the reads that got an answer.", group_digits(runs))
+            format!(
+                "{} runs; the simulation's share is of the reads that got an answer.",
+                group_digits(runs)
+            )
         }));
         if self.simulated.iter().any(|counts| counts.too_long > 0) {
-            lines.push("At some times the simulation gave up: it had too many events to play.".into());
+            lines.push(
+                "At some times the simulation gave up: it had too many events to play.".into(),
+            );
         }
         lines
     }
 
     /// True if chance hardly explains the distance between the model's share and the simulation's.
     fn differs(&self, model: f64, counts: &ProbeCounts) -> bool {
-        let (runs, trials) = (f64::from(counts.fresh + counts.stale), f64::from(self.trials));
+        let (runs, trials) = (
+            f64::from(counts.fresh + counts.stale),
+            f64::from(self.trials),
+        );
         simulated_share(counts).is_some_and(|simulated| {
             let pooled = (model * trials + simulated * runs) / (trials + runs);
             let error = (pooled * (1.0 - pooled) * (1.0 / runs + 1.0 / trials)).sqrt();
@@ -169,16 +237,34 @@ impl StalenessReport {
 
     /// Leaves out the medians where ranges need their room.
     fn quorum_table(&self) -> Vec<String> {
-        let (chance, tail) = (self.chance.to_string(), format!("p{}", self.chance).replace('%', ""));
+        let (chance, tail) = (
+            self.chance.to_string(),
+            format!("p{}", self.chance).replace('%', ""),
+        );
         let mut rows: Vec<Vec<String>> = [
-            ["", "", "fresh", &format!("{chance} fresh"), "read", "read", "write", "write"],
-            ["R", "W", "at once", "after", "median", &tail, "median", &tail],
+            [
+                "",
+                "",
+                "fresh",
+                &format!("{chance} fresh"),
+                "read",
+                "read",
+                "write",
+                "write",
+            ],
+            [
+                "R", "W", "at once", "after", "median", &tail, "median", &tail,
+            ],
         ]
         .map(|row| row.map(String::from).into())
         .into();
         for row in &self.rows {
             let fresh = RangedFigure::fresh(&row.readings, SimDuration::ZERO).range(percent);
-            let start = [row.sizes.read.to_string(), row.sizes.write.to_string(), fresh];
+            let start = [
+                row.sizes.read.to_string(),
+                row.sizes.write.to_string(),
+                fresh,
+            ];
             let times = row.times(self.chance).map(|time| time.range(duration));
             rows.push(start.into_iter().chain(times).collect());
         }
@@ -192,11 +278,23 @@ impl StalenessReport {
     }
 
     fn versions_table(&self) -> Vec<String> {
-        let Some(shares) = self.within_versions().filter(|shares| shares[0] < 1.0) else { return Vec::new() };
-        let versions = ["k".to_owned()].into_iter().chain(VERSIONS.map(|k| k.to_string())).collect();
-        let shares = ["chance".to_owned()].into_iter().chain(shares.map(percent)).collect();
-        let title = "If writes never spread beyond W replicas, a read sees one of the last k writes:";
-        [title.to_owned()].into_iter().chain(align(&[versions, shares])).collect()
+        let Some(shares) = self.within_versions().filter(|shares| shares[0] < 1.0) else {
+            return Vec::new();
+        };
+        let versions = ["k".to_owned()]
+            .into_iter()
+            .chain(VERSIONS.map(|k| k.to_string()))
+            .collect();
+        let shares = ["chance".to_owned()]
+            .into_iter()
+            .chain(shares.map(percent))
+            .collect();
+        let title =
+            "If writes never spread beyond W replicas, a read sees one of the last k writes:";
+        [title.to_owned()]
+            .into_iter()
+            .chain(align(&[versions, shares]))
+            .collect()
     }
 
     /// k-staleness for random quorums that do not grow: 1 - (C(N - W, R) / C(N, R))^k. Bailis et al., §3.1.
@@ -227,7 +325,9 @@ impl StalenessReport {
                 "read_median_ms": read_median, "read_ms": read, "write_median_ms": write_median, "write_ms": write,
             })
         };
-        let versions = VERSIONS.iter().zip(self.within_versions().into_iter().flatten());
+        let versions = VERSIONS
+            .iter()
+            .zip(self.within_versions().into_iter().flatten());
         json!({
             "schema": "laggard-staleness/1",
             "sources": self.sources,
@@ -281,10 +381,18 @@ fn duration(millis: f64) -> String {
 
 /// Aligns each column to the right.
 fn align(rows: &[Vec<String>]) -> Vec<String> {
-    let width =
-        |column: usize| rows.iter().filter_map(|row| row.get(column)).map(String::len).max().unwrap_or(0);
+    let width = |column: usize| {
+        rows.iter()
+            .filter_map(|row| row.get(column))
+            .map(String::len)
+            .max()
+            .unwrap_or(0)
+    };
     let line = |row: &Vec<String>| {
-        let cells = row.iter().enumerate().map(|(column, cell)| format!("{cell:>0$}", width(column)));
+        let cells = row
+            .iter()
+            .enumerate()
+            .map(|(column, cell)| format!("{cell:>0$}", width(column)));
         cells.collect::<Vec<_>>().join("  ")
     };
     rows.iter().map(line).collect()
@@ -293,14 +401,25 @@ fn align(rows: &[Vec<String>]) -> Vec<String> {
 /// Breaks after a comma or a full stop if there is one, else between words. Later lines are indented.
 fn wrap(text: &str) -> Vec<String> {
     let mut lines = vec![String::new()];
-    let parts = text.split_inclusive(", ").flat_map(|part| part.split_inclusive(". "));
+    let parts = text
+        .split_inclusive(", ")
+        .flat_map(|part| part.split_inclusive(". "));
     let is_long = |part: &str| part.len() > WIDTH - 2;
-    for part in parts.flat_map(|it| if is_long(it) { it.split_inclusive(' ').collect() } else { vec![it] }) {
+    for part in parts.flat_map(|it| {
+        if is_long(it) {
+            it.split_inclusive(' ').collect()
+        } else {
+            vec![it]
+        }
+    }) {
         let fits = |line: &str| line.chars().count() + part.trim_end().chars().count() <= WIDTH;
         match lines.last_mut() {
             Some(line) if line.is_empty() || fits(line) => line.push_str(part),
             _ => lines.push(format!("  {part}")),
         }
     }
-    lines.iter().map(|line| line.trim_end().to_owned()).collect()
+    lines
+        .iter()
+        .map(|line| line.trim_end().to_owned())
+        .collect()
 }

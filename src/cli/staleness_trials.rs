@@ -4,8 +4,8 @@
 use crate::{
     base::{Seed, SimDuration},
     check::{
-        CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH, WarsModel,
-        WarsSampler,
+        CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH,
+        WarsModel, WarsSampler,
     },
 };
 
@@ -33,22 +33,40 @@ pub(super) struct ProbeCounts {
 impl TrialPlan {
     /// The plan with whole batches of the paper's model.
     pub(super) fn in_whole_batches(self) -> Self {
-        Self { count: self.count.next_multiple_of(batch_size()), ..self }
+        Self {
+            count: self.count.next_multiple_of(batch_size()),
+            ..self
+        }
     }
 
     /// The paper's model, for each of the `quorums`.
-    pub(super) fn run_wars(self, model: &WarsModel, quorums: &[QuorumSizes]) -> Vec<QuorumHistograms> {
-        let (batches, new) = ((self.count / batch_size()).into(), || WarsSampler::new(model, quorums));
-        let samplers = share_out(batches, self.threads, new, |it, batch| it.run_batch(self.seed, batch));
-        let of_all = |sizes: &QuorumSizes| merged(samplers.iter().map(|sampler| sampler.histograms(*sizes)));
+    pub(super) fn run_wars(
+        self,
+        model: &WarsModel,
+        quorums: &[QuorumSizes],
+    ) -> Vec<QuorumHistograms> {
+        let (batches, new) = ((self.count / batch_size()).into(), || {
+            WarsSampler::new(model, quorums)
+        });
+        let samplers = share_out(batches, self.threads, new, |it, batch| {
+            it.run_batch(self.seed, batch);
+        });
+        let of_all =
+            |sizes: &QuorumSizes| merged(samplers.iter().map(|sampler| sampler.histograms(*sizes)));
         quorums.iter().map(of_all).collect()
     }
 
     /// The model of a preset.
-    pub(super) fn run_coordinators(self, model: &CoordinatorModel) -> Result<QuorumHistograms, &'static str> {
+    pub(super) fn run_coordinators(
+        self,
+        model: &CoordinatorModel,
+    ) -> Result<QuorumHistograms, &'static str> {
         let empty = || Ok(QuorumHistograms::default());
-        let parts = share_out(self.count.into(), self.threads, empty, |part, trial| {
-            match (part.as_mut(), model.trial(self.seed, trial)) {
+        let parts = share_out(
+            self.count.into(),
+            self.threads,
+            empty,
+            |part, trial| match (part.as_mut(), model.trial(self.seed, trial)) {
                 (Ok(histograms), Ok(result)) => {
                     histograms.visible_after.record(result.visible_after);
                     histograms.read_latency.record(result.read_latency);
@@ -56,9 +74,12 @@ impl TrialPlan {
                 }
                 (_, Err(why)) => *part = Err(why),
                 (Err(_), _) => {}
-            }
-        });
-        parts.into_iter().collect::<Result<Vec<_>, _>>().map(|parts| merged(parts.into_iter()))
+            },
+        );
+        parts
+            .into_iter()
+            .collect::<Result<Vec<_>, _>>()
+            .map(|parts| merged(parts.into_iter()))
     }
 
     /// The simulation, with the coordinators that the model draws: counts for each of the `waits`.
@@ -68,15 +89,27 @@ impl TrialPlan {
         model: &CoordinatorModel,
         waits: &[SimDuration],
     ) -> Vec<ProbeCounts> {
-        let pilot = Self { count: self.count.min(PILOT_RUNS), ..self }.count_probes(probe, model, waits);
-        let short = waits.iter().zip(&pilot).filter(|(_, counts)| counts.too_long == 0);
+        let pilot = Self {
+            count: self.count.min(PILOT_RUNS),
+            ..self
+        }
+        .count_probes(probe, model, waits);
+        let short = waits
+            .iter()
+            .zip(&pilot)
+            .filter(|(_, counts)| counts.too_long == 0);
         let short: Vec<SimDuration> = short.map(|(wait, _)| *wait).collect();
         if short.is_empty() {
             return pilot;
         }
         let mut full = self.count_probes(probe, model, &short).into_iter();
-        let best =
-            |counts: ProbeCounts| if counts.too_long == 0 { full.next().unwrap_or(counts) } else { counts };
+        let best = |counts: ProbeCounts| {
+            if counts.too_long == 0 {
+                full.next().unwrap_or(counts)
+            } else {
+                counts
+            }
+        };
         pilot.into_iter().map(best).collect()
     }
 
@@ -90,10 +123,14 @@ impl TrialPlan {
         let parts = share_out(self.count.into(), self.threads, zeros, |counts, run| {
             let seed = Seed(self.seed.0.wrapping_add(run));
             let outcomes = probe.run(seed, model.coordinators(self.seed, run), waits);
-            counts.iter_mut().zip(outcomes).for_each(|(counts, outcome)| counts[outcome as usize] += 1);
+            counts
+                .iter_mut()
+                .zip(outcomes)
+                .for_each(|(counts, outcome)| counts[outcome as usize] += 1);
         });
         let counts = |wait: usize| {
-            let sum = |outcome: ProbeOutcome| parts.iter().map(|part| part[wait][outcome as usize]).sum();
+            let sum =
+                |outcome: ProbeOutcome| parts.iter().map(|part| part[wait][outcome as usize]).sum();
             ProbeCounts {
                 fresh: sum(ProbeOutcome::Fresh),
                 stale: sum(ProbeOutcome::Stale),

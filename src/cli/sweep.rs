@@ -25,8 +25,8 @@ use crate::{
     scenario::{Scenario, units::group_digits},
     statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount},
     sweep::{
-        MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis, SweepPlan,
-        SweepRow, SweepVariant, VariantSettings,
+        MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis,
+        SweepPlan, SweepRow, SweepVariant, VariantSettings,
     },
     system::{exit_on_termination, survive_file_size_limit},
 };
@@ -46,7 +46,9 @@ struct SweepPrinter {
 
 impl SweepPrinter {
     fn new(args: SweepOutputArgs, variants: impl Iterator<Item = VariantSettings>) -> Self {
-        let variants: Vec<_> = variants.map(|settings| (settings, PooledFigures::default())).collect();
+        let variants: Vec<_> = variants
+            .map(|settings| (settings, PooledFigures::default()))
+            .collect();
         let row_format = match args.format {
             Some(SweepFormatArg::Csv) => Some(RowFormat::Csv),
             Some(SweepFormatArg::Jsonl) => Some(RowFormat::JsonLines),
@@ -55,7 +57,12 @@ impl SweepPrinter {
         if let Some(format) = row_format {
             print(&format.header(&variants[0].0));
         }
-        Self { args, row_format, variants, line: String::new() }
+        Self {
+            args,
+            row_format,
+            variants,
+            line: String::new(),
+        }
     }
 
     fn add(&mut self, row: &SweepRow) {
@@ -77,17 +84,38 @@ impl SweepPrinter {
         let paths: Vec<&str> = first.0.iter().map(|(path, _)| path.as_str()).collect();
         let name = |settings: &VariantSettings| {
             let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
-            if values.is_empty() { "as it is".into() } else { values.join(", ") }
+            if values.is_empty() {
+                "as it is".into()
+            } else {
+                values.join(", ")
+            }
         };
-        let rows: Vec<(String, FigureEstimates)> =
-            self.variants.iter().map(|(settings, pooled)| (name(settings), pooled.estimates())).collect();
-        let (plot, runs) = (BarPlot::new(&rows, self.args.plot), runs_text(runs, rows.len(), seeds));
+        let rows: Vec<(String, FigureEstimates)> = self
+            .variants
+            .iter()
+            .map(|(settings, pooled)| (name(settings), pooled.estimates()))
+            .collect();
+        let (plot, runs) = (
+            BarPlot::new(&rows, self.args.plot),
+            runs_text(runs, rows.len(), seeds),
+        );
         if self.args.format == Some(SweepFormatArg::Svg) {
-            let subject = if paths.is_empty() { runs } else { format!("by {}; {runs}", paths.join(", ")) };
+            let subject = if paths.is_empty() {
+                runs
+            } else {
+                format!("by {}; {runs}", paths.join(", "))
+            };
             return print(&plot.svg(&subject));
         }
-        let named = rows.iter().map(|(name, figures)| NamedRow { group: None, name: name.clone(), figures });
-        print(&format!("{runs}\n\n{}", table_text(&paths.join(", "), &named.collect::<Vec<_>>())));
+        let named = rows.iter().map(|(name, figures)| NamedRow {
+            group: None,
+            name: name.clone(),
+            figures,
+        });
+        print(&format!(
+            "{runs}\n\n{}",
+            table_text(&paths.join(", "), &named.collect::<Vec<_>>())
+        ));
         if rows.len() > 1 || self.args.plot.is_some() {
             print(&format!("\n{}", plot.text(output_width())));
         }
@@ -121,18 +149,27 @@ fn print_rows(plan: &SweepPlan, threads: Option<u16>, mut print_row: impl FnMut(
 pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     exit_on_termination();
     let mut output = args.output;
-    let is_summary =
-        matches!(output.format, Some(SweepFormatArg::Table | SweepFormatArg::Svg)) || output.plot.is_some();
+    let is_summary = matches!(
+        output.format,
+        Some(SweepFormatArg::Table | SweepFormatArg::Svg)
+    ) || output.plot.is_some();
     if args.shard.is_some() && (is_summary || args.out.is_some() && output.format.is_some()) {
         let rule = "a shard prints its runs, or nothing with --out";
-        return Err(format!("error: {rule}\nhelp: give --format and --plot to `laggard merge`"));
+        return Err(format!(
+            "error: {rule}\nhelp: give --format and --plot to `laggard merge`"
+        ));
     }
     set_failed_write_status(EXIT_INCOMPLETE);
     let scenario = apply_changes(load(&args.runs.preset)?, &args.runs.set)?;
     let (seeds, shard) = (args.runs.seeds, args.shard.unwrap_or(ShardIndex::WHOLE));
-    let plan = SweepPlan { variants: variants(&scenario, &args.over)?, seeds, shard };
+    let plan = SweepPlan {
+        variants: variants(&scenario, &args.over)?,
+        seeds,
+        shard,
+    };
     let caveats = dropped_settings(&scenario, &plan.variants);
-    let is_table = args.shard.is_none() && matches!(output.format, None | Some(SweepFormatArg::Table));
+    let is_table =
+        args.shard.is_none() && matches!(output.format, None | Some(SweepFormatArg::Table));
     // A table that somebody saves must keep its caveats.
     if is_table {
         print(&caveats);
@@ -143,10 +180,19 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
         let file = folder.join(ShardName::of(&plan).to_string());
         if let Err(error) = write_shard(&plan, &file, args.runs.threads) {
             let why = file_error(&file, &error);
-            print_error(&format!("{why}\nhelp: the same command goes on where it was"));
+            print_error(&format!(
+                "{why}\nhelp: the same command goes on where it was"
+            ));
             return Ok(EXIT_INCOMPLETE);
         }
-        return if args.shard.is_some() { Ok(0) } else { merge(&MergeArgs { paths: vec![file], output }) };
+        return if args.shard.is_some() {
+            Ok(0)
+        } else {
+            merge(&MergeArgs {
+                paths: vec![file],
+                output,
+            })
+        };
     }
     output.format = output.format.or(args.shard.map(|_| SweepFormatArg::Jsonl));
     let mut printer = SweepPrinter::new(output, plan.variants.iter().map(|it| it.settings.clone()));
@@ -164,19 +210,37 @@ fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
     let settings = |scenario: &Scenario| {
         let document: Yaml = serde_yaml::from_str(&scenario.text).unwrap_or_default();
         let cluster = &document["cluster"];
-        let sections = cluster["replication"].as_mapping().into_iter().flat_map(Mapping::values);
+        let sections = cluster["replication"]
+            .as_mapping()
+            .into_iter()
+            .flat_map(Mapping::values);
         let maps = sections.chain([cluster]).filter_map(Yaml::as_mapping);
-        let keys = maps.flat_map(Mapping::keys).filter_map(Yaml::as_str).filter(|key| *key != "replication");
+        let keys = maps
+            .flat_map(Mapping::keys)
+            .filter_map(Yaml::as_str)
+            .filter(|key| *key != "replication");
         keys.map(|key| format!("`{key}`")).collect::<Vec<_>>()
     };
     let line = |variant: &SweepVariant| {
-        let (_, system) = variant.settings.0.iter().find(|(path, _)| path == "system")?;
+        let (_, system) = variant
+            .settings
+            .0
+            .iter()
+            .find(|(path, _)| path == "system")?;
         let (mut dropped, kept) = (settings(preset), settings(&variant.scenario));
         dropped.retain(|key| !kept.contains(key));
-        let text = format!("Not like for like: {system} plays without the preset's {}.", dropped.join(", "));
+        let text = format!(
+            "Not like for like: {system} plays without the preset's {}.",
+            dropped.join(", ")
+        );
         (!dropped.is_empty()).then(|| paragraph(&text))
     };
-    variants.iter().filter_map(line).collect::<BTreeSet<_>>().into_iter().collect()
+    variants
+        .iter()
+        .filter_map(line)
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .collect()
 }
 
 /// Every combination of values; the last axis changes fastest.
@@ -187,13 +251,21 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
             let help = "list all its values in one --over";
             return Err(format!("error: --over {path} is given twice\nhelp: {help}"));
         } else if all.len() * values.len() > SweepPlan::MAX_VARIANTS {
-            let (limit, help) = (group_digits(SweepPlan::MAX_VARIANTS), "split it into several sweeps");
-            return Err(format!("error: --over gives more than {limit} combinations\nhelp: {help}"));
+            let (limit, help) = (
+                group_digits(SweepPlan::MAX_VARIANTS),
+                "split it into several sweeps",
+            );
+            return Err(format!(
+                "error: --over gives more than {limit} combinations\nhelp: {help}"
+            ));
         }
         let with = |known: &VariantSettings, value: &String| {
             VariantSettings([&known.0[..], &[(path.clone(), value.clone())]].concat())
         };
-        all = all.iter().flat_map(|known| values.iter().map(|value| with(known, value))).collect();
+        all = all
+            .iter()
+            .flat_map(|known| values.iter().map(|value| with(known, value)))
+            .collect();
     }
     let variant = |settings: VariantSettings| {
         let changed = apply_changes(Arc::clone(scenario), &settings.changes());
@@ -211,7 +283,10 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
         return Ok(());
     };
     if writer.resumed > 0 {
-        print_error(&format!("goes on after {} of {runs} runs", group_digits(writer.resumed)));
+        print_error(&format!(
+            "goes on after {} of {runs} runs",
+            group_digits(writer.resumed)
+        ));
     }
     let mut progress = ProgressLine::new(writer.resumed, plan.runs());
     plan.play(writer.resumed, thread_count(threads), |rows| {
@@ -228,8 +303,10 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
 pub(super) fn merge(args: &MergeArgs) -> CliResult {
     set_failed_write_status(EXIT_INCOMPLETE);
     let merged = ShardSet::find(&args.paths).and_then(|shards| {
-        let (mut printer, seeds) =
-            (SweepPrinter::new(args.output, shards.variants.iter().cloned()), shards.seeds);
+        let (mut printer, seeds) = (
+            SweepPrinter::new(args.output, shards.variants.iter().cloned()),
+            shards.seeds,
+        );
         shards.read(|row| printer.add(row))?;
         printer.finish(seeds);
         Ok(0)
@@ -246,9 +323,17 @@ pub(super) fn merge(args: &MergeArgs) -> CliResult {
 /// `laggard run --seeds`. The exit status is the worst of the runs.
 pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> u8 {
     let (settings, mut pooled) = (VariantSettings::default(), PooledFigures::default());
-    let has_claims = !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
-    let variants = vec![SweepVariant { settings: settings.clone(), scenario: Arc::clone(scenario) }];
-    let plan = SweepPlan { variants, seeds, shard: ShardIndex::WHOLE };
+    let has_claims =
+        !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
+    let variants = vec![SweepVariant {
+        settings: settings.clone(),
+        scenario: Arc::clone(scenario),
+    }];
+    let plan = SweepPlan {
+        variants,
+        seeds,
+        shard: ShardIndex::WHOLE,
+    };
     if args.json {
         print_rows(&plan, None, |row| {
             let mut line = String::new();
@@ -258,11 +343,19 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
         });
     } else {
         play_all(&plan, None, |row| pooled.add(row.seed, &row.figures));
-        let row = NamedRow { group: None, name: String::new(), figures: &pooled.estimates() };
+        let row = NamedRow {
+            group: None,
+            name: String::new(),
+            figures: &pooled.estimates(),
+        };
         print(&heading_text(scenario, &runs_text(pooled.runs(), 1, seeds)));
-        print(&format!("\n{}\n{}", table_text("", &[row]), findings_text(&pooled)));
-        let open =
-            [RunCount::FailedExpectations, RunCount::UnknownExpectations].map(|it| pooled.affected(it));
+        print(&format!(
+            "\n{}\n{}",
+            table_text("", &[row]),
+            findings_text(&pooled)
+        ));
+        let open = [RunCount::FailedExpectations, RunCount::UnknownExpectations]
+            .map(|it| pooled.affected(it));
         if let Some(affected) = open[0].or(open[1]) {
             let findings = lab::run(scenario, affected.first, |_, _| ()).findings;
             for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
@@ -272,8 +365,14 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
             print("All claims and expectations hold in every run.\n");
         }
     }
-    let codes = [(RunCount::FailedExpectations, 1), (RunCount::UnknownExpectations, 3)];
-    codes.into_iter().find(|(count, _)| pooled.affected(*count).is_some()).map_or(0, |(_, code)| code)
+    let codes = [
+        (RunCount::FailedExpectations, 1),
+        (RunCount::UnknownExpectations, 3),
+    ];
+    codes
+        .into_iter()
+        .find(|(count, _)| pooled.affected(*count).is_some())
+        .map_or(0, |(_, code)| code)
 }
 
 /// In how many runs each thing goes wrong, and the first of them.
@@ -294,7 +393,10 @@ fn findings_text(pooled: &PooledFigures) -> String {
     let line = |(count, what): (RunCount, &str)| {
         let affected = pooled.affected(count)?;
         let [runs, all] = [affected.runs, pooled.runs()].map(group_digits);
-        Some(format!("{what} in {runs} of {all} runs, first with --seed {}.\n", affected.first.0))
+        Some(format!(
+            "{what} in {runs} of {all} runs, first with --seed {}.\n",
+            affected.first.0
+        ))
     };
     findings.into_iter().filter_map(line).collect()
 }

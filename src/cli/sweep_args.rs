@@ -93,6 +93,9 @@ pub(super) enum SweepFormatArg {
 }
 
 fn figure_parser() -> impl TypedValueParser<Value = Figure> {
-    PossibleValuesParser::new(Figure::all().map(|figure| figure.name))
-        .try_map(|name| Figure::all().find(|figure| figure.name == name).ok_or("not one of them"))
+    PossibleValuesParser::new(Figure::all().map(|figure| figure.name)).try_map(|name| {
+        Figure::all()
+            .find(|figure| figure.name == name)
+            .ok_or("not one of them")
+    })
 }

@@ -19,36 +19,58 @@ const NO_SETTING: &str = "-";
 /// Marks a default that no document of the system states.
 const UNDOCUMENTED: &str = "*";
 
-#[expect(clippy::fn_params_excessive_bools, reason = "as the command line has it")]
 pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
     let wanted: Vec<&SystemProfile> = match name {
         None => PROFILES.iter().collect(),
         Some(name) => vec![find_profile(name).ok_or_else(|| unknown_system(name))?],
     };
     let text = if as_json {
-        format!("{:#}\n", Value::Array(wanted.iter().map(|profile| to_json(profile)).collect()))
+        format!(
+            "{:#}\n",
+            Value::Array(wanted.iter().map(|profile| to_json(profile)).collect())
+        )
     } else if name.is_some() {
         wanted.iter().map(|profile| with_sources(profile)).collect()
     } else {
         let table = side_by_side(&wanted);
-        let widest = table.lines().map(|line| line.chars().count()).max().unwrap_or(0);
-        if widest <= terminal_width() { table } else { one_by_one(&wanted) }
+        let widest = table
+            .lines()
+            .map(|line| line.chars().count())
+            .max()
+            .unwrap_or(0);
+        if widest <= terminal_width() {
+            table
+        } else {
+            one_by_one(&wanted)
+        }
     };
     write_output(&text, None)
 }
 
 fn unknown_system(name: &str) -> String {
     let names = || PROFILES.iter().map(|profile| profile.name);
-    let all = || format!("the systems are {}", names().map(quoted).collect::<Vec<_>>().join(", "));
-    let help =
-        nearest(name, names()).map_or_else(all, |near| format!("did you mean `laggard systems {near}`?"));
+    let all = || {
+        format!(
+            "the systems are {}",
+            names().map(quoted).collect::<Vec<_>>().join(", ")
+        )
+    };
+    let help = nearest(name, names()).map_or_else(all, |near| {
+        format!("did you mean `laggard systems {near}`?")
+    });
     format!("error: no system is called {}\n{help}", quoted(name))
 }
 
 /// The columns of the terminal, or those in `COLUMNS`; a file or a pipe has no limit.
 fn terminal_width() -> usize {
-    let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
-    let terminal = || crate::system::terminal_size().ok().map(|(columns, _)| usize::from(columns));
+    let columns = std::env::var("COLUMNS")
+        .ok()
+        .and_then(|columns| columns.parse().ok());
+    let terminal = || {
+        crate::system::terminal_size()
+            .ok()
+            .map(|(columns, _)| usize::from(columns))
+    };
     match columns {
         Some(columns) => columns,
         None if std::io::stdout().is_terminal() => terminal().unwrap_or(80),
@@ -58,8 +80,14 @@ fn terminal_width() -> usize {
 
 /// A profile's value of a setting, marked if no document states it.
 fn cell(profile: &SystemProfile, path: &str) -> String {
-    let Some(setting) = profile.setting(path) else { return NO_SETTING.to_owned() };
-    let mark = if setting.our_reason().is_some() { UNDOCUMENTED } else { "" };
+    let Some(setting) = profile.setting(path) else {
+        return NO_SETTING.to_owned();
+    };
+    let mark = if setting.our_reason().is_some() {
+        UNDOCUMENTED
+    } else {
+        ""
+    };
     format!("{}{mark}", setting.value)
 }
 
@@ -68,28 +96,47 @@ fn side_by_side(profiles: &[&SystemProfile]) -> String {
     let heading = iter::once(String::new()).chain(names).collect();
     let rows = all_settings().into_iter().map(|setting| {
         let cells = profiles.iter().map(|profile| cell(profile, &setting.path));
-        iter::once(setting.short_path().to_owned()).chain(cells).collect()
+        iter::once(setting.short_path().to_owned())
+            .chain(cells)
+            .collect()
     });
     align(iter::once(heading).chain(rows)) + &legend()
 }
 
 fn one_by_one(profiles: &[&SystemProfile]) -> String {
     let block = |profile: &&SystemProfile| {
-        let rows = profile.settings().map(|it| vec![it.short_path().to_owned(), cell(profile, &it.path)]);
-        format!("{} ({})\n{}\n", profile.name, profile.title, indented(&align(rows)))
+        let rows = profile
+            .settings()
+            .map(|it| vec![it.short_path().to_owned(), cell(profile, &it.path)]);
+        format!(
+            "{} ({})\n{}\n",
+            profile.name,
+            profile.title,
+            indented(&align(rows))
+        )
     };
     profiles.iter().map(block).collect::<String>() + &legend()
 }
 
 fn with_sources(profile: &SystemProfile) -> String {
     let rows = profile.settings().map(|setting| {
-        vec![setting.short_path().to_owned(), setting.value.to_owned(), setting.source.to_owned()]
+        vec![
+            setting.short_path().to_owned(),
+            setting.value.to_owned(),
+            setting.source.to_owned(),
+        ]
     });
     let presets = match &profile.presets[..] {
         [] => String::new(),
         presets => format!("\npresets: {}\n", presets.join(", ")),
     };
-    format!("{} ({})\n{}\n\n{}{presets}", profile.name, profile.title, profile.reference, align(rows))
+    format!(
+        "{} ({})\n{}\n\n{}{presets}",
+        profile.name,
+        profile.title,
+        profile.reference,
+        align(rows)
+    )
 }
 
 fn legend() -> String {
@@ -104,7 +151,8 @@ fn align(rows: impl Iterator<Item = Vec<String>>) -> String {
 }
 
 fn indented(text: &str) -> String {
-    text.lines().fold(String::new(), |text, line| text + "  " + line + "\n")
+    text.lines()
+        .fold(String::new(), |text, line| text + "  " + line + "\n")
 }
 
 fn to_json(profile: &SystemProfile) -> Value {

@@ -18,7 +18,9 @@ pub(super) fn threads_parser() -> clap::builder::RangedI64ValueParser<u16> {
 /// Without a wish, one for each core that the process may use.
 pub(super) fn thread_count(wanted: Option<u16>) -> NonZeroUsize {
     let wanted = wanted.and_then(|count| NonZeroUsize::new(count.into()));
-    wanted.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN)
+    wanted
+        .or_else(|| thread::available_parallelism().ok())
+        .unwrap_or(NonZeroUsize::MIN)
 }
 
 /// Performs each of `count` tasks once, and returns the state of each thread. If no thread can start, this one does it all.
@@ -41,9 +43,14 @@ pub(super) fn share_out<State: Send>(
         }
     };
     thread::scope(|scope| {
-        let others: Vec<_> =
-            (1..threads).flat_map(|_| thread::Builder::new().spawn_scoped(scope, work)).collect();
+        let others: Vec<_> = (1..threads)
+            .flat_map(|_| thread::Builder::new().spawn_scoped(scope, work))
+            .collect();
         let own = work();
-        others.into_iter().map(|other| other.join().expect("tasks do not panic")).chain([own]).collect()
+        others
+            .into_iter()
+            .map(|other| other.join().expect("tasks do not panic"))
+            .chain([own])
+            .collect()
     })
 }

@@ -32,32 +32,63 @@ use crate::{
 };
 
 pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunArgs) -> CliResult {
-    let at = args.at.as_deref().map(|at| parse_time(at, "--at")).transpose()?;
-    let mut timeline =
-        with_progress_message(&scenario.title, scenario, || lab::run(scenario, seed, |_, _| {})).timeline;
+    let at = args
+        .at
+        .as_deref()
+        .map(|at| parse_time(at, "--at"))
+        .transpose()?;
+    let mut timeline = with_progress_message(&scenario.title, scenario, || {
+        lab::run(scenario, seed, |_, _| {})
+    })
+    .timeline;
     if let Some(at) = at {
         let end = timeline.position().at;
         if at > end {
             let why = format!("the run is over at {end}, and nothing happens after that");
-            return Err(format!("error: --at {at}: {why}\nhelp: name an earlier time, or leave --at out"));
+            return Err(format!(
+                "error: --at {at}: {why}\nhelp: name an earlier time, or leave --at out"
+            ));
         }
         timeline.seek_time(at);
     }
     let question = parse_question(&mut timeline, what);
-    let question = question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
-    let WhyQuestion { mut sentences, subject, read } = question;
+    let question =
+        question.map_err(|problem| format!("error: --why {}: {problem}", quoted(what)))?;
+    let WhyQuestion {
+        mut sentences,
+        subject,
+        read,
+    } = question;
     let mut findings = DiagnosisResult::default();
     if let Some(subject) = subject {
         findings = Diagnosis::new(&timeline, &subject).finish();
-        sentences.extend(Narrator { timeline: &timeline }.explanation(&subject, read, &findings).lines);
+        sentences.extend(
+            Narrator {
+                timeline: &timeline,
+            }
+            .explanation(&subject, read, &findings)
+            .lines,
+        );
     }
     if args.json {
-        return write_output(&format!("{}\n", to_json(what, &timeline, &findings, &sentences)), None);
+        return write_output(
+            &format!("{}\n", to_json(what, &timeline, &findings, &sentences)),
+            None,
+        );
     }
-    for sentence in scenario.caveat.map(str::to_owned).into_iter().chain(sentences) {
+    for sentence in scenario
+        .caveat
+        .map(str::to_owned)
+        .into_iter()
+        .chain(sentences)
+    {
         print(&format!("{sentence}\n"));
     }
-    for tried in findings.tried.iter().filter(|tried| matches!(tried.result, ChangeResult::Prevented(_))) {
+    for tried in findings
+        .tried
+        .iter()
+        .filter(|tried| matches!(tried.result, ChangeResult::Prevented(_)))
+    {
         print(&format!("  {}\n", set_options(&tried.change.set)));
     }
     Ok(0)
@@ -78,50 +109,109 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, St
             return Err("nothing has been read by then\nhelp: --at chooses a later time".into());
         };
         timeline.seek(read.at);
-        let subject = Some(ToldRead { op: read.op, node: read.node, key: read.key }.subject(timeline));
-        return Ok(WhyQuestion { subject, read: Some(read.op), ..WhyQuestion::default() });
+        let subject = Some(
+            ToldRead {
+                op: read.op,
+                node: read.node,
+                key: read.key,
+            }
+            .subject(timeline),
+        );
+        return Ok(WhyQuestion {
+            subject,
+            read: Some(read.op),
+            ..WhyQuestion::default()
+        });
     }
-    if let Some(write) = what.strip_prefix('w').and_then(|number| number.parse().ok()) {
+    if let Some(write) = what
+        .strip_prefix('w')
+        .and_then(|number| number.parse().ok())
+    {
         return write_question(timeline, WriteId(write));
     }
-    Ok(WhyQuestion { subject: Some(parse_replica(timeline.simulation(), what)?), ..WhyQuestion::default() })
+    Ok(WhyQuestion {
+        subject: Some(parse_replica(timeline.simulation(), what)?),
+        ..WhyQuestion::default()
+    })
 }
 
 fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject, String> {
-    let (name, key) = what.split_once(':').map_or((what, None), |(name, key)| (name, Some(key)));
+    let (name, key) = what
+        .split_once(':')
+        .map_or((what, None), |(name, key)| (name, Some(key)));
     let scenario = simulation.scenario();
     let node = scenario.node_named(name).ok_or_else(|| {
         let near = nearest(name, scenario.replicas.iter().map(|replica| &*replica.name));
-        let near = near.map_or_else(String::new, |near| format!("did you mean {}? ", quoted(near)));
+        let near = near.map_or_else(String::new, |near| {
+            format!("did you mean {}? ", quoted(near))
+        });
         let help = "a replica, a replica and a key as tokyo:cart, a write as w3, or last-read";
         format!("that is no replica, and no write\nhelp: {near}{help}")
     })?;
-    let Some(key) = key else { return Ok(DiagnosisSubject::Replica(node, scenario.focus)) };
-    let unknown =
-        |_| format!("there is no key {}\nhelp: its keys are {}", quoted(key), simulation.keys().join(", "));
-    Ok(DiagnosisSubject::Replica(node, find_key(simulation, key).map_err(unknown)?))
+    let Some(key) = key else {
+        return Ok(DiagnosisSubject::Replica(node, scenario.focus));
+    };
+    let unknown = |_| {
+        format!(
+            "there is no key {}\nhelp: its keys are {}",
+            quoted(key),
+            simulation.keys().join(", ")
+        )
+    };
+    Ok(DiagnosisSubject::Replica(
+        node,
+        find_key(simulation, key).map_err(unknown)?,
+    ))
 }
 
 fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, String> {
-    let is_loss =
-        |anomaly: &&Arc<Anomaly>| anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write);
-    let loss = timeline.ledger().anomalies().iter().rev().find(is_loss).cloned();
+    let is_loss = |anomaly: &&Arc<Anomaly>| {
+        anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(write)
+    };
+    let loss = timeline
+        .ledger()
+        .anomalies()
+        .iter()
+        .rev()
+        .find(is_loss)
+        .cloned();
     if let Some(loss) = loss {
         timeline.seek(loss.at);
-        return Ok(WhyQuestion { subject: Some(DiagnosisSubject::Anomaly(loss)), ..WhyQuestion::default() });
+        return Ok(WhyQuestion {
+            subject: Some(DiagnosisSubject::Anomaly(loss)),
+            ..WhyQuestion::default()
+        });
     }
     let unknown = "no such write is remembered by then\nhelp: `laggard run PRESET` names them all";
-    let WriteHistory { version, findings, subject } = WriteHistory::of(timeline, write).ok_or(unknown)?;
+    let WriteHistory {
+        version,
+        findings,
+        subject,
+    } = WriteHistory::of(timeline, write).ok_or(unknown)?;
     let names = timeline.simulation().names();
-    let sentences = findings.iter().map(|finding| finding.text(&version, &names)).collect();
-    Ok(WhyQuestion { sentences, subject, read: None })
+    let sentences = findings
+        .iter()
+        .map(|finding| finding.text(&version, &names))
+        .collect();
+    Ok(WhyQuestion {
+        sentences,
+        subject,
+        read: None,
+    })
 }
 
-fn to_json(what: &str, timeline: &Timeline, findings: &DiagnosisResult, sentences: &[String]) -> Value {
+fn to_json(
+    what: &str,
+    timeline: &Timeline,
+    findings: &DiagnosisResult,
+    sentences: &[String],
+) -> Value {
     let names = |commands: &[Command]| commands.iter().map(Command::name).collect::<Vec<_>>();
     let repair = findings.repair.as_ref().map(|repair| match repair {
         RepairPlan::ByItself(after) => json!({"hands": [], "after_ns": after.0}),
-        RepairPlan::Commands(commands, after) => json!({"hands": names(commands), "after_ns": after.0}),
+        RepairPlan::Commands(commands, after) => {
+            json!({"hands": names(commands), "after_ns": after.0})
+        }
         RepairPlan::Nothing => json!({"hands": null}),
     });
     let tried = findings.tried.iter().map(|TestedChange { change, result }| {

@@ -45,8 +45,12 @@ impl ClockKind {
             Self::Lamport => "Lamport",
         };
         let text = match self {
-            Self::Physical => "a write is stamped by its coordinator's own clock, right or wrong".to_owned(),
-            Self::Hlc => "stamps follow the clock, and never fall behind a stamp received".to_owned(),
+            Self::Physical => {
+                "a write is stamped by its coordinator's own clock, right or wrong".to_owned()
+            }
+            Self::Hlc => {
+                "stamps follow the clock, and never fall behind a stamp received".to_owned()
+            }
             Self::Lamport => "stamps count what happened before; they tell no time".to_owned(),
             Self::BoundedHlc { max_drift } => format!(
                 "stamps follow the clock and the stamps received; a replica refuses those {max_drift} ahead of its own clock"
@@ -62,7 +66,9 @@ impl ClockKind {
 
     /// True if a replica accepts this stamp from elsewhere while its own clock shows `physical`.
     pub fn accepts(self, stamp: Timestamp, physical: LocalTime) -> bool {
-        let Self::BoundedHlc { max_drift } = self else { return true };
+        let Self::BoundedHlc { max_drift } = self else {
+            return true;
+        };
         i128::from(stamp.time) - i128::from(physical.0) <= i128::from(max_drift.0)
     }
 }
@@ -75,7 +81,9 @@ pub struct TimestampGenerator {
 
 impl Default for TimestampGenerator {
     fn default() -> Self {
-        Self { last: Timestamp::at(i64::MIN) }
+        Self {
+            last: Timestamp::at(i64::MIN),
+        }
     }
 }
 
@@ -128,7 +136,8 @@ impl TimestampGenerator {
         match clocks {
             ClockKind::Physical => {}
             ClockKind::Lamport => {
-                self.last = Timestamp::at(self.last.time.max(received.time).max(0).saturating_add(1));
+                self.last =
+                    Timestamp::at(self.last.time.max(received.time).max(0).saturating_add(1));
             }
             ClockKind::Hlc | ClockKind::BoundedHlc { .. } => {
                 let before = self.last;
@@ -168,7 +177,10 @@ mod tests {
         clock.on_receive(ClockKind::Lamport, at(7, 0), LocalTime(99));
         assert_eq!(clock.last(), at(8, 0));
         clock.on_receive(ClockKind::Lamport, at(3, 0), LocalTime(99));
-        assert_eq!(clock.stamp_write(ClockKind::Lamport, LocalTime(0)), at(10, 0));
+        assert_eq!(
+            clock.stamp_write(ClockKind::Lamport, LocalTime(0)),
+            at(10, 0)
+        );
     }
 
     #[test]
@@ -190,10 +202,19 @@ mod tests {
     #[test]
     fn a_physical_clock_hears_nothing_and_never_gives_a_stamp_twice() {
         let mut clock = TimestampGenerator::default();
-        assert_eq!(clock.stamp_write(ClockKind::Physical, LocalTime(5)), at(5, 0));
+        assert_eq!(
+            clock.stamp_write(ClockKind::Physical, LocalTime(5)),
+            at(5, 0)
+        );
         clock.on_receive(ClockKind::Physical, at(90, 0), LocalTime(5));
-        assert_eq!(clock.stamp_write(ClockKind::Physical, LocalTime(5)), at(6, 0));
+        assert_eq!(
+            clock.stamp_write(ClockKind::Physical, LocalTime(5)),
+            at(6, 0)
+        );
         clock.crash(ClockKind::Physical);
-        assert_eq!(clock.stamp_write(ClockKind::Physical, LocalTime(2)), at(2, 0));
+        assert_eq!(
+            clock.stamp_write(ClockKind::Physical, LocalTime(2)),
+            at(2, 0)
+        );
     }
 }

@@ -92,8 +92,19 @@ impl RevisionRank {
 
     pub(super) fn of(version: &Version) -> Self {
         let text = version.value.to_string();
-        let revision = text.bytes().fold(0, |hash, byte| crate::base::mix(hash ^ u64::from(byte)));
-        let length = version.context.entries().map(|(_, counter)| u64::from(counter)).sum();
-        Self { is_edit: !version.value.is_tombstone(), length, revision, write: version.id }
+        let revision = text
+            .bytes()
+            .fold(0, |hash, byte| crate::base::mix(hash ^ u64::from(byte)));
+        let length = version
+            .context
+            .entries()
+            .map(|(_, counter)| u64::from(counter))
+            .sum();
+        Self {
+            is_edit: !version.value.is_tombstone(),
+            length,
+            revision,
+            write: version.id,
+        }
     }
 }

@@ -84,8 +84,10 @@ impl ValueKind {
     pub fn supports(self, update: &CrdtUpdate) -> bool {
         matches!(
             (self, update),
-            (Self::Counter, CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_))
-                | (Self::GrowCounter, CrdtUpdate::Increment(_))
+            (
+                Self::Counter,
+                CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)
+            ) | (Self::GrowCounter, CrdtUpdate::Increment(_))
                 | (Self::Set, CrdtUpdate::Add(_) | CrdtUpdate::Remove(_))
         )
     }
@@ -105,24 +107,45 @@ impl CrdtState {
     pub fn initial(kind: ValueKind, version: &Version) -> Self {
         let contents = match (kind, &version.value) {
             (ValueKind::Set, value) => {
-                let elements = value.elements().iter().map(|element| (element.clone(), version.dot));
+                let elements = value
+                    .elements()
+                    .iter()
+                    .map(|element| (element.clone(), version.dot));
                 CrdtContents::Set(OrSet(elements.collect()))
             }
-            (_, Value::Number(start)) => {
-                CrdtContents::Counter(PnCounter { start: *start, ..PnCounter::default() })
-            }
+            (_, Value::Number(start)) => CrdtContents::Counter(PnCounter {
+                start: *start,
+                ..PnCounter::default()
+            }),
             (_, Value::Text(_) | Value::Set(_) | Value::Update(_) | Value::Tombstone) => {
                 CrdtContents::Counter(PnCounter::default())
             }
         };
-        Self::from_parts(contents, (CrdtOrigin::InitialValue, Vec::new()), version.history(), version)
+        Self::from_parts(
+            contents,
+            (CrdtOrigin::InitialValue, Vec::new()),
+            version.history(),
+            version,
+        )
     }
 
     /// The state of a replica that lost its disk: it has seen nothing, not even the initial value.
     pub fn after_disk_loss(kind: ValueKind, key: KeyId) -> Self {
-        let dot = Dot { node: NodeId(0), counter: 0 };
-        let version = Version::new(WriteId(0), key, Value::Tombstone, Timestamp::at(i64::MIN), dot);
-        Self { origin: CrdtOrigin::DiskLoss, ..Self::initial(kind, &version) }
+        let dot = Dot {
+            node: NodeId(0),
+            counter: 0,
+        };
+        let version = Version::new(
+            WriteId(0),
+            key,
+            Value::Tombstone,
+            Timestamp::at(i64::MIN),
+            dot,
+        );
+        Self {
+            origin: CrdtOrigin::DiskLoss,
+            ..Self::initial(kind, &version)
+        }
     }
 
     fn from_parts(
@@ -131,10 +154,23 @@ impl CrdtState {
         seen: VersionVector,
         name: &Version,
     ) -> Self {
-        let Version { id, key, stamp, dot, .. } = *name;
-        let version =
-            Arc::new(Version { context: seen, ..Version::new(id, key, contents.value(), stamp, dot) });
-        Self { contents, origin, newest, version }
+        let Version {
+            id,
+            key,
+            stamp,
+            dot,
+            ..
+        } = *name;
+        let version = Arc::new(Version {
+            context: seen,
+            ..Version::new(id, key, contents.value(), stamp, dot)
+        });
+        Self {
+            contents,
+            origin,
+            newest,
+            version,
+        }
     }
 
     /// The state after `update`. `version` names that update by a new dot of its node.
@@ -155,25 +191,43 @@ impl CrdtState {
     #[must_use]
     pub fn join(&self, other: &Self) -> Self {
         let contents = match (&self.contents, &other.contents) {
-            (CrdtContents::Counter(a), CrdtContents::Counter(b)) => CrdtContents::Counter(a.join(b)),
-            (CrdtContents::Set(a), CrdtContents::Set(b)) => CrdtContents::Set(a.join(self, b, other)),
+            (CrdtContents::Counter(a), CrdtContents::Counter(b)) => {
+                CrdtContents::Counter(a.join(b))
+            }
+            (CrdtContents::Set(a), CrdtContents::Set(b)) => {
+                CrdtContents::Set(a.join(self, b, other))
+            }
             // A key never changes its kind.
             (contents, _) => contents.clone(),
         };
         let mut seen = self.seen().clone();
         seen.join(other.seen());
-        let origin =
-            if self.origin == CrdtOrigin::InitialValue { CrdtOrigin::InitialValue } else { other.origin };
-        let name = if other.version.id > self.version.id { &other.version } else { &self.version };
-        let named = |state: &Self, node: usize| state.newest.get(node).copied().unwrap_or(WriteId(0));
+        let origin = if self.origin == CrdtOrigin::InitialValue {
+            CrdtOrigin::InitialValue
+        } else {
+            other.origin
+        };
+        let name = if other.version.id > self.version.id {
+            &other.version
+        } else {
+            &self.version
+        };
+        let named =
+            |state: &Self, node: usize| state.newest.get(node).copied().unwrap_or(WriteId(0));
         let nodes = 0..self.newest.len().max(other.newest.len());
-        let newest = nodes.map(|node| named(self, node).max(named(other, node))).collect();
+        let newest = nodes
+            .map(|node| named(self, node).max(named(other, node)))
+            .collect();
         Self::from_parts(contents, (origin, newest), seen, name)
     }
 
     /// True if the element with this dot was here at some time.
     fn covers(&self, dot: Dot) -> bool {
-        if dot.counter == 0 { self.includes_initial_value() } else { self.seen().covers(dot) }
+        if dot.counter == 0 {
+            self.includes_initial_value()
+        } else {
+            self.seen().covers(dot)
+        }
     }
 
     /// True if `other` brings nothing new: no update, and not the initial value.
@@ -188,8 +242,12 @@ impl CrdtState {
 
     /// The newest update that `other` has not seen.
     pub fn newest_unseen_by(&self, other: &Self) -> Option<WriteId> {
-        let news = self.seen().entries().filter(|(node, counter)| *counter > other.seen().get(*node));
-        news.filter_map(|(node, _)| self.newest.get(node.index()).copied()).max()
+        let news = self
+            .seen()
+            .entries()
+            .filter(|(node, counter)| *counter > other.seen().get(*node));
+        news.filter_map(|(node, _)| self.newest.get(node.index()).copied())
+            .max()
     }
 
     /// Every update that this state has applied.
@@ -214,7 +272,9 @@ impl CrdtContents {
     fn value(&self) -> Value {
         match self {
             Self::Counter(counter) => Value::Number(counter.value()),
-            Self::Set(elements) => Value::set(elements.0.iter().map(|(element, _)| element.clone())),
+            Self::Set(elements) => {
+                Value::set(elements.0.iter().map(|(element, _)| element.clone()))
+            }
         }
     }
 
@@ -243,8 +303,16 @@ impl PnCounter {
     fn join(&self, other: &Self) -> Self {
         let increments = self.increments.join(&other.increments);
         // A key has one initial value; a state that lost it has 0.
-        let start = if self.start == 0 { other.start } else { self.start };
-        Self { start, increments, decrements: self.decrements.join(&other.decrements) }
+        let start = if self.start == 0 {
+            other.start
+        } else {
+            self.start
+        };
+        Self {
+            start,
+            increments,
+            decrements: self.decrements.join(&other.decrements),
+        }
     }
 }
 
@@ -260,7 +328,11 @@ impl GCounter {
     fn join(&self, other: &Self) -> Self {
         let at = |tally: &Self, index: usize| tally.0.get(index).copied().unwrap_or(0);
         let len = self.0.len().max(other.0.len());
-        Self((0..len).map(|index| at(self, index).max(at(other, index))).collect())
+        Self(
+            (0..len)
+                .map(|index| at(self, index).max(at(other, index)))
+                .collect(),
+        )
     }
 
     fn sum(&self) -> i128 {
@@ -283,8 +355,14 @@ impl OrSet {
 
     fn join(&self, seen: &CrdtState, other: &Self, other_seen: &CrdtState) -> Self {
         let has = |elements: &Self, entry: &(Value, Dot)| elements.0.binary_search(entry).is_ok();
-        let own = self.0.iter().filter(|entry| has(other, entry) || !other_seen.covers(entry.1));
-        let others = other.0.iter().filter(|entry| !has(self, entry) && !seen.covers(entry.1));
+        let own = self
+            .0
+            .iter()
+            .filter(|entry| has(other, entry) || !other_seen.covers(entry.1));
+        let others = other
+            .0
+            .iter()
+            .filter(|entry| !has(self, entry) && !seen.covers(entry.1));
         let mut kept: Vec<(Value, Dot)> = own.chain(others).cloned().collect();
         kept.sort();
         Self(kept)

@@ -17,8 +17,8 @@ use std::{cmp::Reverse, sync::Arc};
 use crate::base::WriteId;
 
 use super::{
-    CausalOrder, ConflictResolution, CrdtState, Dot, Version, VersionVector, conflicts::RevisionRank,
-    siblings::SiblingSet,
+    CausalOrder, ConflictResolution, CrdtState, Dot, Version, VersionVector,
+    conflicts::RevisionRank, siblings::SiblingSet,
 };
 
 /// The current versions of one key, at a replica or in a message.
@@ -56,17 +56,26 @@ pub enum MergeOutcome {
     /// The incoming state had nothing new.
     Unchanged,
     /// The incoming version lost; `relation` is its relation to the winner.
-    Rejected { winner: WriteId, relation: CausalOrder },
+    Rejected {
+        winner: WriteId,
+        relation: CausalOrder,
+    },
     /// The receiver now holds the incoming version. `over` is a version that it replaced, if any, with the
     /// incoming version's relation to that.
-    Stored { over: Option<(WriteId, CausalOrder)> },
+    Stored {
+        over: Option<(WriteId, CausalOrder)>,
+    },
 }
 
 impl Clone for KeyState {
     /// Most states are one version, and a derived clone jumps through a table for that.
     #[inline]
     fn clone(&self) -> Self {
-        if let Self::One(version) = self { Self::One(Arc::clone(version)) } else { self.clone_any() }
+        if let Self::One(version) = self {
+            Self::One(Arc::clone(version))
+        } else {
+            self.clone_any()
+        }
     }
 }
 
@@ -77,7 +86,11 @@ impl PartialEq for KeyState {
             (Self::One(one), Self::One(other)) => one.id == other.id,
             (Self::Crdt(state), Self::Crdt(other)) => state == other,
             (Self::Crdt(_), _) | (_, Self::Crdt(_)) => false,
-            (Self::VectorSiblings(set), Self::VectorSiblings(other)) if set.vector != other.vector => false,
+            (Self::VectorSiblings(set), Self::VectorSiblings(other))
+                if set.vector != other.vector =>
+            {
+                false
+            }
             _ => self.ids().eq(other.ids()),
         }
     }
@@ -98,7 +111,11 @@ impl KeyState {
     /// A stable digest: equal exactly if the same versions are held.
     #[inline]
     pub fn digest(&self) -> u64 {
-        if let Self::One(version) = self { Self::digest_of_write(version.id) } else { self.compute_digest() }
+        if let Self::One(version) = self {
+            Self::digest_of_write(version.id)
+        } else {
+            self.compute_digest()
+        }
     }
 
     #[inline(never)]
@@ -121,7 +138,11 @@ impl KeyState {
     /// The write, if the state is exactly one version.
     #[inline]
     pub fn single_write(&self) -> Option<WriteId> {
-        if let Self::One(version) = self { Some(version.id) } else { None }
+        if let Self::One(version) = self {
+            Some(version.id)
+        } else {
+            None
+        }
     }
 
     /// True if both are the same single version, as in most gossip.
@@ -136,7 +157,11 @@ impl KeyState {
 
     /// Every version, shown or hidden.
     pub fn all_versions(&self) -> &[Arc<Version>] {
-        if let Self::Siblings(siblings) = self { siblings.set.versions() } else { self.versions() }
+        if let Self::Siblings(siblings) = self {
+            siblings.set.versions()
+        } else {
+            self.versions()
+        }
     }
 
     fn ids(&self) -> impl Iterator<Item = WriteId> {
@@ -163,12 +188,20 @@ impl KeyState {
     }
 
     pub fn as_crdt(&self) -> Option<&Arc<CrdtState>> {
-        if let Self::Crdt(state) = self { Some(state) } else { None }
+        if let Self::Crdt(state) = self {
+            Some(state)
+        } else {
+            None
+        }
     }
 
     /// True if it contains `write` itself: as one of its versions, or as an update that it has applied.
     pub fn contains(&self, write: &Version) -> bool {
-        if let Self::Crdt(state) = self { state.seen().covers(write.dot) } else { self.contains_id(write.id) }
+        if let Self::Crdt(state) = self {
+            state.seen().covers(write.dot)
+        } else {
+            self.contains_id(write.id)
+        }
     }
 
     /// True if `write` is one of its versions. A counter or a set has none.
@@ -195,7 +228,11 @@ impl KeyState {
 
     /// True if it contains `write` and shows it.
     pub fn shows(&self, write: &Version) -> bool {
-        self.contains(write) && self.hidden_versions().iter().all(|version| version.id != write.id)
+        self.contains(write)
+            && self
+                .hidden_versions()
+                .iter()
+                .all(|version| version.id != write.id)
     }
 
     /// The versions that lost against the shown winner, and are kept beside it.
@@ -207,7 +244,11 @@ impl KeyState {
     #[must_use]
     pub fn filtered(&self, keeps: impl Fn(&Arc<Version>) -> bool) -> Self {
         Self::from_versions(
-            self.all_versions().iter().filter(|v| keeps(v)).cloned().collect(),
+            self.all_versions()
+                .iter()
+                .filter(|v| keeps(v))
+                .cloned()
+                .collect(),
             self.versions().len(),
         )
     }
@@ -263,7 +304,9 @@ impl KeyState {
     /// last-write-wins) a held version beats it.
     #[inline]
     pub fn reflects(&self, write: &Version, conflicts: ConflictResolution) -> bool {
-        let Self::One(held) = self else { return self.reflects_among_several(write, conflicts) };
+        let Self::One(held) = self else {
+            return self.reflects_among_several(write, conflicts);
+        };
         held.id == write.id
             || held.covers(write)
             || conflicts.uses_timestamps() && held.last_write_order(write).is_gt()
@@ -287,12 +330,19 @@ impl KeyState {
             return false;
         }
         // A new sibling is stored for certain, so that answer needs no copy of the others.
-        if let (Self::Siblings(_), ConflictResolution::Siblings, None) = (self, conflicts, other.as_crdt())
-            && other.all_versions().iter().any(|version| !self.reflects(version, conflicts))
+        if let (Self::Siblings(_), ConflictResolution::Siblings, None) =
+            (self, conflicts, other.as_crdt())
+            && other
+                .all_versions()
+                .iter()
+                .any(|version| !self.reflects(version, conflicts))
         {
             return true;
         }
-        matches!(self.clone().merge(other, conflicts), MergeOutcome::Stored { .. })
+        matches!(
+            self.clone().merge(other, conflicts),
+            MergeOutcome::Stored { .. }
+        )
     }
 
     #[inline]
@@ -310,7 +360,9 @@ impl KeyState {
             CausalOrder::Same => MergeOutcome::Unchanged,
             _ if wins => {
                 *version = Arc::clone(incoming);
-                MergeOutcome::Stored { over: Some((winner, relation)) }
+                MergeOutcome::Stored {
+                    over: Some((winner, relation)),
+                }
             }
             CausalOrder::Before => MergeOutcome::Unchanged,
             _ if conflicts.keeps_siblings() => self.merge_siblings(other, conflicts),
@@ -332,8 +384,11 @@ impl KeyState {
                     return MergeOutcome::Unchanged;
                 }
                 let replaces = incoming.includes(state);
-                *self =
-                    Self::Crdt(if replaces { Arc::clone(incoming) } else { Arc::new(state.join(incoming)) });
+                *self = Self::Crdt(if replaces {
+                    Arc::clone(incoming)
+                } else {
+                    Arc::new(state.join(incoming))
+                });
                 MergeOutcome::Stored { over: None }
             }
             // A key never changes its kind.
@@ -352,7 +407,11 @@ impl KeyState {
     /// Takes another state. `over`: see [`MergeOutcome::Stored`].
     fn replace(&mut self, state: Self, over: Option<(WriteId, CausalOrder)>) -> MergeOutcome {
         let before = std::mem::replace(self, state).digest();
-        if self.digest() == before { MergeOutcome::Unchanged } else { MergeOutcome::Stored { over } }
+        if self.digest() == before {
+            MergeOutcome::Unchanged
+        } else {
+            MergeOutcome::Stored { over }
+        }
     }
 
     /// The context of a new write at `dot`: the versions that it descends from. The client says which it has
@@ -369,7 +428,9 @@ impl KeyState {
             ConflictResolution::LastWriteWins | ConflictResolution::LogOrder => self.history(),
             // Hidden versions are no part of the winner's history, even if the client saw them elsewhere.
             ConflictResolution::Winner => return self.history(),
-            ConflictResolution::Siblings | ConflictResolution::VectorSiblings => VersionVector::EMPTY,
+            ConflictResolution::Siblings | ConflictResolution::VectorSiblings => {
+                VersionVector::EMPTY
+            }
         };
         if conflicts.uses_timestamps() {
             context.raise(dot.node, dot.counter - 1);
@@ -402,7 +463,10 @@ impl KeyState {
             vector.truncate(usize::from(max_entries), version.dot.node);
         }
         let versions = [self.versions(), &[version]].concat();
-        Self::VectorSiblings(Arc::new(VectorSiblings { vector, set: SiblingSet::new(versions) }))
+        Self::VectorSiblings(Arc::new(VectorSiblings {
+            vector,
+            set: SiblingSet::new(versions),
+        }))
     }
 
     /// Compares the vectors of the two sets. If neither includes the other, all versions stay.
@@ -412,20 +476,31 @@ impl KeyState {
         match (vector.includes(&incoming), incoming.includes(&vector)) {
             (true, false) => return MergeOutcome::Unchanged,
             (false, true) => {
-                let replaced = self.versions().iter().find(|version| !other.contains(version));
+                let replaced = self
+                    .versions()
+                    .iter()
+                    .find(|version| !other.contains(version));
                 let over = replaced.map(|version| (version.id, CausalOrder::After));
                 return self.replace(other.clone(), over);
             }
             (true, true) | (false, false) => {}
         }
-        let mut versions: Vec<_> = self.versions().iter().chain(other.versions()).cloned().collect();
+        let mut versions: Vec<_> = self
+            .versions()
+            .iter()
+            .chain(other.versions())
+            .cloned()
+            .collect();
         versions.sort_by_key(|version| version.id);
         versions.dedup_by_key(|version| version.id);
         vector.join(&incoming);
         let merged = match versions.as_slice() {
             // A single version needs no vector beside its own.
             [version] => Self::One(Arc::clone(version)),
-            _ => Self::VectorSiblings(Arc::new(VectorSiblings { vector, set: SiblingSet::new(versions) })),
+            _ => Self::VectorSiblings(Arc::new(VectorSiblings {
+                vector,
+                set: SiblingSet::new(versions),
+            })),
         };
         self.replace(merged, None)
     }
@@ -435,21 +510,29 @@ impl KeyState {
         if self.digest() == other.digest() {
             return MergeOutcome::Unchanged;
         }
-        let new = other.all_versions().iter().filter(|version| !self.contains(version));
+        let new = other
+            .all_versions()
+            .iter()
+            .filter(|version| !self.contains(version));
         let new = SiblingSet::new(new.cloned().collect());
         if new.versions().is_empty() {
             return MergeOutcome::Unchanged;
         }
         // Versions of one side never descend from each other. A descendant covers its ancestor, which is quicker to rule out.
-        let has_descendant =
-            |version: &Version, others: &[Arc<Version>]| others.iter().any(|it| it.descends_from(version));
+        let has_descendant = |version: &Version, others: &[Arc<Version>]| {
+            others.iter().any(|it| it.descends_from(version))
+        };
         let (replaced, kept): (Vec<_>, Vec<_>) = self
             .all_versions()
             .iter()
             .partition(|held| new.covers(held) && has_descendant(held, new.versions()));
-        let is_replaced =
-            |version: &Version| self.covers(version) && has_descendant(version, self.all_versions());
-        let added = new.versions().iter().filter(|version| !is_replaced(version));
+        let is_replaced = |version: &Version| {
+            self.covers(version) && has_descendant(version, self.all_versions())
+        };
+        let added = new
+            .versions()
+            .iter()
+            .filter(|version| !is_replaced(version));
         let mut all: Vec<Arc<Version>> = kept.into_iter().chain(added).cloned().collect();
         all.sort_by_key(|version| version.id);
         let mut shown = all.len();
@@ -457,7 +540,9 @@ impl KeyState {
             all.sort_by_cached_key(|version| Reverse(RevisionRank::of(version)));
             shown = 1;
         }
-        let over = replaced.first().map(|version| (version.id, CausalOrder::After));
+        let over = replaced
+            .first()
+            .map(|version| (version.id, CausalOrder::After));
         self.replace(Self::from_versions(all, shown), over)
     }
 }

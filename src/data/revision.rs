@@ -28,15 +28,22 @@ impl RevisionPath {
         // The number 1, the text "1" and a delete must differ.
         let kind = u64::from(value.is_tombstone()) + 2 * u64::from(matches!(value, Value::Text(_)));
         let add = |hash, byte| mix(hash ^ u64::from(byte));
-        let revision = value.to_string().bytes().fold(mix(parent ^ (kind + 1)), add);
+        let revision = value
+            .to_string()
+            .bytes()
+            .fold(mix(parent ^ (kind + 1)), add);
         let ancestors = self.revisions().iter().copied().take(MAX_REVISIONS - 1);
-        Self(Some(Arc::new(std::iter::once(revision).chain(ancestors).collect())))
+        Self(Some(Arc::new(
+            std::iter::once(revision).chain(ancestors).collect(),
+        )))
     }
 
     /// The number of edits from the revision of `other` to this one; `None` if `other` is not on this path.
     #[inline]
     pub(super) fn distance_from(&self, other: &Self) -> Option<usize> {
         let wanted = other.revisions().first()?;
-        self.revisions().iter().position(|revision| revision == wanted)
+        self.revisions()
+            .iter()
+            .position(|revision| revision == wanted)
     }
 }

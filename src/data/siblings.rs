@@ -20,7 +20,9 @@ pub(super) struct SiblingSet {
 impl SiblingSet {
     pub(super) fn new(versions: Vec<Arc<Version>>) -> Self {
         let add = |hash, version: &Arc<Version>| mix(hash ^ (u64::from(version.id.0) + 1));
-        let contexts = versions.iter().flat_map(|version| version.context.entries());
+        let contexts = versions
+            .iter()
+            .flat_map(|version| version.context.entries());
         Self {
             is_sorted_by_id: versions.is_sorted_by_key(|version| version.id),
             ancestors: VersionVector::from_entries(contexts),
@@ -39,7 +41,9 @@ impl SiblingSet {
 
     pub(super) fn contains(&self, write: WriteId) -> bool {
         if self.is_sorted_by_id {
-            self.versions.binary_search_by_key(&write, |version| version.id).is_ok()
+            self.versions
+                .binary_search_by_key(&write, |version| version.id)
+                .is_ok()
         } else {
             self.versions.iter().any(|version| version.id == write)
         }

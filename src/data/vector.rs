@@ -17,7 +17,9 @@ pub struct Dot {
 }
 
 /// The timestamp of a write, from its coordinator's clock or from its client. Ordered by time, then by count.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
+)]
 pub struct Timestamp {
     /// Nanoseconds for physical and hybrid clocks, the counter for Lamport's.
     pub time: i64,
@@ -106,12 +108,17 @@ impl<'de> Deserialize<'de> for VersionVector {
 
 impl fmt::Debug for VersionVector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("VersionVector").field(&self.counters()).finish()
+        f.debug_tuple("VersionVector")
+            .field(&self.counters())
+            .finish()
     }
 }
 
 impl VersionVector {
-    pub const EMPTY: Self = Self(Inline { counters: [0; INLINE_COUNTERS], len: 0 });
+    pub const EMPTY: Self = Self(Inline {
+        counters: [0; INLINE_COUNTERS],
+        len: 0,
+    });
 
     #[inline]
     fn counters(&self) -> &[u32] {
@@ -122,16 +129,25 @@ impl VersionVector {
     }
 
     fn dates(&self) -> Option<&[Timestamp]> {
-        if let Heap(large) = &self.0 { large.dates.as_deref() } else { None }
+        if let Heap(large) = &self.0 {
+            large.dates.as_deref()
+        } else {
+            None
+        }
     }
 
     /// Moves the vector to the heap, with at least `len` counters.
     #[inline(never)]
     fn grow_to(&mut self, len: usize) -> &mut LargeVector {
         if let Inline { .. } = self.0 {
-            self.0 = Heap(Box::new(LargeVector { counters: self.counters().to_vec(), dates: None }));
+            self.0 = Heap(Box::new(LargeVector {
+                counters: self.counters().to_vec(),
+                dates: None,
+            }));
         }
-        let Heap(large) = &mut self.0 else { unreachable!("it has just moved there") };
+        let Heap(large) = &mut self.0 else {
+            unreachable!("it has just moved there")
+        };
         large.counters.resize(len.max(large.counters.len()), 0);
         large
     }
@@ -173,7 +189,13 @@ impl VersionVector {
     #[inline]
     pub fn join(&mut self, other: &Self) {
         match (&mut self.0, &other.0) {
-            (Inline { counters, len }, Inline { counters: others, len: other_len }) => {
+            (
+                Inline { counters, len },
+                Inline {
+                    counters: others,
+                    len: other_len,
+                },
+            ) => {
                 *counters = std::array::from_fn(|index| counters[index].max(others[index]));
                 *len = (*len).max(*other_len);
             }
@@ -197,8 +219,11 @@ impl VersionVector {
         for (index, date) in dates.iter().enumerate() {
             let node = NodeId::at(index);
             if other.get(node) >= self.get(node) {
-                let date =
-                    if other.get(node) > self.get(node) { *date } else { (*date).max(self.date(node)) };
+                let date = if other.get(node) > self.get(node) {
+                    *date
+                } else {
+                    (*date).max(self.date(node))
+                };
                 self.set_date(node, date);
             }
         }
@@ -206,7 +231,10 @@ impl VersionVector {
 
     /// The last time at which an entry was raised; the earliest of all times if it has no date.
     fn date(&self, node: NodeId) -> Timestamp {
-        self.dates().and_then(|dates| dates.get(node.index())).copied().unwrap_or(UNDATED)
+        self.dates()
+            .and_then(|dates| dates.get(node.index()))
+            .copied()
+            .unwrap_or(UNDATED)
     }
 
     fn set_date(&mut self, node: NodeId, date: Timestamp) {
@@ -231,7 +259,11 @@ impl VersionVector {
     #[inline]
     pub fn add(&mut self, dot: Dot, date: Timestamp) {
         if self.is_dated() && dot.counter >= self.get(dot.node) {
-            let date = if dot.counter > self.get(dot.node) { date } else { date.max(self.date(dot.node)) };
+            let date = if dot.counter > self.get(dot.node) {
+                date
+            } else {
+                date.max(self.date(dot.node))
+            };
             self.set_date(dot.node, date);
         }
         self.raise(dot.node, dot.counter);
@@ -243,11 +275,17 @@ impl VersionVector {
     /// equal ones that of the lower node.
     pub fn truncate(&mut self, max_entries: usize, own: NodeId) {
         loop {
-            let others = || self.entries().map(|(node, _)| node).filter(|node| *node != own);
+            let others = || {
+                self.entries()
+                    .map(|(node, _)| node)
+                    .filter(|node| *node != own)
+            };
             if others().count() < max_entries.max(1) {
                 return;
             }
-            let Some(oldest) = others().min_by_key(|node| (self.date(*node), *node)) else { return };
+            let Some(oldest) = others().min_by_key(|node| (self.date(*node), *node)) else {
+                return;
+            };
             self.remove_entry(oldest);
         }
     }
@@ -255,7 +293,12 @@ impl VersionVector {
     fn remove_entry(&mut self, node: NodeId) {
         let counters = &mut self.grow_to(node.index() + 1).counters;
         counters[node.index()] = 0;
-        counters.truncate(counters.iter().rposition(|counter| *counter > 0).map_or(0, |last| last + 1));
+        counters.truncate(
+            counters
+                .iter()
+                .rposition(|counter| *counter > 0)
+                .map_or(0, |last| last + 1),
+        );
         self.set_date(node, UNDATED);
     }
 
@@ -311,7 +354,8 @@ mod tests {
 
     #[test]
     fn compares_as_the_table_of_semantics_3_says() {
-        let check = |a, b, expected| assert_eq!(vector(a).partial_cmp(&vector(b)), expected, "{a} vs {b}");
+        let check =
+            |a, b, expected| assert_eq!(vector(a).partial_cmp(&vector(b)), expected, "{a} vs {b}");
         check("", "A1", Some(Less));
         check("A2", "A1", Some(Greater));
         check("A2,B1", "A3", None);
@@ -328,12 +372,28 @@ mod tests {
         let mut ancestor = VersionVector::EMPTY;
         ancestor.keep_dates();
         for i in 0..10 {
-            ancestor.add(Dot { node: NodeId(i), counter: 1 }, Timestamp::at(i64::from(i)));
+            ancestor.add(
+                Dot {
+                    node: NodeId(i),
+                    counter: 1,
+                },
+                Timestamp::at(i64::from(i)),
+            );
         }
         let own = NodeId(10);
         let mut descendant = ancestor.clone();
-        descendant.add(Dot { node: own, counter: 1 }, Timestamp::at(10));
-        assert_eq!(descendant.partial_cmp(&ancestor), Some(Greater), "ten and one more");
+        descendant.add(
+            Dot {
+                node: own,
+                counter: 1,
+            },
+            Timestamp::at(10),
+        );
+        assert_eq!(
+            descendant.partial_cmp(&ancestor),
+            Some(Greater),
+            "ten and one more"
+        );
         descendant.truncate(10, own);
         assert_eq!(descendant.get(NodeId(0)), 0, "the oldest pair is gone");
         assert_eq!(descendant.entries().count(), 10);
@@ -346,7 +406,13 @@ mod tests {
             let mut vector = VersionVector::EMPTY;
             vector.keep_dates();
             for (node, counter, date) in entries {
-                vector.add(Dot { node: NodeId(*node), counter: *counter }, Timestamp::at(*date));
+                vector.add(
+                    Dot {
+                        node: NodeId(*node),
+                        counter: *counter,
+                    },
+                    Timestamp::at(*date),
+                );
             }
             vector
         };
@@ -362,12 +428,21 @@ mod tests {
         let mut joined = dated(&[(1, 1, 9), (2, 1, 5)]);
         joined.join(&dated(&[(1, 1, 3), (2, 2, 8), (3, 1, 1)]));
         joined.truncate(3, NodeId(0));
-        assert_eq!(joined, vector("B1,C2"), "the joined dates are the later ones");
+        assert_eq!(
+            joined,
+            vector("B1,C2"),
+            "the joined dates are the later ones"
+        );
     }
 
     fn any_vector() -> impl Strategy<Value = VersionVector> {
         prop::collection::vec(0..4_u32, 0..9).prop_map(|counters| {
-            VersionVector::from_entries(counters.into_iter().enumerate().map(|(i, n)| (NodeId::at(i), n)))
+            VersionVector::from_entries(
+                counters
+                    .into_iter()
+                    .enumerate()
+                    .map(|(i, n)| (NodeId::at(i), n)),
+            )
         })
     }
 

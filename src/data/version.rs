@@ -59,7 +59,16 @@ impl Version {
     #[inline]
     pub fn new(id: WriteId, key: KeyId, value: Value, stamp: Timestamp, dot: Dot) -> Self {
         let (context, revisions) = (VersionVector::EMPTY, RevisionPath::NONE);
-        Self { id, key, value, stamp, dot, context, revisions, dependencies: None }
+        Self {
+            id,
+            key,
+            value,
+            stamp,
+            dot,
+            context,
+            revisions,
+            dependencies: None,
+        }
     }
 
     #[inline]
@@ -81,8 +90,12 @@ impl Version {
     #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {
         let by_revision = |edits| edits > 0 || self.id > other.id;
-        self.context.covers(other.dot) && (!self.context.is_dated() || self.includes_history_of(other))
-            || self.revisions.distance_from(&other.revisions).is_some_and(by_revision)
+        self.context.covers(other.dot)
+            && (!self.context.is_dated() || self.includes_history_of(other))
+            || self
+                .revisions
+                .distance_from(&other.revisions)
+                .is_some_and(by_revision)
     }
 
     #[cold]
@@ -117,25 +130,52 @@ impl Version {
     /// nothing.
     #[inline]
     pub fn last_write_order(&self, other: &Self) -> Ordering {
-        self.stamp.cmp(&other.stamp).then_with(|| self.order_at_equal_stamps(other))
+        self.stamp
+            .cmp(&other.stamp)
+            .then_with(|| self.order_at_equal_stamps(other))
     }
 
     #[cold]
     fn order_at_equal_stamps(&self, other: &Self) -> Ordering {
-        self.value.tie_break(&other.value).then_with(|| self.dot.cmp(&other.dot))
+        self.value
+            .tie_break(&other.value)
+            .then_with(|| self.dot.cmp(&other.dot))
     }
 
     /// The version as others depend on it: without its own dependencies, so that no chain of versions stays
     /// in memory.
     #[inline]
     pub fn without_dependencies(self: &Arc<Self>) -> Arc<Self> {
-        if self.dependencies.is_none() { Arc::clone(self) } else { self.copy_without_dependencies() }
+        if self.dependencies.is_none() {
+            Arc::clone(self)
+        } else {
+            self.copy_without_dependencies()
+        }
     }
 
     fn copy_without_dependencies(&self) -> Arc<Self> {
-        let Self { id, key, stamp, dot, .. } = *self;
-        let (value, context, revisions) = (self.value.clone(), self.context.clone(), self.revisions.clone());
-        Arc::new(Self { id, key, value, stamp, dot, context, revisions, dependencies: None })
+        let Self {
+            id,
+            key,
+            stamp,
+            dot,
+            ..
+        } = *self;
+        let (value, context, revisions) = (
+            self.value.clone(),
+            self.context.clone(),
+            self.revisions.clone(),
+        );
+        Arc::new(Self {
+            id,
+            key,
+            value,
+            stamp,
+            dot,
+            context,
+            revisions,
+            dependencies: None,
+        })
     }
 
     /// The context with the version's own dot added.

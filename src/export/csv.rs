@@ -19,29 +19,59 @@ const COLUMNS: [CsvColumn; 23] = [
     ("value", |one, _| or_empty(one.act.argument())),
     ("level", |one, _| one.level.to_string()),
     ("required", |one, _| one.required.to_string()),
-    ("contacts", |one, names| names.nodes(&one.contacts).join(" ")),
-    ("coordinator", |one, names| or_empty(one.coordinator.map(|node| names.node(node)))),
+    ("contacts", |one, names| {
+        names.nodes(&one.contacts).join(" ")
+    }),
+    ("coordinator", |one, names| {
+        or_empty(one.coordinator.map(|node| names.node(node)))
+    }),
     ("asked", |one, names| names.nodes(&one.asked).join(" ")),
-    ("answered", |one, names| names.nodes(&one.answered).join(" ")),
+    ("answered", |one, names| {
+        names.nodes(&one.answered).join(" ")
+    }),
     ("invoked_step", |one, _| one.invoked.at.step.to_string()),
     ("invoked_ns", |one, _| one.invoked.at.at.0.to_string()),
-    ("returned_step", |one, _| or_empty(one.returned.map(|returned| returned.at.step))),
-    ("returned_ns", |one, _| or_empty(one.returned.map(|returned| returned.at.at.0))),
-    ("outcome", |one, _| words::outcome_name(one.outcome()).to_owned()),
-    ("answer", |one, _| or_empty(one.answer.as_ref().map(crate::sentences::outcome_name))),
+    ("returned_step", |one, _| {
+        or_empty(one.returned.map(|returned| returned.at.step))
+    }),
+    ("returned_ns", |one, _| {
+        or_empty(one.returned.map(|returned| returned.at.at.0))
+    }),
+    ("outcome", |one, _| {
+        words::outcome_name(one.outcome()).to_owned()
+    }),
+    ("answer", |one, _| {
+        or_empty(one.answer.as_ref().map(crate::sentences::outcome_name))
+    }),
     ("result", |one, _| match &one.answer {
-        Some(OperationOutcome::Found(held)) => list(held.versions().iter().map(|version| &version.value)),
+        Some(OperationOutcome::Found(held)) => {
+            list(held.versions().iter().map(|version| &version.value))
+        }
         _ => String::new(),
     }),
-    ("versions", |one, _| list(one.versions().iter().map(|version| version.id))),
+    ("versions", |one, _| {
+        list(one.versions().iter().map(|version| version.id))
+    }),
     ("write", |one, _| or_empty(one.write())),
     ("context", |one, names| {
         let entry = |(actor, counter): (String, u32)| format!("{actor}:{counter}");
         let entries = |vector| list(words::vector_entries(vector, names).into_iter().map(entry));
-        list(one.versions().iter().map(|version| format!("{{{}}}", entries(&version.context))))
+        list(
+            one.versions()
+                .iter()
+                .map(|version| format!("{{{}}}", entries(&version.context))),
+        )
     }),
-    ("stale_versions", |one, _| or_empty(one.staleness.as_ref().map(|staleness| staleness.versions))),
-    ("stale_ns", |one, _| or_empty(one.staleness.as_ref().map(|late| one.invoked.at.at.since(late.since).0))),
+    ("stale_versions", |one, _| {
+        or_empty(one.staleness.as_ref().map(|staleness| staleness.versions))
+    }),
+    ("stale_ns", |one, _| {
+        or_empty(
+            one.staleness
+                .as_ref()
+                .map(|late| one.invoked.at.at.since(late.since).0),
+        )
+    }),
 ];
 
 pub(super) fn text(history: &RunHistory, key: Option<KeyId>, names: &DisplayNames) -> String {
@@ -57,7 +87,10 @@ fn or_empty(known: Option<impl ToString>) -> String {
 }
 
 fn list(items: impl Iterator<Item: ToString>) -> String {
-    items.map(|item| item.to_string()).collect::<Vec<_>>().join(" ")
+    items
+        .map(|item| item.to_string())
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn row(fields: &[String; 23]) -> String {
@@ -67,5 +100,9 @@ fn row(fields: &[String; 23]) -> String {
 /// In quotes if RFC 4180 asks for them.
 pub fn csv_field(text: &str) -> String {
     let is_plain = !text.contains([',', '"', '\r', '\n']);
-    if is_plain { text.to_owned() } else { format!("\"{}\"", text.replace('"', "\"\"")) }
+    if is_plain {
+        text.to_owned()
+    } else {
+        format!("\"{}\"", text.replace('"', "\"\""))
+    }
 }

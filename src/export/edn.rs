@@ -15,7 +15,11 @@ use crate::{
     sim::{DisplayNames, Simulation},
 };
 
-pub(super) fn text(history: &RunHistory, key: Option<KeyId>, run: &Simulation) -> Result<String, Unmodelled> {
+pub(super) fn text(
+    history: &RunHistory,
+    key: Option<KeyId>,
+    run: &Simulation,
+) -> Result<String, Unmodelled> {
     let (modelled, names) = (history.modelled(key, run)?, &run.names());
     let mut lines = Vec::new();
     let mut faults = history.faults.iter().peekable();
@@ -42,14 +46,26 @@ fn event_fields(event: &Event, history: &RunHistory) -> String {
         Phase::Return(HistoryOutcome::Fail) => ":fail",
         Phase::Return(HistoryOutcome::Unknown) => ":info",
     };
-    let Event { at, process, function, value, .. } = event;
-    let mut fields =
-        format!(":time {}, :process {process}, :type {kind}, :f :{function}, :value {value}", at.0);
+    let Event {
+        at,
+        process,
+        function,
+        value,
+        ..
+    } = event;
+    let mut fields = format!(
+        ":time {}, :process {process}, :type {kind}, :f :{function}, :value {value}",
+        at.0
+    );
     if let Phase::Return(HistoryOutcome::Fail | HistoryOutcome::Unknown) = event.kind
         && let Some(operation) = event.op.and_then(|op| history.operation(op))
         && let Some(answer) = &operation.answer
     {
-        let _ = write!(fields, ", :error :{}", crate::sentences::outcome_name(answer).replace('_', "-"));
+        let _ = write!(
+            fields,
+            ", :error :{}",
+            crate::sentences::outcome_name(answer).replace('_', "-")
+        );
     }
     fields
 }
@@ -63,7 +79,11 @@ fn fault_fields(fault: &Fault, names: &DisplayNames) -> [String; 2] {
         FaultKind::Turned(command) if matches!(**command, Command::Skew { .. }) => "bump-clock",
         FaultKind::Turned(_) => "set",
     };
-    let (time, value) = (fault.at.at.at.0, HistoryValue::Text(words::describe_fault(&fault.kind, names).1));
-    let fields = format!(":time {time}, :process :nemesis, :type :info, :f :{function}, :value {value}");
+    let (time, value) = (
+        fault.at.at.at.0,
+        HistoryValue::Text(words::describe_fault(&fault.kind, names).1),
+    );
+    let fields =
+        format!(":time {time}, :process :nemesis, :type :info, :f :{function}, :value {value}");
     [fields.clone(), fields]
 }

@@ -15,12 +15,21 @@ use crate::{
 /// Raised whenever a field changes its meaning or goes.
 const SCHEMA: &str = "laggard-history/2";
 
-pub(super) fn text(history: &RunHistory, seed: Seed, key: Option<KeyId>, simulation: &Simulation) -> String {
+pub(super) fn text(
+    history: &RunHistory,
+    seed: Seed,
+    key: Option<KeyId>,
+    simulation: &Simulation,
+) -> String {
     let (scenario, names) = (simulation.scenario(), &simulation.names());
-    let operations: Vec<Value> =
-        words::operations_on(history, key).map(|one| operation(one, names)).collect();
-    let initial: serde_json::Map<String, Value> =
-        scenario.initial.iter().map(|(key, first)| (names.key(*key).to_owned(), value(first))).collect();
+    let operations: Vec<Value> = words::operations_on(history, key)
+        .map(|one| operation(one, names))
+        .collect();
+    let initial: serde_json::Map<String, Value> = scenario
+        .initial
+        .iter()
+        .map(|(key, first)| (names.key(*key).to_owned(), value(first)))
+        .collect();
     let replicas = scenario.replicas.iter().map(|replica| {
         json!({"name": &*replica.name, "zone": replica.zone.as_deref(), "skew_ns": replica.skew,
                "drift_ppm": replica.drift})
@@ -51,8 +60,18 @@ fn operation(operation: &RunOperation, names: &DisplayNames) -> Value {
         Some(OperationOutcome::Found(held)) => Some(held.versions()),
         _ => None,
     };
-    let returned = found.map(|versions| versions.iter().map(|it| value(&it.value)).collect::<Vec<_>>());
-    let read = found.map(|versions| versions.iter().map(|it| version(it, names)).collect::<Vec<_>>());
+    let returned = found.map(|versions| {
+        versions
+            .iter()
+            .map(|it| value(&it.value))
+            .collect::<Vec<_>>()
+    });
+    let read = found.map(|versions| {
+        versions
+            .iter()
+            .map(|it| version(it, names))
+            .collect::<Vec<_>>()
+    });
     let accepted = operation.accepted.as_ref().map(|accepted| {
         json!({"step": accepted.at.step, "at_ns": accepted.at.at.0, "version": version(&accepted.version, names)})
     });
@@ -124,5 +143,9 @@ fn point(point: Point) -> Value {
 
 /// An update is its text.
 fn value(value: &data::Value) -> Value {
-    if let data::Value::Update(update) = value { update.to_string().into() } else { words::value_json(value) }
+    if let data::Value::Update(update) = value {
+        update.to_string().into()
+    } else {
+        words::value_json(value)
+    }
 }

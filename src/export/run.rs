@@ -46,21 +46,33 @@ pub enum ExportError {
 pub fn find_key(simulation: &Simulation, name: &str) -> Result<KeyId, ExportError> {
     let keys = simulation.keys();
     let index = keys.iter().position(|key| **key == *name);
-    index.map(KeyId::at).ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
+    index
+        .map(KeyId::at)
+        .ok_or_else(|| ExportError::NoSuchKey(keys.to_vec()))
 }
 
 impl ExportedRun {
     /// Plays `scenario` as `laggard run` does. Messages are recorded only for ShiViz.
     pub fn from_scenario(scenario: &Arc<Scenario>, seed: Seed, format: ExportFormat) -> Self {
-        Self::record(scenario, format, |each| lab::run(scenario, seed, each).timeline)
+        Self::record(scenario, format, |each| {
+            lab::run(scenario, seed, each).timeline
+        })
     }
 
     /// Replays a session up to the present instant.
     pub fn from_snapshot(snapshot: &Snapshot, format: ExportFormat) -> Result<Self, ExportError> {
-        let log = snapshot.commands_so_far().map_err(ExportError::CannotReplay)?.to_vec();
+        let log = snapshot
+            .commands_so_far()
+            .map_err(ExportError::CannotReplay)?
+            .to_vec();
         let (scenario, seed) = (&snapshot.scenario, snapshot.seed);
-        let (timeline, end) = (Timeline::new(Arc::clone(scenario), seed), snapshot.view.position);
-        Ok(Self::record(scenario, format, |each| lab::replay(timeline, (&log, end), each)))
+        let (timeline, end) = (
+            Timeline::new(Arc::clone(scenario), seed),
+            snapshot.view.position,
+        );
+        Ok(Self::record(scenario, format, |each| {
+            lab::replay(timeline, (&log, end), each)
+        }))
     }
 
     /// `run` passes every fact to the recorder.
@@ -77,7 +89,11 @@ impl ExportedRun {
                 log.observe(fact, timeline);
             }
         });
-        Self { timeline, history: recorder.finish(), shiviz: log.map(|log| log.text()) }
+        Self {
+            timeline,
+            history: recorder.finish(),
+            shiviz: log.map(|log| log.text()),
+        }
     }
 
     /// The run as text. `key` limits it to one key's operations, in formats that have operations.
@@ -86,8 +102,15 @@ impl ExportedRun {
         let key = key.map(|name| find_key(simulation, name)).transpose()?;
         match format {
             ExportFormat::Shiviz => Ok(self.shiviz.clone().unwrap_or_default()),
-            ExportFormat::Edn => edn::text(&self.history, key, simulation).map_err(ExportError::Unmodelled),
-            ExportFormat::Json => Ok(json::text(&self.history, self.timeline.seed(), key, simulation)),
+            ExportFormat::Edn => {
+                edn::text(&self.history, key, simulation).map_err(ExportError::Unmodelled)
+            }
+            ExportFormat::Json => Ok(json::text(
+                &self.history,
+                self.timeline.seed(),
+                key,
+                simulation,
+            )),
             ExportFormat::Csv => Ok(csv::text(&self.history, key, &simulation.names())),
         }
     }

@@ -55,7 +55,10 @@ struct PendingOperation {
 
 impl ShivizLog {
     pub(super) fn new(scenario: &Scenario) -> Self {
-        let mut log = Self { replicas: scenario.replicas.len(), ..Self::default() };
+        let mut log = Self {
+            replicas: scenario.replicas.len(),
+            ..Self::default()
+        };
         let replicas = scenario.replicas.iter().map(|replica| &replica.name);
         for name in replicas.chain(scenario.clients.iter().map(|client| &client.name)) {
             log.add_host(name);
@@ -64,9 +67,21 @@ impl ShivizLog {
     }
 
     fn add_host(&mut self, name: &str) {
-        let plain: String =
-            name.chars().map(|c| if c.is_whitespace() || c.is_control() { '_' } else { c }).collect();
-        let mut host = if plain.is_empty() { "_".to_owned() } else { plain };
+        let plain: String = name
+            .chars()
+            .map(|c| {
+                if c.is_whitespace() || c.is_control() {
+                    '_'
+                } else {
+                    c
+                }
+            })
+            .collect();
+        let mut host = if plain.is_empty() {
+            "_".to_owned()
+        } else {
+            plain
+        };
         while self.hosts.contains(&host) {
             host.push('\'');
         }
@@ -87,39 +102,75 @@ impl ShivizLog {
             }
         }
         *self.clocks[host].entry(host).or_default() += 1;
-        self.events.push((one_line(text), host, self.clocks[host].clone()));
+        self.events
+            .push((one_line(text), host, self.clocks[host].clone()));
         self.events.len() - 1
     }
 
     fn add_request(&mut self, op: OperationId, client: ClientId, node: NodeId, text: &str) {
         let request_event = Some(self.add_event(self.client_host(client), text, None));
-        self.pending.insert(op, PendingOperation { client, node, request_event });
+        self.pending.insert(
+            op,
+            PendingOperation {
+                client,
+                node,
+                request_event,
+            },
+        );
     }
 
     /// The first event on the replica that the client asked follows the request.
     fn take_request_event(&mut self, op: OperationId, node: NodeId) -> Option<usize> {
-        self.pending.get_mut(&op).filter(|ask| ask.node == node)?.request_event.take()
+        self.pending
+            .get_mut(&op)
+            .filter(|ask| ask.node == node)?
+            .request_event
+            .take()
     }
 
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
     pub(super) fn observe(&mut self, fact: &Fact, timeline: &Timeline) {
         let simulation = timeline.simulation();
         let line = || Narrator { timeline }.line(fact).map(|line| line.text);
-        let name = |node: &NodeId| simulation.scenario().replicas[node.index()].name.to_string();
+        let name = |node: &NodeId| {
+            simulation.scenario().replicas[node.index()]
+                .name
+                .to_string()
+        };
         match &fact.kind {
-            EventKind::Asked { op, client, node, key, level, action, .. } => {
+            EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                level,
+                action,
+                ..
+            } => {
                 let key = &simulation.keys()[key.index()];
-                let value = action.argument().map_or_else(String::new, |value| format!("={value}"));
-                let text = format!("asks {}: {} {key}{value} at {level}", name(node), action.verb());
+                let value = action
+                    .argument()
+                    .map_or_else(String::new, |value| format!("={value}"));
+                let text = format!(
+                    "asks {}: {} {key}{value} at {level}",
+                    name(node),
+                    action.verb()
+                );
                 self.add_request(*op, *client, *node, &text);
             }
             EventKind::Redirected { op, from, to, .. } => {
-                let Some(client) = self.pending.get(op).map(|ask| ask.client) else { return };
+                let Some(client) = self.pending.get(op).map(|ask| ask.client) else {
+                    return;
+                };
                 let text = format!("is sent on from {} to {}", name(from), name(to));
                 self.add_request(*op, client, *to, &text);
             }
             EventKind::SessionMoved { client, to, .. } => {
-                self.add_event(self.client_host(*client), &format!("is bound to {} now", name(to)), None);
+                self.add_event(
+                    self.client_host(*client),
+                    &format!("is bound to {} now", name(to)),
+                    None,
+                );
             }
             EventKind::Accepted { op, node, .. }
             | EventKind::Deferred { op, node, .. }
@@ -129,20 +180,37 @@ impl ShivizLog {
                     self.add_event(node.index(), &text, after);
                 }
             }
-            EventKind::Sent { message, from, to, kind, carries, op, .. } => {
+            EventKind::Sent {
+                message,
+                from,
+                to,
+                kind,
+                carries,
+                op,
+                ..
+            } => {
                 let after = op.and_then(|op| self.take_request_event(op, *from));
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
                 let text = format!("sends {}: {}{cargo}", name(to), kind.name());
                 let sending = self.add_event(from.index(), &text, after);
                 self.sent.insert(*message, sending);
             }
-            EventKind::Delivered { message, from, to, kind, carries, .. } => {
+            EventKind::Delivered {
+                message,
+                from,
+                to,
+                kind,
+                carries,
+                ..
+            } => {
                 let after = self.sent.remove(message);
                 let cargo = carries.map_or_else(String::new, |write| format!(" {write}"));
                 let text = format!("hears from {}: {}{cargo}", name(from), kind.name());
                 self.add_event(to.index(), &text, after);
             }
-            EventKind::Dropped { message, reason, .. } => {
+            EventKind::Dropped {
+                message, reason, ..
+            } => {
                 let end = match reason {
                     DropReason::Lost => "lost by the link".to_owned(),
                     DropReason::Partition(id) => format!("died at {}", partition_name(*id)),
@@ -150,7 +218,10 @@ impl ShivizLog {
                     DropReason::InboxFull => "its target was frozen and its queue full".to_owned(),
                     DropReason::Expired => "its target dropped it, too late".to_owned(),
                 };
-                let event = self.sent.remove(message).and_then(|event| self.events.get_mut(event));
+                let event = self
+                    .sent
+                    .remove(message)
+                    .and_then(|event| self.events.get_mut(event));
                 if let Some((text, ..)) = event {
                     let _ = write!(text, " ({end})");
                 }
@@ -177,16 +248,26 @@ impl ShivizLog {
 
     /// Adds the answer at the client, and at its replica if that sent it.
     fn record_answer(&mut self, op: OperationId, outcome: &OperationOutcome) {
-        let Some(ask) = self.pending.get(&op) else { return };
+        let Some(ask) = self.pending.get(&op) else {
+            return;
+        };
         let (client, node) = (self.client_host(ask.client), ask.node);
         let text = match outcome {
             OperationOutcome::Found(held) => {
                 let versions = held.versions().iter();
-                let values: Vec<String> = versions.map(|it| format!("{} ({})", it.value, it.id)).collect();
-                if values.is_empty() { "nothing is there".to_owned() } else { values.join(", ") }
+                let values: Vec<String> = versions
+                    .map(|it| format!("{} ({})", it.value, it.id))
+                    .collect();
+                if values.is_empty() {
+                    "nothing is there".to_owned()
+                } else {
+                    values.join(", ")
+                }
             }
             OperationOutcome::Written(write) => format!("{write} is written"),
-            OperationOutcome::Waited { write, replicas, .. } => {
+            OperationOutcome::Waited {
+                write, replicas, ..
+            } => {
                 format!("{write} is written, {replicas} replicas have it")
             }
             other => outcome_name(other).replace('_', " "),
@@ -195,7 +276,11 @@ impl ShivizLog {
         if comes_from_replica(outcome) && !matches!(outcome, OperationOutcome::NotFresh(_)) {
             let asked = self.take_request_event(op, node);
             let client_name = self.hosts[client].clone();
-            after = Some(self.add_event(node.index(), &format!("answers {client_name}: {text}"), asked));
+            after = Some(self.add_event(
+                node.index(),
+                &format!("answers {client_name}: {text}"),
+                asked,
+            ));
         }
         // The text needs two words before a value that may be a set: ShiViz's default expression, which applies to a pasted
         // file, takes `word {…}` for a host with its clock.
@@ -210,7 +295,9 @@ impl ShivizLog {
             let own = clock.iter().filter(|(other, _)| *other == host);
             let others = clock.iter().filter(|(other, _)| *other != host);
             let name = |host: usize| serde_json::Value::from(&*self.hosts[host]);
-            let counts = own.chain(others).map(|(other, count)| format!("{}:{count}", name(*other)));
+            let counts = own
+                .chain(others)
+                .map(|(other, count)| format!("{}:{count}", name(*other)));
             let counts = counts.collect::<Vec<_>>().join(", ");
             let _ = writeln!(text, "{event}\n{} {{{counts}}}", self.hosts[*host]);
         }

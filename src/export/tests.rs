@@ -17,7 +17,8 @@ use super::*;
 
 fn scenario(text: &str) -> Arc<Scenario> {
     Arc::new(
-        Scenario::from_text("test.yaml", text.as_bytes()).unwrap_or_else(|problems| panic!("{problems:?}")),
+        Scenario::from_text("test.yaml", text.as_bytes())
+            .unwrap_or_else(|problems| panic!("{problems:?}")),
     )
 }
 
@@ -35,9 +36,16 @@ fn written(scenario: &Arc<Scenario>, format: ExportFormat) -> String {
 fn matched(expression: &str, text: &str) -> String {
     let expression = regex_lite::Regex::new(&format!("(?m){expression}")).expect("an expression");
     let event = |found: regex_lite::Captures<'_>| {
-        format!("{}\n{} {}", &found["event"], &found["host"], &found["clock"])
+        format!(
+            "{}\n{} {}",
+            &found["event"], &found["host"], &found["clock"]
+        )
     };
-    expression.captures_iter(text.trim()).map(event).collect::<Vec<_>>().join("\n")
+    expression
+        .captures_iter(text.trim())
+        .map(event)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// The rules of ShiViz, by somebody who knows nothing of how a log is made. Gives hosts and events.
@@ -57,25 +65,45 @@ fn is_for_shiviz(log: &str) -> (usize, usize) {
     let mut events = 0;
     while let Some(event) = lines.next() {
         assert!(!event.is_empty(), "an event says what it is");
-        let (host, clock) = lines.next().and_then(|line| line.split_once(' ')).expect("a host and its clock");
+        let (host, clock) = lines
+            .next()
+            .and_then(|line| line.split_once(' '))
+            .expect("a host and its clock");
         assert!(!host.is_empty() && !host.contains(char::is_whitespace));
         let clock: BTreeMap<String, u64> = serde_json::from_str(clock).expect("JSON");
         let before = last.entry(host.to_owned()).or_default();
-        assert_eq!(clock.get(host).copied(), Some(before.get(host).copied().unwrap_or(0) + 1), "{event}");
+        assert_eq!(
+            clock.get(host).copied(),
+            Some(before.get(host).copied().unwrap_or(0) + 1),
+            "{event}"
+        );
         for (other, count) in before.iter() {
-            assert!(clock.get(other) >= Some(count), "{host} forgets {other}: {event}");
+            assert!(
+                clock.get(other) >= Some(count),
+                "{host} forgets {other}: {event}"
+            );
         }
         assert!(clock.values().all(|count| *count > 0), "zeros are left out");
         *before = clock.clone();
         for (other, count) in clock {
             // Whoever knows of an event comes after it, and so knows all that it knew.
-            let known = last.get(&other).and_then(|theirs| theirs.get(&other)).copied().unwrap_or(0);
-            assert!(count <= known, "{host} knows event {count} of {other}, which has had {known}: {event}");
+            let known = last
+                .get(&other)
+                .and_then(|theirs| theirs.get(&other))
+                .copied()
+                .unwrap_or(0);
+            assert!(
+                count <= known,
+                "{host} knows event {count} of {other}, which has had {known}: {event}"
+            );
             named.push(other);
         }
         events += 1;
     }
-    assert!(named.iter().all(|host| last.contains_key(host)), "every host has an event");
+    assert!(
+        named.iter().all(|host| last.contains_key(host)),
+        "every host has an event"
+    );
     (last.len(), events)
 }
 
@@ -83,14 +111,20 @@ fn is_for_shiviz(log: &str) -> (usize, usize) {
 fn every_preset_is_a_log_that_shiviz_reads() {
     for (name, scenario) in presets().filter(|(_, scenario)| scenario.workload.is_none()) {
         let (hosts, events) = is_for_shiviz(&written(&scenario, ExportFormat::Shiviz));
-        assert!(hosts >= 2 && events >= 10, "{name}: {hosts} hosts, {events} events");
+        assert!(
+            hosts >= 2 && events >= 10,
+            "{name}: {hosts} hosts, {events} events"
+        );
     }
 }
 
 /// What a receiver knows of the sender is at least the sending itself.
 #[test]
 fn a_receive_comes_after_its_send() {
-    let log = written(&scenario(builtin_text("split-brain").expect("built in")), ExportFormat::Shiviz);
+    let log = written(
+        &scenario(builtin_text("split-brain").expect("built in")),
+        ExportFormat::Shiviz,
+    );
     let lines: Vec<&str> = log.lines().skip(2).collect();
     let events: Vec<(&str, &str, BTreeMap<String, u64>)> = lines
         .chunks(2)
@@ -101,7 +135,9 @@ fn a_receive_comes_after_its_send() {
         .collect();
     let mut seen = 0;
     for (place, (text, host, clock)) in events.iter().enumerate() {
-        let Some((from, what)) = text.strip_prefix("hears from ").and_then(|rest| rest.split_once(": "))
+        let Some((from, what)) = text
+            .strip_prefix("hears from ")
+            .and_then(|rest| rest.split_once(": "))
         else {
             continue;
         };
@@ -109,9 +145,16 @@ fn a_receive_comes_after_its_send() {
             continue;
         }
         let sending = format!("sends {host}: {what}");
-        let sent = events[..place].iter().rev().find(|(text, by, _)| *by == from && **text == *sending);
+        let sent = events[..place]
+            .iter()
+            .rev()
+            .find(|(text, by, _)| *by == from && **text == *sending);
         let (_, _, sent) = sent.unwrap_or_else(|| panic!("nobody sent: {text}"));
-        assert!(sent.iter().all(|(other, count)| clock.get(other) >= Some(count)), "{text}");
+        assert!(
+            sent.iter()
+                .all(|(other, count)| clock.get(other) >= Some(count)),
+            "{text}"
+        );
         seen += 1;
     }
     assert!(seen >= 5, "{seen} writes were heard");
@@ -138,9 +181,16 @@ fn verdicts(
     let word = |verdict: &ObjectVerdict| match verdict {
         ObjectVerdict::Holds => "holds",
         ObjectVerdict::Violated(_) => "violated",
-        ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned | ObjectVerdict::NothingObserved => "unknown",
+        ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned | ObjectVerdict::NothingObserved => {
+            "unknown"
+        }
     };
-    history.objects.iter().map(|object| object.key.clone()).zip(judged.verdicts.iter().map(word)).collect()
+    history
+        .objects
+        .iter()
+        .map(|object| object.key.clone())
+        .zip(judged.verdicts.iter().map(word))
+        .collect()
 }
 
 #[test]
@@ -150,9 +200,14 @@ fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
         let run = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn);
         let keys = run.timeline.simulation().keys().to_vec();
         for key in std::iter::once(None).chain(keys.iter().map(|key| Some(&**key))) {
-            let Ok(text) = run.text(ExportFormat::Edn, key) else { continue };
+            let Ok(text) = run.text(ExportFormat::Edn, key) else {
+                continue;
+            };
             let id = key.map(|key| find_key(run.timeline.simulation(), key).expect("a key"));
-            let modelled = run.history.modelled(id, run.timeline.simulation()).expect("it was written");
+            let modelled = run
+                .history
+                .modelled(id, run.timeline.simulation())
+                .expect("it was written");
             let itself = verdicts(modelled.model, modelled.recorded());
             let read = histories::read(text.as_bytes(), None)
                 .unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
@@ -161,7 +216,10 @@ fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
             violated += usize::from(itself.iter().any(|(_, verdict)| *verdict == "violated"));
         }
     }
-    assert!(judged >= 20 && violated >= 3, "{judged} histories, {violated} violated");
+    assert!(
+        judged >= 20 && violated >= 3,
+        "{judged} histories, {violated} violated"
+    );
 }
 
 const TIMEOUTS: &str = "\
@@ -191,14 +249,23 @@ script:
 fn a_process_whose_outcome_is_unknown_does_nothing_more() {
     let run = ExportedRun::from_scenario(&scenario(TIMEOUTS), Seed(1), ExportFormat::Edn);
     let text = run.text(ExportFormat::Edn, Some("k")).expect("a register");
-    let mine: Vec<&str> = text.lines().filter(|line| !line.contains(":nemesis")).collect();
+    let mine: Vec<&str> = text
+        .lines()
+        .filter(|line| !line.contains(":nemesis"))
+        .collect();
     let process = |line: &str| {
         let rest = line.split(":process ").nth(1).expect("a process");
-        rest.split(',').next().expect("a number").parse::<u64>().expect("a number")
+        rest.split(',')
+            .next()
+            .expect("a number")
+            .parse::<u64>()
+            .expect("a number")
     };
     // Two clients and who writes the first value: three threads. alice is 0, then 3, then 6.
-    let told: Vec<(u64, bool)> =
-        mine.iter().map(|line| (process(line), line.contains(":type :info"))).collect();
+    let told: Vec<(u64, bool)> = mine
+        .iter()
+        .map(|line| (process(line), line.contains(":type :info")))
+        .collect();
     let expected = [
         (2, false),
         (2, false),
@@ -219,7 +286,8 @@ fn a_process_whose_outcome_is_unknown_does_nothing_more() {
         }
     }
     assert!(
-        text.contains(r#":value "a \"quoted\", text""#) && text.contains(r#""three, \"and\" more""#),
+        text.contains(r#":value "a \"quoted\", text""#)
+            && text.contains(r#""three, \"and\" more""#),
         "{text}"
     );
 }
@@ -235,15 +303,24 @@ fn a_history_knows_who_was_asked_and_who_answered() {
     ];
     assert_eq!(told[..3], expected);
     let last = told.last().expect("operations");
-    assert!(last.starts_with("n2 asks 2 0 1, hears 2 ") && last.ends_with(": Ok"), "{last}");
+    assert!(
+        last.starts_with("n2 asks 2 0 1, hears 2 ") && last.ends_with(": Ok"),
+        "{last}"
+    );
     assert_eq!(run.history.faults.len(), 4);
 }
 
 fn who(operation: &RunOperation) -> String {
     let list = |nodes: &[crate::base::NodeId]| {
-        nodes.iter().map(|node| node.0.to_string()).collect::<Vec<_>>().join(" ")
+        nodes
+            .iter()
+            .map(|node| node.0.to_string())
+            .collect::<Vec<_>>()
+            .join(" ")
     };
-    let by = operation.coordinator.map_or_else(|| "nobody".to_owned(), |node| node.to_string());
+    let by = operation
+        .coordinator
+        .map_or_else(|| "nobody".to_owned(), |node| node.to_string());
     format!(
         "{by} asks {}, hears {}: {:?}",
         list(&operation.asked),
@@ -285,7 +362,10 @@ fn every_preset_is_a_table_with_a_line_for_each_operation() {
         assert!(rows.iter().all(|row| row.len() == rows[0].len()), "{name}");
     }
     let rows = table(&written(&scenario(TIMEOUTS), ExportFormat::Csv));
-    let value = rows[0].iter().position(|field| field == "value").expect("a column");
+    let value = rows[0]
+        .iter()
+        .position(|field| field == "value")
+        .expect("a column");
     assert_eq!(rows[4][value], "three, \"and\" more");
 }
 
@@ -298,30 +378,66 @@ fn every_preset_is_json_that_names_its_schema_and_agrees_with_the_history() {
         assert_eq!(told["schema"], "laggard-history/2");
         let operations = told["operations"].as_array().expect("operations");
         assert_eq!(operations.len(), run.history.operations.len(), "{name}");
-        assert_eq!(told["faults"].as_array().map(Vec::len), Some(run.history.faults.len()));
+        assert_eq!(
+            told["faults"].as_array().map(Vec::len),
+            Some(run.history.faults.len())
+        );
         let tally = run.timeline.ledger().tally;
         let count = |test: &dyn Fn(&serde_json::Value) -> bool| {
             operations.iter().filter(|one| test(one)).count() as u64
         };
-        assert_eq!(count(&|one| one["action"] == "read" && one["outcome"] == "ok"), tally.reads, "{name}");
-        assert_eq!(count(&|one| one["action"] != "read" && one["outcome"] == "ok"), tally.writes, "{name}");
-        assert_eq!(count(&|one| !one["staleness"].is_null()), tally.stale_reads, "{name}");
-        assert_eq!(count(&|one| one["outcome"] == "fail"), tally.refused, "{name}");
+        assert_eq!(
+            count(&|one| one["action"] == "read" && one["outcome"] == "ok"),
+            tally.reads,
+            "{name}"
+        );
+        assert_eq!(
+            count(&|one| one["action"] != "read" && one["outcome"] == "ok"),
+            tally.writes,
+            "{name}"
+        );
+        assert_eq!(
+            count(&|one| !one["staleness"].is_null()),
+            tally.stale_reads,
+            "{name}"
+        );
+        assert_eq!(
+            count(&|one| one["outcome"] == "fail"),
+            tally.refused,
+            "{name}"
+        );
     }
 }
 
 #[test]
 fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
     for (name, scenario) in presets() {
-        let history = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Json).history;
-        let failed = |one: &&RunOperation| one.outcome() == crate::check::history::HistoryOutcome::Fail;
-        assert!(history.operations.iter().filter(failed).all(|one| one.accepted.is_none()), "{name}");
+        let history =
+            ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Json).history;
+        let failed =
+            |one: &&RunOperation| one.outcome() == crate::check::history::HistoryOutcome::Fail;
+        assert!(
+            history
+                .operations
+                .iter()
+                .filter(failed)
+                .all(|one| one.accepted.is_none()),
+            "{name}"
+        );
         let invoked = history.operations.iter().map(|one| one.invoked);
         let returned = history.operations.iter().filter_map(|one| one.returned);
-        let mut points: Vec<_> =
-            invoked.chain(returned).chain(history.faults.iter().map(|fault| fault.at)).collect();
+        let mut points: Vec<_> = invoked
+            .chain(returned)
+            .chain(history.faults.iter().map(|fault| fault.at))
+            .collect();
         points.sort();
-        assert!(points.iter().zip(0..).all(|(point, order)| point.order == order), "{name}");
+        assert!(
+            points
+                .iter()
+                .zip(0..)
+                .all(|(point, order)| point.order == order),
+            "{name}"
+        );
         assert!(points.is_sorted_by_key(|point| point.at), "{name}");
     }
 }
@@ -330,22 +446,41 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
 fn what_no_model_knows_is_refused_with_its_reason() {
     let edn = |name: &str, key: Option<&str>| {
         let scenario = scenario(builtin_text(name).expect("built in"));
-        ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn).text(ExportFormat::Edn, key)
+        ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn)
+            .text(ExportFormat::Edn, key)
     };
-    assert!(matches!(edn("counter", None), Err(ExportError::Unmodelled(Unmodelled::Counter(_)))));
+    assert!(matches!(
+        edn("counter", None),
+        Err(ExportError::Unmodelled(Unmodelled::Counter(_)))
+    ));
     assert!(matches!(
         edn("siblings", None),
-        Err(ExportError::Unmodelled(Unmodelled::Siblings { count: 2, .. }))
+        Err(ExportError::Unmodelled(Unmodelled::Siblings {
+            count: 2,
+            ..
+        }))
     ));
-    assert!(matches!(edn("split-brain", Some("nope")), Err(ExportError::NoSuchKey(_))));
+    assert!(matches!(
+        edn("split-brain", Some("nope")),
+        Err(ExportError::NoSuchKey(_))
+    ));
 }
 
 #[test]
 fn the_same_preset_and_seed_give_the_same_bytes() {
     for name in ["split-brain", "favorite-color", "redis-failover"] {
         let scenario = scenario(builtin_text(name).expect("built in"));
-        for format in [ExportFormat::Shiviz, ExportFormat::Edn, ExportFormat::Json, ExportFormat::Csv] {
-            assert_eq!(written(&scenario, format), written(&scenario, format), "{name}");
+        for format in [
+            ExportFormat::Shiviz,
+            ExportFormat::Edn,
+            ExportFormat::Json,
+            ExportFormat::Csv,
+        ] {
+            assert_eq!(
+                written(&scenario, format),
+                written(&scenario, format),
+                "{name}"
+            );
         }
     }
 }

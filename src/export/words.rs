@@ -19,7 +19,10 @@ use crate::{
 /// `ann#2` is the second client of that name.
 pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
     let name = names.client(client);
-    match (0..client.index()).filter(|earlier| names.client(ClientId::at(*earlier)) == name).count() {
+    match (0..client.index())
+        .filter(|earlier| names.client(ClientId::at(*earlier)) == name)
+        .count()
+    {
         0 => name.to_owned(),
         earlier => format!("{name}#{}", earlier + 1),
     }
@@ -27,12 +30,21 @@ pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {
 
 /// Each actor by its name, with its counter.
 pub(super) fn vector_entries(vector: &VersionVector, names: &DisplayNames) -> Vec<(String, u32)> {
-    vector.entries().map(|(actor, counter)| (names.scenario().actor_name(actor), counter)).collect()
+    vector
+        .entries()
+        .map(|(actor, counter)| (names.scenario().actor_name(actor), counter))
+        .collect()
 }
 
 /// All operations, or those on one key.
-pub(super) fn operations_on(history: &RunHistory, key: Option<KeyId>) -> impl Iterator<Item = &RunOperation> {
-    history.operations.iter().filter(move |operation| key.is_none_or(|key| key == operation.key))
+pub(super) fn operations_on(
+    history: &RunHistory,
+    key: Option<KeyId>,
+) -> impl Iterator<Item = &RunOperation> {
+    history
+        .operations
+        .iter()
+        .filter(move |operation| key.is_none_or(|key| key == operation.key))
 }
 
 pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
@@ -46,10 +58,18 @@ pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
 /// The numbers of an outcome as JSON fields.
 pub fn answer_details(answer: &OperationOutcome) -> Value {
     match answer {
-        OperationOutcome::Waited { replicas, wanted, .. } => json!({"replicas": replicas, "wanted": wanted}),
-        OperationOutcome::Unavailable { required, alive } => json!({"required": required, "alive": alive}),
-        OperationOutcome::NoReplicas { good, required } => json!({"good": good, "required": required}),
-        OperationOutcome::ConditionFailed { found } => json!({"found": found.map(|write| write.to_string())}),
+        OperationOutcome::Waited {
+            replicas, wanted, ..
+        } => json!({"replicas": replicas, "wanted": wanted}),
+        OperationOutcome::Unavailable { required, alive } => {
+            json!({"required": required, "alive": alive})
+        }
+        OperationOutcome::NoReplicas { good, required } => {
+            json!({"good": good, "required": required})
+        }
+        OperationOutcome::ConditionFailed { found } => {
+            json!({"found": found.map(|write| write.to_string())})
+        }
         OperationOutcome::Throttled { region } => json!({"region": region}),
         OperationOutcome::NotFresh(guarantee) => json!({"guarantee": guarantee}),
         OperationOutcome::TimedOut { received, required } => {
@@ -62,13 +82,18 @@ pub fn answer_details(answer: &OperationOutcome) -> Value {
 /// The name of a fault, and what it hit.
 pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
     match kind {
-        FaultKind::Partition { id, name, shape } => {
-            ("partition", partition_text(*id, (name.as_deref(), shape), names))
-        }
+        FaultKind::Partition { id, name, shape } => (
+            "partition",
+            partition_text(*id, (name.as_deref(), shape), names),
+        ),
         FaultKind::Healed { id, .. } => ("heal", partition_name(*id)),
         FaultKind::Node { node, fault, .. } => (fault.info().name, names.node(*node).to_owned()),
         FaultKind::Turned(command) => {
-            let kind = if matches!(**command, Command::Skew { .. }) { "skew" } else { "set" };
+            let kind = if matches!(**command, Command::Skew { .. }) {
+                "skew"
+            } else {
+                "set"
+            };
             (kind, config_text(command, names))
         }
     }

@@ -27,7 +27,10 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             reader.skip()?;
             if !reader.cursor.is_at_end() {
                 let message = "something follows the end of the history";
-                return Err(reader.cursor.position.error(message, "a file holds one history"));
+                return Err(reader
+                    .cursor
+                    .position
+                    .error(message, "a file holds one history"));
             }
             break;
         }
@@ -43,7 +46,11 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             None => skipped += 1,
         }
     }
-    Ok(RecordedHistory { operations: pairing.finish(), format: HistoryFormat::Edn, skipped })
+    Ok(RecordedHistory {
+        operations: pairing.finish(),
+        format: HistoryFormat::Edn,
+        skipped,
+    })
 }
 
 /// The name of a client's process: a number or a text. Keywords, as `:nemesis`, are no clients.
@@ -64,7 +71,14 @@ fn parse_event(form: HistoryValue, position: LineColumn) -> ParseResult<Option<H
             let mut members = members.into_iter();
             let (process, kind, function) = (members.next(), members.next(), members.next());
             let value = members.next().unwrap_or_default();
-            EdnFields { process, kind, function, value, ..EdnFields::default() }.event(position)
+            EdnFields {
+                process,
+                kind,
+                function,
+                value,
+                ..EdnFields::default()
+            }
+            .event(position)
         }
         other => {
             let message = format!("this is no event: {}", quoted(&other));
@@ -87,7 +101,9 @@ impl EdnFields {
     fn from_map(pairs: Vec<(HistoryValue, HistoryValue)>) -> Self {
         let mut fields = Self::default();
         for (name, value) in pairs {
-            let HistoryValue::Symbol(name) = name else { continue };
+            let HistoryValue::Symbol(name) = name else {
+                continue;
+            };
             match (&*name, value) {
                 (":process", value) => fields.process = Some(value),
                 (":type", value) => fields.kind = Some(value),
@@ -111,7 +127,10 @@ impl EdnFields {
             if let HistoryValue::Symbol(_) = process {
                 return Ok(None);
             }
-            let message = format!("a process is a number or a name, and this is {}", quoted(&process));
+            let message = format!(
+                "a process is a number or a name, and this is {}",
+                quoted(&process)
+            );
             return Err(position.error(message, FORMAT_HELP));
         };
         let Some(kind) = kind.name().and_then(parse_phase) else {
@@ -123,8 +142,18 @@ impl EdnFields {
             return Err(position.error(message, "the name is a keyword: :f :read"));
         };
         let function = function.to_owned();
-        let Self { key, value, index, .. } = self;
-        Ok(Some(HistoryEvent { position, process, kind, function, key, value, index }))
+        let Self {
+            key, value, index, ..
+        } = self;
+        Ok(Some(HistoryEvent {
+            position,
+            process,
+            kind,
+            function,
+            key,
+            value,
+            index,
+        }))
     }
 }
 

@@ -25,8 +25,12 @@ use super::{
     json::JsonReader,
     place::{LineColumn, ParseResult},
 };
-use crate::check::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines, shortened};
-use report::{EtcdCall, EtcdRequest, EtcdTransaction, KeyEntry, KeyRange, StepResult, TransactionStep};
+use crate::check::history::{
+    HistoryOutcome, HistoryValue, RecordedOperation, SourceLines, shortened,
+};
+use report::{
+    EtcdCall, EtcdRequest, EtcdTransaction, KeyEntry, KeyRange, StepResult, TransactionStep,
+};
 
 const FORMAT_HELP: &str = r#"each program has its own "Input" and "Output", and only etcd's are known here; write others as {"process": 0, "f": "write", "value": 3, "start": 0, "end": 10}"#;
 
@@ -46,14 +50,23 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
     for (position, call) in &calls {
         let accesses = known.accesses(call);
         skipped += usize::from(accesses.is_empty());
-        operations.extend(accesses.into_iter().map(|access| access.recorded(call, *position)));
+        operations.extend(
+            accesses
+                .into_iter()
+                .map(|access| access.recorded(call, *position)),
+        );
         if operations.len() > MAX_EVENTS {
-            let message = format!("this history has more than {MAX_EVENTS} operations on single keys");
+            let message =
+                format!("this history has more than {MAX_EVENTS} operations on single keys");
             return Err(position.error(message, "judge its first part alone"));
         }
     }
     operations.sort_by_key(|operation| operation.invoked);
-    Ok(RecordedHistory { operations, format: HistoryFormat::Etcd, skipped })
+    Ok(RecordedHistory {
+        operations,
+        format: HistoryFormat::Etcd,
+        skipped,
+    })
 }
 
 fn read_calls(text: &str) -> ParseResult<Vec<(LineColumn, EtcdCall)>> {
@@ -62,9 +75,15 @@ fn read_calls(text: &str) -> ParseResult<Vec<(LineColumn, EtcdCall)>> {
     while let Some((position, object)) = objects.next()? {
         let call = EtcdCall::deserialize(Value::Object(object)).map_err(|error| {
             let why = shortened(&error.to_string().escape_debug().to_string());
-            position.error(format!("this is no operation of etcd's robustness tests: {why}"), FORMAT_HELP)
+            position.error(
+                format!("this is no operation of etcd's robustness tests: {why}"),
+                FORMAT_HELP,
+            )
         })?;
-        if call.output.error.is_empty() && u64::try_from(call.returned).ok().is_none_or(|end| end < call.call)
+        if call.output.error.is_empty()
+            && u64::try_from(call.returned)
+                .ok()
+                .is_none_or(|end| end < call.call)
         {
             let help = r#"only an operation with an "Error" may lack the time of its "Return""#;
             return Err(position.error("this operation returns before its call", help));
@@ -84,7 +103,12 @@ struct KeyAccess<'a> {
 
 impl<'a> KeyAccess<'a> {
     fn read(key: &'a str, value: HistoryValue) -> Self {
-        Self { key, function: "read", value, outcome: HistoryOutcome::Ok }
+        Self {
+            key,
+            function: "read",
+            value,
+            outcome: HistoryOutcome::Ok,
+        }
     }
 
     /// A write, or a cas if the value `before` it is known.
@@ -95,25 +119,47 @@ impl<'a> KeyAccess<'a> {
         outcome: HistoryOutcome,
     ) -> Self {
         match before {
-            Some(before) => {
-                Self { key, function: "cas", value: HistoryValue::List(vec![before, after]), outcome }
-            }
-            None => Self { key, function: "write", value: after, outcome },
+            Some(before) => Self {
+                key,
+                function: "cas",
+                value: HistoryValue::List(vec![before, after]),
+                outcome,
+            },
+            None => Self {
+                key,
+                function: "write",
+                value: after,
+                outcome,
+            },
         }
     }
 
     fn recorded(self, call: &EtcdCall, position: LineColumn) -> RecordedOperation {
-        let Self { key, function, value, outcome } = self;
+        let Self {
+            key,
+            function,
+            value,
+            outcome,
+        } = self;
         RecordedOperation {
             process: call.client_id.to_string(),
             function: function.to_owned(),
             key: Some(HistoryValue::text(key)),
-            argument: if function == "read" { HistoryValue::Nil } else { value.clone() },
+            argument: if function == "read" {
+                HistoryValue::Nil
+            } else {
+                value.clone()
+            },
             result: value,
             outcome,
             invoked: call.call,
-            returned: u64::try_from(call.returned).ok().filter(|_| outcome == HistoryOutcome::Ok),
-            lines: SourceLines { invoked: position.line, returned: None },
+            returned: u64::try_from(call.returned)
+                .ok()
+                .filter(|_| outcome == HistoryOutcome::Ok),
+            lines: SourceLines {
+                invoked: position.line,
+                returned: None,
+            },
         }
     }
 }
@@ -152,7 +198,10 @@ impl<'a> KnownKeys<'a> {
     }
 
     fn learn_value(&mut self, entry: &'a KeyEntry, revision: i64) {
-        let known = self.values.entry((&entry.key, revision)).or_insert_with(|| Some(value(entry)));
+        let known = self
+            .values
+            .entry((&entry.key, revision))
+            .or_insert_with(|| Some(value(entry)));
         known.take_if(|known| *known != value(entry));
     }
 
@@ -167,7 +216,12 @@ impl<'a> KnownKeys<'a> {
             (EtcdRequest::LeaseRevoke { lease_revoke }, _) if lease_revoke.id != 0 => {
                 let puts = self.leased.get(&lease_revoke.id).into_iter().flatten();
                 let removal = |put: &&'a KeyEntry| {
-                    KeyAccess::change(&put.key, Some(value(put)), HistoryValue::Nil, HistoryOutcome::Unknown)
+                    KeyAccess::change(
+                        &put.key,
+                        Some(value(put)),
+                        HistoryValue::Nil,
+                        HistoryOutcome::Unknown,
+                    )
                 };
                 puts.map(removal).collect()
             }
@@ -183,37 +237,68 @@ impl<'a> KnownKeys<'a> {
         let found = entries(found);
         let present: BTreeSet<&str> = found.iter().map(|entry| &*entry.key).collect();
         let is_cut = range.limit > 0 && found.len() >= range.limit;
-        let end = if is_cut { present.last().copied().unwrap_or_default() } else { &*range.end };
+        let end = if is_cut {
+            present.last().copied().unwrap_or_default()
+        } else {
+            &*range.end
+        };
         let asked: Vec<&str> = if range.end.is_empty() {
             vec![&range.start]
         } else {
-            let from_start = self.written.range::<str, _>((Bound::Included(&*range.start), Bound::Unbounded));
-            from_start.copied().take_while(|key| end == "\0" || *key < end).collect()
+            let from_start = self
+                .written
+                .range::<str, _>((Bound::Included(&*range.start), Bound::Unbounded));
+            from_start
+                .copied()
+                .take_while(|key| end == "\0" || *key < end)
+                .collect()
         };
         let absent = asked.into_iter().filter(|key| !present.contains(key));
-        let seen =
-            found.iter().filter(|_| !range.keys_only).map(|entry| KeyAccess::read(&entry.key, value(entry)));
-        seen.chain(absent.map(|key| KeyAccess::read(key, HistoryValue::Nil))).collect()
+        let seen = found
+            .iter()
+            .filter(|_| !range.keys_only)
+            .map(|entry| KeyAccess::read(&entry.key, value(entry)));
+        seen.chain(absent.map(|key| KeyAccess::read(key, HistoryValue::Nil)))
+            .collect()
     }
 
     fn transaction(&self, call: &'a EtcdCall, txn: &'a EtcdTransaction) -> Vec<KeyAccess<'a>> {
         let Some(result) = call.transaction_result() else {
             let unknown = HistoryOutcome::Unknown;
             let mut expected = self.expected_values(txn);
-            let on_success = txn.operations_on_success.iter().flatten().filter_map(change);
-            let on_failure = txn.operations_on_failure.iter().flatten().filter_map(change);
+            let on_success = txn
+                .operations_on_success
+                .iter()
+                .flatten()
+                .filter_map(change);
+            let on_failure = txn
+                .operations_on_failure
+                .iter()
+                .flatten()
+                .filter_map(change);
             return on_success
                 .map(|(key, after)| KeyAccess::change(key, expected.remove(key), after, unknown))
                 .chain(on_failure.map(|(key, after)| KeyAccess::change(key, None, after, unknown)))
                 .collect();
         };
-        let mut expected = if result.failure { BTreeMap::new() } else { self.expected_values(txn) };
+        let mut expected = if result.failure {
+            BTreeMap::new()
+        } else {
+            self.expected_values(txn)
+        };
         let mut results = result.results.iter().flatten();
         let mut accesses = Vec::new();
         for step in txn.steps(result) {
             match (step, results.next()) {
-                (TransactionStep::Range { range }, Some(found)) => accesses.extend(self.reads(range, found)),
-                (TransactionStep::Delete { delete }, Some(StepResult { deleted: Some(0), .. })) => {
+                (TransactionStep::Range { range }, Some(found)) => {
+                    accesses.extend(self.reads(range, found));
+                }
+                (
+                    TransactionStep::Delete { delete },
+                    Some(StepResult {
+                        deleted: Some(0), ..
+                    }),
+                ) => {
                     accesses.push(KeyAccess::read(&delete.key, HistoryValue::Nil));
                 }
                 _ => accesses.extend(change(step).map(|(key, after)| {
@@ -221,14 +306,21 @@ impl<'a> KnownKeys<'a> {
                 })),
             }
         }
-        accesses.extend(expected.into_iter().map(|(key, value)| KeyAccess::read(key, value)));
+        accesses.extend(
+            expected
+                .into_iter()
+                .map(|(key, value)| KeyAccess::read(key, value)),
+        );
         accesses
     }
 
     /// The values that keys have if the conditions of `txn` are true, as far as the report tells them.
     fn expected_values(&self, txn: &'a EtcdTransaction) -> BTreeMap<&'a str, HistoryValue> {
-        let on_revisions =
-            txn.conditions.iter().flatten().filter(|condition| condition.expected_version == 0);
+        let on_revisions = txn
+            .conditions
+            .iter()
+            .flatten()
+            .filter(|condition| condition.expected_version == 0);
         on_revisions
             .filter_map(|condition| {
                 let value = match condition.expected_revision {
@@ -250,7 +342,11 @@ fn value(entry: &KeyEntry) -> HistoryValue {
 }
 
 fn as_put(step: &TransactionStep) -> Option<&KeyEntry> {
-    if let TransactionStep::Put { put } = step { Some(put) } else { None }
+    if let TransactionStep::Put { put } = step {
+        Some(put)
+    } else {
+        None
+    }
 }
 
 /// The key that a step changes, and its value afterwards.

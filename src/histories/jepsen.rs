@@ -31,7 +31,11 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
             None => skipped += 1,
         }
     }
-    Ok(RecordedHistory { operations: pairing.finish(), format: HistoryFormat::JepsenLog, skipped })
+    Ok(RecordedHistory {
+        operations: pairing.finish(),
+        format: HistoryFormat::JepsenLog,
+        skipped,
+    })
 }
 
 /// True if the line has a client's operation.
@@ -54,11 +58,18 @@ fn find_event(line: &str) -> Option<(&str, Phase, usize)> {
 
 /// `None` if the line has no client's operation.
 fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
-    let Some((process, kind, function_start)) = find_event(line) else { return Ok(None) };
-    let position = LineColumn { line: number, column: 1 };
+    let Some((process, kind, function_start)) = find_event(line) else {
+        return Ok(None);
+    };
+    let position = LineColumn {
+        line: number,
+        column: 1,
+    };
     let mut reader = EdnReader::new(Cursor::in_line(line, function_start, number));
     let function = match reader.next_form()? {
-        Some(HistoryValue::Symbol(function)) if function.starts_with(':') => function[1..].to_owned(),
+        Some(HistoryValue::Symbol(function)) if function.starts_with(':') => {
+            function[1..].to_owned()
+        }
         // A transaction may have nil, or nothing, in place of its operation.
         Some(HistoryValue::Nil) => {
             let value = reader.next_form().ok().flatten().unwrap_or_default();
@@ -75,5 +86,13 @@ fn parse_event(number: usize, line: &str) -> ParseResult<Option<HistoryEvent>> {
     };
     refuse_transaction(position, Some(&HistoryValue::text(&function)), &value)?;
     let process = process.to_owned();
-    Ok(Some(HistoryEvent { position, process, kind, function, key: None, value, index: None }))
+    Ok(Some(HistoryEvent {
+        position,
+        process,
+        kind,
+        function,
+        key: None,
+        value,
+        index: None,
+    }))
 }

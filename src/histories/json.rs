@@ -53,7 +53,11 @@ pub(super) fn read(text: &str) -> ParseResult<RecordedHistory> {
         operations = pairing.finish();
     }
     operations.sort_by_key(|operation| operation.invoked);
-    Ok(RecordedHistory { operations, format: HistoryFormat::Json, skipped })
+    Ok(RecordedHistory {
+        operations,
+        format: HistoryFormat::Json,
+        skipped,
+    })
 }
 
 /// Reads the objects of a file one after another.
@@ -66,7 +70,11 @@ pub(super) struct JsonReader<'a> {
 
 impl<'a> JsonReader<'a> {
     pub(super) fn new(text: &'a str) -> Self {
-        let mut reader = Self { cursor: Cursor::new(text), array: None, is_first: true };
+        let mut reader = Self {
+            cursor: Cursor::new(text),
+            array: None,
+            is_first: true,
+        };
         reader.skip_blanks();
         let position = reader.cursor.position;
         reader.array = reader.cursor.skip_char('[').then_some(position);
@@ -87,14 +95,19 @@ impl<'a> JsonReader<'a> {
                     return Ok(None);
                 }
                 let position = self.cursor.position;
-                return Err(position.error("something follows the array", "a file holds one history"));
+                return Err(
+                    position.error("something follows the array", "a file holds one history")
+                );
             }
             if self.cursor.is_at_end() {
                 let message = "the file ends inside the array that begins here";
                 return Err(array.error(message, "the file is cut: end it with ] or get the rest"));
             }
             if !self.is_first && !self.cursor.skip_char(',') {
-                return Err(self.cursor.position.error("a comma is missing here", FORMAT_HELP));
+                return Err(self
+                    .cursor
+                    .position
+                    .error("a comma is missing here", FORMAT_HELP));
             }
             self.skip_blanks();
         } else if self.cursor.is_at_end() {
@@ -120,12 +133,26 @@ impl<'a> JsonReader<'a> {
 
 /// The parser's error; its position counts from `start`.
 fn syntax_error(start: LineColumn, error: &serde_json::Error) -> HistoryParseError {
-    let passed = if error.line() == 1 { start.column - 1 } else { 0 };
+    let passed = if error.line() == 1 {
+        start.column - 1
+    } else {
+        0
+    };
     let line = start.line + error.line().saturating_sub(1);
-    let position = LineColumn { line, column: passed + error.column().max(1) };
+    let position = LineColumn {
+        line,
+        column: passed + error.column().max(1),
+    };
     let message = error.to_string();
-    let message = message.split(" at line ").next().unwrap_or("it cannot be read");
-    let help = if error.is_eof() { "the file is cut: get the rest" } else { FORMAT_HELP };
+    let message = message
+        .split(" at line ")
+        .next()
+        .unwrap_or("it cannot be read");
+    let help = if error.is_eof() {
+        "the file is cut: get the rest"
+    } else {
+        FORMAT_HELP
+    };
     position.error(format!("this is not JSON: {message}"), help)
 }
 
@@ -141,7 +168,10 @@ impl JsonFields {
 
     /// `None` for the nemesis.
     fn process(&self) -> ParseResult<Option<String>> {
-        let process = self.object.get("process").ok_or_else(|| self.error("this has no \"process\""))?;
+        let process = self
+            .object
+            .get("process")
+            .ok_or_else(|| self.error("this has no \"process\""))?;
         let process = client_process(&self.to_history_value(process)?);
         let process = process.ok_or_else(|| self.error("a process is a number or a name"))?;
         Ok(Some(process).filter(|process| process != "nemesis" && process != ":nemesis"))
@@ -150,15 +180,18 @@ impl JsonFields {
     fn name(&self, field: &str) -> ParseResult<String> {
         match self.object.get(field) {
             Some(Value::String(name)) => Ok(name.trim_start_matches(':').to_owned()),
-            Some(other) => {
-                Err(self.error(format!("{field:?} is a name in quotes, and this is {}", quoted(other))))
-            }
+            Some(other) => Err(self.error(format!(
+                "{field:?} is a name in quotes, and this is {}",
+                quoted(other)
+            ))),
             None => Err(self.error(format!("this has no {field:?}"))),
         }
     }
 
     fn value(&self, field: &str) -> ParseResult<HistoryValue> {
-        self.object.get(field).map_or(Ok(HistoryValue::Nil), |value| self.to_history_value(value))
+        self.object
+            .get(field)
+            .map_or(Ok(HistoryValue::Nil), |value| self.to_history_value(value))
     }
 
     fn key(&self) -> ParseResult<Option<HistoryValue>> {
@@ -169,7 +202,10 @@ impl JsonFields {
         let kind = self.name("type")?;
         let kind = parse_phase(&kind).ok_or_else(|| {
             let message = format!("no event has the type {}", quoted(&kind));
-            self.position.error(message, r#"the types are "invoke", "ok", "fail" and "info""#)
+            self.position.error(
+                message,
+                r#"the types are "invoke", "ok", "fail" and "info""#,
+            )
         })?;
         Ok(HistoryEvent {
             position: self.position,
@@ -186,10 +222,14 @@ impl JsonFields {
         let moment = |field: &str| match self.object.get(field) {
             None | Some(Value::Null) => Ok(None),
             Some(value) => value.as_u64().map(Some).ok_or_else(|| {
-                self.error(format!("{field:?} is a whole number, and this is {}", quoted(value)))
+                self.error(format!(
+                    "{field:?} is a whole number, and this is {}",
+                    quoted(value)
+                ))
             }),
         };
-        let start = moment("start")?.ok_or_else(|| self.error("this operation has no \"start\""))?;
+        let start =
+            moment("start")?.ok_or_else(|| self.error("this operation has no \"start\""))?;
         let end = moment("end")?;
         if end.is_some_and(|end| end < start) {
             return Err(self.error("this operation ends before it starts"));
@@ -197,7 +237,11 @@ impl JsonFields {
         let outcome = match self.object.get("type") {
             Some(_) => match parse_phase(&self.name("type")?) {
                 Some(Phase::Return(outcome)) => outcome,
-                _ => return Err(self.error(r#"a whole operation has the type "ok", "fail" or "info""#)),
+                _ => {
+                    return Err(
+                        self.error(r#"a whole operation has the type "ok", "fail" or "info""#)
+                    );
+                }
             },
             None => end.map_or(HistoryOutcome::Unknown, |_| HistoryOutcome::Ok),
         };
@@ -223,7 +267,10 @@ impl JsonFields {
             outcome,
             invoked: start,
             returned: end.filter(|_| outcome != HistoryOutcome::Unknown),
-            lines: SourceLines { invoked: self.position.line, returned: None },
+            lines: SourceLines {
+                invoked: self.position.line,
+                returned: None,
+            },
         })
     }
 
@@ -238,12 +285,18 @@ impl JsonFields {
                     HistoryValue::Number(number.to_string())
                 }
                 _ => {
-                    let message = format!("JSON may not carry this number exactly: {}", quoted(number));
-                    return Err(self.position.error(message, "write it as a text, in quotes"));
+                    let message =
+                        format!("JSON may not carry this number exactly: {}", quoted(number));
+                    return Err(self
+                        .position
+                        .error(message, "write it as a text, in quotes"));
                 }
             },
             Value::Array(members) => HistoryValue::List(
-                members.iter().map(|member| self.to_history_value(member)).collect::<Result<_, _>>()?,
+                members
+                    .iter()
+                    .map(|member| self.to_history_value(member))
+                    .collect::<Result<_, _>>()?,
             ),
             Value::Object(fields) => {
                 let pair = |(name, value): (&String, &Value)| {

@@ -53,7 +53,8 @@ impl EventPairing {
         if let (Some(index), Some(before)) = (event.index, self.last_index)
             && index <= before
         {
-            let message = format!("index {index} comes after index {before}: the events are shuffled");
+            let message =
+                format!("index {index} comes after index {before}: the events are shuffled");
             return Err(position.error(message, "sort the file by :index"));
         }
         self.last_index = event.index.or(self.last_index);
@@ -64,12 +65,20 @@ impl EventPairing {
     }
 
     fn invoke(&mut self, event: HistoryEvent) -> ParseResult<()> {
-        let HistoryEvent { position, process, function, key, value, .. } = event;
+        let HistoryEvent {
+            position,
+            process,
+            function,
+            key,
+            value,
+            ..
+        } = event;
         if let Some(open) = self.open.get(&process) {
             let line = self.operations[*open].lines.invoked;
             let process = quoted(&process);
-            let message =
-                format!("process {process} invokes again, and its operation of line {line} has not returned");
+            let message = format!(
+                "process {process} invokes again, and its operation of line {line} has not returned"
+            );
             let help = "a process does one thing at a time: is a line missing, or out of order? An operation whose \
                         outcome is unknown ends with :info";
             return Err(position.error(message, help));
@@ -84,16 +93,27 @@ impl EventPairing {
             outcome: HistoryOutcome::Unknown,
             invoked: self.events as u64,
             returned: None,
-            lines: SourceLines { invoked: position.line, returned: None },
+            lines: SourceLines {
+                invoked: position.line,
+                returned: None,
+            },
         });
         Ok(())
     }
 
     fn complete(&mut self, event: HistoryEvent, outcome: HistoryOutcome) -> ParseResult<()> {
-        let HistoryEvent { position, process, function, key, value, .. } = event;
+        let HistoryEvent {
+            position,
+            process,
+            function,
+            key,
+            value,
+            ..
+        } = event;
         let Some(open) = self.open.remove(&process) else {
             let process = quoted(&process);
-            let message = format!("process {process} returns here from an operation it has not invoked");
+            let message =
+                format!("process {process} returns here from an operation it has not invoked");
             let help = "every :ok, :fail and :info follows an :invoke of its process: is the file cut at its start, \
                         or shuffled?";
             return Err(position.error(message, help));
@@ -102,13 +122,19 @@ impl EventPairing {
         let line = operation.lines.invoked;
         if function != operation.function {
             let [process, now, before] = [&process, &function, &operation.function].map(quoted);
-            let message =
-                format!("process {process} returns from {now} here, and on line {line} it invoked {before}");
+            let message = format!(
+                "process {process} returns from {now} here, and on line {line} it invoked {before}"
+            );
             return Err(position.error(message, "is a line missing, or out of order?"));
         }
         if let Some(key) = key.filter(|key| Some(key) != operation.key.as_ref()) {
-            let (key, invoked) =
-                (quoted(&key), operation.key.as_ref().map_or_else(|| quoted("none"), quoted));
+            let (key, invoked) = (
+                quoted(&key),
+                operation
+                    .key
+                    .as_ref()
+                    .map_or_else(|| quoted("none"), quoted),
+            );
             let message = format!(
                 "this operation returns with the key {key} and was invoked with {invoked} on line {line}"
             );

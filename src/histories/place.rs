@@ -12,7 +12,12 @@ pub(super) struct LineColumn {
 impl LineColumn {
     pub(super) fn error(self, message: impl Into<String>, help: &str) -> HistoryParseError {
         let Self { line, column } = self;
-        HistoryParseError { line, column, message: message.into(), help: help.to_owned() }
+        HistoryParseError {
+            line,
+            column,
+            message: message.into(),
+            help: help.to_owned(),
+        }
     }
 }
 
@@ -34,7 +39,11 @@ pub struct HistoryParseError {
 pub(super) fn quoted(text: &(impl Display + ?Sized)) -> String {
     const MAX_CHARS: usize = 40;
     let text = text.to_string();
-    let mut shown: String = text.chars().take(MAX_CHARS).flat_map(char::escape_debug).collect();
+    let mut shown: String = text
+        .chars()
+        .take(MAX_CHARS)
+        .flat_map(char::escape_debug)
+        .collect();
     if text.chars().nth(MAX_CHARS).is_some() {
         shown.push('…');
     }
@@ -57,7 +66,11 @@ impl<'a> Cursor<'a> {
 
     /// Starts at the byte `at` of `text`, which is the line with this number.
     pub(super) fn in_line(text: &'a str, at: usize, line: usize) -> Self {
-        let mut cursor = Self { text, offset: 0, position: LineColumn { line, column: 1 } };
+        let mut cursor = Self {
+            text,
+            offset: 0,
+            position: LineColumn { line, column: 1 },
+        };
         cursor.advance(at);
         cursor
     }
@@ -89,7 +102,10 @@ impl<'a> Cursor<'a> {
         let passed = &self.rest()[..bytes];
         for c in passed.chars() {
             if c == '\n' {
-                self.position = LineColumn { line: self.position.line + 1, column: 1 };
+                self.position = LineColumn {
+                    line: self.position.line + 1,
+                    column: 1,
+                };
             } else {
                 self.position.column += 1;
             }
@@ -111,9 +127,24 @@ mod tests {
             places.push((cursor.position.line, cursor.position.column));
             assert_eq!(cursor.advance(c.len_utf8()), c.to_string());
         }
-        assert_eq!(places, [(1, 1), (1, 2), (1, 3), (1, 4), (1, 5), (2, 1), (2, 2), (2, 3)]);
+        assert_eq!(
+            places,
+            [
+                (1, 1),
+                (1, 2),
+                (1, 3),
+                (1, 4),
+                (1, 5),
+                (2, 1),
+                (2, 2),
+                (2, 3)
+            ]
+        );
         assert!(cursor.is_at_end());
         let within = Cursor::in_line("é 0 :ok", 3, 7);
-        assert_eq!((within.position, within.rest()), (LineColumn { line: 7, column: 3 }, "0 :ok"));
+        assert_eq!(
+            (within.position, within.rest()),
+            (LineColumn { line: 7, column: 3 }, "0 :ok")
+        );
     }
 }

@@ -21,8 +21,13 @@ pub fn read(bytes: &[u8], format: Option<HistoryFormat>) -> ParseResult<Recorded
         HistoryFormat::Etcd => super::etcd::read(text)?,
     };
     if recording.operations.is_empty() {
-        let message = format!("no client's operation is in this file, read as {}", format.name());
-        return Err(LineColumn { line: 1, column: 1 }.error(message, "`--format` says how to read it"));
+        let message = format!(
+            "no client's operation is in this file, read as {}",
+            format.name()
+        );
+        return Err(
+            LineColumn { line: 1, column: 1 }.error(message, "`--format` says how to read it")
+        );
     }
     Ok(recording)
 }
@@ -35,7 +40,11 @@ pub fn build_history(
 ) -> ParseResult<History> {
     let initial = initial.unwrap_or_else(|| model.initial().into());
     History::new(model, initial, recording.operations).map_err(|error| {
-        LineColumn { line: error.lines.invoked, column: 1 }.error(error.message, &error.help)
+        LineColumn {
+            line: error.lines.invoked,
+            column: 1,
+        }
+        .error(error.message, &error.help)
     })
 }
 
@@ -72,11 +81,18 @@ fn detect_format(text: &str) -> ParseResult<HistoryFormat> {
         if !inside.starts_with('"') {
             return Ok(HistoryFormat::Edn);
         }
-        return Ok(if super::etcd::is_report(text) { HistoryFormat::Etcd } else { HistoryFormat::Json });
+        return Ok(if super::etcd::is_report(text) {
+            HistoryFormat::Etcd
+        } else {
+            HistoryFormat::Json
+        });
     }
     let line = text[..text.len() - start.len()].matches('\n').count() + 1;
-    let message =
-        if start.is_empty() { "this file is empty" } else { "this is neither EDN, JSON nor a Jepsen log" };
+    let message = if start.is_empty() {
+        "this file is empty"
+    } else {
+        "this is neither EDN, JSON nor a Jepsen log"
+    };
     let help = "a history is maps {:process 0, :type :invoke, :f :read, :value nil}, the same in JSON, or lines \
                 `0 :invoke :read nil`, whatever stands before them";
     Err(LineColumn { line, column: 1 }.error(message, help))

@@ -11,7 +11,9 @@ use crate::{
 use super::*;
 
 fn recorded(text: &str) -> Vec<RecordedOperation> {
-    read(text.as_bytes(), None).unwrap_or_else(|error| panic!("{error}")).operations
+    read(text.as_bytes(), None)
+        .unwrap_or_else(|error| panic!("{error}"))
+        .operations
 }
 
 /// One line an operation: who did what and how it ended.
@@ -19,8 +21,18 @@ fn told(text: &str) -> Vec<String> {
     recorded(text)
         .iter()
         .map(|operation| {
-            let RecordedOperation { process, function, key, argument, result, outcome, .. } = operation;
-            let key = key.as_ref().map_or_else(String::new, |key| format!("{key} "));
+            let RecordedOperation {
+                process,
+                function,
+                key,
+                argument,
+                result,
+                outcome,
+                ..
+            } = operation;
+            let key = key
+                .as_ref()
+                .map_or_else(String::new, |key| format!("{key} "));
             format!("{process} {function} {key}{argument} -> {result} {outcome:?}")
         })
         .collect()
@@ -28,7 +40,9 @@ fn told(text: &str) -> Vec<String> {
 
 #[track_caller]
 fn refused(text: impl AsRef<[u8]>) -> String {
-    read(text.as_ref(), None).expect_err("a refusal").to_string()
+    read(text.as_ref(), None)
+        .expect_err("a refusal")
+        .to_string()
 }
 
 #[track_caller]
@@ -51,7 +65,13 @@ fn every_format_tells_the_same_history() {
     assert_eq!(told(lines), READ);
     assert_eq!(told(&format!("; a comment\n[{lines}]")), READ);
     assert_eq!(told(&format!("({lines}\n)")), READ);
-    assert_eq!(told(&lines.replace("{:index", "#jepsen.history.Op{:error [:a \"}\" \\c], :index")), READ);
+    assert_eq!(
+        told(&lines.replace(
+            "{:index",
+            "#jepsen.history.Op{:error [:a \"}\" \\c], :index"
+        )),
+        READ
+    );
     let short = "[0 :invoke :write 3]\n[1 :invoke :read nil]\n[0 :ok :write 3]\n[:nemesis :info :start nil]\n\
                  [1 :ok :read 3 :x]\n";
     assert_eq!(told(short), READ);
@@ -69,8 +89,20 @@ fn every_format_tells_the_same_history() {
     assert_eq!(told(json), READ);
     assert_eq!(told(&format!("[{}]", json.replace('\n', ",\n"))), READ);
     let lines_of = |text: &str| recorded(text)[1].lines;
-    assert_eq!(lines_of(log), crate::check::history::SourceLines { invoked: 3, returned: Some(6) });
-    assert_eq!(lines_of(json), crate::check::history::SourceLines { invoked: 2, returned: Some(5) });
+    assert_eq!(
+        lines_of(log),
+        crate::check::history::SourceLines {
+            invoked: 3,
+            returned: Some(6)
+        }
+    );
+    assert_eq!(
+        lines_of(json),
+        crate::check::history::SourceLines {
+            invoked: 2,
+            returned: Some(5)
+        }
+    );
 }
 
 /// What stands before an operation has changed from version to version, and is another in each place it is printed to.
@@ -96,10 +128,17 @@ fn an_operation_is_found_in_a_line_whatever_stands_before_it() {
                 "7 :fail because of a test\n",
                 "1 :ok :read 3 [:slow \"0 :ok :read 4\"]\n",
             ];
-            let text: String =
-                lines.iter().map(|line| before.to_owned() + &line.replace(' ', blank)).collect();
-            let recording = read(text.as_bytes(), None).unwrap_or_else(|error| panic!("{error}: {text}"));
-            assert_eq!((recording.format, recording.skipped), (HistoryFormat::JepsenLog, 3), "{text}");
+            let text: String = lines
+                .iter()
+                .map(|line| before.to_owned() + &line.replace(' ', blank))
+                .collect();
+            let recording =
+                read(text.as_bytes(), None).unwrap_or_else(|error| panic!("{error}: {text}"));
+            assert_eq!(
+                (recording.format, recording.skipped),
+                (HistoryFormat::JepsenLog, 3),
+                "{text}"
+            );
             assert_eq!(told(&text), READ, "{text}");
         }
     }
@@ -112,7 +151,10 @@ fn whole_operations_have_closed_intervals() {
                    {"process": 2, "f": "read", "value": 3, "start": 7, "end": null},
                    {"process": 3, "f": "write", "value": 4, "type": "fail", "start": 7, "end": 8}]"#;
     let operations = recorded(json);
-    let spans: Vec<_> = operations.iter().map(|op| (op.invoked, op.returned, op.outcome)).collect();
+    let spans: Vec<_> = operations
+        .iter()
+        .map(|op| (op.invoked, op.returned, op.outcome))
+        .collect();
     let expected = [
         (0, Some(5), HistoryOutcome::Ok),
         (5, Some(10), HistoryOutcome::Ok),
@@ -156,10 +198,17 @@ fn jepsens_independent_tuples_are_keys() {
                 {:process 0 :type :invoke :f :read :value [7 nil]}{:process 0 :type :ok :f :read :value [7 2]}\
                 {:process 0 :type :invoke :f :read :value [8 nil]}{:process 0 :type :ok :f :read :value [8 2]}";
     let recording = read(text.as_bytes(), None).expect("a history");
-    let history = build_history(recording, ObjectModel::CasRegister, None).expect("known operations");
+    let history =
+        build_history(recording, ObjectModel::CasRegister, None).expect("known operations");
     assert_eq!(history.objects.len(), 2);
     let judged = judge(&history, Budget::default(), ThreadCount::MIN);
-    assert!(matches!(judged.verdicts[..], [ObjectVerdict::Violated(_), ObjectVerdict::Holds]), "{judged:?}");
+    assert!(
+        matches!(
+            judged.verdicts[..],
+            [ObjectVerdict::Violated(_), ObjectVerdict::Holds]
+        ),
+        "{judged:?}"
+    );
 }
 
 /// A `cas` names its key beside the pair, or before both of its values.
@@ -171,12 +220,16 @@ fn a_cas_may_have_its_key_old_and_new_value_in_one_row() {
                 0 :invoke :read [\"k\" nil]\n0 :ok :read [\"k\" 3]\n";
     let verdict = |text: &str| {
         let recording = read(text.as_bytes(), None).expect("a history");
-        let history = build_history(recording, ObjectModel::CasRegister, None).expect("known operations");
+        let history =
+            build_history(recording, ObjectModel::CasRegister, None).expect("known operations");
         assert_eq!(history.objects[0].key, Some(HistoryValue::text("k")));
         judge(&history, Budget::default(), ThreadCount::MIN).overall()
     };
     assert_eq!(verdict(text), OverallVerdict::Holds);
-    assert_eq!(verdict(&text.replace("[\"k\" 3]", "[\"k\" 2]")), OverallVerdict::Violated);
+    assert_eq!(
+        verdict(&text.replace("[\"k\" 3]", "[\"k\" 2]")),
+        OverallVerdict::Violated
+    );
 }
 
 #[track_caller]
@@ -190,8 +243,14 @@ fn not_understood(text: &str, model: ObjectModel) -> String {
 fn what_no_model_knows_is_named_with_what_to_try() {
     let keys = "0 :invoke :read [1 nil]\n0 :ok :read [\"1\" 5]\n";
     let told = not_understood(keys, ObjectModel::Register);
-    assert!(told.contains("invoked with the key 1 and returned"), "{told}");
-    assert!(told.contains("1 and \"1\" are two keys, even if they mean one number"), "{told}");
+    assert!(
+        told.contains("invoked with the key 1 and returned"),
+        "{told}"
+    );
+    assert!(
+        told.contains("1 and \"1\" are two keys, even if they mean one number"),
+        "{told}"
+    );
 }
 
 #[test]
@@ -201,7 +260,10 @@ fn numbers_and_texts_keep_what_they_are() {
         ("+7N", "7"),
         ("-0", "0"),
         ("007", "7"),
-        ("123456789012345678901234567890", "123456789012345678901234567890"),
+        (
+            "123456789012345678901234567890",
+            "123456789012345678901234567890",
+        ),
         ("1.50M", "1.50M"),
         ("2/3", "2/3"),
         ("\"a\\u0041\\\"\"", "\"aA\\\"\""),
@@ -224,26 +286,74 @@ fn shuffled_and_cut_histories_say_where() {
     };
     let (invoke, ok) = (event(0, "invoke", ""), event(0, "ok", ""));
     says(&ok, (1, 1), "it has not invoked");
-    says(&format!("{invoke}{invoke}"), (2, 1), "its operation of line 1 has not returned");
+    says(
+        &format!("{invoke}{invoke}"),
+        (2, 1),
+        "its operation of line 1 has not returned",
+    );
     says(&format!("{invoke}{ok}{ok}"), (3, 1), "it has not invoked");
     let indexed = event(0, "invoke", " :index 5") + &event(0, "ok", " :index 4");
     says(&indexed, (2, 1), "index 4 comes after index 5");
-    says(&format!("{invoke}{}", ok.replace(":read", ":write")), (2, 1), "on line 1 it invoked `read`");
+    says(
+        &format!("{invoke}{}", ok.replace(":read", ":write")),
+        (2, 1),
+        "on line 1 it invoked `read`",
+    );
     says(&format!("[{invoke}"), (1, 1), "ends inside this vector");
     says(&format!("[{invoke}] 1"), (2, 3), "follows the end");
     says(&invoke[..30], (1, 1), "ends before the `}`");
-    says("{:process 0 :type :invoke :f :read :value \"abc", (1, 43), "inside the text");
-    says("{:process 0 :type :invoke :f :read :value ]}", (1, 43), "closes nothing");
-    says("{:process 0 :type :invoke :f}", (1, 1), "key without a value");
-    says("{:process 0 :type :begin :f :read}", (1, 1), "no event has the type `:begin`");
+    says(
+        "{:process 0 :type :invoke :f :read :value \"abc",
+        (1, 43),
+        "inside the text",
+    );
+    says(
+        "{:process 0 :type :invoke :f :read :value ]}",
+        (1, 43),
+        "closes nothing",
+    );
+    says(
+        "{:process 0 :type :invoke :f}",
+        (1, 1),
+        "key without a value",
+    );
+    says(
+        "{:process 0 :type :begin :f :read}",
+        (1, 1),
+        "no event has the type `:begin`",
+    );
     says("{:process 0 :f :read}", (1, 1), "no :type");
-    says("{:process [1] :type :ok :f :read}", (1, 1), "a process is a number");
+    says(
+        "{:process [1] :type :ok :f :read}",
+        (1, 1),
+        "a process is a number",
+    );
     says("\n\n  7 8", (3, 1), "neither EDN, JSON nor a Jepsen log");
-    says("INFO jepsen.util - 0 :invo", (1, 1), "neither EDN, JSON nor a Jepsen log");
-    says("INFO jepsen.util - 0 :invoke", (1, 1), "does not say which operation");
-    says("INFO jepsen.util - 0 :invoke :write", (1, 1), "ends before its value");
-    says("{\"process\": 0, \"type\": \"invoke\",\n \"f\": }", (2, 7), "not JSON");
-    says("[{\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}", (1, 1), "ends inside the array");
+    says(
+        "INFO jepsen.util - 0 :invo",
+        (1, 1),
+        "neither EDN, JSON nor a Jepsen log",
+    );
+    says(
+        "INFO jepsen.util - 0 :invoke",
+        (1, 1),
+        "does not say which operation",
+    );
+    says(
+        "INFO jepsen.util - 0 :invoke :write",
+        (1, 1),
+        "ends before its value",
+    );
+    says(
+        "{\"process\": 0, \"type\": \"invoke\",\n \"f\": }",
+        (2, 7),
+        "not JSON",
+    );
+    says(
+        "[{\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}",
+        (1, 1),
+        "ends inside the array",
+    );
     says("{\"process\": 0, \"type\"", (1, 21), "not JSON: EOF");
     says(
         "{\"process\": 0, \"type\": \"invoke\", \"f\": \"write\", \"value\": 1e300}",
@@ -264,8 +374,15 @@ fn hostile_files_are_refused_at_once() {
         assert!(refused(&deep).contains("nest more than 64 deep"), "{open}");
     }
     let json = format!("{{\"value\": {}", "[".repeat(200_000));
-    assert!(refused(&json).contains("recursion limit"), "{}", refused(&json));
-    let digits = format!("{{:process 0 :type :invoke :f :write :value {}}}", "9".repeat(1_000_000));
+    assert!(
+        refused(&json).contains("recursion limit"),
+        "{}",
+        refused(&json)
+    );
+    let digits = format!(
+        "{{:process 0 :type :invoke :f :write :value {}}}",
+        "9".repeat(1_000_000)
+    );
     assert!(refused(&digits).contains("more than 400 digits"));
     assert!(refused(&digits).len() < 300);
     assert!(refused("\u{feff}").contains("empty"));
@@ -288,7 +405,9 @@ fn no_mangled_file_makes_a_reader_panic() {
         "[{\"process\": 0, \"type\": \"invoke\", \"f\": \"é\", \"value\": [1, {\"a\": null}]},\n {\"process\": 1, \"f\": \"x\"}]",
         r#"{"ClientId":1,"Input":{"Type":"range","Range":{"Start":"é","End":"a"}},"Call":2,"Output":{"Range":{}},"Return":3}"#,
     ];
-    let parts = ["", "{", "}", "[", "]", "\"", "\\", "#", "\n", "é", "9", ":", "nil", "\u{0}"];
+    let parts = [
+        "", "{", "}", "[", "]", "\"", "\\", "#", "\n", "é", "9", ":", "nil", "\u{0}",
+    ];
     for text in good {
         for (at, _) in text.char_indices() {
             for part in parts {

@@ -17,7 +17,10 @@ pub(super) fn refuse_transaction(
         matches!(value, HistoryValue::List(tuple) if tuple.len() == 2 && is_transaction(&tuple[1]));
     if function.and_then(HistoryValue::name) == Some("txn") || is_keyed || is_transaction(value) {
         let message = "this is a transaction, and the models here know single operations";
-        return Err(position.error(message, "a checker for transactions judges this history: try Elle"));
+        return Err(position.error(
+            message,
+            "a checker for transactions judges this history: try Elle",
+        ));
     }
     Ok(())
 }

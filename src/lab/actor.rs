@@ -28,9 +28,9 @@ use crate::{
 };
 
 use super::{
-    CallError, ClockState, CommandSource, CopyCall, CopyOperation, ExternalCall, JournalFile, JournalWriter,
-    Laboratory, LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart,
-    laboratory::PendingCall,
+    CallError, ClockState, CommandSource, CopyCall, CopyOperation, ExternalCall, JournalFile,
+    JournalWriter, Laboratory, LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed,
+    StatePart, laboratory::PendingCall,
 };
 
 /// The other ends of the actor's channels.
@@ -46,7 +46,11 @@ pub struct ActorHandle {
 type Responder<T> = oneshot::Sender<Result<T, CallError>>;
 
 /// The result of a call, with the position of its command if that is a write.
-type CallAnswer = (Responder<RunOperation>, Option<RunPosition>, Result<RunOperation, CallError>);
+type CallAnswer = (
+    Responder<RunOperation>,
+    Option<RunPosition>,
+    Result<RunOperation, CallError>,
+);
 
 /// A request with a sender that waits for the result.
 #[derive(Debug)]
@@ -61,33 +65,51 @@ enum ActorMessage {
 }
 
 impl ActorHandle {
-    async fn ask<T>(&self, message: impl FnOnce(Responder<T>) -> ActorMessage) -> Result<T, CallError> {
+    async fn ask<T>(
+        &self,
+        message: impl FnOnce(Responder<T>) -> ActorMessage,
+    ) -> Result<T, CallError> {
         let (responder, result) = oneshot::channel();
-        self.messages.send(message(responder)).map_err(|_| CallError::Closed)?;
+        self.messages
+            .send(message(responder))
+            .map_err(|_| CallError::Closed)?;
         result.await.unwrap_or(Err(CallError::Closed))
     }
 
     /// Performs one operation of a client and waits for its answer, as long as that takes at the speed of the clock.
     pub async fn call(&self, call: ExternalCall) -> Result<RunOperation, CallError> {
-        self.ask(|responder| ActorMessage::Call(call, responder)).await
+        self.ask(|responder| ActorMessage::Call(call, responder))
+            .await
     }
 
     /// Performs one operation in a copy of the run. The answer comes at once.
     pub async fn call_copy(&self, call: CopyCall) -> Result<RunOperation, CallError> {
-        self.ask(|responder| ActorMessage::CopyCall(call, responder)).await
+        self.ask(|responder| ActorMessage::CopyCall(call, responder))
+            .await
     }
 
     /// Gives commands, also while the clock stands.
-    pub async fn command(&self, commands: Vec<Command>, cause: CommandSource) -> Result<(), CallError> {
-        self.ask(|responder| ActorMessage::Commands(commands, cause, responder)).await
+    pub async fn command(
+        &self,
+        commands: Vec<Command>,
+        cause: CommandSource,
+    ) -> Result<(), CallError> {
+        self.ask(|responder| ActorMessage::Commands(commands, cause, responder))
+            .await
     }
 
     /// Lets this much time pass, as fast as possible, and stops the clock there.
     pub async fn wait(&mut self, span: SimDuration) -> Result<(), CallError> {
         let end = self.fresh_snapshot().await.view.position.at + span;
-        self.requests.send(LaboratoryRequest::Wait(span)).map_err(|_| CallError::Closed)?;
-        let is_there = |it: &Arc<Snapshot>| it.view.position.at >= end && it.clock == ClockState::Stopped;
-        self.snapshots.wait_for(is_there).await.map_err(|_| CallError::Closed)?;
+        self.requests
+            .send(LaboratoryRequest::Wait(span))
+            .map_err(|_| CallError::Closed)?;
+        let is_there =
+            |it: &Arc<Snapshot>| it.view.position.at >= end && it.clock == ClockState::Stopped;
+        self.snapshots
+            .wait_for(is_there)
+            .await
+            .map_err(|_| CallError::Closed)?;
         Ok(())
     }
 
@@ -129,7 +151,14 @@ pub fn spawn_with_journal(
     let (messages, questions) = mpsc::unbounded_channel();
     let (publish, snapshots) = watch::channel(Arc::new(actor.laboratory.snapshot()));
     let task = tokio::spawn(actor.run(inbox, questions, publish));
-    (ActorHandle { requests, messages, snapshots }, task)
+    (
+        ActorHandle {
+            requests,
+            messages,
+            snapshots,
+        },
+        task,
+    )
 }
 
 /// Maps wall time to virtual time, from an anchor on.
@@ -178,7 +207,10 @@ const SPEED_WINDOW: Duration = Duration::from_millis(500);
 /// The longest time that a request waits until the actor has caught up on idle gossip.
 const MAX_WAIT: Duration = Duration::from_millis(500);
 
-#[expect(clippy::disallowed_methods, reason = "the one place that reads the wall clock")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the one place that reads the wall clock"
+)]
 fn wall() -> Instant {
     Instant::now()
 }
@@ -190,7 +222,11 @@ impl Actor {
         Self {
             laboratory,
             journal,
-            clock: VirtualClock { wall: now, at, speed },
+            clock: VirtualClock {
+                wall: now,
+                at,
+                speed,
+            },
             woke: now,
             behind: false,
             speed_measured_from: (now, at),
@@ -249,7 +285,8 @@ impl Actor {
             if must_publish || self.publish_due.is_some_and(|at| at <= wall()) {
                 self.publish(&publish);
             } else {
-                self.publish_due.get_or_insert(self.published + self.publish_interval);
+                self.publish_due
+                    .get_or_insert(self.published + self.publish_interval);
             }
             self.send_results();
             // Other tasks on this thread get a turn, however much there is to do.
@@ -281,10 +318,17 @@ impl Actor {
         self.collect_call_results();
         // The sender may not wait any more.
         for (responder, write, result) in self.answers.drain(..) {
-            let is_lost = result.is_ok() && write.is_some_and(|write| !self.journal.has_kept(write));
-            drop(responder.send(if is_lost { Err(CallError::NotKept) } else { result }));
+            let is_lost =
+                result.is_ok() && write.is_some_and(|write| !self.journal.has_kept(write));
+            drop(responder.send(if is_lost {
+                Err(CallError::NotKept)
+            } else {
+                result
+            }));
         }
-        self.command_results.drain(..).for_each(|(responder, result)| drop(responder.send(result)));
+        self.command_results
+            .drain(..)
+            .for_each(|(responder, result)| drop(responder.send(result)));
     }
 
     fn publish(&mut self, publish: &watch::Sender<Arc<Snapshot>>) {
@@ -295,7 +339,11 @@ impl Actor {
         let began = wall();
         self.measure_speed();
         let (actual_speed, journal_failure) = (self.actual_speed, self.journal.failure.clone());
-        let snapshot = Snapshot { actual_speed, journal_failure, ..self.laboratory.snapshot() };
+        let snapshot = Snapshot {
+            actual_speed,
+            journal_failure,
+            ..self.laboratory.snapshot()
+        };
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
         (self.published, self.publish_due) = (wall(), burst_end);
@@ -316,7 +364,9 @@ impl Actor {
 
     /// During a burst of calls: when it is over if no other call comes.
     fn burst_ends_at(&self) -> Option<Instant> {
-        self.last_call.map(|at| at + self.publish_interval).filter(|end| *end > wall())
+        self.last_call
+            .map(|at| at + self.publish_interval)
+            .filter(|end| *end > wall())
     }
 
     /// Returns true if the next snapshot must come at once. That includes a new client, because the next request looks
@@ -327,7 +377,11 @@ impl Actor {
             ActorMessage::Call(call, responder) => {
                 self.last_call = Some(wall());
                 // Reads go on while the disk is full: a kill would lose none of their effects that anybody was promised.
-                let room = if call.action == KeyOperation::Read { Ok(()) } else { self.reserve_journal() };
+                let room = if call.action == KeyOperation::Read {
+                    Ok(())
+                } else {
+                    self.reserve_journal()
+                };
                 match room.and_then(|()| self.laboratory.submit_call(call)) {
                     Ok(pending) => self.pending_calls.push((pending, responder)),
                     Err(why) => self.answers.push((responder, None, Err(why))),
@@ -336,14 +390,19 @@ impl Actor {
             }
             ActorMessage::CopyCall(call, responder) => {
                 let writes = matches!(&call.operation, CopyOperation::OwnKey { action, .. } if *action != KeyOperation::Read);
-                let room = if writes { self.reserve_journal() } else { Ok(()) };
+                let room = if writes {
+                    self.reserve_journal()
+                } else {
+                    Ok(())
+                };
                 let result = room.and_then(|()| self.laboratory.answer_from_copy(call));
                 self.answers.push((responder, None, result));
                 false
             }
             ActorMessage::Commands(commands, cause, responder) => {
-                let result =
-                    self.reserve_journal().and_then(|()| self.laboratory.submit_commands(commands, &cause));
+                let result = self
+                    .reserve_journal()
+                    .and_then(|()| self.laboratory.submit_commands(commands, &cause));
                 self.command_results.push((responder, result));
                 true
             }
@@ -370,7 +429,9 @@ impl Actor {
     }
 
     fn reserve_journal(&mut self) -> Result<(), CallError> {
-        self.journal.reserve(&mut self.laboratory).map_err(CallError::DiskFull)
+        self.journal
+            .reserve(&mut self.laboratory)
+            .map_err(CallError::DiskFull)
     }
 
     fn client_count(&self) -> usize {
@@ -383,20 +444,26 @@ impl Actor {
         while self.has_impatient_call() && wall() < end {
             self.collect_call_results();
             if self.has_impatient_call() && !self.laboratory.run_next_event() {
-                self.pending_calls.iter_mut().for_each(|(call, _)| call.give_up());
+                self.pending_calls
+                    .iter_mut()
+                    .for_each(|(call, _)| call.give_up());
             }
         }
         self.apply_clock_change();
     }
 
     fn has_impatient_call(&self) -> bool {
-        self.pending_calls.iter().any(|(call, _)| call.advances_clock())
+        self.pending_calls
+            .iter()
+            .any(|(call, _)| call.advances_clock())
     }
 
     fn collect_call_results(&mut self) {
         for (call, responder) in std::mem::take(&mut self.pending_calls) {
             match self.laboratory.call_result(&call) {
-                Some(result) => self.answers.push((responder, call.write_position(), result)),
+                Some(result) => self
+                    .answers
+                    .push((responder, call.write_position(), result)),
                 None => self.pending_calls.push((call, responder)),
             }
         }
@@ -404,8 +471,13 @@ impl Actor {
 
     fn apply_clock_change(&mut self) {
         if let Some((at, speed)) = self.laboratory.take_clock_change() {
-            (self.behind, self.actual_speed, self.speed_measured_from) = (false, None, (wall(), at));
-            self.clock = VirtualClock { wall: wall(), at, speed };
+            (self.behind, self.actual_speed, self.speed_measured_from) =
+                (false, None, (wall(), at));
+            self.clock = VirtualClock {
+                wall: wall(),
+                at,
+                speed,
+            };
         }
     }
 
@@ -433,7 +505,8 @@ impl Actor {
             None => self.laboratory.next_visible_at(),
         };
         let VirtualClock { wall, at, speed } = self.clock;
-        let next = next.map(|next| (wall + speed.wall_duration(next.since(at))).max(self.woke + MIN_WAIT));
+        let next =
+            next.map(|next| (wall + speed.wall_duration(next.since(at))).max(self.woke + MIN_WAIT));
         next.into_iter().chain(self.publish_due).min()
     }
 

@@ -17,14 +17,21 @@ impl AwaitedEvent {
 
     /// True if the event has come after the first `count`.
     pub(super) fn is_reached(self, count: u64, timeline: &Timeline) -> bool {
-        let Self::Fresh(node, key) = self else { return self.count(timeline) > count };
+        let Self::Fresh(node, key) = self else {
+            return self.count(timeline) > count;
+        };
         let simulation = timeline.simulation();
-        timeline.ledger().staleness(key, simulation.held(node, key), simulation).is_none()
+        timeline
+            .ledger()
+            .staleness(key, simulation.held(node, key), simulation)
+            .is_none()
     }
 
     /// True if the replica holds no copy of the key.
     pub(super) fn is_impossible(self, timeline: &Timeline) -> bool {
-        let Self::Fresh(node, key) = self else { return false };
+        let Self::Fresh(node, key) = self else {
+            return false;
+        };
         let simulation = timeline.simulation();
         key.index() >= simulation.keys().len() || simulation.owners(key).all(|owner| owner != node)
     }

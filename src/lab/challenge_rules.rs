@@ -1,23 +1,40 @@
 //! Which commands a challenge allows. The rules look at commands, not at their YAML, so they serve the screen and the grader.
 
 use crate::{
-    action::{CausalContext, ClientOperation, ClientPolicy, Command, KeyOperation, WritePrecondition},
+    action::{
+        CausalContext, ClientOperation, ClientPolicy, Command, KeyOperation, WritePrecondition,
+    },
     net::PartitionShape,
     scenario::Scenario,
     sentences::ForbiddenCommand,
 };
 
 /// Any command passes if the scenario is no challenge.
-pub(super) fn check_command(scenario: &Scenario, command: &Command) -> Result<(), ForbiddenCommand> {
-    let Some(allowed) = &scenario.allowed_actions else { return Ok(()) };
+pub(super) fn check_command(
+    scenario: &Scenario,
+    command: &Command,
+) -> Result<(), ForbiddenCommand> {
+    let Some(allowed) = &scenario.allowed_actions else {
+        return Ok(());
+    };
     let name = action_name(command);
     // A partition around one replica is the same command as `isolate`, and `cut` is the old word for `partition`.
     let is_partition = matches!(command, Command::Partition { .. });
-    let covers = |listed: &String| listed == name || is_partition && matches!(&**listed, "partition" | "cut");
+    let covers = |listed: &String| {
+        listed == name || is_partition && matches!(&**listed, "partition" | "cut")
+    };
     if !allowed.iter().any(covers) {
-        return Err(ForbiddenCommand::Action { name, allowed: allowed.clone() });
+        return Err(ForbiddenCommand::Action {
+            name,
+            allowed: allowed.clone(),
+        });
     }
-    forbidden_field(command).map_or(Ok(()), |field| Err(ForbiddenCommand::Field { action: name, field }))
+    forbidden_field(command).map_or(Ok(()), |field| {
+        Err(ForbiddenCommand::Field {
+            action: name,
+            field,
+        })
+    })
 }
 
 /// The action of the step that gives this command.
@@ -25,7 +42,10 @@ fn action_name(command: &Command) -> &'static str {
     match command {
         Command::Submit(operation) => operation.action.verb(),
         Command::AddKey(_) => "new_key",
-        Command::Partition { shape: PartitionShape::Isolate(_), .. } => "isolate",
+        Command::Partition {
+            shape: PartitionShape::Isolate(_),
+            ..
+        } => "isolate",
         Command::Partition { .. } => "partition",
         Command::Heal(_) => "heal",
         Command::Fault(fault, _) => fault.info().name,
@@ -46,18 +66,23 @@ fn forbidden_field(command: &Command) -> Option<&'static str> {
     match command {
         Command::Submit(ClientOperation { level: Some(_), .. }) => Some("level"),
         Command::Submit(ClientOperation { wait: Some(_), .. }) => Some("wait"),
-        Command::Submit(ClientOperation { action: KeyOperation::Write { context, stamp, .. }, .. }) => {
-            match context {
-                CausalContext::Last => stamp.as_ref().map(|_| "stamp"),
-                CausalContext::None | CausalContext::Vector(_) => Some("context"),
-                CausalContext::Conditional(WritePrecondition::Absent) => Some("if_absent"),
-                CausalContext::Conditional(_) => Some("if_version"),
-            }
+        Command::Submit(ClientOperation {
+            action: KeyOperation::Write { context, stamp, .. },
+            ..
+        }) => match context {
+            CausalContext::Last => stamp.as_ref().map(|_| "stamp"),
+            CausalContext::None | CausalContext::Vector(_) => Some("context"),
+            CausalContext::Conditional(WritePrecondition::Absent) => Some("if_absent"),
+            CausalContext::Conditional(_) => Some("if_version"),
+        },
+        Command::Join(client) if client.write_level.or(client.read_level).is_some() => {
+            Some("level")
         }
-        Command::Join(client) if client.write_level.or(client.read_level).is_some() => Some("level"),
         Command::Join(client) if client.timeout.is_some() => Some("timeout"),
         Command::Join(client) if !client.policy.guarantees.is_empty() => Some("guarantees"),
-        Command::Join(client) if client.policy.route != ClientPolicy::default().route => Some("route"),
+        Command::Join(client) if client.policy.route != ClientPolicy::default().route => {
+            Some("route")
+        }
         _ => None,
     }
 }

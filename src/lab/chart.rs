@@ -23,8 +23,8 @@ mod tests;
 
 pub use cone::{CausalCone, CausalRelation};
 pub use diagram::{
-    DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind, MessageArrow,
-    OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleValue,
+    DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind,
+    MessageArrow, OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleValue,
 };
 
 /// The diagram around the playhead. It is built again only if something happened.
@@ -32,7 +32,13 @@ pub use diagram::{
 pub(super) struct DiagramCache(Option<(DiagramCacheKey, Arc<SpaceTimeDiagram>)>);
 
 /// The window, the number of the line, its end, its number of commands, and the shown key.
-type DiagramCacheKey = ((SimTime, SimTime), u64, (u64, Option<SimTime>), usize, KeyId);
+type DiagramCacheKey = (
+    (SimTime, SimTime),
+    u64,
+    (u64, Option<SimTime>),
+    usize,
+    KeyId,
+);
 
 impl DiagramCache {
     pub(super) fn of(
@@ -43,8 +49,17 @@ impl DiagramCache {
     ) -> Arc<SpaceTimeDiagram> {
         let window = window(timeline.position().at, width);
         // In the past, the playhead only chooses the window. Without a future, the time since the last step changes nothing.
-        let end = (timeline.end().step, timeline.is_in_past().then(|| timeline.end().at));
-        let key = (window, timeline.generation(), end, timeline.log().len(), focus);
+        let end = (
+            timeline.end().step,
+            timeline.is_in_past().then(|| timeline.end().at),
+        );
+        let key = (
+            window,
+            timeline.generation(),
+            end,
+            timeline.log().len(),
+            focus,
+        );
         self.0.take_if(|(known, _)| *known != key);
         let build = || (key, Arc::new(SpaceTimeDiagram::of(timeline, window, focus)));
         Arc::clone(&self.0.get_or_insert_with(build).1)

@@ -36,7 +36,11 @@ pub enum CopyOperation {
     /// Reads a key of the run.
     Read(Arc<str>),
     /// Reads or writes a participant's own key. `class` has the values with which a new second cluster begins.
-    OwnKey { owner: Box<Participant>, action: KeyOperation, class: Arc<ClassState> },
+    OwnKey {
+        owner: Box<Participant>,
+        action: KeyOperation,
+        class: Arc<ClassState>,
+    },
 }
 
 #[derive(Debug, Default)]
@@ -67,8 +71,16 @@ const READER: &str = "@class.reader";
 
 impl ClassCopy {
     /// `run` stands at its end.
-    pub(super) fn answer(&mut self, run: &Timeline, call: CopyCall) -> Result<RunOperation, CallError> {
-        let CopyCall { operation, at: node, level } = call;
+    pub(super) fn answer(
+        &mut self,
+        run: &Timeline,
+        call: CopyCall,
+    ) -> Result<RunOperation, CallError> {
+        let CopyCall {
+            operation,
+            at: node,
+            level,
+        } = call;
         match operation {
             CopyOperation::Read(key) => {
                 let key = find_key(run, &key).ok_or(CommandError::NoSuchKey)?;
@@ -76,16 +88,42 @@ impl ClassCopy {
                 let client = find_or_join(&mut fork, READER, self.reads)?;
                 self.reads += 1;
                 let action = KeyOperation::Read;
-                complete(&mut fork, ClientOperation { client, node, key, action, level, wait: None })
+                complete(
+                    &mut fork,
+                    ClientOperation {
+                        client,
+                        node,
+                        key,
+                        action,
+                        level,
+                        wait: None,
+                    },
+                )
             }
-            CopyOperation::OwnKey { owner, action, class } => {
+            CopyOperation::OwnKey {
+                owner,
+                action,
+                class,
+            } => {
                 self.cluster.take_if(|cluster| !cluster.can_follow(run));
-                let cluster = self.cluster.get_or_insert_with(|| OwnKeyCluster::new(run, &class));
+                let cluster = self
+                    .cluster
+                    .get_or_insert_with(|| OwnKeyCluster::new(run, &class));
                 cluster.follow(run);
                 let (timeline, name) = (&mut cluster.timeline, unique_name(&owner));
                 let client = find_or_join(timeline, &name, owner.number as usize)?;
                 let key = find_or_add_key(timeline, name)?;
-                complete(timeline, ClientOperation { client, node, key, action, level, wait: None })
+                complete(
+                    timeline,
+                    ClientOperation {
+                        client,
+                        node,
+                        key,
+                        action,
+                        level,
+                        wait: None,
+                    },
+                )
             }
         }
     }
@@ -95,15 +133,25 @@ impl OwnKeyCluster {
     /// Every replica begins with the last acknowledged write of each participant.
     fn new(run: &Timeline, class: &ClassState) -> Self {
         let preset = Scenario::clone(run.simulation().scenario());
-        let mut scenario = Scenario { workload: None, script: Vec::new(), ..preset };
+        let mut scenario = Scenario {
+            workload: None,
+            script: Vec::new(),
+            ..preset
+        };
         for participant in class.present() {
             if let Some(text) = &participant.own_value {
-                scenario.initial.push((KeyId::next_free(&scenario.keys), Value::parse(text)));
+                scenario
+                    .initial
+                    .push((KeyId::next_free(&scenario.keys), Value::parse(text)));
                 scenario.keys.push(unique_name(participant));
             }
         }
         let timeline = Timeline::new(Arc::new(scenario), run.seed());
-        Self { timeline, generation: run.generation(), followed: (0, SimTime::ZERO) }
+        Self {
+            timeline,
+            generation: run.generation(),
+            followed: (0, SimTime::ZERO),
+        }
     }
 
     /// False if the past of the run has changed, or if this cluster is full.
@@ -119,7 +167,9 @@ impl OwnKeyCluster {
         for logged in new.filter(|logged| changes_cluster(&logged.command)) {
             self.pass_time_until(logged.at.at);
             // A refusal is harmless: after a failover of its own this cluster may have another primary.
-            let _ = self.timeline.apply(logged.command.clone(), CommandSource::Program);
+            let _ = self
+                .timeline
+                .apply(logged.command.clone(), CommandSource::Program);
         }
         self.pass_time_until(run.position().at);
         self.followed.0 = run.log().len();
@@ -163,7 +213,12 @@ fn unique_name(participant: &Participant) -> Arc<str> {
 }
 
 fn find_key(timeline: &Timeline, name: &str) -> Option<KeyId> {
-    timeline.simulation().keys().iter().position(|key| **key == *name).map(KeyId::at)
+    timeline
+        .simulation()
+        .keys()
+        .iter()
+        .position(|key| **key == *name)
+        .map(KeyId::at)
 }
 
 fn find_or_add_key(timeline: &mut Timeline, name: Arc<str>) -> Result<KeyId, CommandError> {
@@ -171,27 +226,44 @@ fn find_or_add_key(timeline: &mut Timeline, name: Arc<str>) -> Result<KeyId, Com
         return Ok(key);
     }
     let key = KeyId::next_free(timeline.simulation().keys());
-    timeline.apply(Command::AddKey(name), CommandSource::Program).map(|()| key)
+    timeline
+        .apply(Command::AddKey(name), CommandSource::Program)
+        .map(|()| key)
 }
 
 /// A new client stands behind a load balancer. Its first request goes to replica number `turn`, counted around.
-fn find_or_join(timeline: &mut Timeline, name: &str, turn: usize) -> Result<ClientId, CommandError> {
+fn find_or_join(
+    timeline: &mut Timeline,
+    name: &str,
+    turn: usize,
+) -> Result<ClientId, CommandError> {
     let simulation = timeline.simulation();
     if let Some(client) = simulation.client_named(name) {
         return Ok(client);
     }
     let client = ClientId::at(simulation.clients().len());
-    let mut spec = ClientSpec::new(name, NodeId::at(turn % simulation.scenario().replicas.len()));
+    let mut spec = ClientSpec::new(
+        name,
+        NodeId::at(turn % simulation.scenario().replicas.len()),
+    );
     spec.policy.route = RoutingPolicy::RoundRobin;
-    timeline.apply(Command::Join(spec), CommandSource::Program).map(|()| client)
+    timeline
+        .apply(Command::Join(spec), CommandSource::Program)
+        .map(|()| client)
 }
 
 /// Submits an operation, and runs until it has its answer.
-fn complete(timeline: &mut Timeline, operation: ClientOperation) -> Result<RunOperation, CallError> {
+fn complete(
+    timeline: &mut Timeline,
+    operation: ClientOperation,
+) -> Result<RunOperation, CallError> {
     let op = timeline.simulation().next_op();
     timeline.apply(Command::Submit(operation), CommandSource::Program)?;
     for _ in 0..MAX_STEPS {
-        let operation = timeline.history().operation(op).ok_or(CallError::Forgotten)?;
+        let operation = timeline
+            .history()
+            .operation(op)
+            .ok_or(CallError::Forgotten)?;
         if operation.answer.is_some() {
             return Ok(operation.clone());
         }

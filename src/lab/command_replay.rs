@@ -63,8 +63,17 @@ pub(super) enum ReplayDelay {
 impl CommandReplay {
     pub(super) fn new(run: Timeline) -> Self {
         let own_commands = run.log().len();
-        let beginning = RunPosition { step: own_commands as u64, at: SimTime::ZERO };
-        Self { own_commands, beginning, run, repeated: Vec::new(), progress: WaitProgress::default() }
+        let beginning = RunPosition {
+            step: own_commands as u64,
+            at: SimTime::ZERO,
+        };
+        Self {
+            own_commands,
+            beginning,
+            run,
+            repeated: Vec::new(),
+            progress: WaitProgress::default(),
+        }
     }
 
     /// For a fork of the line between the command that ended at `previous` and `next`, with the [`Self::wait_ends`] of
@@ -76,9 +85,21 @@ impl CommandReplay {
         wait_ends: &[RunPosition],
     ) -> Self {
         let reached = fork.position();
-        let ends = wait_ends.iter().copied().take_while(|end| *end <= reached).collect();
-        let progress = WaitProgress { command: (0, next.map_or(0, |next| next.next_step)), ends, reached };
-        Self { beginning: previous, progress, ..Self::new(fork) }
+        let ends = wait_ends
+            .iter()
+            .copied()
+            .take_while(|end| *end <= reached)
+            .collect();
+        let progress = WaitProgress {
+            command: (0, next.map_or(0, |next| next.next_step)),
+            ends,
+            reached,
+        };
+        Self {
+            beginning: previous,
+            progress,
+            ..Self::new(fork)
+        }
     }
 
     /// Where the waits of a command ended, if the run is a copy of the line. `None` if the steps ran out.
@@ -96,24 +117,39 @@ impl CommandReplay {
     /// received every command before that operation.
     pub(super) fn own_operation(&self, op: OperationId) -> Option<OperationId> {
         let submits = |logged: &&LoggedCommand| matches!(logged.command, Command::Submit(_));
-        let submitted = || self.repeated.iter().filter(|it| submits(&&it.timed.original));
+        let submitted = || {
+            self.repeated
+                .iter()
+                .filter(|it| submits(&&it.timed.original))
+        };
         if let Some(repeated) = submitted().find(|it| it.timed.original.op == op) {
-            return if let RepeatResult::Applied(op) = repeated.result { Some(op) } else { None };
+            return if let RepeatResult::Applied(op) = repeated.result {
+                Some(op)
+            } else {
+                None
+            };
         }
         // The workload submits the same operations in every run, but those of commands fall between them elsewhere.
         let earlier = submitted().filter(|it| it.timed.original.op < op);
         let in_workload = earlier.fold(op, |op, _| OperationId(op.0 - 1));
         let commands = self.run.log().iter().filter(submits);
-        Some(
-            commands.fold(in_workload, |op, logged| if logged.op <= op { OperationId(op.0 + 1) } else { op }),
-        )
+        Some(commands.fold(in_workload, |op, logged| {
+            if logged.op <= op {
+                OperationId(op.0 + 1)
+            } else {
+                op
+            }
+        }))
     }
 
     /// Takes back the commands that are not in `log`, and those that the other run received after `now`.
     pub(super) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
         let pairs = self.repeated.iter().zip(log);
-        let same = pairs.take_while(|(it, logged)| it.timed.original == **logged && it.at.at <= now).count();
-        let is_applied = |repeated: &&RepeatedCommand| matches!(repeated.result, RepeatResult::Applied(_));
+        let same = pairs
+            .take_while(|(it, logged)| it.timed.original == **logged && it.at.at <= now)
+            .count();
+        let is_applied =
+            |repeated: &&RepeatedCommand| matches!(repeated.result, RepeatResult::Applied(_));
         if let Some(first) = self.repeated[same..].iter().find(is_applied) {
             self.run.seek(first.at);
             self.run.truncate_future();
@@ -131,10 +167,17 @@ impl CommandReplay {
         limit: SimTime,
         steps: &mut usize,
     ) -> Result<(), ReplayDelay> {
-        let previous = self.repeated.last().map_or(self.beginning, |last| last.done);
+        let previous = self
+            .repeated
+            .last()
+            .map_or(self.beginning, |last| last.done);
         let ready = self.perform_waits(timed, previous, limit, steps)?;
         let is_after_answer = matches!(timed.waits.first(), Some(ScriptWait::Answer(_)));
-        let since = if is_after_answer { self.progress.ends[0] } else { previous };
+        let since = if is_after_answer {
+            self.progress.ends[0]
+        } else {
+            previous
+        };
         let due = timed.not_before.max(since.at + timed.gap).max(ready.at);
         if due > limit {
             return Err(ReplayDelay::Until(due));
@@ -156,7 +199,12 @@ impl CommandReplay {
         }
         let at = self.run.position();
         let result = command.map_or(RepeatResult::Skipped, |command| self.apply(command, timed));
-        self.repeated.push(RepeatedCommand { timed: timed.clone(), at, done: self.run.position(), result });
+        self.repeated.push(RepeatedCommand {
+            timed: timed.clone(),
+            at,
+            done: self.run.position(),
+            result,
+        });
         Ok(())
     }
 
@@ -170,11 +218,17 @@ impl CommandReplay {
     ) -> Result<RunPosition, ReplayDelay> {
         let command = (self.repeated.len(), timed.next_step);
         if self.progress.command != command {
-            self.progress = WaitProgress { command, ends: Vec::new(), reached: previous };
+            self.progress = WaitProgress {
+                command,
+                ends: Vec::new(),
+                reached: previous,
+            };
         }
         loop {
             let since = self.progress.ends.last().copied().unwrap_or(previous);
-            let Some(wait) = timed.waits.get(self.progress.ends.len()) else { return Ok(since) };
+            let Some(wait) = timed.waits.get(self.progress.ends.len()) else {
+                return Ok(since);
+            };
             if self.progress.reached.at > limit {
                 return Err(ReplayDelay::Until(self.progress.reached.at));
             }
@@ -221,9 +275,18 @@ impl CommandReplay {
         }
         if let (Command::Message { id, .. }, Some(meant)) = (&mut command, &timed.message) {
             let identity = |it: &MessageView| (it.from, it.to, it.kind, it.carries);
-            let same = self.run.simulation().messages().filter(|it| identity(it) == identity(meant));
+            let same = self
+                .run
+                .simulation()
+                .messages()
+                .filter(|it| identity(it) == identity(meant));
             match same.min_by_key(|it| {
-                (it.sent.0.abs_diff(meant.sent.0), it.arrives != meant.arrives, it.id != meant.id, it.id)
+                (
+                    it.sent.0.abs_diff(meant.sent.0),
+                    it.arrives != meant.arrives,
+                    it.id != meant.id,
+                    it.id,
+                )
             }) {
                 Some(own) => *id = own.id,
                 None => return RepeatResult::Refused("that message is not on its way".into()),

@@ -46,13 +46,29 @@ impl TimedCommand {
     pub(super) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
         let (original, not_before, gap) = (logged.clone(), logged.at.at, SimDuration::ZERO);
-        let fixed = Self { original, waits: Vec::new(), gap, not_before, next_step, message: None };
+        let fixed = Self {
+            original,
+            waits: Vec::new(),
+            gap,
+            not_before,
+            next_step,
+            message: None,
+        };
         let script = &line.simulation().scenario().script;
-        let Some(index) = script[next_step..].iter().position(|step| has_given(step, logged)) else {
+        let Some(index) = script[next_step..]
+            .iter()
+            .position(|step| has_given(step, logged))
+        else {
             return fixed;
         };
-        let (before, steps) = (script[..next_step].last(), &script[next_step..=next_step + index]);
-        let mut timed = Self { next_step: next_step + index + 1, ..fixed };
+        let (before, steps) = (
+            script[..next_step].last(),
+            &script[next_step..=next_step + index],
+        );
+        let mut timed = Self {
+            next_step: next_step + index + 1,
+            ..fixed
+        };
         if matches!(steps[index].timing, StepTiming::AtPosition(_)) {
             return timed;
         }
@@ -60,10 +76,15 @@ impl TimedCommand {
         let mut since = previous.map_or(SimTime::ZERO, |previous| previous.at.at);
         // A command of the user may have come in the middle of the waits.
         if previous.is_none_or(|previous| before.is_some_and(|step| has_given(step, previous))) {
-            let is_read = before.is_some_and(|step| matches!(step.action, StepAction::Request { .. }));
-            let read = previous.filter(|_| is_read).and_then(|read| line.history().operation(read.op));
+            let is_read =
+                before.is_some_and(|step| matches!(step.action, StepAction::Request { .. }));
+            let read = previous
+                .filter(|_| is_read)
+                .and_then(|read| line.history().operation(read.op));
             if let Some(read) = read
-                && let Some(returned) = read.returned.filter(|returned| returned.at.step <= logged.at.step)
+                && let Some(returned) = read
+                    .returned
+                    .filter(|returned| returned.at.step <= logged.at.step)
             {
                 since = returned.at.at;
                 timed.waits.push(ScriptWait::Answer(read.client));
@@ -73,7 +94,8 @@ impl TimedCommand {
         if !matches!(steps[index].timing, StepTiming::At(time) if time == logged.at.at) {
             let gap = logged.at.at.since(since);
             // The time that the script waited for the client is no part of the gap.
-            let paused = paused_time(steps).filter(|paused| *paused < gap && follows_answer(line, logged));
+            let paused =
+                paused_time(steps).filter(|paused| *paused < gap && follows_answer(line, logged));
             (timed.gap, timed.not_before) = (paused.unwrap_or(gap), SimTime::ZERO);
         }
         timed
@@ -90,7 +112,9 @@ impl TimedCommand {
 
     /// The client that must have its answer first. An operation that overlapped another on the line may do so again.
     pub(super) fn awaited_client(&self) -> Option<ClientId> {
-        let Command::Submit(operation) = &self.original.command else { return None };
+        let Command::Submit(operation) = &self.original.command else {
+            return None;
+        };
         (!self.original.overlaps).then_some(operation.client)
     }
 }
@@ -101,18 +125,31 @@ fn waits_for_conditions(steps: &[ScriptStep]) -> Vec<ScriptWait> {
     for step in steps {
         waits.extend(match &step.timing {
             StepTiming::After(span) => Some(ScriptWait::Pause(*span)),
-            StepTiming::When(condition, limit) => Some(ScriptWait::Until(condition.clone(), *limit)),
+            StepTiming::When(condition, limit) => {
+                Some(ScriptWait::Until(condition.clone(), *limit))
+            }
             _ => None,
         });
         waits.extend(match &step.action {
             StepAction::Pause(span) => Some(ScriptWait::Pause(*span)),
-            StepAction::Until(condition, limit) => Some(ScriptWait::Until(condition.clone(), *limit)),
+            StepAction::Until(condition, limit) => {
+                Some(ScriptWait::Until(condition.clone(), *limit))
+            }
             _ => None,
         });
     }
     // The other run looks at a condition only after its events, so it would miss a time. The gap has that time.
-    waits.retain(|wait| !matches!(wait, ScriptWait::Until(condition, _) if waits_for_time(condition)));
-    if waits.iter().any(|wait| matches!(wait, ScriptWait::Until(..))) { waits } else { Vec::new() }
+    waits.retain(
+        |wait| !matches!(wait, ScriptWait::Until(condition, _) if waits_for_time(condition)),
+    );
+    if waits
+        .iter()
+        .any(|wait| matches!(wait, ScriptWait::Until(..)))
+    {
+        waits
+    } else {
+        Vec::new()
+    }
 }
 
 /// The time that these steps let pass; `None` if one of them waits for a condition or a moment.
@@ -134,8 +171,16 @@ fn paused_time(steps: &[ScriptStep]) -> Option<SimDuration> {
 
 /// True if the command is an operation that began at the instant of its client's last answer.
 fn follows_answer(line: &Timeline, logged: &LoggedCommand) -> bool {
-    let Command::Submit(operation) = &logged.command else { return false };
-    let mut earlier = line.history().operations.iter().rev().filter(|other| other.op < logged.op);
+    let Command::Submit(operation) = &logged.command else {
+        return false;
+    };
+    let mut earlier = line
+        .history()
+        .operations
+        .iter()
+        .rev()
+        .filter(|other| other.op < logged.op);
     let last = earlier.find(|other| other.client == operation.client);
-    last.and_then(|last| last.returned).is_some_and(|returned| returned.at.at == logged.at.at)
+    last.and_then(|last| last.returned)
+        .is_some_and(|returned| returned.at.at == logged.at.at)
 }

@@ -25,23 +25,39 @@ pub(super) struct CommandTranslator {
 impl CommandTranslator {
     pub(super) fn of(old: &Timeline) -> Self {
         let scenario = old.simulation().scenario();
-        let mut clients: Vec<_> = scenario.clients.iter().map(|client| Arc::clone(&client.name)).collect();
+        let mut clients: Vec<_> = scenario
+            .clients
+            .iter()
+            .map(|client| Arc::clone(&client.name))
+            .collect();
         let (mut keys, mut partitions) = (scenario.keys.clone(), Vec::new());
         for logged in old.log() {
             match &logged.command {
                 Command::Join(client) => clients.push(Arc::clone(&client.name)),
                 Command::AddKey(key) => keys.push(Arc::clone(key)),
-                Command::Partition { name, shape } => partitions.push((name.clone(), shape.clone())),
+                Command::Partition { name, shape } => {
+                    partitions.push((name.clone(), shape.clone()));
+                }
                 _ => {}
             }
         }
-        Self { replicas: scenario.replicas.clone(), clients, keys, partitions }
+        Self {
+            replicas: scenario.replicas.clone(),
+            clients,
+            keys,
+            partitions,
+        }
     }
 
     /// The command that means the same at the present moment of `new`.
-    pub(super) fn translate(&self, logged: &LoggedCommand, new: &Simulation) -> Result<Command, SkipReason> {
+    pub(super) fn translate(
+        &self,
+        logged: &LoggedCommand,
+        new: &Simulation,
+    ) -> Result<Command, SkipReason> {
         let mut command = logged.command.clone();
-        let is_same_run = || new.position() == logged.at && new.scenario().replicas == self.replicas;
+        let is_same_run =
+            || new.position() == logged.at && new.scenario().replicas == self.replicas;
         if names_an_event(&command) && !is_same_run() {
             return Err(SkipReason::OtherRun);
         }
@@ -55,7 +71,9 @@ impl CommandTranslator {
                 *client = self.client(*client, new)?;
             }
             Command::Heal(HealTarget::One(id)) => {
-                *id = self.partition(*id, new).ok_or(SkipReason::NoSuchPartition)?;
+                *id = self
+                    .partition(*id, new)
+                    .ok_or(SkipReason::NoSuchPartition)?;
             }
             _ => {}
         }
@@ -65,27 +83,43 @@ impl CommandTranslator {
     fn translate_nodes(&self, nodes: Vec<&mut NodeId>, new: &Simulation) -> Result<(), SkipReason> {
         for node in nodes {
             let name = &self.replicas[node.index()].name;
-            *node = new.scenario().node_named(name).ok_or_else(|| unknown("replica", name))?;
+            *node = new
+                .scenario()
+                .node_named(name)
+                .ok_or_else(|| unknown("replica", name))?;
         }
         Ok(())
     }
 
     fn client(&self, client: ClientId, new: &Simulation) -> Result<ClientId, SkipReason> {
         let name = &self.clients[client.index()];
-        new.client_named(name).ok_or_else(|| unknown("client", name))
+        new.client_named(name)
+            .ok_or_else(|| unknown("client", name))
     }
 
     fn key(&self, key: KeyId, new: &Simulation) -> Result<KeyId, SkipReason> {
         let name = &self.keys[key.index()];
-        new.keys().iter().position(|key| key == name).map(KeyId::at).ok_or_else(|| unknown("key", name))
+        new.keys()
+            .iter()
+            .position(|key| key == name)
+            .map(KeyId::at)
+            .ok_or_else(|| unknown("key", name))
     }
 
     /// The active partition with the same name and shape.
     fn partition(&self, id: PartitionId, new: &Simulation) -> Option<PartitionId> {
         let (name, mut shape) = self.partitions.get(id.0 as usize)?.clone();
         self.translate_nodes(nodes_of_shape(&mut shape), new).ok()?;
-        let same = || new.partitions().active().iter().filter(|it| it.name == name && it.shape == shape);
-        same().find(|it| it.id == id).or_else(|| same().next()).map(|it| it.id)
+        let same = || {
+            new.partitions()
+                .active()
+                .iter()
+                .filter(|it| it.name == name && it.shape == shape)
+        };
+        same()
+            .find(|it| it.id == id)
+            .or_else(|| same().next())
+            .map(|it| it.id)
     }
 }
 
@@ -96,16 +130,25 @@ fn unknown(kind: &'static str, name: &str) -> SkipReason {
 /// True if the command names a message or a version. These have numbers only.
 fn names_an_event(command: &Command) -> bool {
     use CausalContext::{Conditional, Vector};
-    let Command::Submit(operation) = command else { return matches!(command, Command::Message { .. }) };
-    let KeyOperation::Write { context, .. } = &operation.action else { return false };
-    matches!(context, Vector(_) | Conditional(WritePrecondition::Version(_)))
+    let Command::Submit(operation) = command else {
+        return matches!(command, Command::Message { .. });
+    };
+    let KeyOperation::Write { context, .. } = &operation.action else {
+        return false;
+    };
+    matches!(
+        context,
+        Vector(_) | Conditional(WritePrecondition::Version(_))
+    )
 }
 
 fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
     match command {
         Command::Submit(operation) => operation.node.iter_mut().collect(),
         Command::Partition { shape, .. } => nodes_of_shape(shape),
-        Command::Fault(_, node) | Command::Skew { node, .. } | Command::Promote(node, _) => vec![node],
+        Command::Fault(_, node) | Command::Skew { node, .. } | Command::Promote(node, _) => {
+            vec![node]
+        }
         Command::SetLink { scope, .. } => match scope {
             LinkSelector::All => Vec::new(),
             LinkSelector::Between(from, to) | LinkSelector::OneWay { from, to } => vec![from, to],
@@ -113,7 +156,9 @@ fn nodes_of(command: &mut Command) -> Vec<&mut NodeId> {
         Command::Repair(node) | Command::Set(SettingChange::Apply { standby: node, .. }) => {
             node.iter_mut().collect()
         }
-        Command::Set(SettingChange::StandbyNames(names)) => names.standbys.iter_mut().flatten().collect(),
+        Command::Set(SettingChange::StandbyNames(names)) => {
+            names.standbys.iter_mut().flatten().collect()
+        }
         Command::Join(client) => vec![&mut client.node],
         Command::SetClient { change, .. } => change.node.iter_mut().collect(),
         Command::Admin(node, order) => order.primary.iter_mut().chain([node]).collect(),

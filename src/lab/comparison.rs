@@ -38,7 +38,11 @@ impl CompareWith {
     /// A command of the line as the other run receives it; `None` if it would undo the difference.
     fn applied_to(&self, command: &Command, scenario: &Scenario) -> Option<Command> {
         match (self, command) {
-            (Self::Setting(own), Command::Set(other)) if discriminant(own) == discriminant(other) => None,
+            (Self::Setting(own), Command::Set(other))
+                if discriminant(own) == discriminant(other) =>
+            {
+                None
+            }
             (Self::Change(change), command) => change.applied_to(command, scenario),
             (Self::Setting(_) | Self::Branch(_), command) => Some(command.clone()),
         }
@@ -63,17 +67,29 @@ pub(super) struct ComparisonRun {
 }
 
 fn refusal(repeated: &RepeatedCommand) -> Option<String> {
-    let RepeatResult::Refused(why) = &repeated.result else { return None };
+    let RepeatResult::Refused(why) = &repeated.result else {
+        return None;
+    };
     let original = &repeated.timed.original;
-    Some(format!("{} at {}: {why}", original.command.name(), original.at.at))
+    Some(format!(
+        "{} at {}: {why}",
+        original.command.name(),
+        original.at.at
+    ))
 }
 
 impl ComparisonRun {
     /// # Errors
     ///
     /// Says why the other run cannot begin.
-    pub(super) fn new(line: &Timeline, scenario: &Arc<Scenario>, with: CompareWith) -> Result<Self, String> {
-        if let (Some(pruned), CompareWith::Setting(_) | CompareWith::Change(_)) = (line.pruned(), &with) {
+    pub(super) fn new(
+        line: &Timeline,
+        scenario: &Arc<Scenario>,
+        with: CompareWith,
+    ) -> Result<Self, String> {
+        if let (Some(pruned), CompareWith::Setting(_) | CompareWith::Change(_)) =
+            (line.pruned(), &with)
+        {
             return Err(format!("the other run cannot begin: {pruned}"));
         }
         let run = match &with {
@@ -113,7 +129,13 @@ impl ComparisonRun {
     /// The time of the next event of the other run; `None` if no event will change the picture.
     pub(super) fn wakes_at(&self) -> Option<SimTime> {
         let quiet = !self.replay.run.is_in_past() && quiescence::is_quiescent(&self.replay.run);
-        self.replay.run.next_at().filter(|_| !quiet).into_iter().chain(self.waits_until).min()
+        self.replay
+            .run
+            .next_at()
+            .filter(|_| !quiet)
+            .into_iter()
+            .chain(self.waits_until)
+            .min()
     }
 
     /// Brings the other run towards the playhead of the line, by at most `steps` steps. Returns true once it is there.
@@ -126,9 +148,12 @@ impl ComparisonRun {
         let before = (self.replay.run.position(), self.replay.run.generation());
         let is_there = match self.with {
             CompareWith::Branch(_) => self.follow_branch(line, &mut steps),
-            CompareWith::Setting(_) | CompareWith::Change(_) => self.repeat_commands(line, &mut steps),
+            CompareWith::Setting(_) | CompareWith::Change(_) => {
+                self.repeat_commands(line, &mut steps)
+            }
         };
-        let has_gone_back = self.replay.run.position() < before.0 || self.replay.run.generation() != before.1;
+        let has_gone_back =
+            self.replay.run.position() < before.0 || self.replay.run.generation() != before.1;
         if has_gone_back || self.followed.is_some_and(|(_, line, _)| line != now.1) {
             self.cache.forget_past();
         }
@@ -142,23 +167,44 @@ impl ComparisonRun {
     /// The progress on the way to the playhead, in percent.
     pub(super) fn progress(&self, line: &Timeline) -> u64 {
         let (there, here) = (self.replay.run.position().at.0, line.position().at.0);
-        (u128::from(there) * 100 / u128::from(here.max(1))).try_into().unwrap_or(100)
+        (u128::from(there) * 100 / u128::from(here.max(1)))
+            .try_into()
+            .unwrap_or(100)
     }
 
-    pub(super) fn snapshot(&mut self, line: &Timeline, focus: KeyId, clock: ClockState) -> Comparison {
+    pub(super) fn snapshot(
+        &mut self,
+        line: &Timeline,
+        focus: KeyId,
+        clock: ClockState,
+    ) -> Comparison {
         let refused = self.replay.repeated.iter().filter_map(refusal).collect();
         let kind = match &self.with {
-            CompareWith::Branch(_) => {
-                ComparisonKind::Branch { fork_point: self.fork_point(line), branch_end: self.end }
-            }
-            CompareWith::Setting(_) => ComparisonKind::Changed { change: None, refused },
-            CompareWith::Change(it) => {
-                ComparisonKind::Changed { change: Some(it.description.clone()), refused }
-            }
+            CompareWith::Branch(_) => ComparisonKind::Branch {
+                fork_point: self.fork_point(line),
+                branch_end: self.end,
+            },
+            CompareWith::Setting(_) => ComparisonKind::Changed {
+                change: None,
+                refused,
+            },
+            CompareWith::Change(it) => ComparisonKind::Changed {
+                change: Some(it.description.clone()),
+                refused,
+            },
         };
-        let missing = line.applied_commands().saturating_sub(self.replay.repeated.len());
-        let other = Snapshot { clock, ..Snapshot::of(&self.replay.run, focus, &mut self.cache) };
-        Comparison { other, kind, waiting: self.waits_until.map_or(0, |_| missing) }
+        let missing = line
+            .applied_commands()
+            .saturating_sub(self.replay.repeated.len());
+        let other = Snapshot {
+            clock,
+            ..Snapshot::of(&self.replay.run, focus, &mut self.cache)
+        };
+        Comparison {
+            other,
+            kind,
+            waiting: self.waits_until.map_or(0, |_| missing),
+        }
     }
 
     fn fork_point(&self, line: &Timeline) -> RunPosition {
@@ -180,8 +226,14 @@ impl ComparisonRun {
         self.replay.retain(log, now.at);
         self.waits_until = None;
         for logged in &log[self.replay.repeated.len()..] {
-            let timed = TimedCommand::new(line, logged, self.replay.repeated.last().map(|last| &last.timed));
-            let command = self.with.applied_to(&logged.command, line.simulation().scenario());
+            let timed = TimedCommand::new(
+                line,
+                logged,
+                self.replay.repeated.last().map(|last| &last.timed),
+            );
+            let command = self
+                .with
+                .applied_to(&logged.command, line.simulation().scenario());
             match self.replay.repeat((&timed, command), now.at, steps) {
                 Ok(()) => {}
                 Err(ReplayDelay::OutOfSteps) => return false,

@@ -61,9 +61,8 @@ pub(super) struct ConditionTracker {
 impl TrackedCondition {
     fn key(&self) -> Option<KeyId> {
         match self {
-            Self::State(Condition::Replica { key, .. }) | Self::Event(AwaitedEvent::Fresh(_, key)) => {
-                Some(*key)
-            }
+            Self::State(Condition::Replica { key, .. })
+            | Self::Event(AwaitedEvent::Fresh(_, key)) => Some(*key),
             _ => None,
         }
     }
@@ -109,8 +108,16 @@ impl TrackedCondition {
 impl ConditionLane {
     /// Each value with its first and its last instant.
     pub fn periods(&self) -> impl Iterator<Item = (SimTime, SimTime, LaneValue)> {
-        let ends = self.changes.iter().skip(1).map(|(at, _)| at.at).chain([self.known_until]);
-        self.changes.iter().zip(ends).map(|((from, value), to)| (from.at, to, *value))
+        let ends = self
+            .changes
+            .iter()
+            .skip(1)
+            .map(|(at, _)| at.at)
+            .chain([self.known_until]);
+        self.changes
+            .iter()
+            .zip(ends)
+            .map(|((from, value), to)| (from.at, to, *value))
     }
 
     fn push(&mut self, at: RunPosition, value: LaneValue) {
@@ -138,10 +145,21 @@ impl ConditionTracker {
             None => None,
         };
         let (label, follower) = (condition.label(line).into(), line.restarted());
-        let empty = ConditionLane { label, changes: Arc::default(), known_until: follower.position().at };
+        let empty = ConditionLane {
+            label,
+            changes: Arc::default(),
+            known_until: follower.position().at,
+        };
         let seen = (line.generation(), line.pruned_commands());
-        let mut tracker =
-            Self { condition, key, lane: empty, follower, seen, rewind_to: None, is_behind: true };
+        let mut tracker = Self {
+            condition,
+            key,
+            lane: empty,
+            follower,
+            seen,
+            rewind_to: None,
+            is_behind: true,
+        };
         tracker.record_state();
         Some(tracker)
     }
@@ -171,7 +189,10 @@ impl ConditionTracker {
     }
 
     fn step(&mut self, line: &Timeline) {
-        let (before, events) = (self.follower.position(), self.condition.event_count(&self.follower));
+        let (before, events) = (
+            self.follower.position(),
+            self.condition.event_count(&self.follower),
+        );
         match self.follower.replay_step(line.log(), line.end()) {
             Ok(true) => {}
             // A command in the quiet time before the end starts no branch, but the follower has passed its time.
@@ -190,9 +211,19 @@ impl ConditionTracker {
 
     fn record_state(&mut self) {
         let keys = self.follower.simulation().keys();
-        let has_key = self.key.as_ref().is_none_or(|(key, name)| keys.get(key.index()) == Some(name));
+        let has_key = self
+            .key
+            .as_ref()
+            .is_none_or(|(key, name)| keys.get(key.index()) == Some(name));
         let holds = has_key && self.condition.holds(&self.follower);
-        self.lane.push(self.follower.position(), if holds { LaneValue::True } else { LaneValue::False });
+        self.lane.push(
+            self.follower.position(),
+            if holds {
+                LaneValue::True
+            } else {
+                LaneValue::False
+            },
+        );
     }
 
     /// Forgets everything after the last position that the follower shares with the line.
@@ -200,7 +231,13 @@ impl ConditionTracker {
         let shared = self.follower.fork_point(line.log(), line.end());
         let to = self.rewind_to.map_or(shared, |earlier| earlier.min(shared));
         // A summary is too coarse for a shorter line.
-        if to < self.follower.end() && self.lane.changes.iter().any(|(_, value)| *value == LaneValue::Mixed) {
+        if to < self.follower.end()
+            && self
+                .lane
+                .changes
+                .iter()
+                .any(|(_, value)| *value == LaneValue::Mixed)
+        {
             return self.restart(line);
         }
         Arc::make_mut(&mut self.lane.changes).retain(|(at, _)| at.step <= to.step);

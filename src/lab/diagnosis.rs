@@ -91,7 +91,11 @@ impl Diagnosis {
         let goal = match *subject {
             DiagnosisSubject::Replica(node, key) => {
                 match find_conflicts(timeline, key).swap_remove(node.index()) {
-                    Some(conflict) => Some(RepairGoal::ConflictEnded { node, other: conflict.with, key }),
+                    Some(conflict) => Some(RepairGoal::ConflictEnded {
+                        node,
+                        other: conflict.with,
+                        key,
+                    }),
                     None => missing(node, key),
                 }
             }
@@ -99,8 +103,14 @@ impl Diagnosis {
             DiagnosisSubject::Overwrite(_) => None,
         };
         let target = PreventionTarget::for_subject(timeline, subject);
-        let changes = target.as_ref().map(|target| change_options::change_candidates(target, timeline));
-        Self { target, changes: changes.unwrap_or_default(), ..Self::with_goal(here, goal) }
+        let changes = target
+            .as_ref()
+            .map(|target| change_options::change_candidates(target, timeline));
+        Self {
+            target,
+            changes: changes.unwrap_or_default(),
+            ..Self::with_goal(here, goal)
+        }
     }
 
     /// Finds out how all replicas come to hold the same.
@@ -111,11 +121,19 @@ impl Diagnosis {
     }
 
     fn with_goal(here: SimulationFork, goal: Option<RepairGoal>) -> Self {
-        let repairs = goal.as_ref().map(|goal| repair_options::repair_candidates(&here.simulation, goal));
-        let conflict_with =
-            if let Some(RepairGoal::ConflictEnded { other, .. }) = goal { Some(other) } else { None };
+        let repairs = goal
+            .as_ref()
+            .map(|goal| repair_options::repair_candidates(&here.simulation, goal));
+        let conflict_with = if let Some(RepairGoal::ConflictEnded { other, .. }) = goal {
+            Some(other)
+        } else {
+            None
+        };
         Self {
-            findings: DiagnosisResult { conflict_with, ..DiagnosisResult::default() },
+            findings: DiagnosisResult {
+                conflict_with,
+                ..DiagnosisResult::default()
+            },
             here,
             goal,
             repairs: repairs.unwrap_or_default(),
@@ -167,25 +185,39 @@ impl Diagnosis {
         if self.attempt.is_some() || !self.repairs.is_empty() {
             return Some("what will help".into());
         }
-        let change = self.replay.as_ref().map(|replay| &replay.change).or(self.changes.front())?;
+        let change = self
+            .replay
+            .as_ref()
+            .map(|replay| &replay.change)
+            .or(self.changes.front())?;
         Some(change.description.clone())
     }
 
     fn work(&mut self, left: &mut u64) {
         if let (Some(attempt), Some(goal)) = (&mut self.attempt, &self.goal) {
-            let Poll::Ready(helped_after) = attempt.advance(goal, left) else { return };
-            let commands = self.attempt.take().map_or_else(Vec::new, |attempt| attempt.commands);
+            let Poll::Ready(helped_after) = attempt.advance(goal, left) else {
+                return;
+            };
+            let commands = self
+                .attempt
+                .take()
+                .map_or_else(Vec::new, |attempt| attempt.commands);
             if let Some(time) = helped_after {
                 self.repairs.clear();
                 let by_itself = commands.is_empty();
-                let plan =
-                    if by_itself { RepairPlan::ByItself(time) } else { RepairPlan::Commands(commands, time) };
+                let plan = if by_itself {
+                    RepairPlan::ByItself(time)
+                } else {
+                    RepairPlan::Commands(commands, time)
+                };
                 self.findings.repair = Some(plan);
             }
         } else if let Some(commands) = self.repairs.pop_front() {
             self.attempt = RepairAttempt::new(&self.here, commands);
         } else if let (Some(replay), Some(target)) = (&mut self.replay, &self.target) {
-            let Poll::Ready(result) = replay.advance(target, left) else { return };
+            let Poll::Ready(result) = replay.advance(target, left) else {
+                return;
+            };
             let change = self.replay.take().map(|replay| replay.change);
             if let (Some(change), Some(result)) = (change, result) {
                 if let ChangeResult::Prevented(_) = result {

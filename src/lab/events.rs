@@ -22,7 +22,12 @@ impl EventLineCache {
         let new = events_since(timeline, before.as_ref().map_or(0, |(step, _)| *step));
         let lines = match before {
             Some((_, before)) if new.is_empty() => before,
-            Some((_, before)) => new.iter().chain(&*before).take(MAX_EVENTS).cloned().collect(),
+            Some((_, before)) => new
+                .iter()
+                .chain(&*before)
+                .take(MAX_EVENTS)
+                .cloned()
+                .collect(),
             None => new,
         };
         self.0 = Some((timeline.position().step, Arc::clone(&lines)));
@@ -32,12 +37,19 @@ impl EventLineCache {
 
 /// The newest lines after a step, newest first.
 pub(super) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLine]> {
-    let facts = timeline.journal().facts().rev().take_while(|fact| fact.at.step > after_step);
+    let facts = timeline
+        .journal()
+        .facts()
+        .rev()
+        .take_while(|fact| fact.at.step > after_step);
     // The anomalies of a step stand above its facts.
     let mut step = u64::MAX;
     let lines = facts.flat_map(|fact| {
         let is_new_step = std::mem::replace(&mut step, fact.at.step) != fact.at.step;
-        let anomalies = is_new_step.then(|| anomaly_lines(timeline, fact.at.step)).into_iter().flatten();
+        let anomalies = is_new_step
+            .then(|| anomaly_lines(timeline, fact.at.step))
+            .into_iter()
+            .flatten();
         anomalies.chain(event_line(Narrator { timeline }, fact))
     });
     lines.take(MAX_EVENTS).collect()
@@ -56,11 +68,26 @@ pub(super) fn shows_in_answer(kind: AnomalyKind) -> bool {
 pub(super) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
     let has_own_line = |anomaly: &&Arc<Anomaly>| !shows_in_answer(anomaly.kind);
     let line = |anomaly: &Arc<Anomaly>| {
-        let text = anomaly.evidence.last().map_or("", |evidence| &*evidence.text);
+        let text = anomaly
+            .evidence
+            .last()
+            .map_or("", |evidence| &*evidence.text);
         let text = format!("{}: {text}", anomaly.kind.name().to_uppercase());
-        EventLine { at: anomaly.at, category: EventCategory::Anomaly, text, cause: None, value: None }
+        EventLine {
+            at: anomaly.at,
+            category: EventCategory::Anomaly,
+            text,
+            cause: None,
+            value: None,
+        }
     };
-    timeline.ledger().anomalies().in_step(step).filter(has_own_line).map(line).collect()
+    timeline
+        .ledger()
+        .anomalies()
+        .in_step(step)
+        .filter(has_own_line)
+        .map(line)
+        .collect()
 }
 
 /// The line of a fact. It mentions the conflict that a write began, and the guarantees that an answer broke.
@@ -71,12 +98,18 @@ fn event_line(narrator: Narrator, fact: &Fact) -> Option<EventLine> {
     {
         line.text = format!("{}  IN CONFLICT with {other}", line.text);
     }
-    let EventKind::Answered { op, .. } = &fact.kind else { return Some(line) };
+    let EventKind::Answered { op, .. } = &fact.kind else {
+        return Some(line);
+    };
     for anomaly in narrator.timeline.ledger().anomalies().in_step(fact.at.step) {
         if let AnomalyKind::Broken(guarantee) = anomaly.kind
             && anomaly.op == Some(*op)
         {
-            line.text += if line.text.contains("breaks") { " and " } else { "; breaks " };
+            line.text += if line.text.contains("breaks") {
+                " and "
+            } else {
+                "; breaks "
+            };
             line.text += &guarantee.name().replace('_', " ");
             if line.category == EventCategory::Read {
                 line.category = EventCategory::Anomaly;

@@ -8,8 +8,8 @@ use crate::{
     check::{StalenessExplanation, explain},
     scenario::PresetChange,
     sentences::{
-        FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text, missing_write_text,
-        prevention_lines, read_text, repair_text, standby_lines, stranded_text,
+        FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
+        missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
     },
     sim::{EventKind, Fact},
     statistics::CureRanking,
@@ -18,7 +18,8 @@ use crate::{
 use super::{
     Timeline,
     diagnosis::{
-        ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange, effect,
+        ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan,
+        TestedChange, effect,
     },
     freshness::{VersionConflict, find_conflicts},
     narrate::{EventCategory, Narrator},
@@ -43,11 +44,18 @@ pub struct Explanation {
 
 /// Tries each of the first messages on their way: what would it do if it arrived now?
 pub(super) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
-    let (names, mut messages) = (timeline.simulation().names(), timeline.simulation().view().messages);
+    let (names, mut messages) = (
+        timeline.simulation().names(),
+        timeline.simulation().view().messages,
+    );
     messages.retain(|message| !message.is_lost() && !message.is_blocked());
     messages.sort_by_key(|message| (message.arrives, message.id));
     let preview = |id| (id, delivery_text(&effect(timeline, id), focus, &names));
-    messages.iter().take(MAX_PREVIEWS).map(|message| preview(message.id)).collect()
+    messages
+        .iter()
+        .take(MAX_PREVIEWS)
+        .map(|message| preview(message.id))
+        .collect()
 }
 
 impl Narrator<'_> {
@@ -59,10 +67,21 @@ impl Narrator<'_> {
         read: Option<OperationId>,
         findings: &DiagnosisResult,
     ) -> Explanation {
-        let story = |node, key| explain(node, key, self.timeline.simulation(), self.timeline.ledger());
-        let mut lines = read.and_then(|read| self.read_lines(read, subject)).unwrap_or_default();
+        let story = |node, key| {
+            explain(
+                node,
+                key,
+                self.timeline.simulation(),
+                self.timeline.ledger(),
+            )
+        };
+        let mut lines = read
+            .and_then(|read| self.read_lines(read, subject))
+            .unwrap_or_default();
         match subject {
-            DiagnosisSubject::Replica(node, key) => lines.extend(self.staleness_lines(&story(*node, *key))),
+            DiagnosisSubject::Replica(node, key) => {
+                lines.extend(self.staleness_lines(&story(*node, *key)));
+            }
             DiagnosisSubject::Anomaly(anomaly) => {
                 lines.push(format!("{}.", anomaly.told()));
                 let story = story(anomaly.node, anomaly.key);
@@ -74,24 +93,55 @@ impl Narrator<'_> {
             DiagnosisSubject::Overwrite(_) => {}
         }
         let names = self.timeline.simulation().names();
-        lines.extend(findings.repair.as_ref().map(|repair| repair_text(repair, &names)));
-        let tried: Vec<_> = findings.tried.iter().map(|it| (&*it.change.description, it.result)).collect();
+        lines.extend(
+            findings
+                .repair
+                .as_ref()
+                .map(|repair| repair_text(repair, &names)),
+        );
+        let tried: Vec<_> = findings
+            .tried
+            .iter()
+            .map(|it| (&*it.change.description, it.result))
+            .collect();
         lines.extend(prevention_lines(&tried));
-        lines.extend(findings.trying.as_ref().map(|change| format!("Trying: {change} …")));
+        lines.extend(
+            findings
+                .trying
+                .as_ref()
+                .map(|change| format!("Trying: {change} …")),
+        );
         let prevented = |tried: &&TestedChange| matches!(tried.result, ChangeResult::Prevented(_));
-        let preventions = findings.tried.iter().filter(prevented).map(|tried| tried.change.clone()).collect();
+        let preventions = findings
+            .tried
+            .iter()
+            .filter(prevented)
+            .map(|tried| tried.change.clone())
+            .collect();
         let is_about_anomaly = matches!(subject, DiagnosisSubject::Anomaly(_));
-        Explanation { lines, preventions, cures: findings.cures.clone(), read, is_about_anomaly }
+        Explanation {
+            lines,
+            preventions,
+            cures: findings.cures.clone(),
+            read,
+            is_about_anomaly,
+        }
     }
 
     /// The answer to a read. `None` if the subject is the read's own anomaly, or once the run has forgotten the answer.
     fn read_lines(self, read: OperationId, subject: &DiagnosisSubject) -> Option<Vec<String>> {
-        let is_own = matches!(subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.op == Some(read));
+        let is_own =
+            matches!(subject, DiagnosisSubject::Anomaly(anomaly) if anomaly.op == Some(read));
         self.timeline.ledger().answered(read).filter(|_| !is_own)?;
-        let is_answer = |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op, .. } if op == read);
+        let is_answer =
+            |fact: &&Fact| matches!(fact.kind, EventKind::Answered { op, .. } if op == read);
         let line = self.line(self.timeline.journal().facts().rev().find(is_answer)?)?;
         let verdict = (line.category == EventCategory::Read).then(|| FRESH_READ.to_owned());
-        Some(std::iter::once(read_text(&line.text, line.at.at)).chain(verdict).collect())
+        Some(
+            std::iter::once(read_text(&line.text, line.at.at))
+                .chain(verdict)
+                .collect(),
+        )
     }
 
     /// How a replica stands, then where the copies of the writes are that it misses.
@@ -105,26 +155,44 @@ impl Narrator<'_> {
             return vec![text(ReplicaFinding::NoCopy { owners })];
         }
         if let Some(Some(VersionConflict { here, with, there })) = conflicts.get(node.index()) {
-            return vec![text(ReplicaFinding::Conflict { here, other: *with, there })];
+            return vec![text(ReplicaFinding::Conflict {
+                here,
+                other: *with,
+                there,
+            })];
         }
         let lost_disk = story.lost_disk.map(ReplicaFinding::LostDisk).map(text);
         let Some(staleness) = &story.staleness else {
-            let leads = lost_disk.is_none() && simulation.primaries().any(|primary| primary == node);
-            let role = simulation.settings().protocol.leader_role().filter(|_| leads);
-            let leader =
-                role.map(|role| ReplicaFinding::Leader { role, later: simulation.promoted_after(node) });
+            let leads =
+                lost_disk.is_none() && simulation.primaries().any(|primary| primary == node);
+            let role = simulation
+                .settings()
+                .protocol
+                .leader_role()
+                .filter(|_| leads);
+            let leader = role.map(|role| ReplicaFinding::Leader {
+                role,
+                later: simulation.promoted_after(node),
+            });
             let state = lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh));
             return [state].into_iter().chain(leader.map(text)).collect();
         };
         let (versions, time) = (staleness.versions, now.since(staleness.since));
         let mut lines = vec![text(ReplicaFinding::Stale { versions, time })];
         lines.extend(lost_disk);
-        let (stranded, newest) =
-            (self.timeline.ledger().stranded_writes(simulation), simulation.newest_primary());
+        let (stranded, newest) = (
+            self.timeline.ledger().stranded_writes(simulation),
+            simulation.newest_primary(),
+        );
         for trace in &story.traces {
             lines.push(missing_write_text(node, trace, now, &names));
-            if let Some(newest) = newest.filter(|_| stranded.iter().any(|it| it.id == trace.write)) {
-                lines.push(format!("{} is stranded: {}.", trace.write, stranded_text(newest, &names)));
+            if let Some(newest) = newest.filter(|_| stranded.iter().any(|it| it.id == trace.write))
+            {
+                lines.push(format!(
+                    "{} is stranded: {}.",
+                    trace.write,
+                    stranded_text(newest, &names)
+                ));
             }
         }
         if let Some(view) = simulation.sql_view(node) {
@@ -140,11 +208,15 @@ impl Narrator<'_> {
             Some(RepairPlan::ByItself(_)) => return None,
             Some(RepairPlan::Commands(commands, _)) => {
                 let names = self.timeline.simulation().names();
-                (commands.clone(), format!("; what helps: {}", commands_text(commands, &names)))
+                (
+                    commands.clone(),
+                    format!("; what helps: {}", commands_text(commands, &names)),
+                )
             }
-            Some(RepairPlan::Nothing) => {
-                (Vec::new(), "; nothing that was tried helps but a new write".into())
-            }
+            Some(RepairPlan::Nothing) => (
+                Vec::new(),
+                "; nothing that was tried helps but a new write".into(),
+            ),
         };
         Some(StatusMessage::NeverConverges { helps, words })
     }
@@ -153,16 +225,24 @@ impl Narrator<'_> {
     pub(super) fn endless_wait_text(self, helps: &[Command]) -> String {
         let (simulation, ledger) = (self.timeline.simulation(), self.timeline.ledger());
         let (names, now) = (simulation.names(), self.timeline.position().at);
-        let copies = simulation.key_ids().flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
-        let missing = copies.map(|(node, key)| explain(node, key, simulation, ledger)).find_map(|story| {
-            let text = missing_write_text(story.node, story.traces.first()?, now, &names);
-            Some((names.node(story.node), text))
-        });
+        let copies = simulation
+            .key_ids()
+            .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
+        let missing = copies
+            .map(|(node, key)| explain(node, key, simulation, ledger))
+            .find_map(|story| {
+                let text = missing_write_text(story.node, story.traces.first()?, now, &names);
+                Some((names.node(story.node), text))
+            });
         let step = |help: &Command| Some(format!("`- {}`", as_step(simulation.scenario(), help)?));
         let steps: Option<Vec<String>> = helps.iter().map(step).collect();
         let settings = simulation.settings();
         let lacks_repair = settings.leaderless().is_some() && settings.anti_entropy.is_none();
-        endless_wait_text(missing, &steps.unwrap_or_default(), lacks_repair.then_some("anti_entropy"))
+        endless_wait_text(
+            missing,
+            &steps.unwrap_or_default(),
+            lacks_repair.then_some("anti_entropy"),
+        )
     }
 }
 
@@ -194,17 +274,26 @@ script:
         let timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let subject = DiagnosisSubject::Replica(NodeId(node), KeyId(0));
         let findings = Diagnosis::new(&timeline, &subject).finish();
-        Narrator { timeline: &timeline }.explanation(&subject, None, &findings).lines.join(" ")
+        Narrator {
+            timeline: &timeline,
+        }
+        .explanation(&subject, None, &findings)
+        .lines
+        .join(" ")
     }
 
     #[test]
     fn two_that_wrote_apart_are_in_conflict_and_neither_is_fresh() {
         let apart = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - write: {by: ben, key: x, value: 2}\n";
-        for (node, holds) in
-            [(0, "a is IN CONFLICT: it holds 1 (w1), b holds 2 (w2)"), (1, "b is IN CONFLICT")]
-        {
+        for (node, holds) in [
+            (0, "a is IN CONFLICT: it holds 1 (w1), b holds 2 (w2)"),
+            (1, "b is IN CONFLICT"),
+        ] {
             let story = told(node, apart);
-            assert!(story.starts_with(holds) && !story.contains("fresh"), "{story}");
+            assert!(
+                story.starts_with(holds) && !story.contains("fresh"),
+                "{story}"
+            );
         }
     }
 
@@ -218,12 +307,22 @@ script:
         let told = |node| {
             let subject = DiagnosisSubject::Replica(node, KeyId(0));
             let findings = Diagnosis::new(&timeline, &subject).finish();
-            Narrator { timeline: &timeline }.explanation(&subject, None, &findings).lines.join(" ")
+            Narrator {
+                timeline: &timeline,
+            }
+            .explanation(&subject, None, &findings)
+            .lines
+            .join(" ")
         };
         let stories = [0, 1, 2].map(|node| told(NodeId(node)));
-        let without = stories.iter().filter(|story| story.contains("keeps no copy of x; its replicas are "));
+        let without = stories
+            .iter()
+            .filter(|story| story.contains("keeps no copy of x; its replicas are "));
         assert_eq!(without.count(), 2, "{stories:?}");
-        assert!(!stories.iter().any(|story| story.contains("STALE")), "{stories:?}");
+        assert!(
+            !stories.iter().any(|story| story.contains("STALE")),
+            "{stories:?}"
+        );
     }
 
     #[test]
@@ -239,6 +338,9 @@ script:
     fn what_nobody_has_any_more_is_not_put_down_to_a_lack_of_repair() {
         let lost = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - pause: 1s\n  - destroy: a\n  - heal: all\n";
         let story = told(1, lost);
-        assert!(story.contains("b is fresh") && !story.contains("nothing repairs"), "{story}");
+        assert!(
+            story.contains("b is fresh") && !story.contains("nothing repairs"),
+            "{story}"
+        );
     }
 }

@@ -8,7 +8,10 @@ use super::Timeline;
 use crate::{
     action::ClusterSettings,
     base::{KeyId, NodeId, WriteId},
-    check::{ForecastResult, Ledger, Staleness, StalenessForecast, WriteRecord, run_history::RunOperation},
+    check::{
+        ForecastResult, Ledger, Staleness, StalenessForecast, WriteRecord,
+        run_history::RunOperation,
+    },
     data::{CausalOrder, Version},
     net::Network,
     sim::Simulation,
@@ -38,9 +41,19 @@ pub(super) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness
 /// The writes that some replica took although their clients received an error.
 pub(super) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
     let failed = |operation: &&RunOperation| {
-        operation.key == key && operation.answer.as_ref().is_some_and(|answer| !answer.is_ok())
+        operation.key == key
+            && operation
+                .answer
+                .as_ref()
+                .is_some_and(|answer| !answer.is_ok())
     };
-    timeline.history().operations.iter().filter(failed).filter_map(RunOperation::write).collect()
+    timeline
+        .history()
+        .operations
+        .iter()
+        .filter(failed)
+        .filter_map(RunOperation::write)
+        .collect()
 }
 
 /// A replica holds the write `here`, another replica the concurrent write `there`.
@@ -70,8 +83,15 @@ pub(super) fn conflicts_in(
     let conflict = |a: NodeId, b: NodeId| {
         let (here, there) = (simulation.held(a, key), simulation.held(b, key));
         // Both replicas have seen the siblings that both hold.
-        let own = here.all_versions().iter().filter(|version| !there.contains(version));
-        let others: Vec<_> = there.all_versions().iter().filter(|version| !here.contains(version)).collect();
+        let own = here
+            .all_versions()
+            .iter()
+            .filter(|version| !there.contains(version));
+        let others: Vec<_> = there
+            .all_versions()
+            .iter()
+            .filter(|version| !here.contains(version))
+            .collect();
         let mut pairs = own.flat_map(|a| others.iter().map(move |b| (a, *b)));
         pairs.find(|(a, b)| are_in_conflict(ledger, a, b))
     };
@@ -80,7 +100,10 @@ pub(super) fn conflicts_in(
     // for each state tells whether there is a conflict at all.
     let mut states: Vec<NodeId> = Vec::new();
     for node in &owners {
-        if !states.iter().any(|other| simulation.held(*node, key) == simulation.held(*other, key)) {
+        if !states
+            .iter()
+            .any(|other| simulation.held(*node, key) == simulation.held(*other, key))
+        {
             states.push(*node);
         }
     }
@@ -90,7 +113,11 @@ pub(super) fn conflicts_in(
     for (a, b) in pairs(&owners) {
         if let Some((here, there)) = conflict(a, b) {
             let side = |here: &Arc<Version>, with, there: &Arc<Version>| {
-                Some(VersionConflict { here: Arc::clone(here), with, there: Arc::clone(there) })
+                Some(VersionConflict {
+                    here: Arc::clone(here),
+                    with,
+                    there: Arc::clone(there),
+                })
             };
             conflicts[a.index()] = side(here, b, there);
             conflicts[b.index()] = side(there, a, here);
@@ -102,7 +129,10 @@ pub(super) fn conflicts_in(
 /// Each node with every node before it.
 fn pairs(nodes: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
     let before = |index| nodes[..index].iter().copied();
-    nodes.iter().enumerate().flat_map(move |(index, node)| before(index).map(|other| (*node, other)))
+    nodes
+        .iter()
+        .enumerate()
+        .flat_map(move |(index, node)| before(index).map(|other| (*node, other)))
 }
 
 /// The latest write that was accepted before `version`, if the two are in conflict.
@@ -111,7 +141,8 @@ pub(super) fn conflicting_write(timeline: &Timeline, version: &Version) -> Optio
         return None;
     }
     let accepted = timeline.ledger().find(version.id)?.accepted;
-    let is_resolved = |record: &WriteRecord| record.dropped_for.is_some_and(|(.., at)| at <= accepted);
+    let is_resolved =
+        |record: &WriteRecord| record.dropped_for.is_some_and(|(.., at)| at <= accepted);
     let earlier = timeline.ledger().records(version.key);
     let earlier = earlier.filter(|record| record.accepted < accepted && !is_resolved(record));
     let last = earlier.max_by_key(|record| record.accepted)?;
@@ -121,7 +152,9 @@ pub(super) fn conflicting_write(timeline: &Timeline, version: &Version) -> Optio
 fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
     let lost_against = |version: &Version, winner: &Version| {
         let record = ledger.find(version.id);
-        record.and_then(|record| record.dropped_for).is_some_and(|(write, ..)| write == winner.id)
+        record
+            .and_then(|record| record.dropped_for)
+            .is_some_and(|(write, ..)| write == winner.id)
     };
     a.relation(b) == CausalOrder::Concurrent && !lost_against(a, b) && !lost_against(b, a)
 }

@@ -44,7 +44,14 @@ pub enum GoalProgress {
 
 impl GoalAttempt {
     pub(super) fn new(goal: Arc<Goal>) -> Self {
-        Self { goal, commands_given: 0, reached: None, reached_later: None, line: 0, outlook: None }
+        Self {
+            goal,
+            commands_given: 0,
+            reached: None,
+            reached_later: None,
+            line: 0,
+            outlook: None,
+        }
     }
 
     pub fn progress(&self) -> GoalProgress {
@@ -52,7 +59,9 @@ impl GoalAttempt {
             (Some((_, commands)), _) => GoalProgress::Reached(commands),
             (None, Some((_, true))) => GoalProgress::NeedsTime,
             (None, Some((_, false))) => GoalProgress::Missed,
-            (None, None) => GoalProgress::ActionsLeft(self.goal.actions.saturating_sub(self.commands_given)),
+            (None, None) => {
+                GoalProgress::ActionsLeft(self.goal.actions.saturating_sub(self.commands_given))
+            }
         }
     }
 
@@ -64,15 +73,27 @@ impl GoalAttempt {
     ) -> Result<(), StatusMessage> {
         let scenario = timeline.simulation().scenario();
         if scenario.allowed_actions.is_none() {
-            return if self.allows_command(timeline) { Ok(()) } else { Err(StatusMessage::NoActionLeft) };
+            return if self.allows_command(timeline) {
+                Ok(())
+            } else {
+                Err(StatusMessage::NoActionLeft)
+            };
         }
         for command in commands {
             check_command(scenario, command).map_err(StatusMessage::Forbidden)?;
         }
-        match (commands.len(), self.goal.actions.saturating_sub(timeline.applied_commands())) {
+        match (
+            commands.len(),
+            self.goal
+                .actions
+                .saturating_sub(timeline.applied_commands()),
+        ) {
             (needed, left) if needed <= left => Ok(()),
             (_, 0) => Err(StatusMessage::NoActionLeft),
-            (needed, left) => Err(StatusMessage::Forbidden(ForbiddenCommand::TooMany { needed, left })),
+            (needed, left) => Err(StatusMessage::Forbidden(ForbiddenCommand::TooMany {
+                needed,
+                left,
+            })),
         }
     }
 
@@ -92,8 +113,14 @@ impl GoalAttempt {
 
     /// The attempt up to the playhead. After an undo of the last command, the goal is not reached any more.
     pub(super) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
-        let (here, given, line) = (timeline.position(), timeline.applied_commands(), timeline.generation());
-        self.outlook = self.outlook.filter(|(known, _)| *known == line && given == self.commands_given);
+        let (here, given, line) = (
+            timeline.position(),
+            timeline.applied_commands(),
+            timeline.generation(),
+        );
+        self.outlook = self
+            .outlook
+            .filter(|(known, _)| *known == line && given == self.commands_given);
         self.commands_given = given;
         // A seek judges no goal. So the goal is remembered as long as the line stays the same.
         let is_same_line = std::mem::replace(&mut self.line, line) == line;
@@ -109,12 +136,20 @@ impl GoalAttempt {
 
 fn is_reached_by_waiting(goal: &Goal, timeline: &Timeline) -> bool {
     let deadline = timeline.position().at + DEFAULT_LIMIT;
-    RunTarget::Condition { condition: goal.reached.clone(), deadline }.reached_at(timeline).is_some()
+    RunTarget::Condition {
+        condition: goal.reached.clone(),
+        deadline,
+    }
+    .reached_at(timeline)
+    .is_some()
 }
 
 /// Holds if the goal needs a command, and its solution reaches it with the commands that it allows.
 pub fn check_goal(scenario: &Scenario, goal: &Goal, seed: Seed) -> Verdict {
-    let solved = Arc::new(Scenario { script: goal.solution.clone(), ..scenario.clone() });
+    let solved = Arc::new(Scenario {
+        script: goal.solution.clone(),
+        ..scenario.clone()
+    });
     let mut timeline = Timeline::new(Arc::clone(&solved), seed);
     let mistake = if is_reached_by_waiting(goal, &timeline) {
         Some("the run reaches it without any action".to_owned())
@@ -130,15 +165,25 @@ fn play_solution(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Res
     allowed.map_err(|forbidden| format!("its `solution` breaks a rule: {forbidden}"))?;
     play_to_goal(goal, timeline).map_err(|missed| match missed {
         MissedGoal::TooLong { .. } => "its `solution` takes too long".into(),
-        MissedGoal::StepFailed { step, why } => format!("step {} of its `solution` fails: {why}", step + 1),
-        MissedGoal::NotReached => "its `solution` does not reach it, so it may be impossible".into(),
+        MissedGoal::StepFailed { step, why } => {
+            format!("step {} of its `solution` fails: {why}", step + 1)
+        }
+        MissedGoal::NotReached => {
+            "its `solution` does not reach it, so it may be impossible".into()
+        }
     })?;
     // In a challenge, commands after the goal count too.
-    let needed =
-        if solved.allowed_actions.is_some() { commands().count() } else { timeline.applied_commands() };
+    let needed = if solved.allowed_actions.is_some() {
+        commands().count()
+    } else {
+        timeline.applied_commands()
+    };
     if needed > goal.actions {
         let needed = pluralize(needed as u64, "action");
-        return Err(format!("its `solution` needs {needed}, and it allows {}", goal.actions));
+        return Err(format!(
+            "its `solution` needs {needed}, and it allows {}",
+            goal.actions
+        ));
     }
     Ok(())
 }
@@ -162,7 +207,9 @@ pub(super) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
     while !timeline.meets(&goal.reached) {
         match runner.poll(timeline) {
             RunnerPoll::Pending(_) if cost > MAX_COST || goal_cost > MAX_GOAL_COST => {
-                return Err(MissedGoal::TooLong { step: runner.next() });
+                return Err(MissedGoal::TooLong {
+                    step: runner.next(),
+                });
             }
             RunnerPoll::Pending(target) => {
                 let (span, checks) = match &target {
@@ -175,7 +222,11 @@ pub(super) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
                 goal_cost += check_cost(&goal.reached, timeline);
                 target.advance(timeline, timeline.position().at + span);
             }
-            RunnerPoll::StepDone(StepResult { step, failed: Some(why), .. }) => {
+            RunnerPoll::StepDone(StepResult {
+                step,
+                failed: Some(why),
+                ..
+            }) => {
                 return Err(MissedGoal::StepFailed { step, why });
             }
             RunnerPoll::StepDone(_) => {}
@@ -190,7 +241,10 @@ pub(super) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
 fn check_cost(condition: &Condition, timeline: &Timeline) -> u64 {
     match condition {
         Condition::All(parts) | Condition::Any(parts) => {
-            1 + parts.iter().map(|part| check_cost(part, timeline)).sum::<u64>()
+            1 + parts
+                .iter()
+                .map(|part| check_cost(part, timeline))
+                .sum::<u64>()
         }
         Condition::Not(part) => 1 + check_cost(part, timeline),
         Condition::Settled | Condition::TimeToConsistency { .. } => 100,

@@ -61,18 +61,27 @@ impl fmt::Display for ExpectationName {
 impl ExpectationResult {
     /// The verdict on something that is neither a step nor one of the preset's expectations.
     pub fn other(line: usize, what: &str, verdict: Verdict) -> Self {
-        Self { line, what: ExpectationName::Other(what.into()), verdict }
+        Self {
+            line,
+            what: ExpectationName::Other(what.into()),
+            verdict,
+        }
     }
 }
 
 impl RunReport {
     /// 0: everything holds. 1: something is violated. 3: nothing is violated, but something is unknown.
     pub fn exit_code(&self) -> u8 {
-        let any = |test: fn(&Verdict) -> bool| self.findings.iter().any(|finding| test(&finding.verdict));
+        let any =
+            |test: fn(&Verdict) -> bool| self.findings.iter().any(|finding| test(&finding.verdict));
         if any(|verdict| matches!(verdict, Verdict::Violated(_))) {
             return 1;
         }
-        if any(|verdict| matches!(verdict, Verdict::Unknown(_))) { 3 } else { 0 }
+        if any(|verdict| matches!(verdict, Verdict::Unknown(_))) {
+            3
+        } else {
+            0
+        }
     }
 }
 
@@ -96,18 +105,27 @@ enum RunDetail {
 }
 
 /// Runs a scenario to its end and passes every fact to `on_fact`.
-pub fn run(scenario: &Arc<Scenario>, seed: Seed, on_fact: impl FnMut(&Timeline, &Fact)) -> RunReport {
+pub fn run(
+    scenario: &Arc<Scenario>,
+    seed: Seed,
+    on_fact: impl FnMut(&Timeline, &Fact),
+) -> RunReport {
     run_within(scenario, seed, (MAX_STEPS, RunDetail::Story), on_fact)
 }
 
 /// Runs a scenario to its end, and returns its figures and its number of steps.
 pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
     let mut latencies = LatencyRecorder::default();
-    let report =
-        run_within(scenario, seed, (MAX_STEPS, RunDetail::Figures), |_, fact| latencies.observe(fact));
+    let report = run_within(
+        scenario,
+        seed,
+        (MAX_STEPS, RunDetail::Figures),
+        |_, fact| latencies.observe(fact),
+    );
     let mut figures = latencies.finish(&report.timeline);
     figures[RunCount::FailedSteps] = report.failed_steps;
-    let is_incomplete = report.step_positions.len() < scenario.script.len() || is_cut_off(&report.timeline);
+    let is_incomplete =
+        report.step_positions.len() < scenario.script.len() || is_cut_off(&report.timeline);
     figures[RunCount::CutOff] = u64::from(is_incomplete);
     for finding in &report.findings {
         match finding.verdict {
@@ -125,15 +143,27 @@ fn run_within(
     (max_steps, detail): (u64, RunDetail),
     on_fact: impl FnMut(&Timeline, &Fact),
 ) -> RunReport {
-    let facts = FactFeed { delivered: 0, on_fact };
-    let mut run =
-        HeadlessRun { timeline: Timeline::new(Arc::clone(scenario), seed), max_steps, detail, facts };
+    let facts = FactFeed {
+        delivered: 0,
+        on_fact,
+    };
+    let mut run = HeadlessRun {
+        timeline: Timeline::new(Arc::clone(scenario), seed),
+        max_steps,
+        detail,
+        facts,
+    };
     let (mut runner, mut failed_steps) = (ScriptRunner::new(Arc::clone(scenario)), 0);
-    let (mut findings, mut said, mut judged) = (Vec::with_capacity(16), Vec::with_capacity(16), Vec::new());
+    let (mut findings, mut said, mut judged) =
+        (Vec::with_capacity(16), Vec::with_capacity(16), Vec::new());
     let mut step_positions = Vec::with_capacity(scenario.script.len());
     let mut report = |line, what, verdict: Verdict| {
         if detail == RunDetail::Story || !verdict.holds() {
-            findings.push(ExpectationResult { line, what, verdict });
+            findings.push(ExpectationResult {
+                line,
+                what,
+                verdict,
+            });
         }
     };
     // A claim of a lesson that is never false teaches nothing.
@@ -150,12 +180,20 @@ fn run_within(
         };
         always_true.retain(|step| claim_holds(*step, &run.timeline));
         let at = run.timeline.position();
-        said.extend(done.said.filter(|_| detail == RunDetail::Story).map(|said| (at, said)));
+        said.extend(
+            done.said
+                .filter(|_| detail == RunDetail::Story)
+                .map(|said| (at, said)),
+        );
         judged.extend(done.judged.map(|choice| (done.step, choice)));
         step_positions.push(at);
         let number = done.step + 1;
         for (what, verdict) in done.verdicts {
-            report(done.line, ExpectationName::PartOfStep(number, what), verdict);
+            report(
+                done.line,
+                ExpectationName::PartOfStep(number, what),
+                verdict,
+            );
         }
         if done.failed.is_some() {
             failed_steps += 1;
@@ -166,19 +204,42 @@ fn run_within(
     for step in always_true {
         let why = "it is true at every moment of the lesson, and so it teaches nothing; still true";
         let verdict = Verdict::from_evidence(Some(why.into()), run.timeline.position());
-        report(scenario.script[step].line, ExpectationName::PartOfStep(step + 1, "the claim"), verdict);
+        report(
+            scenario.script[step].line,
+            ExpectationName::PartOfStep(step + 1, "the claim"),
+            verdict,
+        );
     }
     run.finish();
     let timeline = &run.timeline;
     let is_complete = timeline.position().step < max_steps;
     for (number, expectation) in (1..).zip(&scenario.expect) {
-        let verdict = if is_complete { timeline.judge(&expectation.condition) } else { cut_off(timeline) };
-        report(expectation.line, ExpectationName::Expectation(number), verdict);
+        let verdict = if is_complete {
+            timeline.judge(&expectation.condition)
+        } else {
+            cut_off(timeline)
+        };
+        report(
+            expectation.line,
+            ExpectationName::Expectation(number),
+            verdict,
+        );
     }
     if !is_complete && scenario.expect.is_empty() && step_positions.len() == scenario.script.len() {
-        report(0, ExpectationName::Other("the end of the run".into()), cut_off(timeline));
+        report(
+            0,
+            ExpectationName::Other("the end of the run".into()),
+            cut_off(timeline),
+        );
     }
-    RunReport { timeline: run.timeline, findings, said, judged, step_positions, failed_steps }
+    RunReport {
+        timeline: run.timeline,
+        findings,
+        said,
+        judged,
+        step_positions,
+        failed_steps,
+    }
 }
 
 /// True if [`run`] ended this line at its limit of steps.
@@ -188,7 +249,9 @@ pub fn is_cut_off(timeline: &Timeline) -> bool {
 
 /// The number of operations that the workload asks for in [`run`], on average. Steps that wait for a condition may add more.
 pub fn workload_operations(scenario: &Scenario) -> u64 {
-    let Some(workload) = &scenario.workload else { return 0 };
+    let Some(workload) = &scenario.workload else {
+        return 0;
+    };
     let later = |time: SimTime, span: SimDuration| SimTime(time.0.saturating_add(span.0));
     let (mut now, mut stopped_at) = (SimTime::ZERO, None);
     for step in &scenario.script {
@@ -199,11 +262,17 @@ pub fn workload_operations(scenario: &Scenario) -> u64 {
         };
         match step.action {
             StepAction::Pause(span) => now = later(now, span),
-            StepAction::Do(Command::Workload(WorkloadSwitch::Stop)) => stopped_at = stopped_at.or(Some(now)),
+            StepAction::Do(Command::Workload(WorkloadSwitch::Stop)) => {
+                stopped_at = stopped_at.or(Some(now));
+            }
             _ => {}
         }
     }
-    let after_script = if workload.max_operations.is_some() { REST_LIMIT } else { WORKLOAD_LIMIT };
+    let after_script = if workload.max_operations.is_some() {
+        REST_LIMIT
+    } else {
+        WORKLOAD_LIMIT
+    };
     let end = workload.stop_at.unwrap_or(later(now, after_script));
     let end = stopped_at.map_or(end, |at| at.min(end));
     (end.0 / workload.mean_interval.0.max(1)).min(workload.max_operations.unwrap_or(u64::MAX))
@@ -222,7 +291,10 @@ pub fn replay(
     (log, end): (&[LoggedCommand], RunPosition),
     on_fact: impl FnMut(&Timeline, &Fact),
 ) -> Timeline {
-    let mut facts = FactFeed { delivered: 0, on_fact };
+    let mut facts = FactFeed {
+        delivered: 0,
+        on_fact,
+    };
     while timeline.replay_step(log, end) == Ok(true) {
         if timeline.position().step >= facts.delivered + DELIVERY_INTERVAL as u64 {
             facts.deliver(&timeline);
@@ -234,7 +306,9 @@ pub fn replay(
 
 fn cut_off(timeline: &Timeline) -> Verdict {
     let RunPosition { step, at } = timeline.position();
-    Verdict::Unknown(format!("the run was cut off at {at}, after {step} steps: it is too long"))
+    Verdict::Unknown(format!(
+        "the run was cut off at {at}, after {step} steps: it is too long"
+    ))
 }
 
 /// Passes on new facts from the journal.
@@ -246,7 +320,9 @@ struct FactFeed<F> {
 
 impl<F: FnMut(&Timeline, &Fact)> FactFeed<F> {
     fn deliver(&mut self, timeline: &Timeline) {
-        timeline.journal().visit_after(self.delivered, |fact| (self.on_fact)(timeline, fact));
+        timeline
+            .journal()
+            .visit_after(self.delivered, |fact| (self.on_fact)(timeline, fact));
         self.delivered = timeline.position().step;
     }
 }
@@ -280,7 +356,11 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         while !is_over {
             (left > 0).then_some(())?;
             let began = self.timeline.position();
-            let until = if let RunTarget::Time(time) = target { *time } else { began.at + CHECK_INTERVAL };
+            let until = if let RunTarget::Time(time) = target {
+                *time
+            } else {
+                began.at + CHECK_INTERVAL
+            };
             for _ in 0..DELIVERY_INTERVAL {
                 let has_stepped = target.advance(&mut self.timeline, until);
                 is_over = target.state(&self.timeline).is_some();
@@ -316,7 +396,10 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
             self.reach(&end);
         }
         if self.timeline.simulation().workload_running() {
-            drop(self.timeline.apply(Command::Workload(WorkloadSwitch::Stop), CommandSource::Program));
+            drop(self.timeline.apply(
+                Command::Workload(WorkloadSwitch::Stop),
+                CommandSource::Program,
+            ));
             self.deliver();
         }
         self.reach(&self.until_settled());
@@ -348,8 +431,11 @@ mod tests {
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
         let scenario = Arc::new(Scenario::from_text("long", text.as_bytes()).expect("a preset"));
         let report = run_within(&scenario, Seed(1), (10_000, RunDetail::Story), |_, _| ());
-        let told: Vec<String> =
-            report.findings.iter().map(|it| format!("{}: {:?}", it.what, it.verdict)).collect();
+        let told: Vec<String> = report
+            .findings
+            .iter()
+            .map(|it| format!("{}: {:?}", it.what, it.verdict))
+            .collect();
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(
             told[0].starts_with("step 2 and all after it: Unknown(\"the run was cut off at "),
@@ -386,7 +472,10 @@ mod tests {
             ("workload: {rate: 1000/s}", 10_000),
             ("workload: {stop: 50}", 50),
             ("workload: {}\nscript: [{pause: 1h}]", 36_100),
-            ("workload: {stop: 300000000s}\nscript: [{pause: 5s}, {workload: stop}, {pause: 1h}]", 50),
+            (
+                "workload: {stop: 300000000s}\nscript: [{pause: 5s}, {workload: stop}, {pause: 1h}]",
+                50,
+            ),
         ] {
             assert_eq!(workload_operations(&preset(rest)), operations, "{rest}");
         }

@@ -33,8 +33,8 @@ use std::sync::Arc;
 use crate::{action::Command, base::SimTime, system::IS_WEB_PAGE};
 
 use super::{
-    ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot, Speed,
-    StatusMessage, Timeline,
+    ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot,
+    Speed, StatusMessage, Timeline,
     comparison::ComparisonRun,
     events::events_since,
     quiescence,
@@ -81,7 +81,10 @@ impl Laboratory {
         while let Some(limit) = self.run_deadline() {
             let began = self.timeline.position();
             if left == 0 {
-                self.give_up(StatusMessage::GivenUp { at: began.at, steps: max_steps });
+                self.give_up(StatusMessage::GivenUp {
+                    at: began.at,
+                    steps: max_steps,
+                });
                 break;
             }
             if self.is_search_futile() {
@@ -89,7 +92,11 @@ impl Laboratory {
                 continue;
             }
             let until = match &self.run_until {
-                Some(RunUntil { target: RunTarget::Time(_), .. }) | None => limit,
+                Some(RunUntil {
+                    target: RunTarget::Time(_),
+                    ..
+                })
+                | None => limit,
                 Some(_) => limit.min(began.at + CHECK_INTERVAL),
             };
             self.run_due_steps(until, steps);
@@ -102,22 +109,33 @@ impl Laboratory {
 
     /// The latest time at which the awaited event can come; `None` if nothing is awaited.
     pub fn run_deadline(&self) -> Option<SimTime> {
-        self.fast_forward_to.or_else(|| self.run_until.as_ref().map(|run_until| run_until.target.limit()))
+        self.fast_forward_to.or_else(|| {
+            self.run_until
+                .as_ref()
+                .map(|run_until| run_until.target.limit())
+        })
     }
 
     /// The present instant: a copy of the run, and the state of the script, the clock and the diagnoses.
     pub fn snapshot(&mut self) -> Snapshot {
         self.diagnoses.told_read = self.told_read();
         if let Some(pruned) = self.timeline.pruned()
-            && self.comparison.take_if(|comparison| comparison.is_over(&self.timeline)).is_some()
+            && self
+                .comparison
+                .take_if(|comparison| comparison.is_over(&self.timeline))
+                .is_some()
         {
-            self.notify(StatusMessage::NoComparison(format!("the comparison is over: {pruned}")));
+            self.notify(StatusMessage::NoComparison(format!(
+                "the comparison is over: {pruned}"
+            )));
         }
-        self.survey.take_if(|survey| !survey.belongs_to(&self.timeline));
+        self.survey
+            .take_if(|survey| !survey.belongs_to(&self.timeline));
         // Between two snapshots of a fast run, the other run has as many steps to do.
         self.advance_comparison(self.slice.map_or(usize::MAX, |slice| 3 * slice));
         let other_run = self.comparison.as_mut().filter(|run| !run.lags);
-        let comparison = other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
+        let comparison =
+            other_run.map(|run| Arc::new(run.snapshot(&self.timeline, self.focus, self.clock)));
         if self.clock == ClockState::Stopped {
             self.timeline.share_state();
         }
@@ -125,7 +143,8 @@ impl Laboratory {
         let run = &instant.run;
         // The judge must see new operations before the run forgets them. It has seen those of the past.
         if !run.is_in_past() {
-            self.judge.follow((run.history(), run.generation()), run.simulation());
+            self.judge
+                .follow((run.history(), run.generation()), run.simulation());
         }
         Snapshot {
             focus_changes: self.focus_changes,
@@ -136,8 +155,14 @@ impl Laboratory {
             clock: self.clock,
             speed: self.speed,
             script: self.script_view(),
-            goal_attempt: self.goal_attempt.as_mut().map(|attempt| attempt.at_playhead(&self.timeline)),
-            run_until: self.run_until.as_ref().map(|run_until| run_until.description.clone()),
+            goal_attempt: self
+                .goal_attempt
+                .as_mut()
+                .map(|attempt| attempt.at_playhead(&self.timeline)),
+            run_until: self
+                .run_until
+                .as_ref()
+                .map(|run_until| run_until.description.clone()),
             replay_status: self.replay_status(),
             reload_report: self.reload_report.clone(),
             breakpoint: self.breakpoint.map(|breakpoint| breakpoint.kind),
@@ -205,23 +230,41 @@ impl Laboratory {
         if !self.is_running() {
             return None;
         }
-        let awaited = self.run_until.as_ref().map(|run_until| run_until.target.limit());
-        let event = if self.is_idle() { None } else { self.timeline.next_at() };
+        let awaited = self
+            .run_until
+            .as_ref()
+            .map(|run_until| run_until.target.limit());
+        let event = if self.is_idle() {
+            None
+        } else {
+            self.timeline.next_at()
+        };
         let other_run = self.comparison.as_ref().and_then(ComparisonRun::wakes_at);
         let awaited = awaited.filter(|limit| limit.0 < u64::MAX);
-        [event, other_run, awaited, self.invitation_at].into_iter().flatten().min()
+        [event, other_run, awaited, self.invitation_at]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// The time of the next event, visible or not; `None` while the clock stands. Much cheaper than
     /// [`Self::next_visible_at`].
     pub fn next_at(&self) -> Option<SimTime> {
-        if self.is_running() { self.timeline.next_at() } else { None }
+        if self.is_running() {
+            self.timeline.next_at()
+        } else {
+            None
+        }
     }
 
     /// The time to go to as fast as possible, also while the clock stands.
     pub fn fast_forward_to(&self) -> Option<SimTime> {
         let is_replaying = self.replay.is_some() || self.comparison_lags();
-        if is_replaying { Some(SimTime(u64::MAX)) } else { self.fast_forward_to }
+        if is_replaying {
+            Some(SimTime(u64::MAX))
+        } else {
+            self.fast_forward_to
+        }
     }
 
     /// After a change of the clock, returns once from which time on and how fast virtual time passes.
@@ -232,7 +275,10 @@ impl Laboratory {
     fn result_since(&self, number: u64) -> RequestResult {
         match &self.notification {
             it if it.number == number => Ok(None),
-            Notification { message: Some(refusal), .. } if refusal.is_error() => Err(refusal.clone()),
+            Notification {
+                message: Some(refusal),
+                ..
+            } if refusal.is_error() => Err(refusal.clone()),
             it => Ok(it.message.clone()),
         }
     }
@@ -254,7 +300,9 @@ impl Laboratory {
             Request::CancelReplay => self.cancel_replay(),
             Request::Wait(span) => {
                 self.stop();
-                self.fast_forward_to = Some(SimTime(self.timeline.position().at.0.saturating_add(span.0)));
+                self.fast_forward_to = Some(SimTime(
+                    self.timeline.position().at.0.saturating_add(span.0),
+                ));
             }
             Request::RunUntil(goal, key) => self.run_until(goal, key, ClockState::Stopped),
             Request::RunThrough(goal) => self.run_until(goal, self.focus, self.chosen_clock),
@@ -282,7 +330,14 @@ impl Laboratory {
             Request::Load(scenario, seed) => {
                 let (first_stale_read, is_challenge) =
                     (self.first_stale_read, scenario.allowed_actions.is_some());
-                self.load(scenario, LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running });
+                self.load(
+                    scenario,
+                    LaboratoryOptions {
+                        seed,
+                        first_stale_read,
+                        clock: ClockState::Running,
+                    },
+                );
                 if is_challenge {
                     self.try_goal();
                 }
@@ -305,7 +360,9 @@ impl Laboratory {
     }
 
     fn compare_with(&mut self, with: Option<CompareWith>) {
-        let run = with.map(|with| ComparisonRun::new(&self.timeline, &self.scenario, with)).transpose();
+        let run = with
+            .map(|with| ComparisonRun::new(&self.timeline, &self.scenario, with))
+            .transpose();
         match run {
             Ok(comparison) => self.comparison = comparison,
             Err(why) => self.notify(StatusMessage::NoComparison(why)),

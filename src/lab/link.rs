@@ -45,25 +45,43 @@ pub enum LinkError {
 impl RunLink {
     /// True if an argument of the command line is a link, not a file or a name.
     pub fn is_link(argument: &str) -> bool {
-        let has_scheme = ["http://", "https://", "file://"].iter().any(|scheme| argument.starts_with(scheme));
-        argument.starts_with('#') || argument.contains(".html#") || has_scheme && argument.contains('#')
+        let has_scheme = ["http://", "https://", "file://"]
+            .iter()
+            .any(|scheme| argument.starts_with(scheme));
+        argument.starts_with('#')
+            || argument.contains(".html#")
+            || has_scheme && argument.contains('#')
     }
 
     /// Reads the part behind the `#`. Unknown fields are ignored: a later version may have written them.
     pub fn parse(link: &str) -> Result<Self, LinkError> {
         let mut parsed = Self::default();
-        for field in link.split_once('#').map_or("", |(_, fragment)| fragment).split('&') {
+        for field in link
+            .split_once('#')
+            .map_or("", |(_, fragment)| fragment)
+            .split('&')
+        {
             let field = percent_decode_str(field).decode_utf8_lossy();
             let decode = |name: &str, text: &str| {
-                let text = URL_SAFE_NO_PAD.decode(text).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+                let text = URL_SAFE_NO_PAD
+                    .decode(text)
+                    .ok()
+                    .and_then(|bytes| String::from_utf8(bytes).ok());
                 text.ok_or_else(|| LinkError::Damaged(name.into()))
             };
-            match field.split_once('=').filter(|(name, _)| name.chars().all(|c| c.is_ascii_lowercase())) {
+            match field
+                .split_once('=')
+                .filter(|(name, _)| name.chars().all(|c| c.is_ascii_lowercase()))
+            {
                 Some(("preset", text)) => parsed.preset = Some(decode("preset", text)?),
                 Some(("moment", text)) => parsed.moment = Some(decode("moment", text)?),
-                Some(("v", version)) => parsed.version = Some(version.replace(char::is_control, "")),
+                Some(("v", version)) => {
+                    parsed.version = Some(version.replace(char::is_control, ""));
+                }
                 Some(_) => {}
-                None => parsed.words.extend(field.split_whitespace().map(str::to_owned)),
+                None => parsed
+                    .words
+                    .extend(field.split_whitespace().map(str::to_owned)),
             }
         }
         Ok(parsed)
@@ -71,8 +89,9 @@ impl RunLink {
 
     /// A link to the beginning of a preset.
     pub fn to_preset(scenario: &Scenario, seed: Seed) -> Self {
-        let builtin =
-            builtin_presets().map(|(name, _)| name).find(|name| builtin_text(name) == Some(&scenario.text));
+        let builtin = builtin_presets()
+            .map(|(name, _)| name)
+            .find(|name| builtin_text(name) == Some(&scenario.text));
         let mut words: Vec<String> = builtin.into_iter().map(str::to_owned).collect();
         if seed == scenario.seed {
             let lesson = builtin.and_then(|name| name.strip_prefix(LESSON_PREFIX));
@@ -81,7 +100,12 @@ impl RunLink {
             words.extend(["--seed".to_owned(), seed.0.to_string()]);
         }
         let preset = builtin.is_none().then(|| scenario.text.to_string());
-        Self { words, preset, moment: None, version: Some(VERSION.into()) }
+        Self {
+            words,
+            preset,
+            moment: None,
+            version: Some(VERSION.into()),
+        }
     }
 
     /// A link to the moment of a snapshot, with all commands before it.
@@ -94,9 +118,13 @@ impl RunLink {
         let log = snapshot.commands_so_far().map_err(|why| why.to_string())?;
         let session = saved::encode_session(scenario, snapshot.seed, log, snapshot.view.position)?;
         let (world, steps) = session.split_at(saved::session_world(&scenario.text).len());
-        let moment = steps.split_inclusive('\n').filter(|line| !line.trim_start().starts_with('#')).collect();
-        let is_same_world =
-            |name: &&str| builtin_text(name).is_some_and(|text| saved::session_world(text) == world);
+        let moment = steps
+            .split_inclusive('\n')
+            .filter(|line| !line.trim_start().starts_with('#'))
+            .collect();
+        let is_same_world = |name: &&str| {
+            builtin_text(name).is_some_and(|text| saved::session_world(text) == world)
+        };
         let builtin = builtin_presets().map(|(name, _)| name).find(is_same_world);
         Ok(Self {
             words: builtin.into_iter().map(str::to_owned).collect(),
@@ -108,13 +136,20 @@ impl RunLink {
 
     /// The preset or saved session that the link carries. `None` if its words say everything.
     pub fn preset_text(&self) -> Result<Option<String>, LinkError> {
-        let Some(moment) = &self.moment else { return Ok(self.preset.clone()) };
+        let Some(moment) = &self.moment else {
+            return Ok(self.preset.clone());
+        };
         // Without its last line a moment would be an earlier one.
         if !saved::is_complete(moment) {
             return Err(LinkError::Damaged("moment".into()));
         }
-        let preset = self.preset.as_deref().or_else(|| self.words.iter().find_map(|word| builtin_text(word)));
-        Ok(Some(saved::session_world(preset.ok_or(LinkError::NoPreset)?) + moment))
+        let preset = self
+            .preset
+            .as_deref()
+            .or_else(|| self.words.iter().find_map(|word| builtin_text(word)));
+        Ok(Some(
+            saved::session_world(preset.ok_or(LinkError::NoPreset)?) + moment,
+        ))
     }
 }
 
@@ -127,10 +162,16 @@ impl fmt::Display for RunLink {
         };
         let fields = [
             Some(escape(&self.words.join(" "))).filter(|words| !words.is_empty()),
-            self.version.as_ref().map(|version| format!("v={}", escape(version))),
+            self.version
+                .as_ref()
+                .map(|version| format!("v={}", escape(version))),
             encode("preset", self.preset.as_ref()),
             encode("moment", self.moment.as_ref()),
         ];
-        write!(out, "#{}", fields.into_iter().flatten().collect::<Vec<_>>().join("&"))
+        write!(
+            out,
+            "#{}",
+            fields.into_iter().flatten().collect::<Vec<_>>().join("&")
+        )
     }
 }

@@ -15,9 +15,10 @@ use crate::{
     sentences::{EventContext, OverwriteReason, event_text, partition_name, partition_text},
     sim::{
         EventKind::{
-            self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
-            Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged, PartitionHealed,
-            PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent, SessionMoved, Stored,
+            self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered,
+            Discarded, Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
+            PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication,
+            Sent, SessionMoved, Stored,
         },
         Fact, OperationOutcome,
     },
@@ -73,13 +74,25 @@ pub struct Narrator<'a> {
 impl Narrator<'_> {
     /// The line for a fact, or `None` if people need not see it.
     pub fn line(self, fact: &Fact) -> Option<EventLine> {
-        self.line_without_text(fact).map(|line| EventLine { text: self.text(fact), ..line })
+        self.line_without_text(fact).map(|line| EventLine {
+            text: self.text(fact),
+            ..line
+        })
     }
 
     pub(super) fn line_without_text(self, fact: &Fact) -> Option<EventLine> {
         let category = self.category(fact)?;
-        let (cause, value) = (self.cause(fact, operation_of(&fact.kind)), self.shown_value(&fact.kind));
-        Some(EventLine { at: fact.at, category, text: String::new(), cause, value })
+        let (cause, value) = (
+            self.cause(fact, operation_of(&fact.kind)),
+            self.shown_value(&fact.kind),
+        );
+        Some(EventLine {
+            at: fact.at,
+            category,
+            text: String::new(),
+            cause,
+            value,
+        })
     }
 
     pub(super) fn text(self, fact: &Fact) -> String {
@@ -117,28 +130,38 @@ impl Narrator<'_> {
                     }
                     OperationOutcome::Waited { .. } => EventCategory::Acknowledged,
                     OperationOutcome::Found(_) => match operation {
-                        Some(operation) if operation.staleness.is_some() => EventCategory::StaleRead,
+                        Some(operation) if operation.staleness.is_some() => {
+                            EventCategory::StaleRead
+                        }
                         _ => EventCategory::Read,
                     },
                     _ => EventCategory::Failed,
                 }
             }
-            Stored { over: Some((_, CausalOrder::Concurrent | CausalOrder::Before)), .. }
+            Stored {
+                over: Some((_, CausalOrder::Concurrent | CausalOrder::Before)),
+                ..
+            }
             | Rejected { .. }
             | HintExpired { .. }
             | Purged { .. }
             | Discarded { .. } => EventCategory::Dropped,
             // The line of the write itself covers the coordinator's own copy.
             Stored { node, write, .. } => {
-                let is_own = ledger.find(*write).is_some_and(|record| record.coordinator == *node);
+                let is_own = ledger
+                    .find(*write)
+                    .is_some_and(|record| record.coordinator == *node);
                 (!is_own).then_some(EventCategory::Stored)?
             }
             HeldBack { .. } | Redirected { .. } | Deferred { .. } => EventCategory::HeldBack,
-            Dropped { kind, to, carries, .. } => {
+            Dropped {
+                kind, to, carries, ..
+            } => {
                 // Gossip that brought nothing new. All replicas have a write that the ledger has forgotten.
                 let record = carries.and_then(|write| ledger.find(write));
                 let had = |since| since <= fact.at.at;
-                let is_redundant = || record.is_none_or(|record| record.reflected(*to).is_some_and(had));
+                let is_redundant =
+                    || record.is_none_or(|record| record.reflected(*to).is_some_and(had));
                 (!(kind.is_gossip() && is_redundant())).then_some(EventCategory::Died)?
             }
             PartitionStarted { .. } => EventCategory::Partition,
@@ -146,8 +169,14 @@ impl Narrator<'_> {
             EventKind::NodeFault { fault, .. } => EventCategory::Stands(fault.info().status_after),
             CoordinatorActed { .. } => EventCategory::Effort,
             HintStored { .. } | HintDelivered { .. } => EventCategory::Hinted,
-            LivenessChanged { belief: Liveness::Up, .. } => EventCategory::Stands(NodeStatus::Up),
-            LivenessChanged { belief: Liveness::Down, .. } => EventCategory::Stands(NodeStatus::Crashed),
+            LivenessChanged {
+                belief: Liveness::Up,
+                ..
+            } => EventCategory::Stands(NodeStatus::Up),
+            LivenessChanged {
+                belief: Liveness::Down,
+                ..
+            } => EventCategory::Stands(NodeStatus::Crashed),
             Replication { news, .. } => match news {
                 ReplicationEvent::Resynced { .. }
                 | ReplicationEvent::RegionResynced { .. }
@@ -159,7 +188,9 @@ impl Narrator<'_> {
                 _ => EventCategory::Knob,
             },
             ConfigChanged(command) if matches!(**command, Command::AddKey(_)) => return None,
-            SessionMoved { .. } | EventKind::MessageFault { .. } | ConfigChanged(_) => EventCategory::Knob,
+            SessionMoved { .. } | EventKind::MessageFault { .. } | ConfigChanged(_) => {
+                EventCategory::Knob
+            }
             Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => return None,
         })
     }
@@ -168,18 +199,31 @@ impl Narrator<'_> {
     fn shown_value(self, event: &EventKind) -> Option<String> {
         match event {
             Accepted { version, .. } => Some(version.value.to_string()),
-            Answered { outcome: OperationOutcome::Found(held), .. } => {
-                held.versions().first().map(|version| version.value.to_string())
+            Answered {
+                outcome: OperationOutcome::Found(held),
+                ..
+            } => held
+                .versions()
+                .first()
+                .map(|version| version.value.to_string()),
+            Answered {
+                outcome: OperationOutcome::Written(write),
+                ..
             }
-            Answered { outcome: OperationOutcome::Written(write), .. }
-            | Answered { outcome: OperationOutcome::Waited { write, .. }, .. }
+            | Answered {
+                outcome: OperationOutcome::Waited { write, .. },
+                ..
+            }
             | Stored { write, .. }
             | HeldBack { write, .. }
             | Rejected { winner: write, .. }
             | HintStored { write, .. }
             | HintExpired { write, .. }
             | Discarded { write, .. }
-            | Dropped { carries: Some(write), .. } => self.value(*write),
+            | Dropped {
+                carries: Some(write),
+                ..
+            } => self.value(*write),
             _ => None,
         }
     }
@@ -191,21 +235,45 @@ impl Narrator<'_> {
 
     fn written(self, write: WriteId) -> Option<Value> {
         // The initial values have the first names, in the order of the preset.
-        let initial = || Some(self.timeline.simulation().scenario().initial.get(write.index())?.1.clone());
-        self.timeline.ledger().find(write).map(|record| record.version.value.clone()).or_else(initial)
+        let initial = || {
+            Some(
+                self.timeline
+                    .simulation()
+                    .scenario()
+                    .initial
+                    .get(write.index())?
+                    .1
+                    .clone(),
+            )
+        };
+        self.timeline
+            .ledger()
+            .find(write)
+            .map(|record| record.version.value.clone())
+            .or_else(initial)
     }
 
     /// Why a replica kept one of two versions.
     fn overwrite_reason(self, event: &EventKind) -> OverwriteReason {
         use CausalOrder::{After, Before, Concurrent, Same};
         let (winner, loser, relation) = match event {
-            Stored { write, over: Some((loser, relation @ (Concurrent | Before))), .. } => {
-                (*write, *loser, *relation)
-            }
-            Rejected { write, winner, relation, .. } => (*winner, *write, *relation),
+            Stored {
+                write,
+                over: Some((loser, relation @ (Concurrent | Before))),
+                ..
+            } => (*write, *loser, *relation),
+            Rejected {
+                write,
+                winner,
+                relation,
+                ..
+            } => (*winner, *write, *relation),
             _ => return OverwriteReason::Same,
         };
-        let (settings, ledger) = (self.timeline.simulation().settings(), self.timeline.ledger());
+        let (settings, ledger) = (
+            self.timeline.simulation().settings(),
+            self.timeline.ledger(),
+        );
         if settings.conflicts.uses_log_order() {
             return OverwriteReason::LogOrder(settings.protocol.order_description().0);
         }
@@ -214,7 +282,9 @@ impl Narrator<'_> {
         // Replicas compare the contexts of two writes; the ledger knows their clients and the clocks, too.
         match (ledger.overwrite_reason(winner, loser), relation) {
             (Some(LossReason::Rewritten), _) => OverwriteReason::SameClient,
-            (Some(LossReason::ClockSkew), _) | (_, Before | After) => OverwriteReason::Later { equal_stamps },
+            (Some(LossReason::ClockSkew), _) | (_, Before | After) => {
+                OverwriteReason::Later { equal_stamps }
+            }
             (_, Concurrent) => OverwriteReason::Concurrent { equal_stamps },
             (_, Same) => OverwriteReason::Same,
         }
@@ -223,7 +293,11 @@ impl Narrator<'_> {
     /// A partition with its sides, also once it is healed.
     pub(in crate::lab) fn partition(self, id: PartitionId) -> String {
         let simulation = self.timeline.simulation();
-        let active = simulation.partitions().active().iter().find(|partition| partition.id == id);
+        let active = simulation
+            .partitions()
+            .active()
+            .iter()
+            .find(|partition| partition.id == id);
         let made = match (active, self.timeline.logged_partition(id)) {
             (Some(partition), _) => (&partition.name, &partition.shape),
             (None, Some(Command::Partition { name, shape })) => (name, shape),
@@ -249,7 +323,9 @@ impl Narrator<'_> {
 
 fn operation_of(event: &EventKind) -> Option<OperationId> {
     match event {
-        Answered { op, .. } | Accepted { op, .. } | Redirected { op, .. } | Deferred { op, .. } => Some(*op),
+        Answered { op, .. } | Accepted { op, .. } | Redirected { op, .. } | Deferred { op, .. } => {
+            Some(*op)
+        }
         _ => None,
     }
 }

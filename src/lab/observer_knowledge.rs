@@ -54,7 +54,11 @@ pub struct ObserverKnowledge {
 impl Observer {
     /// The reason if nobody can tell what this observer knows.
     pub fn check_knowledge(self, timeline: &Timeline) -> Result<(), &'static str> {
-        if let Self::Replica(_) = self { timeline.simulation().check_knowledge_tracking() } else { Ok(()) }
+        if let Self::Replica(_) = self {
+            timeline.simulation().check_knowledge_tracking()
+        } else {
+            Ok(())
+        }
     }
 
     pub(super) fn knowledge(
@@ -68,20 +72,33 @@ impl Observer {
                 let (simulation, is_complete) = replay.follow(timeline);
                 (replica_knows(simulation, node, focus), is_complete)
             }
-            Self::Client(client) => {
-                (client_knows(timeline, client, focus), timeline.history().operations.forgotten() == 0)
-            }
+            Self::Client(client) => (
+                client_knows(timeline, client, focus),
+                timeline.history().operations.forgotten() == 0,
+            ),
         };
-        ObserverKnowledge { replicas, is_complete }
+        ObserverKnowledge {
+            replicas,
+            is_complete,
+        }
     }
 }
 
 fn replica_knows(simulation: &Simulation, by: NodeId, focus: KeyId) -> Vec<LastKnownState> {
     let known = |other: NodeId| {
-        let Some(peer) = simulation.peer_knowledge(by, other) else { return LastKnownState::default() };
+        let Some(peer) = simulation.peer_knowledge(by, other) else {
+            return LastKnownState::default();
+        };
         let report = peer.last_state(focus).cloned();
-        let report = report.map(|(at, held)| ReplicaReport { at, kind: ReportKind::Holds, held });
-        LastKnownState { last_message_at: Some(peer.last_heard), report }
+        let report = report.map(|(at, held)| ReplicaReport {
+            at,
+            kind: ReportKind::Holds,
+            held,
+        });
+        LastKnownState {
+            last_message_at: Some(peer.last_heard),
+            report,
+        }
     };
     simulation.node_ids().map(known).collect()
 }
@@ -90,12 +107,16 @@ fn replica_knows(simulation: &Simulation, by: NodeId, focus: KeyId) -> Vec<LastK
 fn client_knows(timeline: &Timeline, client: ClientId, focus: KeyId) -> Vec<LastKnownState> {
     let mut all = vec![LastKnownState::default(); timeline.simulation().scenario().replicas.len()];
     let operations = timeline.history().operations.iter();
-    let mut own: Vec<&RunOperation> = operations.filter(|operation| operation.client == client).collect();
+    let mut own: Vec<&RunOperation> = operations
+        .filter(|operation| operation.client == client)
+        .collect();
     own.sort_by_key(|operation| operation.returned.map(|point| point.order));
     for operation in own {
-        if let (Some(node), Some(returned), Some(answer)) =
-            (operation.contacts.last(), operation.returned, &operation.answer)
-            && comes_from_replica(answer)
+        if let (Some(node), Some(returned), Some(answer)) = (
+            operation.contacts.last(),
+            operation.returned,
+            &operation.answer,
+        ) && comes_from_replica(answer)
         {
             let known = &mut all[node.index()];
             let at = returned.at.at;
@@ -108,7 +129,11 @@ fn client_knows(timeline: &Timeline, client: ClientId, focus: KeyId) -> Vec<Last
     all
 }
 
-fn report_from(operation: &RunOperation, answer: &OperationOutcome, at: SimTime) -> Option<ReplicaReport> {
+fn report_from(
+    operation: &RunOperation,
+    answer: &OperationOutcome,
+    at: SimTime,
+) -> Option<ReplicaReport> {
     let (kind, held) = match answer {
         OperationOutcome::Found(held) => (ReportKind::Answers, held.clone()),
         OperationOutcome::Written(_) | OperationOutcome::Waited { .. } => {
@@ -154,14 +179,18 @@ mod tests {
         let mut scenario = Scenario::with_replicas(3);
         scenario.keys = vec!["colour".into()];
         scenario.initial = vec![(KEY, Value::text("blue"))];
-        scenario.network =
-            Network::new(3, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::secs(2))));
+        scenario.network = Network::new(
+            3,
+            LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::secs(2))),
+        );
         scenario.settings.anti_entropy = None;
         Timeline::new(Arc::new(scenario), Seed(1))
     }
 
     fn give(timeline: &mut Timeline, command: Command) {
-        timeline.apply(command, CommandSource::Program).expect("accepted");
+        timeline
+            .apply(command, CommandSource::Program)
+            .expect("accepted");
     }
 
     fn write(timeline: &mut Timeline, at: u16, value: &str) {
@@ -187,36 +216,67 @@ mod tests {
 
     /// When, in seconds, and what the first replica last heard of `other`.
     fn known(timeline: &Timeline, other: usize) -> (Option<u64>, Option<(u64, String)>) {
-        let fog = Observer::Replica(NodeId(0)).knowledge(timeline, KEY, &mut KnowledgeReplay::default());
+        let fog =
+            Observer::Replica(NodeId(0)).knowledge(timeline, KEY, &mut KnowledgeReplay::default());
         let known = fog.replicas[other].clone();
         let seconds = |at: SimTime| at.0 / 1_000_000_000;
         let value = |held: &KeyState| held.versions()[0].value.to_string();
-        (known.last_message_at.map(seconds), known.report.map(|said| (seconds(said.at), value(&said.held))))
+        (
+            known.last_message_at.map(seconds),
+            known
+                .report
+                .map(|said| (seconds(said.at), value(&said.held))),
+        )
     }
 
     #[test]
     fn a_replica_cut_off_still_knows_only_the_old_value_of_the_others() {
         let mut timeline = timeline();
         pass(&mut timeline, 1);
-        assert_eq!(known(&timeline, 1), (None, None), "it never heard of anybody");
+        assert_eq!(
+            known(&timeline, 1),
+            (None, None),
+            "it never heard of anybody"
+        );
         write(&mut timeline, 0, "green");
         pass(&mut timeline, 3);
-        assert_eq!(known(&timeline, 1), (None, None), "they have it, and it cannot know");
+        assert_eq!(
+            known(&timeline, 1),
+            (None, None),
+            "they have it, and it cannot know"
+        );
         pass(&mut timeline, 1);
         let green = (Some(5), Some((5, "green".to_owned())));
-        assert_eq!((known(&timeline, 1), known(&timeline, 2)), (green.clone(), green.clone()));
+        assert_eq!(
+            (known(&timeline, 1), known(&timeline, 2)),
+            (green.clone(), green.clone())
+        );
 
-        give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) });
+        give(
+            &mut timeline,
+            Command::Partition {
+                name: None,
+                shape: PartitionShape::Isolate(NodeId(0)),
+            },
+        );
         write(&mut timeline, 1, "red");
         pass(&mut timeline, 10);
-        let held = timeline.simulation().held(NodeId(2), KEY).versions()[0].value.to_string();
+        let held = timeline.simulation().held(NodeId(2), KEY).versions()[0]
+            .value
+            .to_string();
         assert_eq!(held, "red", "so it is");
-        assert_eq!((known(&timeline, 1), known(&timeline, 2)), (green.clone(), green.clone()));
+        assert_eq!(
+            (known(&timeline, 1), known(&timeline, 2)),
+            (green.clone(), green.clone())
+        );
 
         give(&mut timeline, Command::Heal(HealTarget::All));
         write(&mut timeline, 2, "pink");
         pass(&mut timeline, 2);
-        assert_eq!(known(&timeline, 2), (Some(17), Some((17, "pink".to_owned()))));
+        assert_eq!(
+            known(&timeline, 2),
+            (Some(17), Some((17, "pink".to_owned())))
+        );
         assert_eq!(known(&timeline, 1), green, "nobody told it of that one");
     }
 
@@ -240,10 +300,18 @@ mod tests {
     fn a_client_knows_what_it_was_answered_and_by_whom() {
         let mut timeline = timeline();
         let known = |timeline: &Timeline| {
-            let fog = Observer::Client(ClientId(0)).knowledge(timeline, KEY, &mut KnowledgeReplay::default());
-            let value = |said: ReplicaReport| (said.kind, said.held.versions()[0].value.to_string());
+            let fog = Observer::Client(ClientId(0)).knowledge(
+                timeline,
+                KEY,
+                &mut KnowledgeReplay::default(),
+            );
+            let value =
+                |said: ReplicaReport| (said.kind, said.held.versions()[0].value.to_string());
             let known = fog.replicas;
-            known.into_iter().map(|known| known.report.map(value)).collect::<Vec<_>>()
+            known
+                .into_iter()
+                .map(|known| known.report.map(value))
+                .collect::<Vec<_>>()
         };
         assert_eq!(known(&timeline), [None, None, None]);
         write(&mut timeline, 0, "green");
@@ -261,6 +329,10 @@ mod tests {
         let blue = Some((ReportKind::Answers, "blue".to_owned()));
         assert_eq!(known(&timeline), [took.clone(), blue.clone(), None]);
         pass(&mut timeline, 10);
-        assert_eq!(known(&timeline), [took, blue, None], "green is everywhere, and nobody told it");
+        assert_eq!(
+            known(&timeline),
+            [took, blue, None],
+            "green is everywhere, and nobody told it"
+        );
     }
 }

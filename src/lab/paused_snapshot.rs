@@ -1,8 +1,8 @@
 //! Snapshots of one instant with the clock stopped, for pictures and handouts.
 
 use super::{
-    ClockState, CompareWith, Comparison, LessonPrompt, Snapshot, Timeline, comparison::ComparisonRun,
-    snapshot_cache::SnapshotCache,
+    ClockState, CompareWith, Comparison, LessonPrompt, Snapshot, Timeline,
+    comparison::ComparisonRun, snapshot_cache::SnapshotCache,
 };
 use crate::{base::KeyId, scenario::PresetChange};
 
@@ -18,9 +18,17 @@ impl SnapshotSeries {
 }
 
 /// The run with this change at the playhead of `line`; `None` if the change makes no valid preset.
-pub fn paused_comparison(line: &Timeline, change: PresetChange, focus: KeyId) -> Option<Comparison> {
-    let mut other =
-        ComparisonRun::new(line, line.simulation().scenario(), CompareWith::Change(change)).ok()?;
+pub fn paused_comparison(
+    line: &Timeline,
+    change: PresetChange,
+    focus: KeyId,
+) -> Option<Comparison> {
+    let mut other = ComparisonRun::new(
+        line,
+        line.simulation().scenario(),
+        CompareWith::Change(change),
+    )
+    .ok()?;
     other.follow(line, usize::MAX);
     Some(other.snapshot(line, focus, ClockState::Stopped))
 }

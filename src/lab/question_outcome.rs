@@ -12,10 +12,14 @@ use super::{Snapshot, step_focus::answering_step};
 /// operation is done.
 pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     let steps = snapshot.scenario.script.iter().enumerate().skip(after);
-    let mut steps = steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
-    if let Some((index, _)) = steps.find(|(_, step)| matches!(step.action, StepAction::Judge { .. })) {
+    let mut steps =
+        steps.take_while(|(_, step)| !matches!(step.action, StepAction::Predict { .. }));
+    if let Some((index, _)) =
+        steps.find(|(_, step)| matches!(step.action, StepAction::Judge { .. }))
+    {
         let (step, choice) = snapshot.script.judged.as_ref()?;
-        return (*step == index && snapshot.script.next > index).then(|| AnswerState::Known(choice.clone()));
+        return (*step == index && snapshot.script.next > index)
+            .then(|| AnswerState::Known(choice.clone()));
     }
     let Some((index, read, expected)) = answering_step(&snapshot.scenario.script, after) else {
         return Some(AnswerState::Unspecified);
@@ -23,26 +27,46 @@ pub fn outcome(snapshot: &Snapshot, after: usize) -> Option<AnswerState> {
     if snapshot.script.next <= index {
         return None;
     }
-    let operation = snapshot.operations.operations.iter().rev().find(|operation| {
-        (operation.client, operation.key) == (read.client, read.key) && *operation.act == read.action
-    })?;
-    let right = operation.answer.as_ref().map_or(&[PredictionChoice::ERROR][..], PredictionChoice::matching);
+    let operation = snapshot
+        .operations
+        .operations
+        .iter()
+        .rev()
+        .find(|operation| {
+            (operation.client, operation.key) == (read.client, read.key)
+                && *operation.act == read.action
+        })?;
+    let right = operation
+        .answer
+        .as_ref()
+        .map_or(&[PredictionChoice::ERROR][..], PredictionChoice::matching);
     if let Some(general) = right.last() {
-        let offered = snapshot.scenario.script[..after].iter().rev().find_map(|step| match &step.action {
-            StepAction::Predict { choices, .. } => Some(choices),
-            _ => None,
-        });
-        let chosen =
-            offered.into_iter().flatten().map(|choice| &*choice.text).find(|text| right.contains(text));
+        let offered = snapshot.scenario.script[..after]
+            .iter()
+            .rev()
+            .find_map(|step| match &step.action {
+                StepAction::Predict { choices, .. } => Some(choices),
+                _ => None,
+            });
+        let chosen = offered
+            .into_iter()
+            .flatten()
+            .map(|choice| &*choice.text)
+            .find(|text| right.contains(text));
         return Some(AnswerState::Known(chosen.unwrap_or(general).into()));
     }
     let sorted = |mut values: Vec<Value>| {
         values.sort();
         values
     };
-    let found = operation.versions().iter().flat_map(|version| version.value.elements());
+    let found = operation
+        .versions()
+        .iter()
+        .flat_map(|version| version.value.elements());
     let found = sorted(found.cloned().collect());
     // The preset has the values in the order of the choice.
     let expected = expected.filter(|expected| sorted(expected.to_vec()) == found);
-    Some(AnswerState::Known(PredictionChoice::describe(expected.unwrap_or(&found)).into()))
+    Some(AnswerState::Known(
+        PredictionChoice::describe(expected.unwrap_or(&found)).into(),
+    ))
 }

@@ -18,7 +18,9 @@ pub(super) fn is_quiescent(timeline: &Timeline) -> bool {
     let gossip_shows = simulation.settings().anti_entropy.is_some() && !simulation.converged();
     timeline.applied_commands() == timeline.log().len()
         && simulation.open_operations() == 0
-        && simulation.messages().all(|message| message.held_since().is_some())
+        && simulation
+            .messages()
+            .all(|message| message.held_since().is_some())
         && !gossip_shows
         && simulation.settled()
         && !simulation.status_may_change()
@@ -32,10 +34,17 @@ pub fn why_never(condition: &Condition, timeline: &Timeline) -> Option<StatusMes
         return None;
     }
     let has_commands_left = timeline.applied_commands() < timeline.log().len();
-    if *condition == (Condition::Converged { within: None }) && !has_commands_left && simulation.settled() {
+    if *condition == (Condition::Converged { within: None })
+        && !has_commands_left
+        && simulation.settled()
+    {
         let mut diagnosis = Diagnosis::for_convergence(timeline);
         diagnosis.advance(MAX_DIAGNOSIS_STEPS);
         return Narrator { timeline }.never_converges(diagnosis.findings());
     }
-    if waits_for_time(condition) { None } else { quiescence_message(timeline) }
+    if waits_for_time(condition) {
+        None
+    } else {
+        quiescence_message(timeline)
+    }
 }

@@ -60,7 +60,13 @@ impl ReloadPlan {
     /// The moment of the new run that stands for one of the old run.
     pub(super) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let (old, new) = self.anchor;
-        let (steps, time) = (moment.step.saturating_sub(old.step), moment.at.since(old.at));
-        RunPosition { step: new.step + steps, at: new.at + time }
+        let (steps, time) = (
+            moment.step.saturating_sub(old.step),
+            moment.at.since(old.at),
+        );
+        RunPosition {
+            step: new.step + steps,
+            at: new.at + time,
+        }
     }
 }

@@ -79,6 +79,9 @@ impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
         use LaboratoryRequest::{CancelReplay, Explain, Frame, ToggleLuckCurve, Track, TryCures};
-        !matches!(self, CancelReplay | Frame | Explain(_) | TryCures | ToggleLuckCurve | Track(_))
+        !matches!(
+            self,
+            CancelReplay | Frame | Explain(_) | TryCures | ToggleLuckCurve | Track(_)
+        )
     }
 }

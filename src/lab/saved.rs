@@ -53,7 +53,9 @@ pub fn encode_session(
     let mut encoder = ScriptEncoder::of(scenario);
     let mut steps = String::new();
     for logged in log {
-        let step = encoder.step(&logged.command).ok_or_else(|| unsupported_command(logged))?;
+        let step = encoder
+            .step(&logged.command)
+            .ok_or_else(|| unsupported_command(logged))?;
         steps += &step_line(logged.at, step);
     }
     steps += &last_line(end);
@@ -77,17 +79,31 @@ pub(super) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> 
 
 /// The last line of a saved session marks its end.
 fn last_line(end: RunPosition) -> String {
-    step_line(end, StepConfig { note: Some(END_NOTE.into()), ..StepConfig::default() })
+    step_line(
+        end,
+        StepConfig {
+            note: Some(END_NOTE.into()),
+            ..StepConfig::default()
+        },
+    )
 }
 
 fn step_line(moment: RunPosition, step: StepConfig) -> String {
-    let step = StepConfig { at: Some(SimDuration(moment.at.0)), step: Some(moment.step), ..step };
+    let step = StepConfig {
+        at: Some(SimDuration(moment.at.0)),
+        step: Some(moment.step),
+        ..step
+    };
     format!("{INDENT}- {}\n", to_inline_yaml(&step))
 }
 
 /// True if the text of a session ends with its [`last_line`].
 pub(super) fn is_complete(session: &str) -> bool {
-    session.ends_with("}\n") && session.lines().next_back().is_some_and(|line| line.contains(END_NOTE))
+    session.ends_with("}\n")
+        && session
+            .lines()
+            .next_back()
+            .is_some_and(|line| line.contains(END_NOTE))
 }
 
 /// The beginning of a saved session: the preset without the settings in [`REPLACED`] and everything that belongs to them.
@@ -100,11 +116,20 @@ pub(super) fn session_world(text: &str) -> String {
         }
         !is_replaced
     };
-    text.split_inclusive('\n').filter(is_kept).collect::<String>().trim_end().to_owned()
+    text.split_inclusive('\n')
+        .filter(is_kept)
+        .collect::<String>()
+        .trim_end()
+        .to_owned()
 }
 
 /// Refuses a text that does not have the same world, seed and commands.
-fn check_replay(text: &str, scenario: &Scenario, seed: Seed, log: &[LoggedCommand]) -> Result<(), String> {
+fn check_replay(
+    text: &str,
+    scenario: &Scenario,
+    seed: Seed,
+    log: &[LoggedCommand],
+) -> Result<(), String> {
     let read = Scenario::from_text("the saved session", text.as_bytes()).map_err(|problems| {
         let first = problems.list().first();
         let why = first.map_or("", |problem| &problem.message);
@@ -144,11 +169,20 @@ fn is_same_world(a: &Scenario, b: &Scenario) -> bool {
 /// The step on a line of the text, counted from 1. The steps are the last lines.
 fn step_at_line(text: &str, line: usize) -> Option<usize> {
     let before: Vec<&str> = text.lines().take(line).collect();
-    before.iter().rev().take_while(|line| line.starts_with("  - {at: ")).count().checked_sub(1)
+    before
+        .iter()
+        .rev()
+        .take_while(|line| line.starts_with("  - {at: "))
+        .count()
+        .checked_sub(1)
 }
 
 fn unsupported_command(LoggedCommand { at, command, .. }: &LoggedCommand) -> String {
-    format!("the session is not saved: a preset cannot express the {} at {}", command.name(), at.at)
+    format!(
+        "the session is not saved: a preset cannot express the {} at {}",
+        command.name(),
+        at.at
+    )
 }
 
 /// Refuses a command with a key, a value or a name that no preset can contain: the session could not be saved as one.
@@ -164,5 +198,9 @@ pub(super) fn check_texts(command: &Command) -> Result<(), CallError> {
         },
         _ => true,
     };
-    if is_valid { Ok(()) } else { Err(CallError::InvalidText) }
+    if is_valid {
+        Ok(())
+    } else {
+        Err(CallError::InvalidText)
+    }
 }

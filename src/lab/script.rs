@@ -13,7 +13,8 @@ use crate::{
 };
 
 use super::{
-    AwaitedEvent, CommandSource, LoggedCommand, Narrator, StatusMessage, StepFocus, Timeline, quiescence,
+    AwaitedEvent, CommandSource, LoggedCommand, Narrator, StatusMessage, StepFocus, Timeline,
+    quiescence,
     step_parts::{has_given, step_command, submitted},
 };
 
@@ -34,13 +35,24 @@ pub enum RunTarget {
     /// This step within its instant; the end of the instant if the run has changed and has fewer steps there.
     Moment(RunPosition),
     /// A condition. At the deadline it has failed.
-    Condition { condition: Condition, deadline: SimTime },
+    Condition {
+        condition: Condition,
+        deadline: SimTime,
+    },
     /// The answer that the client has been waiting for since then.
     Answer { client: ClientId, since: SimTime },
     /// An anomaly of this kind, or of any, after the first `count`.
-    Anomaly { kind: Option<AnomalyKind>, count: u64, deadline: SimTime },
+    Anomaly {
+        kind: Option<AnomalyKind>,
+        count: u64,
+        deadline: SimTime,
+    },
     /// An event that had happened `count` times before.
-    Event { goal: AwaitedEvent, count: u64, deadline: SimTime },
+    Event {
+        goal: AwaitedEvent,
+        count: u64,
+        deadline: SimTime,
+    },
 }
 
 #[derive(Debug)]
@@ -70,7 +82,10 @@ pub struct StepResult {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LessonPrompt {
     Text(Arc<str>),
-    Question { question: Arc<str>, choices: Vec<PredictionChoice> },
+    Question {
+        question: Arc<str>,
+        choices: Vec<PredictionChoice>,
+    },
 }
 
 impl LessonPrompt {
@@ -78,9 +93,10 @@ impl LessonPrompt {
     pub(crate) fn of(step: &ScriptStep) -> Option<Self> {
         match &step.action {
             StepAction::Say(text) => Some(Self::Text(Arc::clone(text))),
-            StepAction::Predict { question, choices } => {
-                Some(Self::Question { question: Arc::clone(question), choices: choices.clone() })
-            }
+            StepAction::Predict { question, choices } => Some(Self::Question {
+                question: Arc::clone(question),
+                choices: choices.clone(),
+            }),
             _ => None,
         }
     }
@@ -115,26 +131,50 @@ pub(super) struct ScriptPosition {
 impl RunTarget {
     /// True if it is reached, false if it can no longer be.
     pub(super) fn state(&self, timeline: &Timeline) -> Option<bool> {
-        let (now, ledger, simulation) = (timeline.position(), timeline.ledger(), timeline.simulation());
+        let (now, ledger, simulation) = (
+            timeline.position(),
+            timeline.ledger(),
+            timeline.simulation(),
+        );
         let (is_reached, is_late) = match self {
             Self::Time(time) => (now.at >= *time, false),
             Self::Moment(moment) => {
                 let is_instant_over = || timeline.next_at().is_none_or(|next| next > moment.at);
-                let is_there = now.at == moment.at && (now.step >= moment.step || is_instant_over());
+                let is_there =
+                    now.at == moment.at && (now.step >= moment.step || is_instant_over());
                 (is_there || now.at > moment.at, false)
             }
             Self::Answer { client, since } => {
                 let waits_forever = || simulation.operations_with_timeout() == 0;
                 let is_waiting = simulation.is_waiting(*client);
-                (!is_waiting, is_waiting && now.at >= *since + DEFAULT_LIMIT && waits_forever())
+                (
+                    !is_waiting,
+                    is_waiting && now.at >= *since + DEFAULT_LIMIT && waits_forever(),
+                )
             }
-            Self::Anomaly { kind, count, deadline: end } => {
-                (ledger.anomalies().since(*count, *kind).is_some(), now.at >= *end)
-            }
-            Self::Event { goal, count, deadline: end } => (goal.is_reached(*count, timeline), now.at >= *end),
-            Self::Condition { condition, deadline: end } => (timeline.meets(condition), now.at >= *end),
+            Self::Anomaly {
+                kind,
+                count,
+                deadline: end,
+            } => (
+                ledger.anomalies().since(*count, *kind).is_some(),
+                now.at >= *end,
+            ),
+            Self::Event {
+                goal,
+                count,
+                deadline: end,
+            } => (goal.is_reached(*count, timeline), now.at >= *end),
+            Self::Condition {
+                condition,
+                deadline: end,
+            } => (timeline.meets(condition), now.at >= *end),
         };
-        if is_reached { Some(true) } else { is_late.then_some(false) }
+        if is_reached {
+            Some(true)
+        } else {
+            is_late.then_some(false)
+        }
     }
 
     /// It makes no sense to run beyond this time.
@@ -178,23 +218,45 @@ impl RunTarget {
 impl ScriptRunner {
     pub(super) fn new(scenario: Arc<Scenario>) -> Self {
         let step_ends = vec![SimTime::ZERO; scenario.script.len()];
-        Self { scenario, position: ScriptPosition::default(), began: None, step_ends }
+        Self {
+            scenario,
+            position: ScriptPosition::default(),
+            began: None,
+            step_ends,
+        }
     }
 
     /// A runner at the end of the script.
     pub(super) fn finished(scenario: Arc<Scenario>) -> Self {
-        let position = ScriptPosition { next: scenario.script.len(), ..ScriptPosition::default() };
-        Self { position, ..Self::new(scenario) }
+        let position = ScriptPosition {
+            next: scenario.script.len(),
+            ..ScriptPosition::default()
+        };
+        Self {
+            position,
+            ..Self::new(scenario)
+        }
     }
 
     pub(super) fn next(&self) -> usize {
         self.position.next
     }
 
-    pub(super) fn set_position(&mut self, ScriptPosition { next, acted_at, done_at }: ScriptPosition) {
+    pub(super) fn set_position(
+        &mut self,
+        ScriptPosition {
+            next,
+            acted_at,
+            done_at,
+        }: ScriptPosition,
+    ) {
         let steps = self.scenario.script.len();
         let acted_at = acted_at.filter(|_| next < steps);
-        self.position = ScriptPosition { next: next.min(steps), acted_at, done_at };
+        self.position = ScriptPosition {
+            next: next.min(steps),
+            acted_at,
+            done_at,
+        };
     }
 
     /// Ends a step at the playhead without performing its action. `None` if the script has no such step.
@@ -207,7 +269,11 @@ impl ScriptRunner {
     /// The step that gave this command, if it has begun.
     fn performed(&self, logged: &LoggedCommand) -> Option<usize> {
         let begun = self.begun().map_or(0, |last| last + 1);
-        self.scenario.script.iter().take(begun).rposition(|step| has_given(step, logged))
+        self.scenario
+            .script
+            .iter()
+            .take(begun)
+            .rposition(|step| has_given(step, logged))
     }
 
     /// Goes back to the step of an undone command, and returns that step.
@@ -227,7 +293,14 @@ impl ScriptRunner {
     }
 
     pub(super) fn go_to(&mut self, step: usize, done_at: SimTime) {
-        (self.position, self.began) = (ScriptPosition { next: step, acted_at: None, done_at }, None);
+        (self.position, self.began) = (
+            ScriptPosition {
+                next: step,
+                acted_at: None,
+                done_at,
+            },
+            None,
+        );
     }
 
     /// The next step is done.
@@ -244,19 +317,29 @@ impl ScriptRunner {
     /// The step that began last. It may not be done yet.
     fn begun(&self) -> Option<usize> {
         let ScriptPosition { next, acted_at, .. } = self.position;
-        if acted_at.is_some() { Some(next) } else { next.checked_sub(1) }
+        if acted_at.is_some() {
+            Some(next)
+        } else {
+            next.checked_sub(1)
+        }
     }
 
     /// The focus of the step that began last, unless `last` belongs to the same step.
     pub(super) fn new_focus(&self, last: Option<&StepFocus>) -> Option<StepFocus> {
-        let begun = self.begun().filter(|step| last.is_none_or(|last| last.step != *step))?;
+        let begun = self
+            .begun()
+            .filter(|step| last.is_none_or(|last| last.step != *step))?;
         Some(StepFocus::of(&self.scenario, begun))
     }
 
     /// True if the next [`Self::poll`] gives a command.
     pub(super) fn is_about_to_command(&self, timeline: &Timeline) -> bool {
-        let Some(step) = self.scenario.script.get(self.position.next) else { return false };
-        let mut awaited = [self.awaited_before(step), self.awaited_of_client(step)].into_iter().flatten();
+        let Some(step) = self.scenario.script.get(self.position.next) else {
+            return false;
+        };
+        let mut awaited = [self.awaited_before(step), self.awaited_of_client(step)]
+            .into_iter()
+            .flatten();
         self.position.acted_at.is_none()
             && step_command(step).is_some()
             && awaited.all(|target| target.state(timeline) == Some(true))
@@ -264,7 +347,9 @@ impl ScriptRunner {
 
     /// Advances the script as far as the timeline allows.
     pub(super) fn poll(&mut self, timeline: &mut Timeline) -> RunnerPoll {
-        let Some(step) = self.scenario.script.get(self.position.next) else { return RunnerPoll::Finished };
+        let Some(step) = self.scenario.script.get(self.position.next) else {
+            return RunnerPoll::Finished;
+        };
         self.began.get_or_insert(timeline.position());
         let unless_reached = |target: RunTarget, timeline: &Timeline| {
             let state = target.state(timeline);
@@ -272,7 +357,9 @@ impl ScriptRunner {
         };
         let mut obstacle = None;
         if self.position.acted_at.is_none() {
-            obstacle = self.awaited_before(step).and_then(|target| unless_reached(target, timeline));
+            obstacle = self
+                .awaited_before(step)
+                .and_then(|target| unless_reached(target, timeline));
             obstacle = obstacle.or_else(|| unless_reached(self.awaited_of_client(step)?, timeline));
             if obstacle.is_none() {
                 if let Err(why) = perform(step, timeline) {
@@ -294,7 +381,10 @@ impl ScriptRunner {
     fn awaited_of_client(&self, step: &ScriptStep) -> Option<RunTarget> {
         let is_exact = matches!(step.timing, StepTiming::AtPosition(_));
         let operation = submitted(step).filter(|_| !is_exact)?;
-        Some(RunTarget::Answer { client: operation.client, since: self.position.done_at })
+        Some(RunTarget::Answer {
+            client: operation.client,
+            since: self.position.done_at,
+        })
     }
 
     fn awaited_before(&self, step: &ScriptStep) -> Option<RunTarget> {
@@ -305,9 +395,10 @@ impl ScriptRunner {
             StepTiming::AtPosition(moment) => RunTarget::Moment(*moment),
             StepTiming::After(span) => RunTarget::Time(done_at + *span),
             StepTiming::Since { step, span, .. } => RunTarget::Time(self.step_ends[*step] + *span),
-            StepTiming::When(condition, limit) => {
-                RunTarget::Condition { condition: condition.clone(), deadline: done_at + *limit }
-            }
+            StepTiming::When(condition, limit) => RunTarget::Condition {
+                condition: condition.clone(),
+                deadline: done_at + *limit,
+            },
         })
     }
 
@@ -316,26 +407,52 @@ impl ScriptRunner {
         self.end_step(timeline.position().at);
         let step = &self.scenario.script[index];
         let judged = judged_choice(step, timeline);
-        let verdicts =
-            if failed.is_none() { verdicts(step, judged.as_deref(), timeline) } else { Vec::new() };
+        let verdicts = if failed.is_none() {
+            verdicts(step, judged.as_deref(), timeline)
+        } else {
+            Vec::new()
+        };
         let said = LessonPrompt::of(step);
-        StepResult { step: index, line: step.line, began, said, judged, verdicts, failed }
+        StepResult {
+            step: index,
+            line: step.line,
+            began,
+            said,
+            judged,
+            verdicts,
+            failed,
+        }
     }
 }
 
 /// The first choice of a `judge` step whose condition holds. `None` for other steps.
 fn judged_choice(step: &ScriptStep, timeline: &Timeline) -> Option<Arc<str>> {
-    let StepAction::Judge { choices, .. } = &step.action else { return None };
-    let first = choices.iter().find(|(_, condition)| timeline.meets(condition));
+    let StepAction::Judge { choices, .. } = &step.action else {
+        return None;
+    };
+    let first = choices
+        .iter()
+        .find(|(_, condition)| timeline.meets(condition));
     Some(first.map_or_else(|| "none of these".into(), |(text, _)| Arc::clone(text)))
 }
 
 /// Judges the expected answer of an operation, and the claim of the step.
-fn verdicts(step: &ScriptStep, judged: Option<&str>, timeline: &Timeline) -> Vec<(&'static str, Verdict)> {
+fn verdicts(
+    step: &ScriptStep,
+    judged: Option<&str>,
+    timeline: &Timeline,
+) -> Vec<(&'static str, Verdict)> {
     let judge = |condition: &Condition| timeline.judge(condition);
     let mut verdicts = Vec::new();
-    if let StepAction::Request { returns: Some(values), .. } = &step.action {
-        let (expected, right) = (|| PredictionChoice::describe(values), matching_choices(step, timeline));
+    if let StepAction::Request {
+        returns: Some(values),
+        ..
+    } = &step.action
+    {
+        let (expected, right) = (
+            || PredictionChoice::describe(values),
+            matching_choices(step, timeline),
+        );
         let verdict = match right.first() {
             None => judge(&Condition::LastRead(ReadCondition::Returns(values.clone()))),
             Some(_) if right.contains(&&*expected()) => Verdict::Holds,
@@ -347,8 +464,12 @@ fn verdicts(step: &ScriptStep, judged: Option<&str>, timeline: &Timeline) -> Vec
         verdicts.push(("the answer", verdict));
     }
     if let (StepAction::Judge { answer, .. }, Some(judged)) = (&step.action, judged) {
-        let other = (*judged != **answer).then(|| format!("the run answers {judged}, expected {answer}"));
-        verdicts.push(("the answer", Verdict::from_evidence(other, timeline.position())));
+        let other =
+            (*judged != **answer).then(|| format!("the run answers {judged}, expected {answer}"));
+        verdicts.push((
+            "the answer",
+            Verdict::from_evidence(other, timeline.position()),
+        ));
     }
     if let Some(claim) = &step.claim {
         verdicts.push(("the claim", judge(claim)));
@@ -358,27 +479,48 @@ fn verdicts(step: &ScriptStep, judged: Option<&str>, timeline: &Timeline) -> Vec
 
 /// The choices that are right for the operation of the step; empty if it is a read that was answered.
 fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'static str] {
-    let Some(ClientOperation { client, key, action, .. }) = submitted(step) else { return &[] };
+    let Some(ClientOperation {
+        client,
+        key,
+        action,
+        ..
+    }) = submitted(step)
+    else {
+        return &[];
+    };
     let mut newest_first = timeline.history().operations.iter().rev();
     let last = newest_first.find(|it| (it.client, it.key) == (*client, *key) && *it.act == *action);
-    last.and_then(|last| last.answer.as_ref()).map_or(&[], PredictionChoice::matching)
+    last.and_then(|last| last.answer.as_ref())
+        .map_or(&[], PredictionChoice::matching)
 }
 
 fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), String> {
     if let StepAction::Compare(change) = &step.action {
-        return timeline.simulation().scenario().with_changes(&change.set).map(drop);
+        return timeline
+            .simulation()
+            .scenario()
+            .with_changes(&change.set)
+            .map(drop);
     }
-    let Some(command) = step_command(step) else { return Ok(()) };
-    timeline.apply(command.clone(), CommandSource::Script(step.line)).map_err(|refused| refused.to_string())
+    let Some(command) = step_command(step) else {
+        return Ok(());
+    };
+    timeline
+        .apply(command.clone(), CommandSource::Script(step.line))
+        .map_err(|refused| refused.to_string())
 }
 
 /// The end of a step that performed its action at `since`.
 fn awaited_after(step: &ScriptStep, since: SimTime) -> Option<RunTarget> {
     match &step.action {
-        StepAction::Request { .. } => Some(RunTarget::Answer { client: submitted(step)?.client, since }),
-        StepAction::Until(condition, limit) => {
-            Some(RunTarget::Condition { condition: condition.clone(), deadline: since + *limit })
-        }
+        StepAction::Request { .. } => Some(RunTarget::Answer {
+            client: submitted(step)?.client,
+            since,
+        }),
+        StepAction::Until(condition, limit) => Some(RunTarget::Condition {
+            condition: condition.clone(),
+            deadline: since + *limit,
+        }),
         StepAction::Pause(span) => Some(RunTarget::Time(since + *span)),
         _ => None,
     }
@@ -391,7 +533,9 @@ fn failure_reason(target: &RunTarget, timeline: &Timeline) -> String {
         RunTarget::Answer { .. } => return "its client still waits for an earlier answer".into(),
         _ => return "its time never came".into(),
     };
-    if let Some(StatusMessage::NeverConverges { helps, .. }) = quiescence::why_never(condition, timeline) {
+    if let Some(StatusMessage::NeverConverges { helps, .. }) =
+        quiescence::why_never(condition, timeline)
+    {
         return Narrator { timeline }.endless_wait_text(&helps);
     }
     let why = match timeline.judge(condition) {

@@ -9,16 +9,27 @@ const MAX_PAIRS: usize = 250_000;
 pub(super) fn align_scripts(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
     let is_same = |(a, b): &(&ScriptStep, &ScriptStep)| words(a) == words(b);
     let head = old.iter().zip(new).take_while(is_same).count();
-    let tail = old[head..].iter().rev().zip(new[head..].iter().rev()).take_while(is_same).count();
+    let tail = old[head..]
+        .iter()
+        .rev()
+        .zip(new[head..].iter().rev())
+        .take_while(is_same)
+        .count();
     let changed = best_pairs(&old[head..old.len() - tail], &new[head..new.len() - tail]);
     let changed = changed.into_iter().map(|index| Some(head + index?));
-    (0..head).map(Some).chain(changed).chain((new.len() - tail..new.len()).map(Some)).collect()
+    (0..head)
+        .map(Some)
+        .chain(changed)
+        .chain((new.len() - tail..new.len()).map(Some))
+        .collect()
 }
 
 /// The pairs with the greatest sum of similarities (Needleman and Wunsch, 1970).
 fn best_pairs(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
     if old.len() * new.len() > MAX_PAIRS {
-        return (0..old.len()).map(|index| (index < new.len()).then_some(index)).collect();
+        return (0..old.len())
+            .map(|index| (index < new.len()).then_some(index))
+            .collect();
     }
     // The best sum for the steps from these two on.
     let mut best = vec![vec![0; new.len() + 1]; old.len() + 1];
@@ -53,7 +64,12 @@ fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
     };
     let (old, new) = (words(old).as_bytes(), words(new).as_bytes());
     let head = old.iter().zip(new).take_while(|(a, b)| a == b).count();
-    let tail = old[head..].iter().rev().zip(new[head..].iter().rev()).take_while(|(a, b)| a == b).count();
+    let tail = old[head..]
+        .iter()
+        .rev()
+        .zip(new[head..].iter().rev())
+        .take_while(|(a, b)| a == b)
+        .count();
     weight * (1 + 100 * (head + tail) / old.len().max(new.len()).max(1))
 }
 

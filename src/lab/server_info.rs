@@ -31,13 +31,27 @@ pub struct AccessCodes {
 impl ServerInfo {
     /// The speaker's notes for the speaker's own phone. No projector should show it.
     pub fn notes_url(&self) -> String {
-        let code = self.codes.as_ref().map(|codes| format!("?code={}", codes.admin));
-        format!("http://{}/notes{}", self.addresses[0], code.unwrap_or_default())
+        let code = self
+            .codes
+            .as_ref()
+            .map(|codes| format!("?code={}", codes.admin));
+        format!(
+            "http://{}/notes{}",
+            self.addresses[0],
+            code.unwrap_or_default()
+        )
     }
 
     /// The page for phones, also behind the QR code. `index` counts around the addresses.
     pub fn join_url(&self, index: usize) -> String {
-        let code = self.codes.as_ref().map(|codes| format!("/?code={}", codes.join));
-        format!("http://{}{}", self.addresses[index % self.addresses.len()], code.unwrap_or_default())
+        let code = self
+            .codes
+            .as_ref()
+            .map(|codes| format!("/?code={}", codes.join));
+        format!(
+            "http://{}{}",
+            self.addresses[index % self.addresses.len()],
+            code.unwrap_or_default()
+        )
     }
 }

@@ -12,7 +12,10 @@ use std::{
 
 use crate::{
     action::{KeyOperation, RoutingPolicy},
-    base::{KeyId, LazyValue, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId, ZoneId},
+    base::{
+        KeyId, LazyValue, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId,
+        ZoneId,
+    },
     check::{
         AnomalyKind, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict, Staleness, Tally,
         WriteOutcome,
@@ -26,7 +29,8 @@ use crate::{
 
 use super::{
     CannotTravel, ConditionLane, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand,
-    Notification, ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline, ToldRead,
+    Notification, ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline,
+    ToldRead,
     chart::SpaceTimeDiagram,
     diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
     explanation::preview_deliveries,
@@ -200,7 +204,10 @@ const MAX_WRITE_OUTCOMES: usize = 256;
 impl ConvergenceStatus {
     fn of(timeline: &Timeline, focus: KeyId) -> Self {
         let (simulation, staleness) = (timeline.simulation(), staleness(timeline, focus));
-        let conflicts: Vec<bool> = find_conflicts(timeline, focus).iter().map(Option::is_some).collect();
+        let conflicts: Vec<bool> = find_conflicts(timeline, focus)
+            .iter()
+            .map(Option::is_some)
+            .collect();
         let mut owners: Vec<NodeId> = simulation.owners(focus).collect();
         owners.sort();
         let mut groups: Vec<(KeyState, Vec<NodeId>)> = Vec::new();
@@ -218,7 +225,15 @@ impl ConvergenceStatus {
         let others = simulation.key_ids().filter(|key| *key != focus);
         let other_keys_diverged = others.filter(|key| timeline.ledger().differs(*key)).count();
         let unconfirmed = unconfirmed(timeline, focus);
-        Self { copies: owners.len(), groups, stalest, other_keys_diverged, staleness, conflicts, unconfirmed }
+        Self {
+            copies: owners.len(),
+            groups,
+            stalest,
+            other_keys_diverged,
+            staleness,
+            conflicts,
+            unconfirmed,
+        }
     }
 
     pub fn converged(&self) -> bool {
@@ -226,7 +241,11 @@ impl ConvergenceStatus {
     }
 
     pub fn word(&self) -> &'static str {
-        if self.converged() { "CONVERGED" } else { "DIVERGED" }
+        if self.converged() {
+            "CONVERGED"
+        } else {
+            "DIVERGED"
+        }
     }
 }
 
@@ -259,7 +278,11 @@ impl Snapshot {
             clock: ClockState::Stopped,
             speed: Speed::NORMAL,
             actual_speed: None,
-            playhead: if run.is_in_past() { Playhead::InThePast } else { Playhead::AtEnd },
+            playhead: if run.is_in_past() {
+                Playhead::InThePast
+            } else {
+                Playhead::AtEnd
+            },
             end: run.end(),
             commands: (run.applied_commands(), run.log().len()),
             script: ScriptView::default(),
@@ -284,8 +307,11 @@ impl Snapshot {
         if focus == self.focus {
             return self.clone();
         }
-        let compare =
-            |it: &Comparison| Comparison { other: it.other.with_focus(focus), kind: it.kind.clone(), ..*it };
+        let compare = |it: &Comparison| Comparison {
+            other: it.other.with_focus(focus),
+            kind: it.kind.clone(),
+            ..*it
+        };
         Self {
             focus,
             convergence: on_demand(run, move |run| ConvergenceStatus::of(run, focus)),
@@ -298,7 +324,11 @@ impl Snapshot {
 
     /// The key of this name; without one, the focused key.
     pub fn key_or_focus(&self, name: &str) -> KeyId {
-        self.view.keys.iter().position(|known| **known == *name).map_or(self.focus, KeyId::at)
+        self.view
+            .keys
+            .iter()
+            .position(|known| **known == *name)
+            .map_or(self.focus, KeyId::at)
     }
 
     fn answers(&self) -> MutexGuard<'_, AnswerCache> {
@@ -311,7 +341,9 @@ impl Snapshot {
         if self.run.is_in_past() == self.is_in_past() {
             return diagram;
         }
-        Arc::new(SpaceTimeDiagram::clone(&diagram).until(self.view.position.at, &self.view.messages))
+        Arc::new(
+            SpaceTimeDiagram::clone(&diagram).until(self.view.position.at, &self.view.messages),
+        )
     }
 
     /// The predicted staleness of reads of the focused key with the present settings, or why there is no prediction.
@@ -332,20 +364,27 @@ impl Snapshot {
 
     /// The number of anomalies up to the playhead, and on the whole line.
     pub fn anomaly_counts(&self) -> (u64, u64) {
-        (self.run.ledger().anomalies().count(), self.run.known_anomalies().count())
+        (
+            self.run.ledger().anomalies().count(),
+            self.run.known_anomalies().count(),
+        )
     }
 
     /// The times at which branches leave this line, in order.
     pub fn fork_points(&self) -> Vec<SimTime> {
         let branches = self.run.branches().iter();
-        let mut times: Vec<_> = branches.map(|it| self.run.fork_point(&it.log, it.end).at).collect();
+        let mut times: Vec<_> = branches
+            .map(|it| self.run.fork_point(&it.log, it.end).at)
+            .collect();
         times.sort();
         times
     }
 
     /// The commands before the playhead, for a replay from the beginning. Fails if the run has forgotten that.
     pub fn commands_so_far(&self) -> Result<&[LoggedCommand], CannotTravel> {
-        self.run.pruned().map_or(Ok(&self.run.log()[..self.run.applied_commands()]), Err)
+        self.run
+            .pruned()
+            .map_or(Ok(&self.run.log()[..self.run.applied_commands()]), Err)
     }
 
     pub fn zone_of(&self, node: NodeId) -> Option<ZoneId> {
@@ -363,7 +402,10 @@ impl Snapshot {
 
     /// True if the replica lacks an acknowledged write of the focused key, also while a question hides that.
     pub fn is_stale(&self, node: NodeId) -> bool {
-        self.convergence.staleness.get(node.index()).is_some_and(Option::is_some)
+        self.convergence
+            .staleness
+            .get(node.index())
+            .is_some_and(Option::is_some)
     }
 
     /// True while the class has a question to answer.
@@ -377,7 +419,10 @@ impl Snapshot {
         let (step, read, _) = answering_step(&self.scenario.script, next)?;
         let client = self.scenario.client(read.client)?;
         let settings = &self.view.settings;
-        let level = read.level.or(client.read_level).unwrap_or(settings.read_level);
+        let level = read
+            .level
+            .or(client.read_level)
+            .unwrap_or(settings.read_level);
         let node = read.node.unwrap_or(client.node);
         let asks_one = settings.protocol.read_targets().is_none()
             || settings.block_for(level, self.zone_of(node)).count <= 1;
@@ -388,13 +433,20 @@ impl Snapshot {
 
     /// The replica that has been stale for the longest time, unless a question hides it.
     pub fn stalest(&self) -> Option<&(NodeId, Staleness)> {
-        self.convergence.stalest.as_ref().filter(|_| !self.has_question())
+        self.convergence
+            .stalest
+            .as_ref()
+            .filter(|_| !self.has_question())
     }
 
     /// The same instant as if the run had come no further.
     #[must_use]
     pub fn without_future(self) -> Self {
-        Self { end: self.view.position, playhead: Playhead::AtEnd, ..self }
+        Self {
+            end: self.view.position,
+            playhead: Playhead::AtEnd,
+            ..self
+        }
     }
 
     /// The replica's vector of the focused key: every write that its value descends from, and the value's own.
@@ -439,7 +491,11 @@ impl Snapshot {
 
 /// The preset's own key stands in for a key that the run does not have at its playhead.
 fn known_key(run: &Timeline, key: KeyId) -> KeyId {
-    if key.index() < run.simulation().keys().len() { key } else { run.simulation().scenario().focus }
+    if key.index() < run.simulation().keys().len() {
+        key
+    } else {
+        run.simulation().scenario().focus
+    }
 }
 
 /// An answer that the run gives when the first reader asks.
@@ -456,15 +512,27 @@ pub(super) fn verdicts_on_demand(
     checker: ConsistencyChecker,
 ) -> LazyValue<Vec<PropertyVerdict>> {
     on_demand(run, move |run| {
-        checker.clone().verdicts((run.history(), run.generation()), run.ledger(), run.simulation())
+        checker.clone().verdicts(
+            (run.history(), run.generation()),
+            run.ledger(),
+            run.simulation(),
+        )
     })
 }
 
 fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
-    let recent = timeline.history().operations.iter().rev().take(MAX_WRITE_OUTCOMES);
+    let recent = timeline
+        .history()
+        .operations
+        .iter()
+        .rev()
+        .take(MAX_WRITE_OUTCOMES);
     let outcome = |operation: &RunOperation| {
         let write = operation.write()?;
-        let outcome = timeline.ledger().write_outcome(operation.key, write, timeline.simulation())?;
+        let outcome =
+            timeline
+                .ledger()
+                .write_outcome(operation.key, write, timeline.simulation())?;
         Some((operation.op, outcome))
     };
     recent.filter_map(outcome).collect()
@@ -475,11 +543,20 @@ fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
     let facts = timeline.journal().unusual_facts().rev();
     let recent = facts.take_while(|fact| now.since(fact.at.at) <= DROP_VISIBLE_TIME);
     let dropped = |fact: &Fact| match fact.kind {
-        EventKind::Dropped { from, to, kind, carries, reason, .. }
-            if !kind.is_gossip() || carries.is_some() =>
-        {
-            Some(DroppedMessage { from, to, kind, at: fact.at.at, reason })
-        }
+        EventKind::Dropped {
+            from,
+            to,
+            kind,
+            carries,
+            reason,
+            ..
+        } if !kind.is_gossip() || carries.is_some() => Some(DroppedMessage {
+            from,
+            to,
+            kind,
+            at: fact.at.at,
+            reason,
+        }),
         _ => None,
     };
     recent.filter_map(dropped).take(64).collect()

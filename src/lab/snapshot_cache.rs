@@ -32,7 +32,10 @@ impl SnapshotCache {
 
     /// Copies the timeline, if possible into a copy that no snapshot has any more.
     pub(super) fn copy_of(&mut self, timeline: &Timeline) -> Arc<Timeline> {
-        let free = self.copies.iter().position(|copy| Arc::strong_count(copy) == 1);
+        let free = self
+            .copies
+            .iter()
+            .position(|copy| Arc::strong_count(copy) == 1);
         let given_up = free.or((self.copies.len() == MAX_COPIES).then_some(0));
         let earlier = given_up.and_then(|index| Arc::into_inner(self.copies.remove(index)));
         let copy = Arc::new(timeline.copy(earlier));
@@ -65,7 +68,9 @@ mod tests {
             level: None,
             wait: None,
         };
-        timeline.apply(Command::Submit(ask), CommandSource::Key("w".into())).expect("a free client");
+        timeline
+            .apply(Command::Submit(ask), CommandSource::Key("w".into()))
+            .expect("a free client");
     }
 
     fn seconds(count: u64) -> SimTime {
@@ -82,7 +87,11 @@ mod tests {
         }
         let mut bar = |timeline: &Timeline| {
             let snapshot = Snapshot::of(timeline, KeyId(0), &mut cache);
-            let times = snapshot.run.log().iter().map(|logged| logged.at.at.0 / 1_000_000_000);
+            let times = snapshot
+                .run
+                .log()
+                .iter()
+                .map(|logged| logged.at.at.0 / 1_000_000_000);
             (times.collect::<Vec<_>>(), snapshot.fork_points())
         };
         timeline.seek_time(seconds(15));
@@ -99,7 +108,17 @@ mod tests {
         let mut cache = SnapshotCache::default();
         let contents = |run: &Timeline| {
             let (facts, branches) = (run.journal().facts().collect::<Vec<_>>(), run.branches());
-            format!("{:?}", (run.position(), run.end(), run.log(), run.can_redo(), branches, facts))
+            format!(
+                "{:?}",
+                (
+                    run.position(),
+                    run.end(),
+                    run.log(),
+                    run.can_redo(),
+                    branches,
+                    facts
+                )
+            )
         };
         let mut in_use = Vec::new();
         for round in 0..60 {
@@ -120,7 +139,11 @@ mod tests {
             assert!(contents(&copy) == expected, "round {round}");
             in_use.extend((round % 7 < 2).then_some((copy, expected)));
         }
-        assert!(in_use.iter().all(|(copy, expected)| contents(copy) == *expected));
+        assert!(
+            in_use
+                .iter()
+                .all(|(copy, expected)| contents(copy) == *expected)
+        );
         assert!(cache.copies.len() <= MAX_COPIES);
     }
 }

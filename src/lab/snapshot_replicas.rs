@@ -22,6 +22,9 @@ impl Snapshot {
 
     /// True if a partition drops the messages from one replica to the other.
     pub fn blocks(&self, from: NodeId, to: NodeId) -> bool {
-        self.view.partitions.iter().any(|partition| partition.shape.blocks(from, to))
+        self.view
+            .partitions
+            .iter()
+            .any(|partition| partition.shape.blocks(from, to))
     }
 }

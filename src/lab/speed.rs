@@ -76,7 +76,12 @@ mod tests {
     fn waiting_is_never_too_short() {
         for speed in (-MAX_INDEX..=MAX_INDEX).map(Speed) {
             for nanos in [1, 7, 999, 1_000_001] {
-                assert!(speed.virtual_span(speed.wall_duration(SimDuration(nanos))).0 >= nanos);
+                assert!(
+                    speed
+                        .virtual_span(speed.wall_duration(SimDuration(nanos)))
+                        .0
+                        >= nanos
+                );
             }
         }
     }

@@ -34,38 +34,75 @@ impl StepFocus {
     /// sentence or question after a comparison shows that comparison.
     pub fn of(scenario: &Scenario, step: usize) -> Self {
         let script = &scenario.script;
-        let Some(this) = script.get(step) else { return Self::default() };
-        let before = || script[..step].iter().rev().find_map(|other| request(scenario, other));
-        let after = || script[step..].iter().find_map(|other| request(scenario, other));
+        let Some(this) = script.get(step) else {
+            return Self::default();
+        };
+        let before = || {
+            script[..step]
+                .iter()
+                .rev()
+                .find_map(|other| request(scenario, other))
+        };
+        let after = || {
+            script[step..]
+                .iter()
+                .find_map(|other| request(scenario, other))
+        };
         let (mut awaited, mut comparison) = (None, None);
         let (key, endpoints) = match &this.action {
             StepAction::Do(_) | StepAction::Request { .. } => request(scenario, this).unzip(),
-            StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => before().unzip(),
+            StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => {
+                before().unzip()
+            }
             StepAction::Predict { .. } => after().or_else(before).unzip(),
             StepAction::Say(_) => (before().or_else(after).map(|(key, _)| key), None),
             StepAction::Until(condition, _) => {
                 awaited = Some(condition);
                 (None, None)
             }
-            StepAction::Pause(_) | StepAction::Judge { .. } | StepAction::Compare(_) => (None, None),
+            StepAction::Pause(_) | StepAction::Judge { .. } | StepAction::Compare(_) => {
+                (None, None)
+            }
         };
         if is_prompt(this) {
-            let mut since_prompt = script[..step].iter().rev().take_while(|step| !is_prompt(step));
+            let mut since_prompt = script[..step]
+                .iter()
+                .rev()
+                .take_while(|step| !is_prompt(step));
             comparison = since_prompt.find_map(|step| match &step.action {
                 StepAction::Compare(change) => Some(change.clone()),
                 _ => None,
             });
         }
-        let key_of = |it: &Condition| if let Condition::Replica { key, .. } = it { Some(*key) } else { None };
-        let named = this.claim.iter().chain(awaited).flat_map(simple_conditions).find_map(key_of);
+        let key_of = |it: &Condition| {
+            if let Condition::Replica { key, .. } = it {
+                Some(*key)
+            } else {
+                None
+            }
+        };
+        let named = this
+            .claim
+            .iter()
+            .chain(awaited)
+            .flat_map(simple_conditions)
+            .find_map(key_of);
         let shows_history = is_about_history(script, step);
-        Self { step, key: named.or(key), endpoints, comparison, shows_history }
+        Self {
+            step,
+            key: named.or(key),
+            endpoints,
+            comparison,
+            shows_history,
+        }
     }
 }
 
 /// The conditions of a `judge` step.
 fn judges(step: Option<&ScriptStep>) -> Option<impl Iterator<Item = &Condition>> {
-    let StepAction::Judge { choices, .. } = &step?.action else { return None };
+    let StepAction::Judge { choices, .. } = &step?.action else {
+        return None;
+    };
     Some(choices.iter().map(|(_, condition)| condition))
 }
 
@@ -76,7 +113,8 @@ fn is_about_history(script: &[ScriptStep], step: usize) -> bool {
         StepAction::Say(_) => step.saturating_sub(1),
         _ => step,
     };
-    judges(script.get(judge)).is_some_and(|mut all| all.any(|it| matches!(it, Condition::History(_))))
+    judges(script.get(judge))
+        .is_some_and(|mut all| all.any(|it| matches!(it, Condition::History(_))))
 }
 
 /// The key of a step's read or write, its client, and the replica that is asked.

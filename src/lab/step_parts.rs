@@ -21,7 +21,9 @@ pub(super) fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
 /// The conditions inside `all`, `any` and `not`, in their order.
 pub(super) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
     match condition {
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(simple_conditions).collect(),
+        Condition::All(parts) | Condition::Any(parts) => {
+            parts.iter().flat_map(simple_conditions).collect()
+        }
         Condition::Not(inner) => simple_conditions(inner),
         simple => vec![simple],
     }
@@ -29,12 +31,18 @@ pub(super) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
 
 /// True if the condition can come true just because time passes.
 pub(super) fn waits_for_time(condition: &Condition) -> bool {
-    simple_conditions(condition).iter().any(|it| matches!(it, Condition::Elapsed(_)))
+    simple_conditions(condition)
+        .iter()
+        .any(|it| matches!(it, Condition::Elapsed(_)))
 }
 
 /// The read or write of a step.
 pub(super) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
-    if let Command::Submit(operation) = step_command(step)? { Some(operation) } else { None }
+    if let Command::Submit(operation) = step_command(step)? {
+        Some(operation)
+    } else {
+        None
+    }
 }
 
 /// True if the step says a sentence or asks a question.

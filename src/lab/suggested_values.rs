@@ -28,57 +28,97 @@ pub fn next_value(snapshot: &Snapshot, key: KeyId) -> Value {
     // If every value is shown, a number makes the next one new.
     let turn = snapshot.view.next_write.0 as usize;
     let numbered = || Value::text(&format!("{}{turn}", more[turn % more.len()]));
-    fresh.find(|value| !shown.contains(&value)).unwrap_or_else(numbered)
+    fresh
+        .find(|value| !shown.contains(&value))
+        .unwrap_or_else(numbered)
 }
 
 /// At most `limit` values to choose from: the initial value, those of the script, and more of the kind.
 pub fn offers(snapshot: &Snapshot, key: KeyId, limit: usize) -> Vec<Value> {
     let scenario = &snapshot.scenario;
-    let values = initial(scenario, key).cloned().chain(scripted(scenario, key));
-    distinct(values.chain(more(&shown(snapshot, key)))).into_iter().take(limit).collect()
+    let values = initial(scenario, key)
+        .cloned()
+        .chain(scripted(scenario, key));
+    distinct(values.chain(more(&shown(snapshot, key))))
+        .into_iter()
+        .take(limit)
+        .collect()
 }
 
 fn initial(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = &Value> {
-    scenario.initial.iter().filter(move |(known, _)| *known == key).flat_map(|(_, value)| value.elements())
+    scenario
+        .initial
+        .iter()
+        .filter(move |(known, _)| *known == key)
+        .flat_map(|(_, value)| value.elements())
 }
 
 /// The values at all replicas, and the initial value.
 fn shown(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
-    let held = snapshot.view.replicas.iter().filter_map(|replica| replica.held.get(key.index()));
-    let held = held.flat_map(KeyState::versions).flat_map(|version| version.value.elements());
+    let held = snapshot
+        .view
+        .replicas
+        .iter()
+        .filter_map(|replica| replica.held.get(key.index()));
+    let held = held
+        .flat_map(KeyState::versions)
+        .flat_map(|version| version.value.elements());
     held.chain(initial(&snapshot.scenario, key)).collect()
 }
 
 /// More values of the same kind: one number, or some words.
 fn more(shown: &[&Value]) -> Vec<Value> {
-    let number = |value: &&Value| if let Value::Number(number) = value { Some(*number) } else { None };
+    let number = |value: &&Value| {
+        if let Value::Number(number) = value {
+            Some(*number)
+        } else {
+            None
+        }
+    };
     if let Some(largest) = shown.iter().filter_map(number).max() {
         return vec![Value::Number(largest.saturating_add(1))];
     }
-    let has_colour = shown.iter().any(|value| COLOURS.contains(&&*compact_value(&value.to_string())));
+    let has_colour = shown
+        .iter()
+        .any(|value| COLOURS.contains(&&*compact_value(&value.to_string())));
     let words: &[&str] = if has_colour { &COLOURS } else { &WORDS };
-    words.iter().map(|word| Value::text(&format_like(shown, word))).collect()
+    words
+        .iter()
+        .map(|word| Value::text(&format_like(shown, word)))
+        .collect()
 }
 
 /// Puts a word into a copy of the first JSON object among `shown`, if there is one.
 fn format_like(shown: &[&Value], word: &str) -> String {
-    let object = |value: &&Value| serde_json::from_str::<Map<String, Json>>(&value.to_string()).ok();
+    let object =
+        |value: &&Value| serde_json::from_str::<Map<String, Json>>(&value.to_string()).ok();
     let with_word = |mut object: Map<String, Json>| {
         *object.values_mut().find(|member| member.is_string())? = word.into();
         Some(Json::Object(object).to_string())
     };
-    shown.iter().find_map(object).and_then(with_word).unwrap_or_else(|| word.to_owned())
+    shown
+        .iter()
+        .find_map(object)
+        .and_then(with_word)
+        .unwrap_or_else(|| word.to_owned())
 }
 
 /// A typed text in the format of the key's values.
 pub fn format_typed(snapshot: &Snapshot, key: KeyId, text: &str) -> String {
-    if text.starts_with('{') { text.to_owned() } else { format_like(&shown(snapshot, key), text) }
+    if text.starts_with('{') {
+        text.to_owned()
+    } else {
+        format_like(&shown(snapshot, key), text)
+    }
 }
 
 /// The values that the script writes to the key.
 fn scripted(scenario: &Scenario, key: KeyId) -> impl Iterator<Item = Value> {
-    let operations =
-        scenario.script.iter().filter_map(submitted).filter(move |operation| operation.key == key);
+    let operations = scenario
+        .script
+        .iter()
+        .filter_map(submitted)
+        .filter(move |operation| operation.key == key);
     operations.filter_map(|operation| match &operation.action {
         KeyOperation::Write { value, .. } if !value.is_tombstone() => Some(value.clone()),
         KeyOperation::Update(CrdtUpdate::Add(value)) => Some(value.clone()),

@@ -17,10 +17,16 @@ impl TimePrecision {
     pub fn of(times: impl IntoIterator<Item = SimTime>) -> Self {
         let mut before = SimTime::ZERO;
         let is_close = |one: SimTime, other: SimTime| {
-            one.0 / HUNDREDTH.0 == other.0 / HUNDREDTH.0 && one.0 / MILLISECOND.0 != other.0 / MILLISECOND.0
+            one.0 / HUNDREDTH.0 == other.0 / HUNDREDTH.0
+                && one.0 / MILLISECOND.0 != other.0 / MILLISECOND.0
         };
-        let needs_more = |at| is_close(std::mem::replace(&mut before, at), at) || is_close(SimTime::ZERO, at);
-        if times.into_iter().any(needs_more) { Self::Milliseconds } else { Self::Hundredths }
+        let needs_more =
+            |at| is_close(std::mem::replace(&mut before, at), at) || is_close(SimTime::ZERO, at);
+        if times.into_iter().any(needs_more) {
+            Self::Milliseconds
+        } else {
+            Self::Hundredths
+        }
     }
 
     pub fn format(self, at: SimTime) -> String {

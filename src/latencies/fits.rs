@@ -25,10 +25,18 @@ struct ParetoExponential {
     rate: f64,
 }
 
-const SSD: ParetoExponential =
-    ParetoExponential { pareto_share: 0.9122, scale: 0.235, shape: 10.0, rate: 1.66 };
-const DISK: ParetoExponential =
-    ParetoExponential { pareto_share: 0.38, scale: 1.05, shape: 1.51, rate: 0.183 };
+const SSD: ParetoExponential = ParetoExponential {
+    pareto_share: 0.9122,
+    scale: 0.235,
+    shape: 10.0,
+    rate: 1.66,
+};
+const DISK: ParetoExponential = ParetoExponential {
+    pareto_share: 0.38,
+    scale: 1.05,
+    shape: 1.51,
+    rate: 0.183,
+};
 
 pub static PUBLISHED_FITS: [LatencyFit; 4] = [
     LatencyFit {
@@ -48,8 +56,18 @@ pub static PUBLISHED_FITS: [LatencyFit; 4] = [
     LatencyFit {
         name: "ymmr",
         about: "Riak at Yammer; the shape of writes is 3.5, where the paper prints 3.35",
-        write: ParetoExponential { pareto_share: 0.939, scale: 3.0, shape: 3.5, rate: 0.0028 },
-        others: ParetoExponential { pareto_share: 0.982, scale: 1.5, shape: 3.8, rate: 0.0217 },
+        write: ParetoExponential {
+            pareto_share: 0.939,
+            scale: 3.0,
+            shape: 3.5,
+            rate: 0.0028,
+        },
+        others: ParetoExponential {
+            pareto_share: 0.982,
+            scale: 1.5,
+            shape: 3.8,
+            rate: 0.0217,
+        },
         distance: SimDuration::ZERO,
     },
     LatencyFit {
@@ -63,10 +81,19 @@ pub static PUBLISHED_FITS: [LatencyFit; 4] = [
 
 impl LatencyFit {
     pub fn model(&self, replicas: usize) -> WarsModel {
-        let table = |delay: &ParetoExponential| DelayTable::new(&|share| delay.quantile(share) * 1e6);
+        let table =
+            |delay: &ParetoExponential| DelayTable::new(&|share| delay.quantile(share) * 1e6);
         let others = table(&self.others);
-        let write = if self.write == self.others { others.clone() } else { table(&self.write) };
-        WarsModel { replicas, legs: [write, others.clone(), others.clone(), others], distance: self.distance }
+        let write = if self.write == self.others {
+            others.clone()
+        } else {
+            table(&self.write)
+        };
+        WarsModel {
+            replicas,
+            legs: [write, others.clone(), others.clone(), others],
+            distance: self.distance,
+        }
     }
 }
 

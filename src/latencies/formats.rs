@@ -27,35 +27,52 @@ pub enum FormatSupport {
     },
 }
 
-const SINCE_START: &str = "Counters usually run from the start of the process, over good and bad days.";
-const WHOLE_TRANSACTION: &str = "Each time is a whole transaction, which may hold several round trips.";
+const SINCE_START: &str =
+    "Counters usually run from the start of the process, over good and bad days.";
+const WHOLE_TRANSACTION: &str =
+    "Each time is a whole transaction, which may hold several round trips.";
 
 /// The first that matches is the format of a file.
 pub static FORMATS: [LatencyFormat; 20] = [
     LatencyFormat {
         name: "HdrHistogram log",
         matches: |text| text.contains(hdr_histogram::LOG_MARK),
-        support: Read { read: hdr_histogram::read_log, caveat: "" },
+        support: Read {
+            read: hdr_histogram::read_log,
+            caveat: "",
+        },
     },
     LatencyFormat {
         name: "HdrHistogram percentiles",
         matches: |text| text.contains("TotalCount") && text.contains("1/(1-Percentile)"),
-        support: Read { read: hdr_histogram::read_table, caveat: "" },
+        support: Read {
+            read: hdr_histogram::read_table,
+            caveat: "",
+        },
     },
     LatencyFormat {
         name: "Prometheus query",
         matches: |text| text.contains("\"resultType\""),
-        support: Read { read: prometheus::read_json, caveat: SINCE_START },
+        support: Read {
+            read: prometheus::read_json,
+            caveat: SINCE_START,
+        },
     },
     LatencyFormat {
         name: "OpenTelemetry JSON",
         matches: |text| text.contains("\"resourceMetrics\""),
-        support: Read { read: open_telemetry::read_export, caveat: SINCE_START },
+        support: Read {
+            read: open_telemetry::read_export,
+            caveat: SINCE_START,
+        },
     },
     LatencyFormat {
         name: "Prometheus text",
         matches: |text| text.contains("_bucket{") || text.contains("# TYPE "),
-        support: Read { read: prometheus::read_text, caveat: SINCE_START },
+        support: Read {
+            read: prometheus::read_text,
+            caveat: SINCE_START,
+        },
     },
     LatencyFormat {
         name: "nodetool proxyhistograms",
@@ -69,7 +86,10 @@ pub static FORMATS: [LatencyFormat; 20] = [
     LatencyFormat {
         name: "ping",
         matches: |text| text.contains("icmp_seq"),
-        support: Read { read: tool_output::read_ping, caveat: "" },
+        support: Read {
+            read: tool_output::read_ping,
+            caveat: "",
+        },
     },
     LatencyFormat {
         name: "redis-benchmark --csv",
@@ -82,7 +102,10 @@ pub static FORMATS: [LatencyFormat; 20] = [
     LatencyFormat {
         name: "sysbench --histogram",
         matches: |text| text.contains("Latency histogram (values are in milliseconds)"),
-        support: Read { read: tool_output::read_sysbench, caveat: WHOLE_TRANSACTION },
+        support: Read {
+            read: tool_output::read_sysbench,
+            caveat: WHOLE_TRANSACTION,
+        },
     },
     LatencyFormat {
         name: "nodetool tablehistograms",
@@ -102,7 +125,9 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "redis-cli --latency",
-        matches: |text| text.contains("seconds range") || first_row(text).len() == 4 && is_numeric(text),
+        matches: |text| {
+            text.contains("seconds range") || first_row(text).len() == 4 && is_numeric(text)
+        },
         support: Refused {
             why: "it has a minimum, a maximum and a mean, but no quantiles",
             instead: "`redis-benchmark --csv -c 1`, or `ping` between the servers",
@@ -142,12 +167,20 @@ pub static FORMATS: [LatencyFormat; 20] = [
     },
     LatencyFormat {
         name: "fping -C",
-        matches: |text| text.lines().any(|line| tool_output::fping_line(line).is_some()),
-        support: Read { read: tool_output::read_fping, caveat: "" },
+        matches: |text| {
+            text.lines()
+                .any(|line| tool_output::fping_line(line).is_some())
+        },
+        support: Read {
+            read: tool_output::read_fping,
+            caveat: "",
+        },
     },
     LatencyFormat {
         name: "pgbench --aggregate-interval",
-        matches: |text| first_row(text).len() >= 6 && is_numeric(text) && is_epoch(first_row(text)[0]),
+        matches: |text| {
+            first_row(text).len() >= 6 && is_numeric(text) && is_epoch(first_row(text)[0])
+        },
         support: Refused {
             why: "it has sums, but no quantiles",
             instead: "`pgbench --log` without `--aggregate-interval`",
@@ -156,22 +189,33 @@ pub static FORMATS: [LatencyFormat; 20] = [
     LatencyFormat {
         name: "pgbench --log",
         matches: |text| matches!(first_row(text)[..], [_, _, _, _, seconds, _, ..] if is_epoch(seconds)),
-        support: Read { read: tool_output::read_pgbench, caveat: WHOLE_TRANSACTION },
+        support: Read {
+            read: tool_output::read_pgbench,
+            caveat: WHOLE_TRANSACTION,
+        },
     },
     LatencyFormat {
         name: "one number a line",
         matches: |text| first_row(text).len() == 1 && is_numeric(text),
-        support: Read { read: tool_output::read_numbers, caveat: "" },
+        support: Read {
+            read: tool_output::read_numbers,
+            caveat: "",
+        },
     },
 ];
 
 /// The first words of the first line that is no comment.
 fn first_row(text: &str) -> Vec<&str> {
-    data_lines(text).take(1).flat_map(|(_, line)| line.split_whitespace().take(32)).collect()
+    data_lines(text)
+        .take(1)
+        .flat_map(|(_, line)| line.split_whitespace().take(32))
+        .collect()
 }
 
 fn is_numeric(text: &str) -> bool {
-    first_row(text).iter().all(|word| word.parse::<f64>().is_ok())
+    first_row(text)
+        .iter()
+        .all(|word| word.parse::<f64>().is_ok())
 }
 
 /// True for the seconds from 1970 to a day after 2001.

@@ -4,12 +4,16 @@ use serde_json::Value;
 
 use crate::scenario::file::LatencyUnit;
 
-use super::series::{LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name};
+use super::series::{
+    LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name,
+};
 
 pub(super) fn read_export(text: &str) -> ReadResult {
     let export: Value =
         serde_json::from_str(text).map_err(|error| format!("one export is wanted: {error}"))?;
-    let scopes = json_items(&export["resourceMetrics"]).iter().flat_map(|it| json_items(&it["scopeMetrics"]));
+    let scopes = json_items(&export["resourceMetrics"])
+        .iter()
+        .flat_map(|it| json_items(&it["scopeMetrics"]));
     let mut series = Vec::new();
     for metric in scopes.flat_map(|scope| json_items(&scope["metrics"])) {
         let unit: Option<LatencyUnit> = serde_json::from_value(metric["unit"].clone()).ok();
@@ -18,7 +22,8 @@ pub(super) fn read_export(text: &str) -> ReadResult {
         }
         let points = |kind: &str| json_items(&metric[kind]["dataPoints"]).iter();
         let explicit = points("histogram").map(|point| (point, explicit_buckets(point)));
-        let exponential = points("exponentialHistogram").map(|point| (point, exponential_buckets(point)));
+        let exponential =
+            points("exponentialHistogram").map(|point| (point, exponential_buckets(point)));
         for (point, buckets) in explicit.chain(exponential) {
             let labels: Vec<String> = json_items(&point["attributes"]).iter().map(label).collect();
             let name = labelled_name(metric["name"].as_str().unwrap_or_default(), &labels);
@@ -31,9 +36,15 @@ pub(super) fn read_export(text: &str) -> ReadResult {
 }
 
 fn label(attribute: &Value) -> String {
-    let value =
-        attribute["value"].as_object().and_then(|kinds| kinds.values().next()).unwrap_or(&Value::Null);
-    format!("{}={}", attribute["key"].as_str().unwrap_or_default(), value.to_string().trim_matches('"'))
+    let value = attribute["value"]
+        .as_object()
+        .and_then(|kinds| kinds.values().next())
+        .unwrap_or(&Value::Null);
+    format!(
+        "{}={}",
+        attribute["key"].as_str().unwrap_or_default(),
+        value.to_string().trim_matches('"')
+    )
 }
 
 fn number(value: &Value) -> f64 {
@@ -42,19 +53,30 @@ fn number(value: &Value) -> f64 {
 
 fn explicit_buckets(point: &Value) -> Vec<LatencyBucket> {
     let edges = || json_items(&point["explicitBounds"]).iter().map(number);
-    let ranges = [0.0].into_iter().chain(edges()).zip(edges().chain([f64::INFINITY]));
+    let ranges = [0.0]
+        .into_iter()
+        .chain(edges())
+        .zip(edges().chain([f64::INFINITY]));
     let counts = json_items(&point["bucketCounts"]).iter().map(number);
-    ranges.zip(counts).map(|((low, high), count)| LatencyBucket::new(low, high, count)).collect()
+    ranges
+        .zip(counts)
+        .map(|((low, high), count)| LatencyBucket::new(low, high, count))
+        .collect()
 }
 
 /// Bucket i begins at 2^((offset + i) / 2^scale).
 fn exponential_buckets(point: &Value) -> Vec<LatencyBucket> {
-    let (offset, steps) = (number(&point["positive"]["offset"]), libm::exp2(number(&point["scale"])));
+    let (offset, steps) = (
+        number(&point["positive"]["offset"]),
+        libm::exp2(number(&point["scale"])),
+    );
     let edge = |index: u32| libm::exp2((offset + f64::from(index)) / steps);
     let counts = (0..).zip(json_items(&point["positive"]["bucketCounts"]));
-    let buckets =
-        counts.map(|(index, count)| LatencyBucket::new(edge(index), edge(index + 1), number(count)));
-    buckets.chain([LatencyBucket::new(0.0, 0.0, number(&point["zeroCount"]))]).collect()
+    let buckets = counts
+        .map(|(index, count)| LatencyBucket::new(edge(index), edge(index + 1), number(count)));
+    buckets
+        .chain([LatencyBucket::new(0.0, 0.0, number(&point["zeroCount"]))])
+        .collect()
 }
 
 /// The minimum and the maximum are exact, where the export has them.

@@ -15,15 +15,23 @@ pub fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
 }
 
 /// As [`find_preset`]. `report` gets the notes about the files that were read.
-pub fn find_preset_with_notes(argument: &str, report: fn(&ExpandedText)) -> Result<Scenario, DocumentErrors> {
+pub fn find_preset_with_notes(
+    argument: &str,
+    report: fn(&ExpandedText),
+) -> Result<Scenario, DocumentErrors> {
     // The engine refuses `measured`. The second attempt has the figures; other problems stay.
     Scenario::find(argument).or_else(|problems| {
-        let is_measured =
-            problems.list().iter().any(|problem| problem.path.keys().last() == Some("measured"));
+        let is_measured = problems
+            .list()
+            .iter()
+            .any(|problem| problem.path.keys().last() == Some("measured"));
         if IS_WEB_PAGE || !is_measured {
             return Err(problems);
         }
-        let (source, folder) = (problems.source(), Path::new(argument).parent().unwrap_or(Path::new("")));
+        let (source, folder) = (
+            problems.source(),
+            Path::new(argument).parent().unwrap_or(Path::new("")),
+        );
         let expanded = expand_preset(&source.name, &source.text, folder)?;
         report(&expanded);
         Scenario::from_text(&source.name, expanded.text.as_bytes())

@@ -16,9 +16,15 @@ type ClassicHistograms = BTreeMap<String, Vec<(f64, f64)>>;
 pub(super) fn read_text(text: &str) -> ReadResult {
     let mut histograms = ClassicHistograms::new();
     for (number, line) in data_lines(text) {
-        let Some((name, rest)) = line.split_once("_bucket{") else { continue };
-        let (labels, point) = parse_bucket(rest).ok_or_else(|| format!("line {number} is no bucket"))?;
-        histograms.entry(labelled_name(name, &labels)).or_default().push(point);
+        let Some((name, rest)) = line.split_once("_bucket{") else {
+            continue;
+        };
+        let (labels, point) =
+            parse_bucket(rest).ok_or_else(|| format!("line {number} is no bucket"))?;
+        histograms
+            .entry(labelled_name(name, &labels))
+            .or_default()
+            .push(point);
     }
     classic_series(histograms)
 }
@@ -29,7 +35,10 @@ fn parse_bucket(mut rest: &str) -> Option<(Vec<String>, (f64, f64))> {
     loop {
         rest = rest.trim_start_matches([',', ' ']);
         if let Some(count) = rest.strip_prefix('}') {
-            return Some((labels, (edge?, count.split_whitespace().next()?.parse().ok()?)));
+            return Some((
+                labels,
+                (edge?, count.split_whitespace().next()?.parse().ok()?),
+            ));
         }
         let (label, after) = rest.split_once("=\"")?;
         let mut is_escaped = false;
@@ -56,9 +65,13 @@ pub(super) fn read_json(text: &str) -> ReadResult {
         let metric = &result["metric"];
         let labels = metric.as_object().into_iter().flatten();
         let labels = labels.filter(|(label, _)| !["__name__", "le"].contains(&label.as_str()));
-        let labels: Vec<String> =
-            labels.map(|(label, value)| format!("{label}={}", value.as_str().unwrap_or_default())).collect();
-        let name = metric["__name__"].as_str().unwrap_or_default().trim_end_matches("_bucket");
+        let labels: Vec<String> = labels
+            .map(|(label, value)| format!("{label}={}", value.as_str().unwrap_or_default()))
+            .collect();
+        let name = metric["__name__"]
+            .as_str()
+            .unwrap_or_default()
+            .trim_end_matches("_bucket");
         let name = labelled_name(name, &labels);
         if let Some(point) = json_number(&metric["le"]).zip(json_number(&result["value"][1])) {
             classic.entry(name).or_default().push(point);
@@ -68,9 +81,12 @@ pub(super) fn read_json(text: &str) -> ReadResult {
                 let [low, high, count] = [1, 2, 3].map(|cell| json_number(&cells[cell]));
                 Some(LatencyBucket::new(low?.max(0.0), high?, count?))
             };
-            let buckets: Option<Vec<_>> =
-                json_items(&result["histogram"][1]["buckets"]).iter().map(bucket).collect();
-            let buckets = buckets.ok_or_else(|| format!("a bucket of {} lacks a number", quoted(&name)))?;
+            let buckets: Option<Vec<_>> = json_items(&result["histogram"][1]["buckets"])
+                .iter()
+                .map(bucket)
+                .collect();
+            let buckets =
+                buckets.ok_or_else(|| format!("a bucket of {} lacks a number", quoted(&name)))?;
             series.push(LatencySeries::from_buckets(&name, unit_of(&name), buckets)?);
         }
     }
@@ -84,15 +100,25 @@ fn classic_series(histograms: ClassicHistograms) -> ReadResult {
         points.sort_by(|one, other| one.0.total_cmp(&other.0));
         let is_repeated = points.windows(2).any(|pair| pair[0].0 >= pair[1].0);
         if is_repeated || points.last().is_none_or(|(edge, _)| edge.is_finite()) {
-            return Err(format!("{} needs each edge once, up to +Inf", quoted(&name)));
+            return Err(format!(
+                "{} needs each edge once, up to +Inf",
+                quoted(&name)
+            ));
         }
         let (mut buckets, mut low, mut below) = (Vec::new(), 0.0, 0.0);
         for (high, count) in points {
             // Rates are rounded, so a count may fall by a little.
             if count < below * 0.999 {
-                return Err(format!("the counts of {} are not cumulative", quoted(&name)));
+                return Err(format!(
+                    "the counts of {} are not cumulative",
+                    quoted(&name)
+                ));
             }
-            buckets.push(LatencyBucket::new(low, high, if count < below { 0.0 } else { count - below }));
+            buckets.push(LatencyBucket::new(
+                low,
+                high,
+                if count < below { 0.0 } else { count - below },
+            ));
             (low, below) = (high.max(0.0), count.max(below));
         }
         LatencySeries::from_buckets(&name, unit_of(&name), buckets)
@@ -105,7 +131,10 @@ fn classic_series(histograms: ClassicHistograms) -> ReadResult {
 }
 
 fn last_word(name: &str) -> &str {
-    name.split('{').next().and_then(|name| name.rsplit('_').next()).unwrap_or_default()
+    name.split('{')
+        .next()
+        .and_then(|name| name.rsplit('_').next())
+        .unwrap_or_default()
 }
 
 fn is_about_sizes(name: &str) -> bool {

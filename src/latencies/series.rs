@@ -36,7 +36,11 @@ pub(super) struct LatencyBucket {
 
 impl LatencyBucket {
     pub(super) const fn new(low: f64, high: f64, weight: f64) -> Self {
-        Self { range: LatencyRange { low, high }, weight, reaches_edge: false }
+        Self {
+            range: LatencyRange { low, high },
+            weight,
+            reaches_edge: false,
+        }
     }
 
     fn is_wide(&self) -> bool {
@@ -73,20 +77,35 @@ impl LatencySeries {
         if !is_amount(total) || !buckets.iter().all(|bucket| is_amount(bucket.weight)) {
             return Err("a count is negative or no number".into());
         }
-        if !buckets.iter().all(|LatencyBucket { range, .. }| is_amount(range.low) && range.low <= range.high)
+        if !buckets
+            .iter()
+            .all(|LatencyBucket { range, .. }| is_amount(range.low) && range.low <= range.high)
         {
             return Err("a latency is negative, out of order or no number".into());
         }
         buckets.sort_by(|one, other| {
-            one.range.low.total_cmp(&other.range.low).then(one.range.high.total_cmp(&other.range.high))
+            one.range
+                .low
+                .total_cmp(&other.range.low)
+                .then(one.range.high.total_cmp(&other.range.high))
         });
-        let count = buckets.iter().all(|bucket| bucket.weight.fract() == 0.0).then_some(total);
+        let count = buckets
+            .iter()
+            .all(|bucket| bucket.weight.fract() == 0.0)
+            .then_some(total);
         let mut so_far = 0.0;
         for bucket in &mut buckets {
             so_far += bucket.weight;
             bucket.weight = so_far / total;
         }
-        Ok(Self { name: name.to_owned(), count, notes: Vec::new(), unit, has_any_quantile: false, buckets })
+        Ok(Self {
+            name: name.to_owned(),
+            count,
+            notes: Vec::new(),
+            unit,
+            has_any_quantile: false,
+            buckets,
+        })
     }
 
     /// Takes pairs of a share and its latency, rising from 0 to 1.
@@ -103,12 +122,16 @@ impl LatencySeries {
             ..LatencyBucket::new(pair[0].1, pair[1].1, pair[1].0 - pair[0].0)
         };
         let series = Self::from_buckets(name, unit, quantiles.windows(2).map(bucket).collect())?;
-        Ok(Self { count: None, ..series })
+        Ok(Self {
+            count: None,
+            ..series
+        })
     }
 
     /// The quantile by nearest rank; `None` if too few values were measured for it. Without a count, p99 is the last.
     pub fn quantile(&self, share: f64) -> Option<LatencyRange> {
-        let is_known = share <= 0.5 || self.count.unwrap_or(100.0) * (1.0 - share) >= 1.0 - SHARE_TOLERANCE;
+        let is_known =
+            share <= 0.5 || self.count.unwrap_or(100.0) * (1.0 - share) >= 1.0 - SHARE_TOLERANCE;
         (is_known || self.has_any_quantile).then(|| self.range_at(share))
     }
 
@@ -125,8 +148,14 @@ impl LatencySeries {
     /// One figure for the quantile, to draw delays from. A bucket without an upper edge counts as its lower edge.
     pub fn value_at(&self, share: f64, position: BucketPosition) -> f64 {
         let index = self.index_at(share);
-        let bucket @ LatencyBucket { range: LatencyRange { low, high }, weight, .. } = self.buckets[index];
-        let before = index.checked_sub(1).map_or(0.0, |before| self.buckets[before].weight);
+        let bucket @ LatencyBucket {
+            range: LatencyRange { low, high },
+            weight,
+            ..
+        } = self.buckets[index];
+        let before = index
+            .checked_sub(1)
+            .map_or(0.0, |before| self.buckets[before].weight);
         match position {
             _ if high.is_infinite() => low,
             BucketPosition::LowerEdge if bucket.is_wide() => low,
@@ -139,33 +168,56 @@ impl LatencySeries {
     }
 
     pub(super) fn range_at(&self, share: f64) -> LatencyRange {
-        let LatencyBucket { range, weight, reaches_edge } = self.buckets[self.index_at(share)];
+        let LatencyBucket {
+            range,
+            weight,
+            reaches_edge,
+        } = self.buckets[self.index_at(share)];
         let is_edge = reaches_edge && (weight - share).abs() < SHARE_TOLERANCE;
-        if is_edge { LatencyRange { low: range.high, ..range } } else { range }
+        if is_edge {
+            LatencyRange {
+                low: range.high,
+                ..range
+            }
+        } else {
+            range
+        }
     }
 
     fn index_at(&self, share: f64) -> usize {
-        let index = self.buckets.partition_point(|bucket| bucket.weight < share - SHARE_TOLERANCE);
+        let index = self
+            .buckets
+            .partition_point(|bucket| bucket.weight < share - SHARE_TOLERANCE);
         index.min(self.buckets.len() - 1)
     }
 }
 
 /// One bucket for each distinct value.
-#[expect(clippy::cast_precision_loss, reason = "a file has far fewer than 2^53 values")]
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "a file has far fewer than 2^53 values"
+)]
 pub(super) fn buckets_of_values(mut values: Vec<f64>) -> Vec<LatencyBucket> {
     values.sort_unstable_by(f64::total_cmp);
     let equal = values.chunk_by(|one, other| one.total_cmp(other).is_eq());
-    equal.map(|same| LatencyBucket::new(same[0], same[0], same.len() as f64)).collect()
+    equal
+        .map(|same| LatencyBucket::new(same[0], same[0], same.len() as f64))
+        .collect()
 }
 
 /// The lines that hold more than a comment, trimmed, with their numbers from 1.
 pub(super) fn data_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
+    (1..)
+        .zip(text.lines().map(str::trim))
+        .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
 }
 
 /// Parses a finite number that is not negative. `line` is for the error.
 pub(super) fn parse_amount(word: &str, line: usize) -> Result<f64, String> {
-    let amount = word.parse().ok().filter(|amount: &f64| amount.is_finite() && *amount >= 0.0);
+    let amount = word
+        .parse()
+        .ok()
+        .filter(|amount: &f64| amount.is_finite() && *amount >= 0.0);
     amount.ok_or_else(|| format!("line {line} lacks a number of 0 or more"))
 }
 
@@ -181,5 +233,9 @@ pub(super) fn json_items(value: &serde_json::Value) -> &[serde_json::Value] {
 
 /// `name{label=value,…}`, or the name alone.
 pub(super) fn labelled_name(name: &str, labels: &[String]) -> String {
-    if labels.is_empty() { name.to_owned() } else { format!("{name}{{{}}}", labels.join(",")) }
+    if labels.is_empty() {
+        name.to_owned()
+    } else {
+        format!("{name}{{{}}}", labels.join(","))
+    }
 }

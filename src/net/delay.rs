@@ -17,7 +17,10 @@ pub enum LatencyDistribution {
     /// Mostly short, now and then several times the mean.
     Exponential { mean: SimDuration },
     /// Truncated at zero: a negative draw counts as zero.
-    Normal { mean: SimDuration, deviation: SimDuration },
+    Normal {
+        mean: SimDuration,
+        deviation: SimDuration,
+    },
     /// `sigma` is the standard deviation of the logarithm.
     Lognormal { median: SimDuration, sigma: f64 },
     /// At least `scale`; the smaller `shape`, the heavier the tail.
@@ -89,10 +92,14 @@ impl LatencyDistribution {
             Self::Lognormal { median, sigma } => {
                 duration(median.as_nanos_f64() * libm::exp(DEVIATIONS * sigma))
             }
-            Self::Pareto { scale, shape } => duration(scale.as_nanos_f64() * libm::pow(ONE_IN, 1.0 / shape)),
-            Self::Mixture(parts) => {
-                parts.iter().map(|(_, delay)| delay.tail_latency()).max().unwrap_or(SimDuration::ZERO)
+            Self::Pareto { scale, shape } => {
+                duration(scale.as_nanos_f64() * libm::pow(ONE_IN, 1.0 / shape))
             }
+            Self::Mixture(parts) => parts
+                .iter()
+                .map(|(_, delay)| delay.tail_latency())
+                .max()
+                .unwrap_or(SimDuration::ZERO),
             Self::Empirical(samples) => samples.iter().copied().max().unwrap_or(SimDuration::ZERO),
             Self::Quantiles(points) => points.last().map_or(SimDuration::ZERO, |(_, span)| *span),
         }
@@ -105,9 +112,13 @@ impl LatencyDistribution {
             Self::Fixed(typical)
             | Self::Exponential { mean: typical }
             | Self::Normal { mean: typical, .. }
-            | Self::Lognormal { median: typical, .. } => *typical,
+            | Self::Lognormal {
+                median: typical, ..
+            } => *typical,
             Self::Uniform { min, max } => SimDuration(min.0 / 2 + max.0 / 2),
-            Self::Pareto { scale, shape } => duration(scale.as_nanos_f64() * libm::pow(2.0, 1.0 / shape)),
+            Self::Pareto { scale, shape } => {
+                duration(scale.as_nanos_f64() * libm::pow(2.0, 1.0 / shape))
+            }
             Self::Mixture(parts) => parts
                 .iter()
                 .max_by_key(|(weight, _)| *weight)
@@ -129,7 +140,9 @@ impl fmt::Display for LatencyDistribution {
             Self::Uniform { min, max } => write!(f, "{min} to {max}"),
             Self::Exponential { mean } => write!(f, "exponential, mean {mean}"),
             Self::Normal { mean, deviation } => write!(f, "normal, {mean} ± {deviation}"),
-            Self::Lognormal { median, sigma } => write!(f, "lognormal, median {median}, sigma {sigma}"),
+            Self::Lognormal { median, sigma } => {
+                write!(f, "lognormal, median {median}, sigma {sigma}")
+            }
             Self::Pareto { scale, shape } => write!(f, "Pareto, at least {scale}, shape {shape}"),
             Self::Mixture(parts) => write!(f, "mixture of {}", parts.len()),
             Self::Empirical(samples) => write!(f, "{} samples", samples.len()),
@@ -146,7 +159,9 @@ fn standard_normal(stream: &mut RandomStream) -> f64 {
 
 fn interpolate(points: &[(Probability, SimDuration)], stream: &mut RandomStream) -> SimDuration {
     let draw = stream.below(1_000_000);
-    let above = points.iter().position(|(at, _)| u64::from(at.per_million()) >= draw);
+    let above = points
+        .iter()
+        .position(|(at, _)| u64::from(at.per_million()) >= draw);
     let above = match above {
         None => return points[points.len() - 1].1,
         Some(0) => return points[0].1,
@@ -167,40 +182,78 @@ mod tests {
     fn mean_of(delay: &LatencyDistribution) -> f64 {
         let mut stream = Seed(1).stream(RandomPurpose::MessageFate, [0, 0]);
         let draws = 200_000_u32;
-        (0..draws).map(|_| delay.sample(&mut stream).as_secs_f64()).sum::<f64>() / f64::from(draws)
+        (0..draws)
+            .map(|_| delay.sample(&mut stream).as_secs_f64())
+            .sum::<f64>()
+            / f64::from(draws)
     }
 
     #[test]
     fn sample_means_are_those_of_the_distributions() {
         let check = |delay: LatencyDistribution, expected: f64| {
             let mean = mean_of(&delay);
-            assert!((mean / expected - 1.0).abs() < 0.02, "{delay}: mean {mean}, expected {expected}");
+            assert!(
+                (mean / expected - 1.0).abs() < 0.02,
+                "{delay}: mean {mean}, expected {expected}"
+            );
         };
         check(LatencyDistribution::Fixed(SimDuration::millis(80)), 0.080);
         check(
-            LatencyDistribution::Uniform { min: SimDuration::millis(10), max: SimDuration::millis(30) },
+            LatencyDistribution::Uniform {
+                min: SimDuration::millis(10),
+                max: SimDuration::millis(30),
+            },
             0.020,
         );
-        check(LatencyDistribution::Exponential { mean: SimDuration::millis(10) }, 0.010);
         check(
-            LatencyDistribution::Normal { mean: SimDuration::millis(80), deviation: SimDuration::millis(10) },
+            LatencyDistribution::Exponential {
+                mean: SimDuration::millis(10),
+            },
+            0.010,
+        );
+        check(
+            LatencyDistribution::Normal {
+                mean: SimDuration::millis(80),
+                deviation: SimDuration::millis(10),
+            },
             0.080,
         );
         check(
-            LatencyDistribution::Lognormal { median: SimDuration::millis(10), sigma: 0.5 },
+            LatencyDistribution::Lognormal {
+                median: SimDuration::millis(10),
+                sigma: 0.5,
+            },
             0.010 * libm::exp(0.125),
         );
-        check(LatencyDistribution::Pareto { scale: SimDuration::millis(3), shape: 3.5 }, 0.003 * 3.5 / 2.5);
+        check(
+            LatencyDistribution::Pareto {
+                scale: SimDuration::millis(3),
+                shape: 3.5,
+            },
+            0.003 * 3.5 / 2.5,
+        );
         let parts = [
-            (Probability::percent(90), LatencyDistribution::Fixed(SimDuration::millis(1))),
-            (Probability::percent(10), LatencyDistribution::Fixed(SimDuration::millis(11))),
+            (
+                Probability::percent(90),
+                LatencyDistribution::Fixed(SimDuration::millis(1)),
+            ),
+            (
+                Probability::percent(10),
+                LatencyDistribution::Fixed(SimDuration::millis(11)),
+            ),
         ];
         check(LatencyDistribution::Mixture(parts.into()), 0.002);
-        check(LatencyDistribution::Empirical([SimDuration::millis(1), SimDuration::millis(3)].into()), 0.002);
+        check(
+            LatencyDistribution::Empirical([SimDuration::millis(1), SimDuration::millis(3)].into()),
+            0.002,
+        );
         check(
             LatencyDistribution::Quantiles(
-                [(Probability::NEVER, SimDuration::ZERO), (Probability::ALWAYS, SimDuration::millis(10))]
-                    .into(),
+                [
+                    (Probability::NEVER, SimDuration::ZERO),
+                    (Probability::ALWAYS, SimDuration::millis(10)),
+                ]
+                .into(),
             ),
             0.005,
         );

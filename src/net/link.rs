@@ -79,7 +79,12 @@ pub struct Network {
 impl LinkProfile {
     pub fn plain(delay: LatencyDistribution) -> Self {
         let (loss, duplicate) = (Probability::NEVER, Probability::NEVER);
-        Self { delay, loss, duplicate, order: DeliveryOrder::Unordered }
+        Self {
+            delay,
+            loss,
+            duplicate,
+            order: DeliveryOrder::Unordered,
+        }
     }
 
     /// True if the link neither loses, duplicates nor orders messages.
@@ -131,12 +136,19 @@ impl Network {
             // A node has no link to itself.
             used[usize::from(*index)] |= cell / self.nodes != cell % self.nodes;
         }
-        self.profiles.iter().zip(used).filter(|(_, used)| *used).map(|(profile, _)| profile).collect()
+        self.profiles
+            .iter()
+            .zip(used)
+            .filter(|(_, used)| *used)
+            .map(|(profile, _)| profile)
+            .collect()
     }
 
     /// May be false although no link duplicates messages any more.
     pub(crate) fn never_duplicates(&self) -> bool {
-        self.profiles.iter().all(|profile| profile.duplicate.is_never())
+        self.profiles
+            .iter()
+            .all(|profile| profile.duplicate.is_never())
     }
 
     /// True if every link delays messages as in `other`. Messages on their way do not matter.
@@ -149,7 +161,10 @@ impl Network {
 
     pub fn change(&mut self, scope: LinkSelector, change: &LinkChange) {
         match scope {
-            LinkSelector::All => self.profiles.iter_mut().for_each(|profile| profile.change(change)),
+            LinkSelector::All => self
+                .profiles
+                .iter_mut()
+                .for_each(|profile| profile.change(change)),
             LinkSelector::Between(a, b) => {
                 self.change_one(a, b, change);
                 self.change_one(b, a, change);
@@ -229,7 +244,10 @@ impl Network {
 
     /// The fate of a message that is sent at `now`: a pure function of the seed, its link and its name. So a
     /// change of one property changes no other draw.
-    #[expect(clippy::inline_always, reason = "the draws of several messages then overlap")]
+    #[expect(
+        clippy::inline_always,
+        reason = "the draws of several messages then overlap"
+    )]
     #[inline(always)]
     pub fn plan_delivery(
         &mut self,
@@ -245,8 +263,16 @@ impl Network {
         }
         let mut stream = seed.stream(RandomPurpose::MessageFate, identity);
         stream.skip(2); // The draws for a loss and for a duplicate.
-        let arrives = now + profile.delay.sample(&mut stream).scaled(self.latency_percent);
-        DeliveryPlan { arrives, lost: false, duplicate: None }
+        let arrives = now
+            + profile
+                .delay
+                .sample(&mut stream)
+                .scaled(self.latency_percent);
+        DeliveryPlan {
+            arrives,
+            lost: false,
+            duplicate: None,
+        }
     }
 
     #[inline(never)]
@@ -268,13 +294,21 @@ impl Network {
             now + profile.delay.sample(&mut stream).scaled(percent)
         });
         if profile.order == DeliveryOrder::Unordered {
-            return DeliveryPlan { arrives, lost, duplicate };
+            return DeliveryPlan {
+                arrives,
+                lost,
+                duplicate,
+            };
         }
         let previous = self.last_arrival.entry((from, to)).or_default();
         let arrives = arrives.max(*previous);
         let duplicate = duplicate.map(|copy| copy.max(arrives));
         *previous = duplicate.unwrap_or(arrives);
-        DeliveryPlan { arrives, lost, duplicate }
+        DeliveryPlan {
+            arrives,
+            lost,
+            duplicate,
+        }
     }
 
     /// As [`Self::plan_delivery`], for the `connection`-th TCP connection from `from` to `to` (SEMANTICS §2).
@@ -308,20 +342,33 @@ impl Network {
             lost = retransmissions.hits(profile.loss);
         }
         let waited = if lost { SimDuration::ZERO } else { waited };
-        let previous = self.last_stream_arrival.entry((from, to, connection)).or_default();
+        let previous = self
+            .last_stream_arrival
+            .entry((from, to, connection))
+            .or_default();
         let arrives = (now + waited + delay).max(*previous);
         *previous = if lost { *previous } else { arrives };
-        DeliveryPlan { arrives, lost, duplicate: None }
+        DeliveryPlan {
+            arrives,
+            lost,
+            duplicate: None,
+        }
     }
 
     /// The typical one-way latency between two nodes, with the current settings.
     pub fn typical(&self, from: NodeId, to: NodeId) -> SimDuration {
-        self.profile(from, to).delay.typical().scaled(self.latency_percent)
+        self.profile(from, to)
+            .delay
+            .typical()
+            .scaled(self.latency_percent)
     }
 
     /// The one-way latency that one message in a million exceeds, with the current settings.
     pub fn tail_latency(&self, from: NodeId, to: NodeId) -> SimDuration {
-        self.profile(from, to).delay.tail_latency().scaled(self.latency_percent)
+        self.profile(from, to)
+            .delay
+            .tail_latency()
+            .scaled(self.latency_percent)
     }
 }
 
@@ -339,6 +386,9 @@ pub struct MessageSeedKey {
 impl MessageSeedKey {
     /// The identity of a message for [`Seed::stream`].
     fn identity(self, from: NodeId, to: NodeId) -> [u64; 2] {
-        [u64::from(from.0) << 48 | u64::from(to.0) << 32 | self.kind << 24 | self.attempt, self.cause]
+        [
+            u64::from(from.0) << 48 | u64::from(to.0) << 32 | self.kind << 24 | self.attempt,
+            self.cause,
+        ]
     }
 }

@@ -41,7 +41,10 @@ impl PartitionShape {
             }
             Self::Isolate(node) => (from == *node) != (to == *node),
             Self::Link(a, b) => (from, to) == (*a, *b) || (from, to) == (*b, *a),
-            Self::OneWay { from: source, to: target } => (from, to) == (*source, *target),
+            Self::OneWay {
+                from: source,
+                to: target,
+            } => (from, to) == (*source, *target),
         }
     }
 
@@ -79,7 +82,10 @@ pub(crate) const MAX_PARTITIONS: usize = 200;
 
 impl ActivePartitions {
     pub fn new(nodes: usize) -> Self {
-        Self { nodes, ..Self::default() }
+        Self {
+            nodes,
+            ..Self::default()
+        }
     }
 
     pub fn active(&self) -> &[Partition] {
@@ -109,7 +115,10 @@ impl ActivePartitions {
             return None;
         }
         let id = self.first_partition(from, to)?;
-        self.active.iter_mut().find(|partition| partition.id == id)?.dropped += 1;
+        self.active
+            .iter_mut()
+            .find(|partition| partition.id == id)?
+            .dropped += 1;
         Some(id)
     }
 
@@ -125,14 +134,23 @@ impl ActivePartitions {
         }
         let id = PartitionId(self.next);
         self.next += 1;
-        self.active.push(Partition { id, name, shape, since, dropped: 0 });
+        self.active.push(Partition {
+            id,
+            name,
+            shape,
+            since,
+            dropped: 0,
+        });
         self.rebuild_table();
         Some(id)
     }
 
     /// Ends a partition, and returns it with its count.
     pub fn heal(&mut self, id: PartitionId) -> Option<Partition> {
-        let index = self.active.iter().position(|partition| partition.id == id)?;
+        let index = self
+            .active
+            .iter()
+            .position(|partition| partition.id == id)?;
         let partition = self.active.remove(index);
         self.rebuild_table();
         Some(partition)
@@ -158,7 +176,9 @@ impl ActivePartitions {
                 PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
                     let group = partition.shape.groups(self.nodes);
                     for from in 0..self.nodes {
-                        (0..self.nodes).filter(|to| group[from] != group[*to]).for_each(|to| block(from, to));
+                        (0..self.nodes)
+                            .filter(|to| group[from] != group[*to])
+                            .for_each(|to| block(from, to));
                     }
                 }
             }
@@ -190,9 +210,9 @@ impl ActivePartitions {
         let mut next = 0;
         while let Some(&node) = side.get(next) {
             next += 1;
-            side.extend(
-                unseen.extract_if(.., |other| !self.blocks(node, *other) && !self.blocks(*other, node)),
-            );
+            side.extend(unseen.extract_if(.., |other| {
+                !self.blocks(node, *other) && !self.blocks(*other, node)
+            }));
         }
         side.sort_unstable();
         side
@@ -210,9 +230,16 @@ mod tests {
     #[test]
     fn each_partition_kills_and_is_healed_on_its_own() {
         let mut partitions = ActivePartitions::new(3);
-        let split =
-            partitions.start(None, PartitionShape::Groups(vec![vec![A], vec![B, C]]), SimTime::ZERO).unwrap();
-        let alone = partitions.start(None, PartitionShape::Isolate(A), SimTime::ZERO).unwrap();
+        let split = partitions
+            .start(
+                None,
+                PartitionShape::Groups(vec![vec![A], vec![B, C]]),
+                SimTime::ZERO,
+            )
+            .unwrap();
+        let alone = partitions
+            .start(None, PartitionShape::Isolate(A), SimTime::ZERO)
+            .unwrap();
         assert_eq!(partitions.drop_message(A, B), Some(split));
         assert_eq!(partitions.heal(split).unwrap().dropped, 1);
         assert_eq!(partitions.drop_message(A, B), Some(alone));
@@ -224,7 +251,11 @@ mod tests {
     #[test]
     fn a_one_way_cut_leaves_the_way_back() {
         let mut partitions = ActivePartitions::new(3);
-        partitions.start(None, PartitionShape::OneWay { from: A, to: B }, SimTime::ZERO);
+        partitions.start(
+            None,
+            PartitionShape::OneWay { from: A, to: B },
+            SimTime::ZERO,
+        );
         assert!(partitions.blocks(A, B));
         assert!(!partitions.blocks(B, A));
     }
@@ -242,7 +273,11 @@ mod tests {
             let mut partitions = ActivePartitions::new(4);
             partitions.start(None, shape.clone(), SimTime::ZERO);
             for (from, to) in (0..16).map(|i| (NodeId::at(i / 4), NodeId::at(i % 4))) {
-                assert_eq!(partitions.blocks(from, to), shape.blocks(from, to), "{shape:?} {from} {to}");
+                assert_eq!(
+                    partitions.blocks(from, to),
+                    shape.blocks(from, to),
+                    "{shape:?} {from} {to}"
+                );
             }
         }
     }

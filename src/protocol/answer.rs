@@ -28,7 +28,11 @@ pub enum OperationOutcome {
     /// The write was done.
     Written(WriteId),
     /// WAIT: `replicas` of the `wanted` replicas have the write. Fewer than wanted do not undo it.
-    Waited { write: WriteId, replicas: u16, wanted: u16 },
+    Waited {
+        write: WriteId,
+        replicas: u16,
+        wanted: u16,
+    },
     /// The result of a read.
     Found(KeyState),
     /// The coordinator knew before sending anything that too few replicas are alive. The operation did not
@@ -71,7 +75,10 @@ pub enum OperationOutcome {
 
 impl OperationOutcome {
     pub fn is_ok(&self) -> bool {
-        matches!(self, Self::Written(_) | Self::Waited { .. } | Self::Found(_))
+        matches!(
+            self,
+            Self::Written(_) | Self::Waited { .. } | Self::Found(_)
+        )
     }
 
     /// True for an error after which the operation certainly did not happen.

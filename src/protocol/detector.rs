@@ -14,7 +14,9 @@ use std::sync::Arc;
 
 use crate::base::{NodeId, RandomPurpose, SimDuration, SimTime};
 
-use super::{Heartbeat, Liveness, ProtocolMessage, ReplicaOutput, Timer, replica_protocol::ReplicaContext};
+use super::{
+    Heartbeat, Liveness, ProtocolMessage, ReplicaOutput, Timer, replica_protocol::ReplicaContext,
+};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct FailureDetector {
@@ -28,18 +30,28 @@ pub(super) struct FailureDetector {
 impl FailureDetector {
     /// Starts with every node counted as heard of now.
     pub(super) fn start(&mut self, ctx: &mut ReplicaContext) {
-        let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else { return };
+        let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else {
+            return;
+        };
         let (nodes, now) = (usize::from(ctx.inputs.placement.nodes), ctx.now());
         let own = self.last_heartbeat(ctx.me);
-        *self = Self { counters: vec![0; nodes], last_heard: vec![now; nodes], last_round: now };
+        *self = Self {
+            counters: vec![0; nodes],
+            last_heard: vec![now; nodes],
+            last_round: now,
+        };
         self.counters[ctx.me.index()] = own;
-        let phase = ctx.draws(RandomPurpose::HeartbeatPhase, u64::from(own)).below(rules.gossip_every.0);
+        let phase = ctx
+            .draws(RandomPurpose::HeartbeatPhase, u64::from(own))
+            .below(rules.gossip_every.0);
         ctx.set_timer(Timer::Heartbeat, SimDuration(1 + phase));
     }
 
     /// One round: marks silent nodes as down, and sends the counters to one other node.
     pub(super) fn run_round(&mut self, ctx: &mut ReplicaContext) {
-        let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else { return };
+        let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else {
+            return;
+        };
         ctx.set_timer(Timer::Heartbeat, rules.gossip_every);
         let (own, now) = (ctx.me.index(), ctx.now());
         let was_paused = now.since(self.last_round).0 > rules.gossip_every.0.saturating_mul(2);
@@ -58,10 +70,15 @@ impl FailureDetector {
             return;
         }
         let round = (u64::from(ctx.me.0) << 40) | u64::from(self.counters[own]);
-        let other = ctx.draws(RandomPurpose::HeartbeatPeers, round).index(others);
+        let other = ctx
+            .draws(RandomPurpose::HeartbeatPeers, round)
+            .index(others);
         let to = NodeId::at(if other >= own { other + 1 } else { other });
         let counters = Arc::from(self.counters.as_slice());
-        ctx.send(to, ProtocolMessage::Heartbeat(Heartbeat { round, counters }));
+        ctx.send(
+            to,
+            ProtocolMessage::Heartbeat(Heartbeat { round, counters }),
+        );
     }
 
     /// The number of the last heartbeat sent; 0 without failure detection.
@@ -92,6 +109,7 @@ impl FailureDetector {
 /// Reports a belief if it is new.
 fn set_belief(about: NodeId, belief: Liveness, ctx: &mut ReplicaContext) {
     if ctx.inputs.believed_up[about.index()] != (belief == Liveness::Up) {
-        ctx.out.push(ReplicaOutput::LivenessChanged { about, belief });
+        ctx.out
+            .push(ReplicaOutput::LivenessChanged { about, belief });
     }
 }

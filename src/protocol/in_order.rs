@@ -9,16 +9,28 @@ use crate::{
 };
 
 use super::{
-    ClientRequest, EventKind, OperationOutcome, primary::DiscardReason, replica_protocol::ReplicaContext,
+    ClientRequest, EventKind, OperationOutcome, primary::DiscardReason,
+    replica_protocol::ReplicaContext,
 };
 
 /// Replaces the contents of a key by `version`.
 pub(super) fn put(version: &Arc<Version>, ctx: &mut ReplicaContext) {
     let (key, write) = (version.key, version.id);
-    let over = ctx.store.held(key).versions().first().map(|over| (over.id, version.relation(over)));
+    let over = ctx
+        .store
+        .held(key)
+        .versions()
+        .first()
+        .map(|over| (over.id, version.relation(over)));
     ctx.store.set(key, KeyState::One(Arc::clone(version)));
     let content = ctx.store.held(key).digest();
-    ctx.report(EventKind::Stored { node: ctx.me, key, write, content, over });
+    ctx.report(EventKind::Stored {
+        node: ctx.me,
+        key,
+        write,
+        content,
+        over,
+    });
 }
 
 /// Reports that the replica gave `version` up. The store must already hold the contents that replace it.
@@ -26,13 +38,23 @@ pub(super) fn discard(version: &Version, why: DiscardReason, ctx: &mut ReplicaCo
     let held = ctx.store.held(version.key);
     let (content, instead) = (held.digest(), held.newest());
     let (key, write) = (version.key, version.id);
-    ctx.report(EventKind::Discarded { node: ctx.me, key, write, why, content, instead });
+    ctx.report(EventKind::Discarded {
+        node: ctx.me,
+        key,
+        write,
+        why,
+        content,
+        instead,
+    });
 }
 
 /// Replaces the whole store by `contents`. Reports as discarded each old version that no new one follows.
 pub(super) fn replace_all(contents: &[Arc<Version>], why: DiscardReason, ctx: &mut ReplicaContext) {
     let before = ctx.store.versions();
-    for old in before.iter().filter(|old| !contents.iter().any(|new| new.key == old.key)) {
+    for old in before
+        .iter()
+        .filter(|old| !contents.iter().any(|new| new.key == old.key))
+    {
         ctx.store.set(old.key, KeyState::Empty);
         discard(old, why, ctx);
     }
@@ -59,25 +81,45 @@ pub(super) fn next_version(request: &ClientRequest, ctx: &mut ReplicaContext) ->
         KeyOperation::Write { value, stamp, .. } => (value.clone(), *stamp),
         KeyOperation::Update(update) => (apply_update(held, update), None),
     };
-    Some(Version { context: held.history(), ..ctx.new_version(request.key, value, stamp) })
+    Some(Version {
+        context: held.history(),
+        ..ctx.new_version(request.key, value, stamp)
+    })
 }
 
 /// The plain value of a counter or set after `update`. One replica orders all updates, so no CRDT is needed.
 fn apply_update(held: &KeyState, update: &CrdtUpdate) -> Value {
     let before = held.versions().first().map(|version| &version.value);
-    let number = if let Some(Value::Number(number)) = before { *number } else { 0 };
-    let elements = if let Some(Value::Set(elements)) = before { elements.to_vec() } else { Vec::new() };
+    let number = if let Some(Value::Number(number)) = before {
+        *number
+    } else {
+        0
+    };
+    let elements = if let Some(Value::Set(elements)) = before {
+        elements.to_vec()
+    } else {
+        Vec::new()
+    };
     match update {
         CrdtUpdate::Increment(amount) => Value::Number(number.saturating_add(i64::from(*amount))),
         CrdtUpdate::Decrement(amount) => Value::Number(number.saturating_sub(i64::from(*amount))),
         CrdtUpdate::Add(element) => Value::set(elements.into_iter().chain([element.clone()])),
-        CrdtUpdate::Remove(element) => Value::set(elements.into_iter().filter(|known| known != element)),
+        CrdtUpdate::Remove(element) => {
+            Value::set(elements.into_iter().filter(|known| known != element))
+        }
     }
 }
 
 /// The answer to a conditional write whose condition does not hold; `None` for any other request.
-pub(super) fn failed_condition(request: &ClientRequest, held: &KeyState) -> Option<OperationOutcome> {
-    let KeyOperation::Write { context: CausalContext::Conditional(condition), .. } = &*request.action else {
+pub(super) fn failed_condition(
+    request: &ClientRequest,
+    held: &KeyState,
+) -> Option<OperationOutcome> {
+    let KeyOperation::Write {
+        context: CausalContext::Conditional(condition),
+        ..
+    } = &*request.action
+    else {
         return None;
     };
     let holds = match condition {
@@ -85,10 +127,14 @@ pub(super) fn failed_condition(request: &ClientRequest, held: &KeyState) -> Opti
         WritePrecondition::LastRead => held.newest() == request.last_read,
         WritePrecondition::Version(write) => held.newest() == Some(*write),
     };
-    (!holds).then(|| OperationOutcome::ConditionFailed { found: held.newest() })
+    (!holds).then(|| OperationOutcome::ConditionFailed {
+        found: held.newest(),
+    })
 }
 
 /// True if the key has a value that is not deleted.
 pub(super) fn has_value(held: &KeyState) -> bool {
-    held.versions().iter().any(|version| !version.value.is_tombstone())
+    held.versions()
+        .iter()
+        .any(|version| !version.value.is_tombstone())
 }

@@ -2,7 +2,8 @@
 
 use crate::{
     action::{
-        ClusterSettings, ConsistencyLevel, ReadConsistency, ReplicaWait, RequiredResponses, SharedOperation,
+        ClusterSettings, ConsistencyLevel, ReadConsistency, ReplicaWait, RequiredResponses,
+        SharedOperation,
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
     data::{CausalDependencies, VersionVector},
@@ -41,7 +42,13 @@ impl ReplicaInputs<'_> {
     /// How long the replica has believed `node` down; `None` if it believes it up.
     pub fn down_for(&self, node: NodeId) -> Option<SimDuration> {
         let down = !self.believed_up[node.index()];
-        down.then(|| SimDuration(self.monotonic.0.saturating_sub(self.down_since[node.index()].0)))
+        down.then(|| {
+            SimDuration(
+                self.monotonic
+                    .0
+                    .saturating_sub(self.down_since[node.index()].0),
+            )
+        })
     }
 }
 

@@ -34,8 +34,8 @@ pub(super) mod replica;
 mod tombstones;
 
 use super::{
-    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer, owners,
-    primary, replica_of, replica_protocol::ReplicaContext, store::Store,
+    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer,
+    owners, primary, replica_of, replica_protocol::ReplicaContext, store::Store,
 };
 pub use coordinate::needs_replica_coordinator;
 pub use message::{DigestComparison, Digests, KeySubset, LeaderlessMessage, ReadKind};

@@ -43,7 +43,11 @@ impl ProtocolMessage {
     /// What the message reveals about the sender's data. Replicas that follow a log reveal positions in it instead.
     #[inline]
     pub(crate) fn sender_state(&self) -> MessageContents<'_> {
-        if let Self::Leaderless(message) = self { message.sender_state() } else { MessageContents::Nothing }
+        if let Self::Leaderless(message) = self {
+            message.sender_state()
+        } else {
+            MessageContents::Nothing
+        }
     }
 }
 
@@ -56,6 +60,9 @@ pub struct Heartbeat {
 
 impl MessageInfo for Heartbeat {
     fn header(&self) -> MessageHeader<'_> {
-        MessageHeader { own_cause: Some(self.round), ..MessageHeader::of(MessageKind::Heartbeat) }
+        MessageHeader {
+            own_cause: Some(self.round),
+            ..MessageHeader::of(MessageKind::Heartbeat)
+        }
     }
 }

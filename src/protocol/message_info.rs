@@ -60,11 +60,22 @@ impl MessageHeader<'_> {
 
     pub(super) fn of(kind: MessageKind) -> Self {
         let (channel, attempt, own_cause, carries, op, asks) = (None, 0, None, None, None, None);
-        Self { kind, channel, attempt, own_cause, carries, op, asks }
+        Self {
+            kind,
+            channel,
+            attempt,
+            own_cause,
+            carries,
+            op,
+            asks,
+        }
     }
 
     pub(super) fn on_channel(channel: u8, kind: MessageKind) -> Self {
-        Self { channel: Some(channel), ..Self::of(kind) }
+        Self {
+            channel: Some(channel),
+            ..Self::of(kind)
+        }
     }
 }
 

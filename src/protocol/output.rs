@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use super::{EventKind, Liveness, OperationOutcome, ProtocolMessage, primary::MemberTimer, sql::SqlTimer};
+use super::{
+    EventKind, Liveness, OperationOutcome, ProtocolMessage, primary::MemberTimer, sql::SqlTimer,
+};
 use crate::{
     base::{NodeId, OperationId, SimDuration},
     data::Version,
@@ -14,11 +16,17 @@ pub enum ReplicaOutput {
     /// Send a message to another replica.
     Send { to: NodeId, body: ProtocolMessage },
     /// Answer a client that asked this replica.
-    Reply { op: OperationId, answer: OperationOutcome },
+    Reply {
+        op: OperationId,
+        answer: OperationOutcome,
+    },
     /// Wake the replica once, `after` this much true time.
     SetTimer { timer: Timer, after: SimDuration },
     /// The replica has made a version for a client's write.
-    Accepted { op: OperationId, version: Arc<Version> },
+    Accepted {
+        op: OperationId,
+        version: Arc<Version>,
+    },
     /// The replica has changed its belief about another one.
     LivenessChanged { about: NodeId, belief: Liveness },
     /// Something else that the replica has done. The caller records it as it is.
@@ -61,7 +69,9 @@ impl Timer {
             | Self::Speculate { .. }
             | Self::GiveUp { .. }
             | Self::ReplayHints => true,
-            Self::Primary(timer) => matches!(timer, MemberTimer::FullResync | MemberTimer::FullResyncDone),
+            Self::Primary(timer) => {
+                matches!(timer, MemberTimer::FullResync | MemberTimer::FullResyncDone)
+            }
             Self::Sql(timer) => timer.continues_work(),
             Self::Periodic | Self::Heartbeat | Self::Compact | Self::SyncDisk => false,
         }

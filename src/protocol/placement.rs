@@ -38,10 +38,18 @@ pub struct Placement<'a> {
 impl Topology {
     /// Takes the zone of each replica. Zones are numbered in the order of their names.
     pub fn new<'a>(zones: impl Iterator<Item = Option<&'a Arc<str>>> + Clone) -> Self {
-        let zone_names: Vec<Arc<str>> =
-            zones.clone().flatten().cloned().collect::<BTreeSet<_>>().into_iter().collect();
-        let mut topology =
-            Self { members: vec![Vec::new(); zone_names.len()], zone_names, positions: Vec::new() };
+        let zone_names: Vec<Arc<str>> = zones
+            .clone()
+            .flatten()
+            .cloned()
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .collect();
+        let mut topology = Self {
+            members: vec![Vec::new(); zone_names.len()],
+            zone_names,
+            positions: Vec::new(),
+        };
         for (index, name) in zones.enumerate() {
             let zone = name.and_then(|name| topology.zone_names.binary_search(name).ok());
             topology.positions.push(zone.map(|zone| {
@@ -55,7 +63,11 @@ impl Topology {
     }
 
     pub fn zone_of(&self, node: NodeId) -> Option<ZoneId> {
-        self.positions.get(node.index()).copied().flatten().map(|(zone, _)| zone)
+        self.positions
+            .get(node.index())
+            .copied()
+            .flatten()
+            .map(|(zone, _)| zone)
     }
 
     pub fn zones(&self) -> &[Arc<str>] {
@@ -63,7 +75,9 @@ impl Topology {
     }
 
     pub fn members(&self, zone: ZoneId) -> &[NodeId] {
-        self.members.get(usize::from(zone.0)).map_or(&[], Vec::as_slice)
+        self.members
+            .get(usize::from(zone.0))
+            .map_or(&[], Vec::as_slice)
     }
 }
 
@@ -78,7 +92,12 @@ fn ring_start(key: KeyId, copies: u16, length: u16) -> u16 {
 impl<'a> Placement<'a> {
     pub fn new(topology: &'a Topology, settings: &'a ClusterSettings) -> Self {
         let nodes = u16::try_from(topology.positions.len()).unwrap_or(u16::MAX);
-        Self { nodes, copies: settings.copies, topology, per_zone: &settings.per_zone }
+        Self {
+            nodes,
+            copies: settings.copies,
+            topology,
+            per_zone: &settings.per_zone,
+        }
     }
 
     pub fn topology(self) -> &'a Topology {
@@ -100,7 +119,11 @@ impl<'a> Placement<'a> {
             (node.0, self.copies, self.nodes)
         } else if let Some((zone, position)) = self.topology.positions[node.index()] {
             let length = self.topology.members(zone).len();
-            (position, self.per_zone[usize::from(zone.0)], u16::try_from(length).unwrap_or(u16::MAX))
+            (
+                position,
+                self.per_zone[usize::from(zone.0)],
+                u16::try_from(length).unwrap_or(u16::MAX),
+            )
         } else {
             return false;
         };
@@ -119,30 +142,58 @@ impl<'a> Placement<'a> {
 
     /// For each zone that holds copies: the size of a majority of them.
     pub fn quorums(self) -> impl Iterator<Item = (ZoneId, u16)> + use<'a> {
-        let zones = self.per_zone.iter().enumerate().filter(|(_, copies)| **copies > 0);
+        let zones = self
+            .per_zone
+            .iter()
+            .enumerate()
+            .filter(|(_, copies)| **copies > 0);
         zones.map(|(zone, copies)| (ZoneId(NodeId::at(zone).0), quorum(*copies)))
     }
 
     fn ring_count(self) -> usize {
-        if self.per_zone.is_empty() { 1 } else { self.per_zone.len() }
+        if self.per_zone.is_empty() {
+            1
+        } else {
+            self.per_zone.len()
+        }
     }
 
     /// For each ring, all nodes in their order of preference for `key`, with `true` for those that hold it.
     /// The next ones would stand in for them.
-    pub fn preference_list(self, key: KeyId) -> impl Iterator<Item = Vec<(NodeId, bool)>> + use<'a> {
+    pub fn preference_list(
+        self,
+        key: KeyId,
+    ) -> impl Iterator<Item = Vec<(NodeId, bool)>> + use<'a> {
         (0..self.ring_count()).map(move |ring| self.walk(ring, key).collect())
     }
 
     /// The nodes of one ring from the position of `key` on, with `true` for those that hold it.
-    fn walk(self, ring: usize, key: KeyId) -> impl Iterator<Item = (NodeId, bool)> + Clone + use<'a> {
-        let members = if self.per_zone.is_empty() { None } else { Some(&self.topology.members[ring]) };
-        let length = members.map_or(self.nodes, |members| u16::try_from(members.len()).unwrap_or(u16::MAX));
+    fn walk(
+        self,
+        ring: usize,
+        key: KeyId,
+    ) -> impl Iterator<Item = (NodeId, bool)> + Clone + use<'a> {
+        let members = if self.per_zone.is_empty() {
+            None
+        } else {
+            Some(&self.topology.members[ring])
+        };
+        let length = members.map_or(self.nodes, |members| {
+            u16::try_from(members.len()).unwrap_or(u16::MAX)
+        });
         let copies = self.per_zone.get(ring).copied().unwrap_or(self.copies);
         let first = ring_start(key, copies, length);
         (0..length).map(move |step| {
             let position = first + step;
-            let position = if position < length { position } else { position - length };
-            (members.map_or(NodeId(position), |members| members[usize::from(position)]), step < copies)
+            let position = if position < length {
+                position
+            } else {
+                position - length
+            };
+            (
+                members.map_or(NodeId(position), |members| members[usize::from(position)]),
+                step < copies,
+            )
         })
     }
 }
@@ -183,7 +234,12 @@ mod tests {
         let placement = Placement::new(&topology, &settings);
         for key in (0..50).map(KeyId) {
             let owners: Vec<NodeId> = owners(placement, key).collect();
-            let count = |zone| owners.iter().filter(|n| topology.zone_of(**n) == Some(ZoneId(zone))).count();
+            let count = |zone| {
+                owners
+                    .iter()
+                    .filter(|n| topology.zone_of(**n) == Some(ZoneId(zone)))
+                    .count()
+            };
             assert_eq!((count(0), count(1), owners.len()), (2, 3, 5));
             for node in (0..7).map(NodeId) {
                 assert_eq!(placement.is_owner(node, key), owners.contains(&node));
@@ -201,7 +257,10 @@ mod tests {
             };
             for copies in 1..5 {
                 let more = holding(copies + 1);
-                assert!(holding(copies).iter().all(|node| more.contains(node)), "{key} at N = {copies}");
+                assert!(
+                    holding(copies).iter().all(|node| more.contains(node)),
+                    "{key} at N = {copies}"
+                );
             }
         }
     }

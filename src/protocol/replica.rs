@@ -6,16 +6,16 @@ use crate::{
     action::ClusterSettings,
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, WriteId},
     data::{
-        CausalOrder, ClockKind, ConflictResolution, KeyState, RevisionPath, Timestamp, TimestampGenerator,
-        Value, Version, VersionVector,
+        CausalOrder, ClockKind, ConflictResolution, KeyState, RevisionPath, Timestamp,
+        TimestampGenerator, Value, Version, VersionVector,
     },
 };
 
 use super::{
-    AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput, RoleLabel, Store,
-    Timer, chain::ChainMaster, detector::FailureDetector, leaderless::LeaderlessReplica,
-    primary::ReplicaSetMember, protocol_state::ProtocolState, replica_protocol::ReplicaContext,
-    sql::SqlServer,
+    AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput,
+    RoleLabel, Store, Timer, chain::ChainMaster, detector::FailureDetector,
+    leaderless::LeaderlessReplica, primary::ReplicaSetMember, protocol_state::ProtocolState,
+    replica_protocol::ReplicaContext, sql::SqlServer,
 };
 
 #[derive(Debug, Clone)]
@@ -88,29 +88,58 @@ impl Replica {
     }
 
     /// Stores an initial value, before the run begins.
-    pub fn set_initial_value(&mut self, key: KeyId, held: &KeyState, conflicts: ConflictResolution) {
+    pub fn set_initial_value(
+        &mut self,
+        key: KeyId,
+        held: &KeyState,
+        conflicts: ConflictResolution,
+    ) {
         self.store.merge(key, held, conflicts);
         self.store.skip_dots(key, held.history().get(self.id));
     }
 
     /// Reacts to an event, and appends its actions to `out`.
     #[inline]
-    pub fn handle(&mut self, event: ReplicaEvent, inputs: &mut ReplicaInputs, out: &mut Vec<ReplicaOutput>) {
-        let Self { id, store, clock, detector, protocol } = self;
+    pub fn handle(
+        &mut self,
+        event: ReplicaEvent,
+        inputs: &mut ReplicaInputs,
+        out: &mut Vec<ReplicaOutput>,
+    ) {
+        let Self {
+            id,
+            store,
+            clock,
+            detector,
+            protocol,
+        } = self;
         let (protocol, clocks) = (protocol.as_protocol_mut(), inputs.settings.clocks);
-        if let ReplicaEvent::Request { stamp: Some(stamp), .. }
-        | ReplicaEvent::Message { stamp: Some(stamp), .. } = event
+        if let ReplicaEvent::Request {
+            stamp: Some(stamp), ..
+        }
+        | ReplicaEvent::Message {
+            stamp: Some(stamp), ..
+        } = event
         {
             clock.on_receive(clocks, stamp, inputs.clock);
         }
-        let ctx = &mut ReplicaContext { me: *id, store, clock, inputs, out };
+        let ctx = &mut ReplicaContext {
+            me: *id,
+            store,
+            clock,
+            inputs,
+            out,
+        };
         match event {
             ReplicaEvent::Start => {
                 detector.start(ctx);
                 protocol.start(ctx);
             }
             ReplicaEvent::Request { request, .. } => protocol.on_request(request, ctx),
-            ReplicaEvent::Message { body: ProtocolMessage::Heartbeat(heartbeat), .. } => {
+            ReplicaEvent::Message {
+                body: ProtocolMessage::Heartbeat(heartbeat),
+                ..
+            } => {
                 detector.on_heartbeat(&heartbeat.counters, ctx);
             }
             ReplicaEvent::Message { from, body, .. } => protocol.on_message(from, body, ctx),
@@ -150,17 +179,29 @@ impl Replica {
     #[inline]
     pub fn leaderless(&self) -> &LeaderlessReplica {
         static IDLE: LazyLock<LeaderlessReplica> = LazyLock::new(LeaderlessReplica::default);
-        if let ProtocolState::Leaderless(replica) = &self.protocol { replica } else { &IDLE }
+        if let ProtocolState::Leaderless(replica) = &self.protocol {
+            replica
+        } else {
+            &IDLE
+        }
     }
 
     /// The state in a replica set; `None` under another protocol.
     pub fn member(&self) -> Option<&ReplicaSetMember> {
-        if let ProtocolState::Primary(member) = &self.protocol { Some(member) } else { None }
+        if let ProtocolState::Primary(member) = &self.protocol {
+            Some(member)
+        } else {
+            None
+        }
     }
 
     /// The state of a SQL server; `None` under another protocol.
     pub(crate) fn sql(&self) -> Option<&SqlServer> {
-        if let ProtocolState::Sql(server) = &self.protocol { Some(server) } else { None }
+        if let ProtocolState::Sql(server) = &self.protocol {
+            Some(server)
+        } else {
+            None
+        }
     }
 
     /// See [`Store::overwrite`].
@@ -180,14 +221,27 @@ impl Replica {
     ) -> Version {
         let stamp = self.clock.stamp_write(ClockKind::Physical, clock);
         let dot = self.store.next_dot((self.id, nodes), key);
-        let context = self.held(key).context_for_write(dot, Some(seen), ConflictResolution::LastWriteWins);
-        Version { id, key, value, stamp, dot, context, revisions: RevisionPath::NONE, dependencies: None }
+        let context =
+            self.held(key)
+                .context_for_write(dot, Some(seen), ConflictResolution::LastWriteWins);
+        Version {
+            id,
+            key,
+            value,
+            stamp,
+            dot,
+            context,
+            revisions: RevisionPath::NONE,
+            dependencies: None,
+        }
     }
 
     /// The two parts that a round of anti-entropy needs; `None` under another protocol.
     #[inline]
     pub(crate) fn leaderless_parts(&mut self) -> Option<(&mut LeaderlessReplica, &mut Store)> {
-        let ProtocolState::Leaderless(replica) = &mut self.protocol else { return None };
+        let ProtocolState::Leaderless(replica) = &mut self.protocol else {
+            return None;
+        };
         Some((replica, &mut self.store))
     }
 
@@ -206,7 +260,13 @@ impl Replica {
     }
 
     /// `None` where all replicas are equals.
-    pub fn role_label(&self, settings: &ClusterSettings, master: &ChainMaster) -> Option<RoleLabel> {
-        self.protocol.as_protocol().role_label(self.id, settings, master)
+    pub fn role_label(
+        &self,
+        settings: &ClusterSettings,
+        master: &ChainMaster,
+    ) -> Option<RoleLabel> {
+        self.protocol
+            .as_protocol()
+            .role_label(self.id, settings, master)
     }
 }

@@ -9,8 +9,8 @@ use crate::{
 };
 
 use super::{
-    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ProtocolMessage, ReplicaInputs,
-    ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
+    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ProtocolMessage,
+    ReplicaInputs, ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
 };
 
 /// What a replica has at hand while it acts.
@@ -25,7 +25,10 @@ pub(super) struct ReplicaContext<'d, 'a> {
 
 impl ReplicaContext<'_, '_> {
     pub(super) fn send(&mut self, to: NodeId, body: impl Into<ProtocolMessage>) {
-        self.out.push(ReplicaOutput::Send { to, body: body.into() });
+        self.out.push(ReplicaOutput::Send {
+            to,
+            body: body.into(),
+        });
     }
 
     /// Answers a client that asked this replica.
@@ -36,7 +39,10 @@ impl ReplicaContext<'_, '_> {
     /// Reports the version that this replica has made for a client's write.
     pub(super) fn accept(&mut self, op: OperationId, version: Version) -> Arc<Version> {
         let version = Arc::new(version);
-        self.out.push(ReplicaOutput::Accepted { op, version: Arc::clone(&version) });
+        self.out.push(ReplicaOutput::Accepted {
+            op,
+            version: Arc::clone(&version),
+        });
         version
     }
 
@@ -45,7 +51,12 @@ impl ReplicaContext<'_, '_> {
     }
 
     pub(super) fn record_action(&mut self, op: OperationId, key: KeyId, effort: CoordinatorAction) {
-        self.report(EventKind::CoordinatorActed { op, node: self.me, key, effort });
+        self.report(EventKind::CoordinatorActed {
+            op,
+            node: self.me,
+            key,
+            effort,
+        });
     }
 
     pub(super) fn set_timer(&mut self, timer: Timer, after: SimDuration) {
@@ -59,7 +70,9 @@ impl ReplicaContext<'_, '_> {
 
     /// This replica's draws for the thing with this number.
     pub(super) fn draws(&self, purpose: RandomPurpose, number: u64) -> RandomStream {
-        self.inputs.seed.stream(purpose, [u64::from(self.me.0), number])
+        self.inputs
+            .seed
+            .stream(purpose, [u64::from(self.me.0), number])
     }
 
     /// True if this replica holds `key`.
@@ -77,10 +90,22 @@ impl ReplicaContext<'_, '_> {
     }
 
     /// The next write of `key` here, with an empty context. Without a `stamp` the replica's clock gives one.
-    pub(super) fn new_version(&mut self, key: KeyId, value: Value, stamp: Option<Timestamp>) -> Version {
-        let Self { me, store, clock, inputs, .. } = self;
+    pub(super) fn new_version(
+        &mut self,
+        key: KeyId,
+        value: Value,
+        stamp: Option<Timestamp>,
+    ) -> Version {
+        let Self {
+            me,
+            store,
+            clock,
+            inputs,
+            ..
+        } = self;
         let dot = store.next_dot((*me, inputs.placement.nodes), key);
-        let stamp = stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
+        let stamp =
+            stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
         let id = *inputs.next_write;
         inputs.next_write.0 += 1;
         Version::new(id, key, value, stamp, dot)
@@ -102,18 +127,29 @@ impl RoleLabel {
     #[must_use]
     pub(crate) fn while_down(self) -> Self {
         if self.is_leader {
-            Self { name: format!("was {}", self.name).into(), short: None, is_leader: false }
+            Self {
+                name: format!("was {}", self.name).into(),
+                short: None,
+                is_leader: false,
+            }
         } else {
             self
         }
     }
 
     pub(super) fn new(name: &'static str, short: &'static str) -> Self {
-        Self { name: name.into(), short: Some(short.into()), is_leader: false }
+        Self {
+            name: name.into(),
+            short: Some(short.into()),
+            is_leader: false,
+        }
     }
 
     pub(super) fn leader(name: &'static str, short: &'static str) -> Self {
-        Self { is_leader: true, ..Self::new(name, short) }
+        Self {
+            is_leader: true,
+            ..Self::new(name, short)
+        }
     }
 }
 
@@ -163,7 +199,12 @@ pub(super) trait ReplicaProtocol {
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16;
 
     /// `None` where all replicas are equals.
-    fn role_label(&self, me: NodeId, settings: &ClusterSettings, master: &ChainMaster) -> Option<RoleLabel>;
+    fn role_label(
+        &self,
+        me: NodeId,
+        settings: &ClusterSettings,
+        master: &ChainMaster,
+    ) -> Option<RoleLabel>;
 
     /// The cost of a clone, in entries that it copies.
     fn weight(&self) -> usize;

@@ -41,11 +41,19 @@ static NOTHING: KeyState = KeyState::Empty;
 
 impl Store {
     pub(super) fn new(me: NodeId, keys: usize) -> Self {
-        Self { me, slots: vec![KeySlot::default(); keys], digest: 0, disks_lost: 0, shared: None }
+        Self {
+            me,
+            slots: vec![KeySlot::default(); keys],
+            digest: 0,
+            disks_lost: 0,
+            shared: None,
+        }
     }
 
     pub(super) fn held(&self, key: KeyId) -> &KeyState {
-        self.slots.get(key.index()).map_or(&NOTHING, |slot| &slot.held)
+        self.slots
+            .get(key.index())
+            .map_or(&NOTHING, |slot| &slot.held)
     }
 
     pub(super) fn digest(&self) -> u64 {
@@ -64,7 +72,12 @@ impl Store {
         self.slots.resize_with(last.index() + 1, KeySlot::default);
     }
 
-    pub(super) fn merge(&mut self, key: KeyId, held: &KeyState, rule: ConflictResolution) -> MergeOutcome {
+    pub(super) fn merge(
+        &mut self,
+        key: KeyId,
+        held: &KeyState,
+        rule: ConflictResolution,
+    ) -> MergeOutcome {
         let slot = self.slot(key);
         let before = slot.held.digest();
         let merge = slot.held.merge(held, rule);
@@ -107,7 +120,11 @@ impl Store {
 
     /// All versions, sorted by key.
     pub(super) fn versions(&self) -> Arc<[Arc<Version>]> {
-        self.slots.iter().flat_map(|slot| slot.held.versions()).cloned().collect()
+        self.slots
+            .iter()
+            .flat_map(|slot| slot.held.versions())
+            .cloned()
+            .collect()
     }
 
     pub(super) fn key_digest(key: KeyId, content: u64) -> u64 {
@@ -124,7 +141,10 @@ impl Store {
         let node = actor(node, nodes, self.disks_lost);
         let slot = self.slot(key);
         slot.counter += 1;
-        Dot { node, counter: slot.counter }
+        Dot {
+            node,
+            counter: slot.counter,
+        }
     }
 
     /// The first `count` dots of `key` at this replica are taken.
@@ -191,12 +211,22 @@ impl Store {
 
     /// True if these are all its keys that are not empty, each with the same single version.
     pub(crate) fn holds_exactly(&self, contents: &[(KeyId, KeyState)]) -> bool {
-        contents.iter().all(|(key, held)| self.held(*key).is_same_write(held))
-            && contents.len() == self.slots.iter().filter(|slot| !slot.held.is_empty()).count()
+        contents
+            .iter()
+            .all(|(key, held)| self.held(*key).is_same_write(held))
+            && contents.len()
+                == self
+                    .slots
+                    .iter()
+                    .filter(|slot| !slot.held.is_empty())
+                    .count()
     }
 
     /// The state of every key.
     pub(super) fn contents(&self) -> impl Iterator<Item = (KeyId, &KeyState)> {
-        self.slots.iter().enumerate().map(|(index, slot)| (KeyId::at(index), &slot.held))
+        self.slots
+            .iter()
+            .enumerate()
+            .map(|(index, slot)| (KeyId::at(index), &slot.held))
     }
 }

@@ -46,25 +46,39 @@ pub const LESSON_PREFIX: &str = "lesson-";
 
 /// The presets of the lessons of the course, in order.
 pub fn lesson_names() -> impl Iterator<Item = String> {
-    PRESETS.iter().map(|(name, _)| (*name).to_owned()).filter(|name| name.starts_with(LESSON_PREFIX))
+    PRESETS
+        .iter()
+        .map(|(name, _)| (*name).to_owned())
+        .filter(|name| name.starts_with(LESSON_PREFIX))
 }
 
 /// The text of a built-in preset.
 pub fn builtin_text(name: &str) -> Option<&'static str> {
-    PRESETS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
+    PRESETS
+        .iter()
+        .find(|(known, _)| *known == name)
+        .map(|(_, text)| *text)
 }
 
 /// All settings of a built-in preset and their values, without sentences and comments.
 pub fn builtin_keywords(name: &str) -> BTreeSet<String> {
-    let Some(locations) = builtin_text(name).and_then(|text| DocumentTree::new(name, text.as_bytes()).ok())
+    let Some(locations) =
+        builtin_text(name).and_then(|text| DocumentTree::new(name, text.as_bytes()).ok())
     else {
         return BTreeSet::new();
     };
     let words = |path: DocumentPath| {
-        let value = locations.scalar_text(&path).filter(|value| !value.contains(char::is_whitespace));
+        let value = locations
+            .scalar_text(&path)
+            .filter(|value| !value.contains(char::is_whitespace));
         [path.keys().last().map(str::to_owned), value]
     };
-    locations.paths().into_iter().flat_map(words).flatten().collect()
+    locations
+        .paths()
+        .into_iter()
+        .flat_map(words)
+        .flatten()
+        .collect()
 }
 
 impl Scenario {
@@ -78,24 +92,34 @@ impl Scenario {
             return Self::from_text(argument, text.as_bytes());
         }
         // A text file may list lessons.
-        let is_file =
-            path.extension().is_some_and(|ending| ["yaml", "yml", "txt"].iter().any(|it| ending == *it));
+        let is_file = path
+            .extension()
+            .is_some_and(|ending| ["yaml", "yml", "txt"].iter().any(|it| ending == *it));
         if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
             return Self::from_path(path);
         }
         let problem = DocumentError::general(format!("no preset is called {}", quoted(argument)));
         let names = PRESETS.iter().map(|(name, _)| *name);
-        Err(DocumentErrors::unreadable(argument, problem.did_you_mean(argument, names)))
+        Err(DocumentErrors::unreadable(
+            argument,
+            problem.did_you_mean(argument, names),
+        ))
     }
 }
 
 /// The name in `presets/NAME.yaml`, so that paths of the documentation work without the sources.
 fn builtin_name(argument: &str) -> Option<&str> {
-    argument.trim_start_matches("./").strip_prefix("presets/")?.strip_suffix(".yaml")
+    argument
+        .trim_start_matches("./")
+        .strip_prefix("presets/")?
+        .strip_suffix(".yaml")
 }
 
 fn title(text: &str) -> String {
-    let title = text.lines().find_map(|line| line.strip_prefix("title:")).unwrap_or_default();
+    let title = text
+        .lines()
+        .find_map(|line| line.strip_prefix("title:"))
+        .unwrap_or_default();
     title.trim().trim_matches(['"', '\'']).to_owned()
 }
 
@@ -120,7 +144,14 @@ mod tests {
         let folder = FilePath::new(env!("CARGO_MANIFEST_DIR")).join("../presets");
         let mut files: Vec<String> = std::fs::read_dir(folder)
             .unwrap()
-            .map(|entry| entry.unwrap().file_name().into_string().unwrap().replace(".yaml", ""))
+            .map(|entry| {
+                entry
+                    .unwrap()
+                    .file_name()
+                    .into_string()
+                    .unwrap()
+                    .replace(".yaml", "")
+            })
             .filter(|name| name != "levels")
             .collect();
         files.sort();
@@ -131,13 +162,27 @@ mod tests {
 
     #[test]
     fn a_misspelt_name_finds_the_nearest() {
-        let told = |argument: &str| Scenario::find(argument).unwrap_err().render(RenderStyle::Plain);
+        let told = |argument: &str| {
+            Scenario::find(argument)
+                .unwrap_err()
+                .render(RenderStyle::Plain)
+        };
         assert_eq!(
             told("split_brian"),
             "error: no preset is called `split_brian`\n |\n = help: did you mean `split-brain`?\n"
         );
-        assert!(told("xyzzy").starts_with("error: no preset is called `xyzzy`"), "{}", told("xyzzy"));
-        assert!(told("nowhere/split-brain.yaml").contains("there is no file `nowhere/split-brain.yaml`"));
-        assert!(told("../presets/split-brian.yaml").contains("did you mean `../presets/split-brain.yaml`?"));
+        assert!(
+            told("xyzzy").starts_with("error: no preset is called `xyzzy`"),
+            "{}",
+            told("xyzzy")
+        );
+        assert!(
+            told("nowhere/split-brain.yaml")
+                .contains("there is no file `nowhere/split-brain.yaml`")
+        );
+        assert!(
+            told("../presets/split-brian.yaml")
+                .contains("did you mean `../presets/split-brain.yaml`?")
+        );
     }
 }

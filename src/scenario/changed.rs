@@ -16,8 +16,8 @@ use std::sync::Arc;
 use serde_yaml::{Mapping, Value};
 
 use super::{
-    Scenario, locate::DocumentTree, model::DEFAULT_CLIENT, problem::quoted, protocol, rules::OPERATIONS,
-    systems::find_profile,
+    Scenario, locate::DocumentTree, model::DEFAULT_CLIENT, problem::quoted, protocol,
+    rules::OPERATIONS, systems::find_profile,
 };
 
 impl Scenario {
@@ -26,15 +26,17 @@ impl Scenario {
     /// # Errors
     /// A sentence for the user: the change is no `PATH=VALUE`, the path leads nowhere, or the new preset is invalid.
     pub fn with_changes(&self, changes: &[String]) -> Result<Self, String> {
-        let document =
-            DocumentTree::new("the preset", self.text.as_bytes()).map_err(|problems| problems.to_string())?;
+        let document = DocumentTree::new("the preset", self.text.as_bytes())
+            .map_err(|problems| problems.to_string())?;
         let mut preset: Value = document.read().map_err(|error| error.to_string())?;
         for change in changes {
-            apply_change(&mut preset, change).map_err(|why| format!("{}: {why}", quoted(change)))?;
+            apply_change(&mut preset, change)
+                .map_err(|why| format!("{}: {why}", quoted(change)))?;
         }
         let text = serde_yaml::to_string(&preset).map_err(|error| error.to_string())?;
         let name = format!("the preset with {}", changes.join(" "));
-        let mut result = Self::from_text(&name, text.as_bytes()).map_err(|problems| problems.to_string())?;
+        let mut result =
+            Self::from_text(&name, text.as_bytes()).map_err(|problems| problems.to_string())?;
         for (step, before) in result.script.iter_mut().zip(&self.script) {
             (step.line, step.text) = (before.line, before.text.clone());
         }
@@ -58,7 +60,9 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
         ("levels", _) => set_all_levels(preset, &value)?,
         ("clocks", _) if value == "right" => correct_clocks(preset),
         ("clocks", _) => {
-            return Err("clocks can only be made right; what stamps writes is cluster.clocks".into());
+            return Err(
+                "clocks can only be made right; what stamps writes is cluster.clocks".into(),
+            );
         }
         ("system", _) => {
             remove_foreign_settings(preset, &value);
@@ -66,9 +70,13 @@ fn apply_change(preset: &mut Value, change: &str) -> Result<(), String> {
         }
         (_, Some(("set", key))) => change_steps(preset, |step| override_setting(step, key, &value)),
         (_, Some(("if_version", client))) => {
-            let first = preset["clients"][0].as_str().or(preset["clients"][0]["name"].as_str());
+            let first = preset["clients"][0]
+                .as_str()
+                .or(preset["clients"][0]["name"].as_str());
             let is_default = first.unwrap_or(client) == client;
-            change_steps(preset, |step| make_conditional(step, (client, is_default), &value));
+            change_steps(preset, |step| {
+                make_conditional(step, (client, is_default), &value)
+            });
         }
         (_, Some(("promote_instead_of", replica))) => {
             change_steps(preset, |step| promote_instead(step, replica, &value));
@@ -85,17 +93,28 @@ fn named(name: &str) -> Value {
 }
 
 /// The settings that PostgreSQL and MariaDB share, and no other protocol has.
-const SQL_SETTINGS: [&str; 4] = ["apply", "apply_at", "primary_after_write", "wait_for_own_write"];
+const SQL_SETTINGS: [&str; 4] = [
+    "apply",
+    "apply_at",
+    "primary_after_write",
+    "wait_for_own_write",
+];
 
 /// Removes the settings that the protocol of `system` does not have.
 fn remove_foreign_settings(preset: &mut Value, system: &Value) -> Option<()> {
     let protocol = find_profile(system.as_str()?)?.protocol()?;
     let cluster = preset.get_mut("cluster")?.as_mapping_mut()?;
-    if cluster.get("replication").is_some_and(|replication| replication.get(protocol).is_none()) {
+    if cluster
+        .get("replication")
+        .is_some_and(|replication| replication.get(protocol).is_none())
+    {
         let old = cluster.shift_remove("replication")?;
-        let old = old.as_mapping().and_then(|sections| sections.values().next());
-        let kept =
-            SQL_SETTINGS.into_iter().filter_map(|key| Some((Value::from(key), old?.get(key)?.clone())));
+        let old = old
+            .as_mapping()
+            .and_then(|sections| sections.values().next());
+        let kept = SQL_SETTINGS
+            .into_iter()
+            .filter_map(|key| Some((Value::from(key), old?.get(key)?.clone())));
         if matches!(protocol, "postgres" | "mariadb") {
             let section = (Value::from(protocol), Value::Mapping(kept.collect()));
             cluster.insert("replication".into(), Mapping::from_iter([section]).into());
@@ -121,10 +140,16 @@ fn override_setting(step: &mut Value, key: &str, value: &Value) -> Option<()> {
 }
 
 /// `is_default`: the client performs the writes that name none.
-fn make_conditional(step: &mut Value, (client, is_default): (&str, bool), value: &Value) -> Option<()> {
+fn make_conditional(
+    step: &mut Value,
+    (client, is_default): (&str, bool),
+    value: &Value,
+) -> Option<()> {
     let write = step.get_mut("write")?.as_mapping_mut()?;
     let is_own = write.get("by").map_or(is_default, |by| by == client);
-    let has_context = write.get("context").is_some_and(|context| context != "last");
+    let has_context = write
+        .get("context")
+        .is_some_and(|context| context != "last");
     (is_own && !has_context && !write.contains_key("if_absent")).then(|| {
         write.shift_remove("context");
         write.insert("if_version".into(), value.clone());
@@ -133,13 +158,20 @@ fn make_conditional(step: &mut Value, (client, is_default): (&str, bool), value:
 
 fn promote_instead(step: &mut Value, replica: &str, other: &Value) -> Option<()> {
     let step = step.as_mapping_mut()?;
-    if step.get("restart").is_some_and(|restarted| restarted == replica) {
+    if step
+        .get("restart")
+        .is_some_and(|restarted| restarted == replica)
+    {
         step.shift_remove("restart");
         step.insert("promote".into(), other.clone());
         return Some(());
     }
     let promote = step.get_mut("promote")?;
-    let promoted = if promote.is_mapping() { promote.get_mut("replica")? } else { promote };
+    let promoted = if promote.is_mapping() {
+        promote.get_mut("replica")?
+    } else {
+        promote
+    };
     (*promoted == replica).then(|| promoted.clone_from(other))
 }
 
@@ -150,7 +182,11 @@ fn remove_entry(preset: &mut Value, path: &str) -> Result<(), String> {
         Some((parent, key)) => (entry_mut(preset, parent)?, key),
         None => (preset, path),
     };
-    drop(parent.as_mapping_mut().and_then(|parent| parent.shift_remove(key)));
+    drop(
+        parent
+            .as_mapping_mut()
+            .and_then(|parent| parent.shift_remove(key)),
+    );
     Ok(())
 }
 
@@ -164,11 +200,17 @@ fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, Str
         current = match current {
             Value::Mapping(map) => map.entry(Value::from(part)).or_insert(Value::Null),
             Value::Sequence(items) => {
-                let index = part.parse().ok().or_else(|| items.iter().position(|item| is_named(item, part)));
+                let index = part
+                    .parse()
+                    .ok()
+                    .or_else(|| items.iter().position(|item| is_named(item, part)));
                 let count = items.len();
                 let Some(item) = index.and_then(|index: usize| items.get_mut(index)) else {
                     let wanted = "a name in it is wanted, or a number from 0";
-                    return Err(format!("{prefix} is a list of {count}: {wanted}, not {}", quoted(part)));
+                    return Err(format!(
+                        "{prefix} is a list of {count}: {wanted}, not {}",
+                        quoted(part)
+                    ));
                 };
                 // A replica may be given by its name alone.
                 if item.as_str() == Some(part) {
@@ -176,9 +218,18 @@ fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, Str
                 }
                 item
             }
-            _ => return Err(format!("{prefix} is a single value, and has no {}", quoted(part))),
+            _ => {
+                return Err(format!(
+                    "{prefix} is a single value, and has no {}",
+                    quoted(part)
+                ));
+            }
         };
-        prefix = if prefix.is_empty() { part.to_owned() } else { format!("{prefix}.{part}") };
+        prefix = if prefix.is_empty() {
+            part.to_owned()
+        } else {
+            format!("{prefix}.{part}")
+        };
     }
     Ok(current)
 }
@@ -193,7 +244,11 @@ fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), String> {
         *entry_mut(preset, &format!("cluster.replication.{path}"))? = level.clone();
     }
     for client in items(preset, "clients") {
-        drop(client.as_mapping_mut().and_then(|client| client.shift_remove("level")));
+        drop(
+            client
+                .as_mapping_mut()
+                .and_then(|client| client.shift_remove("level")),
+        );
     }
     for step in items(preset, "script") {
         for operation in OPERATIONS {
@@ -208,8 +263,16 @@ fn set_all_levels(preset: &mut Value, level: &Value) -> Result<(), String> {
 
 /// Removes the skew of every clock, and of every `skew` step.
 fn correct_clocks(preset: &mut Value) {
-    for replica in preset.get_mut("cluster").into_iter().flat_map(|cluster| items(cluster, "replicas")) {
-        drop(replica.as_mapping_mut().and_then(|replica| replica.shift_remove("clock")));
+    for replica in preset
+        .get_mut("cluster")
+        .into_iter()
+        .flat_map(|cluster| items(cluster, "replicas"))
+    {
+        drop(
+            replica
+                .as_mapping_mut()
+                .and_then(|replica| replica.shift_remove("clock")),
+        );
     }
     for step in items(preset, "script") {
         if let Some(by) = step.get_mut("skew").and_then(|skew| skew.get_mut("by")) {
@@ -219,7 +282,11 @@ fn correct_clocks(preset: &mut Value) {
 }
 
 fn items<'a>(preset: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut Value> {
-    preset.get_mut(list).and_then(Value::as_sequence_mut).into_iter().flatten()
+    preset
+        .get_mut(list)
+        .and_then(Value::as_sequence_mut)
+        .into_iter()
+        .flatten()
 }
 
 #[cfg(test)]
@@ -242,12 +309,18 @@ script:
   - write: {by: p, key: x, value: 1, level: one}
 ";
         let scenario = Scenario::from_text("test.yaml", text.as_bytes()).expect("a preset");
-        scenario.with_changes(&changes.iter().map(|change| (*change).to_owned()).collect::<Vec<_>>())
+        scenario.with_changes(
+            &changes
+                .iter()
+                .map(|change| (*change).to_owned())
+                .collect::<Vec<_>>(),
+        )
     }
 
     #[test]
     fn a_path_leads_through_maps_and_lists_and_makes_what_is_missing() {
-        let scenario = with(&["cluster.clocks=hlc", "cluster.replicas.a.clock.skew=-2s"]).expect("a preset");
+        let scenario =
+            with(&["cluster.clocks=hlc", "cluster.replicas.a.clock.skew=-2s"]).expect("a preset");
         assert_eq!(scenario.settings.clocks, ClockKind::Hlc);
         assert_eq!(
             scenario.replicas.iter().map(|r| r.skew).collect::<Vec<_>>(),
@@ -264,16 +337,25 @@ script:
             (ConsistencyLevel::All, ConsistencyLevel::All)
         );
         assert!(scenario.clients[0].write_level.is_none() && scenario.replicas[1].skew == 0);
-        let StepAction::Do(Command::Submit(ask)) = &scenario.script[1].action else { panic!("a write") };
+        let StepAction::Do(Command::Submit(ask)) = &scenario.script[1].action else {
+            panic!("a write")
+        };
         assert_eq!(ask.level, None);
-        assert!(matches!(scenario.script[0].action, StepAction::Do(Command::Skew { offset: 0, .. })));
+        assert!(matches!(
+            scenario.script[0].action,
+            StepAction::Do(Command::Skew { offset: 0, .. })
+        ));
     }
 
     #[test]
     fn what_leads_nowhere_says_where_and_what_to_try() {
         let told = |change: &str| with(&[change]).expect_err(change);
         assert!(told("levels").contains("PATH=VALUE"), "{}", told("levels"));
-        assert!(told("title.x=1").contains("title is a single value"), "{}", told("title.x=1"));
+        assert!(
+            told("title.x=1").contains("title is a single value"),
+            "{}",
+            told("title.x=1")
+        );
         assert!(
             told("cluster.replicas.q.clock=~").contains("a name in it"),
             "{}",
@@ -287,8 +369,11 @@ script:
     fn nothing_changed_is_the_same_preset() {
         for (name, _) in builtin_presets() {
             let scenario = Scenario::find(name).expect("built in");
-            let same = scenario.with_changes(&[]).unwrap_or_else(|why| panic!("{name}: {why}"));
-            let told = |scenario: &Scenario| format!("{:?}{:?}", scenario.settings, scenario.script);
+            let same = scenario
+                .with_changes(&[])
+                .unwrap_or_else(|why| panic!("{name}: {why}"));
+            let told =
+                |scenario: &Scenario| format!("{:?}{:?}", scenario.settings, scenario.script);
             assert_eq!(told(&same), told(&scenario), "{name}");
         }
     }

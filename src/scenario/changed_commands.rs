@@ -3,8 +3,8 @@
 
 use super::{PresetChange, Scenario};
 use crate::action::{
-    CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod, SettingChange,
-    WritePrecondition,
+    CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
+    SettingChange, WritePrecondition,
 };
 
 impl PresetChange {
@@ -12,20 +12,36 @@ impl PresetChange {
     pub fn applied_to(&self, command: &Command, scenario: &Scenario) -> Option<Command> {
         let sets_levels = self.value_of("levels").is_some();
         let promotion = |instead_of: usize, method| {
-            let path = format!("promote_instead_of.{}", scenario.replicas.get(instead_of)?.name);
-            Some(Command::Promote(scenario.node_named(self.value_of(&path)?)?, method))
+            let path = format!(
+                "promote_instead_of.{}",
+                scenario.replicas.get(instead_of)?.name
+            );
+            Some(Command::Promote(
+                scenario.node_named(self.value_of(&path)?)?,
+                method,
+            ))
         };
         let replacement = match command {
-            Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_)) if sets_levels => {
+            Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_))
+                if sets_levels =>
+            {
                 return None;
             }
-            Command::Set(setting) if self.value_of(&format!("set.{}", step_key(setting))).is_some() => {
+            Command::Set(setting)
+                if self
+                    .value_of(&format!("set.{}", step_key(setting)))
+                    .is_some() =>
+            {
                 return None;
             }
             Command::Skew { .. } if self.value_of("clocks").is_some() => return None,
-            Command::Submit(operation) => Some(Command::Submit(self.changed_operation(operation, scenario))),
+            Command::Submit(operation) => {
+                Some(Command::Submit(self.changed_operation(operation, scenario)))
+            }
             Command::Promote(node, method) => promotion(node.index(), *method),
-            Command::Fault(NodeFault::Restart, node) => promotion(node.index(), PromotionMethod::Hand),
+            Command::Fault(NodeFault::Restart, node) => {
+                promotion(node.index(), PromotionMethod::Hand)
+            }
             _ => None,
         };
         Some(replacement.unwrap_or_else(|| command.clone()))
@@ -35,7 +51,9 @@ impl PresetChange {
     #[must_use]
     pub fn overriding<'a>(mut self, commands: impl Iterator<Item = &'a Command>) -> Self {
         for command in commands {
-            let Command::Set(setting) = command else { continue };
+            let Command::Set(setting) = command else {
+                continue;
+            };
             let key = step_key(setting);
             let value = self.set.iter().find_map(|set| step_value(set, key));
             let set = value.map(|value| format!("set.{key}={value}"));
@@ -45,19 +63,30 @@ impl PresetChange {
     }
 
     fn value_of(&self, path: &str) -> Option<&str> {
-        self.set.iter().find_map(|set| set.strip_prefix(path)?.strip_prefix('='))
+        self.set
+            .iter()
+            .find_map(|set| set.strip_prefix(path)?.strip_prefix('='))
     }
 
-    fn changed_operation(&self, operation: &ClientOperation, scenario: &Scenario) -> ClientOperation {
+    fn changed_operation(
+        &self,
+        operation: &ClientOperation,
+        scenario: &Scenario,
+    ) -> ClientOperation {
         let mut operation = operation.clone();
         if self.value_of("levels").is_some() {
             operation.level = None;
         }
-        if let KeyOperation::Write { value, context: context @ CausalContext::Last, .. } =
-            &mut operation.action
+        if let KeyOperation::Write {
+            value,
+            context: context @ CausalContext::Last,
+            ..
+        } = &mut operation.action
             && !value.is_tombstone()
             && let Some(client) = scenario.client(operation.client)
-            && self.value_of(&format!("if_version.{}", client.name)).is_some()
+            && self
+                .value_of(&format!("if_version.{}", client.name))
+                .is_some()
         {
             *context = CausalContext::Conditional(WritePrecondition::LastRead);
         }

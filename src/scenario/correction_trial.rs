@@ -20,13 +20,22 @@ pub(super) fn try_corrections(
 ) -> DocumentErrors {
     let trial_bytes = errors.source().text.len().max(MIN_TRIAL_BYTES);
     let mut trials = MAX_TRIED_BYTES / trial_bytes;
-    if trials == 0 || errors.list().iter().all(|problem| problem.corrections.is_none()) {
+    if trials == 0
+        || errors
+            .list()
+            .iter()
+            .all(|problem| problem.corrections.is_none())
+    {
         return errors;
     }
-    let Ok(document) = serde_yaml::from_str::<Value>(&errors.source().text) else { return errors };
+    let Ok(document) = serde_yaml::from_str::<Value>(&errors.source().text) else {
+        return errors;
+    };
     let before = errors.list().to_vec();
     for problem in &mut errors.list {
-        let Some(corrections) = problem.corrections.take() else { continue };
+        let Some(corrections) = problem.corrections.take() else {
+            continue;
+        };
         problem.help = corrections.help(|correction| {
             trials = trials.checked_sub(1)?;
             new_problem(&document, (&problem.path, correction), &before, &check)
@@ -46,17 +55,25 @@ fn new_problem(
     let mut known = before.to_vec();
     let value = match &correction.value {
         CorrectedValue::Moved => {
-            let (PathSegment::Key(key), map) = wrong.0.split_last()? else { return None };
-            let value = place(&mut document, map)?.0.as_mapping_mut()?.shift_remove(key)?;
+            let (PathSegment::Key(key), map) = wrong.0.split_last()? else {
+                return None;
+            };
+            let value = place(&mut document, map)?
+                .0
+                .as_mapping_mut()?
+                .shift_remove(key)?;
             // An unknown setting hides other problems of its map.
             let hidden = read_text("", to_text(&document).as_bytes()).err();
             known.extend(hidden.iter().flat_map(DocumentErrors::list).cloned());
             value
         }
-        CorrectedValue::Exact(yaml) | CorrectedValue::Example(yaml) => serde_yaml::from_str(yaml).ok()?,
+        CorrectedValue::Exact(yaml) | CorrectedValue::Example(yaml) => {
+            serde_yaml::from_str(yaml).ok()?
+        }
     };
     let is_free = |slot: &Value| correction.value != CorrectedValue::Moved || slot.is_null();
-    let Some((slot, target)) = place(&mut document, &correction.target.0).filter(|(slot, _)| is_free(slot))
+    let Some((slot, target)) =
+        place(&mut document, &correction.target.0).filter(|(slot, _)| is_free(slot))
     else {
         return Some("the file has another value there".to_owned());
     };
@@ -70,9 +87,15 @@ fn new_problem(
     };
     let is_caused = |new: &&DocumentError| {
         is_near(&new.path, &area, &target)
-            && !known.iter().any(|old| old.path == new.path && old.message == new.message)
+            && !known
+                .iter()
+                .any(|old| old.path == new.path && old.message == new.message)
     };
-    after.list().iter().find(is_caused).map(|new| new.message.clone())
+    after
+        .list()
+        .iter()
+        .find(is_caused)
+        .map(|new| new.message.clone())
 }
 
 fn to_text(document: &Value) -> String {
@@ -86,7 +109,10 @@ fn is_near(path: &DocumentPath, area: &DocumentPath, target: &DocumentPath) -> b
 }
 
 /// The value at `path`, and its real path. Creates the maps, lists and items that are missing.
-fn place<'a>(mut value: &'a mut Value, path: &[PathSegment]) -> Option<(&'a mut Value, DocumentPath)> {
+fn place<'a>(
+    mut value: &'a mut Value,
+    path: &[PathSegment],
+) -> Option<(&'a mut Value, DocumentPath)> {
     let mut reached = DocumentPath::root();
     for segment in path {
         (value, reached) = match segment {
@@ -94,7 +120,13 @@ fn place<'a>(mut value: &'a mut Value, path: &[PathSegment]) -> Option<(&'a mut 
                 if value.is_null() {
                     *value = Value::Mapping(Mapping::new());
                 }
-                (value.as_mapping_mut()?.entry(Value::from(&**key)).or_insert(Value::Null), reached.key(key))
+                (
+                    value
+                        .as_mapping_mut()?
+                        .entry(Value::from(&**key))
+                        .or_insert(Value::Null),
+                    reached.key(key),
+                )
             }
             PathSegment::Index(index) => {
                 if value.is_null() {

@@ -24,7 +24,9 @@ use serde::Deserialize;
 
 use crate::scenario::systems::DatabaseSystem;
 pub use client::{ClientConfig, WorkloadConfig, WorkloadEnd, WorkloadKeys};
-pub use cluster::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig};
+pub use cluster::{
+    ClockKindConfig, ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig,
+};
 pub use condition::{
     Bounds, ConditionConfig, ConditionFields, ConvergenceDeadline, ConvergenceState, ExactOrBounds,
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
@@ -40,13 +42,14 @@ pub use precondition::VersionPrecondition;
 pub use quantity::{ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry};
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
-    GossipConfig, HintsConfig, LinkEndpoints, OffKeyword, ReplicaWaitConfig, ReplicationFactorConfig,
-    SettingsStep, SnapshotInterval, VersionVectorConfig, VersionVectorKind,
+    GossipConfig, HintsConfig, LinkEndpoints, OffKeyword, ReplicaWaitConfig,
+    ReplicationFactorConfig, SettingsStep, SnapshotInterval, VersionVectorConfig,
+    VersionVectorKind,
 };
 pub use step::{
-    AdminStep, CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
-    PartitionStep, PromoteStep, PromotionConfig, ReadStep, SetElementStep, SkewStep, StepConfig,
-    WriteContext, WriteStep,
+    AdminStep, CompareStep, CounterStep, DeleteStep, MessageFaultKind, MessageStep,
+    PartitionConfig, PartitionStep, PromoteStep, PromotionConfig, ReadStep, SetElementStep,
+    SkewStep, StepConfig, WriteContext, WriteStep,
 };
 pub use value::{ExpectedValues, InitialValue, Literal, PauseDuration, TypedInitialValue};
 

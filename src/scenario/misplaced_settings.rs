@@ -29,13 +29,23 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["mysql"], &["mariadb"]),
     (&["postgresql", "pg"], &["postgres"]),
     (
-        &["replay", "replay_lag", "apply_lag", "apply_delay", "recovery_min_apply_delay", "master_delay"],
+        &[
+            "replay",
+            "replay_lag",
+            "apply_lag",
+            "apply_delay",
+            "recovery_min_apply_delay",
+            "master_delay",
+        ],
         &["apply"],
     ),
     (&["wait_until", "wait_for"], &["until"]),
     (&["put", "update", "w"], &["write"]),
     (&["get", "r"], &["read"]),
-    (&["disconnect", "split", "separate", "netsplit"], &["partition"]),
+    (
+        &["disconnect", "split", "separate", "netsplit"],
+        &["partition"],
+    ),
     (&["reconnect", "join_again", "connect"], &["heal"]),
     (&["kill", "fail", "shutdown"], &["crash"]),
     (&["start", "boot", "recover"], &["restart"]),
@@ -45,17 +55,26 @@ const SYNONYMS: &[(&[&str], &[&str])] = &[
     (&["new", "to_value"], &["value"]),
     (&["timeout", "at_most", "limit"], &["within"]),
     (&["drop", "packet_loss"], &["loss"]),
-    (&["levels", "consistency", "consistency_level"], &["level", "write"]),
+    (
+        &["levels", "consistency", "consistency_level"],
+        &["level", "write"],
+    ),
     (&["copies", "replication_factor", "rf"], &["n"]),
 ];
 
 /// Examples for settings with an unexpected shape.
 const EXAMPLES: &[(&str, &str)] = &[
-    ("lesson", "lesson: {minutes: 5, predict: what a read returns, rule: Ask more than half.}"),
+    (
+        "lesson",
+        "lesson: {minutes: 5, predict: what a read returns, rule: Ask more than half.}",
+    ),
     ("minutes", "minutes: 5"),
     ("replicas", "replicas: [oslo, lima]"),
     ("replication", "replication: {primary: {}}"),
-    ("clients", "clients: [{name: ann, at: oslo}, {name: ben, at: lima}]"),
+    (
+        "clients",
+        "clients: [{name: ann, at: oslo}, {name: ben, at: lima}]",
+    ),
     ("data", "data: {color: blue}"),
     ("script", "script: [{say: Hello}, {isolate: lima}]"),
     ("expect", "expect: [converged, {lost_writes: 0}]"),
@@ -75,13 +94,18 @@ const EXAMPLES: &[(&str, &str)] = &[
 
 /// A setting as it may be written.
 pub(super) fn example(setting: &str) -> Option<&'static str> {
-    EXAMPLES.iter().find(|(name, _)| *name == setting).map(|(_, example)| *example)
+    EXAMPLES
+        .iter()
+        .find(|(name, _)| *name == setting)
+        .map(|(_, example)| *example)
 }
 
 /// The settings that an unknown word may mean, the likeliest first.
 pub(super) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
     let written = normalized(written);
-    let row = SYNONYMS.iter().find(|(words, _)| words.contains(&written.as_str()));
+    let row = SYNONYMS
+        .iter()
+        .find(|(words, _)| words.contains(&written.as_str()));
     row.into_iter().flat_map(|(_, names)| names.iter().copied())
 }
 
@@ -105,9 +129,15 @@ impl SettingLocation {
     ) -> Option<Self> {
         let home = |name: &str| {
             let paths = find_paths(name, below, root).into_iter();
-            let mut found: Vec<Self> = paths.map(|path| Self { path, name: name.to_owned() }).collect();
+            let mut found: Vec<Self> = paths
+                .map(|path| Self {
+                    path,
+                    name: name.to_owned(),
+                })
+                .collect();
             let key = |name: &str| PathSegment::Key(name.to_owned());
-            let is_in_step = |home: &Self| home.path == [key("set")] || home.path == [key("script"), ITEM];
+            let is_in_step =
+                |home: &Self| home.path == [key("set")] || home.path == [key("script"), ITEM];
             let set = found.iter().position(is_in_step);
             if set.is_none() && found.len() > 1 {
                 found.retain(&is_written);
@@ -155,13 +185,22 @@ fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<PathSegment>> {
             if seen.insert((part, way.first().cloned())) {
                 next.push_front((&root["$defs"][part], way));
             }
-        } else if let Some(forms) = ["anyOf", "oneOf"].iter().find_map(|many| schema.get(many)?.as_array()) {
-            forms.iter().rev().for_each(|form| next.push_front((form, way.clone())));
+        } else if let Some(forms) = ["anyOf", "oneOf"]
+            .iter()
+            .find_map(|many| schema.get(many)?.as_array())
+        {
+            forms
+                .iter()
+                .rev()
+                .for_each(|form| next.push_front((form, way.clone())));
         } else if let Some(items) = schema.get("items") {
             next.push_front((items, [way, vec![ITEM]].concat()));
         } else if let Some(settings) = schema.get("properties").and_then(Json::as_object) {
             let depth = |way: &[PathSegment]| way.iter().filter(|turn| **turn != ITEM).count();
-            if found.first().is_some_and(|first| depth(first) < depth(&way)) {
+            if found
+                .first()
+                .is_some_and(|first| depth(first) < depth(&way))
+            {
                 break;
             }
             if settings.contains_key(name) {
@@ -169,7 +208,8 @@ fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<PathSegment>> {
             } else {
                 // Outside a step nobody means the `set` of a step.
                 let leads = |key: &&String| way.is_empty() || *key != "set";
-                let deeper = |key: &String| [way.clone(), vec![PathSegment::Key(key.clone())]].concat();
+                let deeper =
+                    |key: &String| [way.clone(), vec![PathSegment::Key(key.clone())]].concat();
                 let keys = settings.keys().filter(leads);
                 next.extend(keys.map(|key| (&settings[key], deeper(key))));
             }
@@ -188,14 +228,18 @@ mod tests {
         let text = schema().to_string();
         for (words, names) in SYNONYMS {
             for name in *names {
-                assert!(text.contains(&format!("\"{name}\":")), "{words:?} mean no setting: {name}");
+                assert!(
+                    text.contains(&format!("\"{name}\":")),
+                    "{words:?} mean no setting: {name}"
+                );
             }
         }
     }
 
     #[test]
     fn every_example_can_be_read() {
-        let world = "cluster: {replicas: [oslo, lima]}\nclients: [{name: ann}]\ndata: {color: blue}\n";
+        let world =
+            "cluster: {replicas: [oslo, lima]}\nclients: [{name: ann}]\ndata: {color: blue}\n";
         for (setting, example) in EXAMPLES {
             let text = match *setting {
                 "minutes" => format!("{world}lesson: {{{example}, predict: P, rule: R}}\n"),
@@ -216,7 +260,8 @@ mod tests {
     fn a_setting_is_found_where_it_belongs() {
         let schema = schema();
         let told = |written: &str| {
-            SettingLocation::of(written, (&schema, &schema), |_| false).map(|home| home.suggestion("1"))
+            SettingLocation::of(written, (&schema, &schema), |_| false)
+                .map(|home| home.suggestion("1"))
         };
         for (written, home) in [
             ("replicas", "cluster: {replicas: 1}"),
@@ -224,7 +269,10 @@ mod tests {
             ("leaderless", "cluster: {replication: {leaderless: 1}}"),
             ("lag", "network: {latency: 1}"),
             ("write", "script: [{write: 1}]"),
-            ("anti_entropy", "cluster: {replication: {leaderless: {anti_entropy: 1}}}"),
+            (
+                "anti_entropy",
+                "cluster: {replication: {leaderless: {anti_entropy: 1}}}",
+            ),
         ] {
             let told = told(written).unwrap_or_default();
             assert!(told.ends_with(&format!("`{home}`")), "{written}: {told}");

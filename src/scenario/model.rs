@@ -135,13 +135,22 @@ pub enum StepAction {
     /// Gives a command.
     Do(Command),
     /// Submits a read or a write and waits for its end, which must match the choice `returns` if that is set.
-    Request { command: Command, returns: Option<Vec<Value>> },
+    Request {
+        command: Command,
+        returns: Option<Vec<Value>>,
+    },
     /// Shown to everybody.
     Say(Arc<str>),
     /// Asks the audience.
-    Predict { question: Arc<str>, choices: Vec<PredictionChoice> },
+    Predict {
+        question: Arc<str>,
+        choices: Vec<PredictionChoice>,
+    },
     /// Answers the last question with the first choice whose condition holds. That must be `answer`.
-    Judge { choices: Vec<(Arc<str>, Condition)>, answer: Arc<str> },
+    Judge {
+        choices: Vec<(Arc<str>, Condition)>,
+        answer: Arc<str>,
+    },
     /// Shows another run beside this one while the next sentence is said.
     Compare(PresetChange),
     /// Runs on until the condition holds; an error if it does not within the limit.
@@ -181,7 +190,11 @@ impl PredictionChoice {
     /// What a read that returns these is called among the choices.
     pub fn describe(values: &[Value]) -> String {
         let shown: Vec<String> = values.iter().map(ToString::to_string).collect();
-        if shown.is_empty() { "nothing".to_owned() } else { shown.join(" and ") }
+        if shown.is_empty() {
+            "nothing".to_owned()
+        } else {
+            shown.join(" and ")
+        }
     }
 }
 
@@ -228,14 +241,22 @@ impl Scenario {
         let nodes = u16::try_from(self.replicas.len()).unwrap_or(u16::MAX);
         let (node, disk) = replica_of(actor, nodes);
         let name = &self.replicas[node.index()].name;
-        if disk == 0 { name.to_string() } else { format!("{name}#{}", disk + 1) }
+        if disk == 0 {
+            name.to_string()
+        } else {
+            format!("{name}#{}", disk + 1)
+        }
     }
 
     /// A plain cluster: `count` replicas n1, n2, …, every one a copy of the one key `x`, levels ONE, direct
     /// replication over links of 80 ms, last-write-wins, one client at the first replica.
     pub fn with_replicas(count: usize) -> Self {
-        let replica =
-            |i: usize| ReplicaSpec { name: format!("n{}", i + 1).into(), zone: None, skew: 0, drift: 0 };
+        let replica = |i: usize| ReplicaSpec {
+            name: format!("n{}", i + 1).into(),
+            zone: None,
+            skew: 0,
+            drift: 0,
+        };
         let profile = LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(80)));
         Self {
             title: "Untitled".into(),
@@ -273,6 +294,9 @@ impl Scenario {
     }
 
     pub fn node_named(&self, name: &str) -> Option<NodeId> {
-        self.replicas.iter().position(|replica| &*replica.name == name).map(NodeId::at)
+        self.replicas
+            .iter()
+            .position(|replica| &*replica.name == name)
+            .map(NodeId::at)
     }
 }

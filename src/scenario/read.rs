@@ -35,19 +35,24 @@ fn apply_profile(
     locations: &mut DocumentTree,
 ) -> Result<(), DocumentErrors> {
     let defaults = DocumentTree::new(profile.name, profile.text.as_bytes())?;
-    preset.cluster = locations.read_with_defaults("cluster", &defaults, is_alternative).map_err(|error| {
-        let path = DocumentPath::root().key("system");
-        let range = locations.value_range(&path);
-        let problem = DocumentError::new(path, format!("this cannot be merged: {error}")).at(range);
-        DocumentErrors::one(locations.source().clone(), problem)
-    })?;
+    preset.cluster = locations
+        .read_with_defaults("cluster", &defaults, is_alternative)
+        .map_err(|error| {
+            let path = DocumentPath::root().key("system");
+            let range = locations.value_range(&path);
+            let problem =
+                DocumentError::new(path, format!("this cannot be merged: {error}")).at(range);
+            DocumentErrors::one(locations.source().clone(), problem)
+        })?;
     locations.set_implied("system", defaults.paths().into_iter().collect());
     Ok(())
 }
 
 /// Whether a map may have only one of the two keys, so that the preset's replaces the profile's.
 fn is_alternative(key: &str, other: &str) -> bool {
-    [PROTOCOLS, &["failover", "election"]].iter().any(|keys| keys.contains(&key) && keys.contains(&other))
+    [PROTOCOLS, &["failover", "election"]]
+        .iter()
+        .any(|keys| keys.contains(&key) && keys.contains(&other))
 }
 
 /// Reads a preset from the file at `path`; `-` is standard input. Reads at most one byte more than [`MAX_BYTES`].
@@ -55,7 +60,8 @@ pub fn read_path(path: &FilePath) -> Result<(Preset, DocumentTree), DocumentErro
     let name = path.display().to_string();
     if name == "-" {
         let name = "standard input";
-        let text = read_limited(std::io::stdin().lock()).map_err(|error| read_error(name, path, &error))?;
+        let text = read_limited(std::io::stdin().lock())
+            .map_err(|error| read_error(name, path, &error))?;
         return read_text(name, &text);
     }
     read_text(&name, &read_bytes(path)?)
@@ -90,19 +96,33 @@ fn read_error(name: &str, path: &FilePath, error: &std::io::Error) -> DocumentEr
             let help = "a file is wanted, such as `split-brain.yaml`";
             (format!("`{name}` is a directory"), Some(help.to_owned()))
         }
-        ErrorKind::PermissionDenied => (format!("`{name}` may not be read: permission denied"), None),
+        ErrorKind::PermissionDenied => {
+            (format!("`{name}` may not be read: permission denied"), None)
+        }
         _ => (format!("`{name}` could not be read: {error}"), None),
     };
-    DocumentErrors::unreadable(name, DocumentError { help, ..DocumentError::general(message) })
+    DocumentErrors::unreadable(
+        name,
+        DocumentError {
+            help,
+            ..DocumentError::general(message)
+        },
+    )
 }
 
 /// The file of the same folder with the nearest name.
 fn nearest_file(path: &FilePath) -> Option<String> {
     let wanted = path.file_name()?.to_str()?;
     let folder = path.parent()?;
-    let here = if folder.as_os_str().is_empty() { FilePath::new(".") } else { folder };
+    let here = if folder.as_os_str().is_empty() {
+        FilePath::new(".")
+    } else {
+        folder
+    };
     let entries = std::fs::read_dir(here).ok()?.take(1000);
-    let mut names: Vec<String> = entries.filter_map(|it| it.ok()?.file_name().into_string().ok()).collect();
+    let mut names: Vec<String> = entries
+        .filter_map(|it| it.ok()?.file_name().into_string().ok())
+        .collect();
     names.sort();
     let near = nearest(wanted, names.iter().map(String::as_str))?;
     Some(folder.join(near).display().to_string())

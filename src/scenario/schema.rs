@@ -39,7 +39,9 @@ mod tests {
         let mut schema = generator.into_root_schema_for::<Preset>().to_value();
         tighten(&mut schema);
         schema["title"] = json!("laggard preset");
-        let systems = schema["$defs"]["DatabaseSystem"]["oneOf"].as_array_mut().unwrap();
+        let systems = schema["$defs"]["DatabaseSystem"]["oneOf"]
+            .as_array_mut()
+            .unwrap();
         for (alias, name) in SYSTEM_ALIASES {
             let description = format!("The same as `{name}`, whose figures it has.");
             systems.push(json!({ "const": alias, "description": description, "type": "string" }));
@@ -55,8 +57,9 @@ mod tests {
 
     /// The rule as JSON Schemas, which must all hold.
     fn schemas(rule: &KeyConstraint) -> Vec<Value> {
-        let required =
-            |of: &[&str]| -> Vec<Value> { of.iter().map(|key| json!({ "required": [key] })).collect() };
+        let required = |of: &[&str]| -> Vec<Value> {
+            of.iter().map(|key| json!({ "required": [key] })).collect()
+        };
         match rule {
             KeyConstraint::ExactlyOne { of, .. } => vec![json!({ "oneOf": required(of) })],
             KeyConstraint::OneUnless { of, alone, .. } => {
@@ -71,7 +74,8 @@ mod tests {
                 vec![json!({ "dependentSchemas": { *key: { "oneOf": required(of) } } })]
             }
             KeyConstraint::OnlyWith { keys, of } => {
-                let beside = |key: &&str| json!({ "dependentSchemas": { *key: { "anyOf": required(of) } } });
+                let beside =
+                    |key: &&str| json!({ "dependentSchemas": { *key: { "anyOf": required(of) } } });
                 keys.iter().map(beside).collect()
             }
         }
@@ -126,20 +130,36 @@ mod tests {
     fn the_shipped_schema_is_that_of_the_file_mirror() {
         let made = format!("{:#}\n", made());
         if env::var_os("UPDATE_DOCS").is_some() {
-            fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/preset.schema.json"), made).unwrap();
+            fs::write(
+                concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/preset.schema.json"),
+                made,
+            )
+            .unwrap();
         } else {
             let shipped = include_str!("../../assets/preset.schema.json");
-            assert!(made == shipped, "run UPDATE_DOCS=1 cargo test -p laggard-engine shipped_schema");
+            assert!(
+                made == shipped,
+                "run UPDATE_DOCS=1 cargo test -p laggard-engine shipped_schema"
+            );
         }
     }
 
     #[test]
     fn every_reference_leads_somewhere_and_every_definition_is_used() {
         let schema = schema();
-        let defined: BTreeSet<String> =
-            schema["$defs"].as_object().unwrap().keys().map(|name| format!("#/$defs/{name}")).collect();
+        let defined: BTreeSet<String> = schema["$defs"]
+            .as_object()
+            .unwrap()
+            .keys()
+            .map(|name| format!("#/$defs/{name}"))
+            .collect();
         let mut used = BTreeSet::new();
-        each(&schema, &mut |map| used.extend(map.get("$ref").map(|name| name.as_str().unwrap().to_owned())));
+        each(&schema, &mut |map| {
+            used.extend(
+                map.get("$ref")
+                    .map(|name| name.as_str().unwrap().to_owned()),
+            );
+        });
         assert_eq!(used, defined);
     }
 
@@ -151,7 +171,10 @@ mod tests {
             if let Some(Value::Object(settings)) = map.get("properties") {
                 assert_eq!(map["additionalProperties"], json!(false), "{map:?}");
                 for (name, setting) in settings {
-                    assert!(setting.get("description").is_some(), "{name} has no description");
+                    assert!(
+                        setting.get("description").is_some(),
+                        "{name} has no description"
+                    );
                 }
             }
         });
@@ -164,9 +187,18 @@ mod tests {
         let mut rules_seen = 0;
         for (name, definition) in definitions {
             each(&definition["allOf"], &mut |rule| {
-                for key in rule.get("required").into_iter().flat_map(|keys| keys.as_array().unwrap()) {
+                for key in rule
+                    .get("required")
+                    .into_iter()
+                    .flat_map(|keys| keys.as_array().unwrap())
+                {
                     rules_seen += 1;
-                    assert!(definition["properties"].get(key.as_str().unwrap()).is_some(), "{name}.{key}");
+                    assert!(
+                        definition["properties"]
+                            .get(key.as_str().unwrap())
+                            .is_some(),
+                        "{name}.{key}"
+                    );
                 }
             });
         }

@@ -27,13 +27,21 @@ impl<'a> SchemaAlternative<'a> {
 
     /// The words that may be written.
     pub(super) fn choices(&self) -> impl Iterator<Item = &'a str> + Clone + use<'a> {
-        let many = self.schema.get("enum").and_then(Json::as_array).into_iter().flatten();
-        many.chain(self.schema.get("const")).filter_map(Json::as_str)
+        let many = self
+            .schema
+            .get("enum")
+            .and_then(Json::as_array)
+            .into_iter()
+            .flatten();
+        many.chain(self.schema.get("const"))
+            .filter_map(Json::as_str)
     }
 
     /// True if the scalar, which the file spells as `source`, has this form. An error if only its number or its unit is wrong.
     pub(super) fn accepts_scalar(&self, value: &Value, source: &str) -> Result<bool, UnitError> {
-        let Some(unit) = self.keyword("x-unit") else { return Ok(self.accepts_plain(value)) };
+        let Some(unit) = self.keyword("x-unit") else {
+            return Ok(self.accepts_plain(value));
+        };
         let written = value.as_str().unwrap_or(source);
         match unit {
             _ if value.is_null() => Ok(unit == "outcome" || unit == "nothing"),
@@ -52,7 +60,9 @@ impl<'a> SchemaAlternative<'a> {
 
     fn accepts_plain(&self, value: &Value) -> bool {
         match self.keyword("type") {
-            _ if self.choices().next().is_some() => self.choices().any(|word| value.as_str() == Some(word)),
+            _ if self.choices().next().is_some() => {
+                self.choices().any(|word| value.as_str() == Some(word))
+            }
             // YAML takes `1` and `true` for other things; where only text can stand, they are text.
             Some("string") => !value.is_null(),
             Some("integer") => value.is_u64(),
@@ -91,12 +101,21 @@ impl<'a> SchemaAlternative<'a> {
 }
 
 /// The names of the forms, each once.
-pub(super) fn nouns<'a>(forms: impl IntoIterator<Item = &'a SchemaAlternative<'a>>) -> Vec<&'static str> {
+pub(super) fn nouns<'a>(
+    forms: impl IntoIterator<Item = &'a SchemaAlternative<'a>>,
+) -> Vec<&'static str> {
     let mut seen = BTreeSet::new();
-    forms.into_iter().map(SchemaAlternative::noun).filter(|noun| seen.insert(*noun)).collect()
+    forms
+        .into_iter()
+        .map(SchemaAlternative::noun)
+        .filter(|noun| seen.insert(*noun))
+        .collect()
 }
 
 /// The settings of a map of the schema.
 pub(super) fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
-    map["properties"].as_object().into_iter().flat_map(|known| known.keys().map(String::as_str))
+    map["properties"]
+        .as_object()
+        .into_iter()
+        .flat_map(|known| known.keys().map(String::as_str))
 }

@@ -22,7 +22,11 @@ use super::unmodelled_settings::unmodelled_help;
 /// Reports every value of the document that does not fit `schema`.
 pub(super) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
     let document = report.document.root;
-    let mut validator = SchemaValidator { root: schema, report, cache: BTreeMap::new() };
+    let mut validator = SchemaValidator {
+        root: schema,
+        report,
+        cache: BTreeMap::new(),
+    };
     validator.check_value(document, schema, &BorrowedPath::Root);
 }
 
@@ -73,18 +77,26 @@ impl<'a> SchemaValidator<'a, '_> {
         let mut forms = Vec::new();
         self.collect_alternatives(schema, "Preset", &mut forms);
         let forms: Rc<[SchemaAlternative<'a>]> = forms.into();
-        self.cache.insert(std::ptr::from_ref(schema), Rc::clone(&forms));
+        self.cache
+            .insert(std::ptr::from_ref(schema), Rc::clone(&forms));
         forms
     }
 
     /// Every way to write a value of `schema`: references followed, choices spread out.
-    fn collect_alternatives(&self, schema: &'a Json, name: &'a str, forms: &mut Vec<SchemaAlternative<'a>>) {
+    fn collect_alternatives(
+        &self,
+        schema: &'a Json,
+        name: &'a str,
+        forms: &mut Vec<SchemaAlternative<'a>>,
+    ) {
         if schema.get("x-unit").is_some() {
             forms.push(SchemaAlternative { name, schema });
         } else if let Some(reference) = schema.get("$ref").and_then(Json::as_str) {
             let name = reference.rsplit('/').next().unwrap_or_default();
             self.collect_alternatives(&self.root["$defs"][name], name, forms);
-        } else if let Some(choices) = ["anyOf", "oneOf"].iter().find_map(|many| schema.get(many)?.as_array())
+        } else if let Some(choices) = ["anyOf", "oneOf"]
+            .iter()
+            .find_map(|many| schema.get(many)?.as_array())
         {
             for choice in choices {
                 self.collect_alternatives(choice, name, forms);
@@ -108,8 +120,10 @@ impl<'a> SchemaValidator<'a, '_> {
             if let Some(schema) = known.and_then(|known| known.get(key)) {
                 self.check_value(*value, schema, &path);
                 present.push(key.as_str());
-            } else if let Some(schema) =
-                form.schema.get("additionalProperties").filter(|rest| rest.is_object())
+            } else if let Some(schema) = form
+                .schema
+                .get("additionalProperties")
+                .filter(|rest| rest.is_object())
             {
                 self.check_value(*value, schema, &path);
             } else {
@@ -125,10 +139,15 @@ impl<'a> SchemaValidator<'a, '_> {
         let before = self.report.problems.len();
         let is_count = |rule: &&KeyConstraint| matches!(rule, ExactlyOne { .. } | OneUnless { .. });
         let rules = constraints(form.name).iter();
-        rules.clone().filter(|rule| !is_count(rule)).for_each(|it| self.check_constraint(it, &present, path));
+        rules
+            .clone()
+            .filter(|rule| !is_count(rule))
+            .for_each(|it| self.check_constraint(it, &present, path));
         // One problem for each mistake is enough.
         if self.report.problems.len() == before {
-            rules.filter(is_count).for_each(|it| self.check_constraint(it, &present, path));
+            rules
+                .filter(is_count)
+                .for_each(|it| self.check_constraint(it, &present, path));
         }
     }
 
@@ -137,13 +156,19 @@ impl<'a> SchemaValidator<'a, '_> {
             return;
         }
         if let Some(help) = unmodelled_help(key) {
-            self.report.add_at_key(path, format!("{} is not modelled", quoted(key))).help =
-                Some(help.to_owned());
+            self.report
+                .add_at_key(path, format!("{} is not modelled", quoted(key)))
+                .help = Some(help.to_owned());
             return;
         }
-        let corrections =
-            for_unknown_key((key, &path.path()), (form.schema, self.root), self.report.document);
-        self.report.add_at_key(path, format!("unknown setting {}", quoted(key))).offer(corrections);
+        let corrections = for_unknown_key(
+            (key, &path.path()),
+            (form.schema, self.root),
+            self.report.document,
+        );
+        self.report
+            .add_at_key(path, format!("unknown setting {}", quoted(key)))
+            .offer(corrections);
     }
 
     fn check_required(&mut self, present: &[&str], form: SchemaAlternative<'_>, path: PathRef) {
@@ -156,7 +181,11 @@ impl<'a> SchemaValidator<'a, '_> {
                     help.map(|text| format!("{}: {text}", quoted(name)));
             }
         }
-        let min = form.schema.get("minProperties").and_then(Json::as_u64).unwrap_or(0);
+        let min = form
+            .schema
+            .get("minProperties")
+            .and_then(Json::as_u64)
+            .unwrap_or(0);
         if (present.len() as u64) < min {
             let names: Vec<String> = setting_names(form.schema).map(quoted).collect();
             let message = format!("a setting is missing{}", location_suffix(path));
@@ -167,14 +196,24 @@ impl<'a> SchemaValidator<'a, '_> {
 
     fn check_constraint(&mut self, rule: &KeyConstraint, present: &[&str], path: PathRef) {
         let there = |of: &[&'static str]| -> Vec<&'static str> {
-            of.iter().copied().filter(|key| present.contains(key)).collect()
+            of.iter()
+                .copied()
+                .filter(|key| present.contains(key))
+                .collect()
         };
-        let names = |of: &[&str]| of.iter().map(|key| quoted(key)).collect::<Vec<_>>().join(", ");
+        let names = |of: &[&str]| {
+            of.iter()
+                .map(|key| quoted(key))
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
         match *rule {
             OneUnless { of, alone, .. } if present.contains(&alone) && there(of).is_empty() => {}
             ExactlyOne { what, of } | OneUnless { what, of, .. } => match there(of)[..] {
                 [] => {
-                    let problem = self.report.add_at_key(path, format!("this names no {what}"));
+                    let problem = self
+                        .report
+                        .add_at_key(path, format!("this names no {what}"));
                     problem.help = Some(format!("give exactly one of {}", names(of)));
                 }
                 [first, second, ..] => {
@@ -204,7 +243,8 @@ impl<'a> SchemaValidator<'a, '_> {
 
     fn add_conflict(&mut self, first: &str, second: &str, why: &str, path: PathRef) {
         let locations = self.report.document;
-        let mut both = [first, second].map(|name| (locations.key_range(&path.key(name).path()), name));
+        let mut both =
+            [first, second].map(|name| (locations.key_range(&path.key(name).path()), name));
         both.sort_by_key(|(place, _)| place.start);
         let [(other, first), (_, second)] = both;
         let message = format!("both `{first}` and `{second}` are given: {why}");
@@ -232,16 +272,23 @@ impl<'a> SchemaValidator<'a, '_> {
         let (min, max, count) = (bound("minItems"), bound("maxItems"), items.len() as u64);
         if min.is_some_and(|min| count < min) || max.is_some_and(|max| count > max) {
             let wanted = min.or(max).unwrap_or_default();
-            self.report.add_at_value(path, format!("expected a list of {wanted} items, found {count}"));
+            self.report.add_at_value(
+                path,
+                format!("expected a list of {wanted} items, found {count}"),
+            );
         }
     }
 
     /// Whether these are names where lists of names should be.
     fn is_flat(&mut self, items: &[LocatedValue], item_schema: &'a Json) -> bool {
-        let is_name =
-            |item: &LocatedValue| matches!(self.report.document.content(*item), NodeContent::Scalar(_));
+        let is_name = |item: &LocatedValue| {
+            matches!(self.report.document.content(*item), NodeContent::Scalar(_))
+        };
         let flat = !items.is_empty() && items.iter().all(is_name);
-        flat && self.alternatives_of(item_schema).iter().all(|form| form.has_type("array"))
+        flat && self
+            .alternatives_of(item_schema)
+            .iter()
+            .all(|form| form.has_type("array"))
     }
 
     fn add_mismatch(
@@ -252,7 +299,8 @@ impl<'a> SchemaValidator<'a, '_> {
         unit_error: Option<UnitError>,
         path: PathRef,
     ) {
-        let help = description(schema).or_else(|| forms.first().and_then(|form| description(form.schema)));
+        let help =
+            description(schema).or_else(|| forms.first().and_then(|form| description(form.schema)));
         let help = match path.path().0.last() {
             None => Some("a preset is a map of settings, such as `title: Split brain`".to_owned()),
             Some(PathSegment::Key(name)) => help.map(|text| format!("{}: {text}", quoted(name))),
@@ -263,13 +311,21 @@ impl<'a> SchemaValidator<'a, '_> {
             problem.help = error.help().or(help);
             return;
         }
-        let corrections = Corrections { otherwise: help, ..for_wrong_value(content, forms, &path.path()) };
-        if let (NodeContent::Scalar(Value::String(text)), false) = (content, corrections.choices.is_empty()) {
+        let corrections = Corrections {
+            otherwise: help,
+            ..for_wrong_value(content, forms, &path.path())
+        };
+        if let (NodeContent::Scalar(Value::String(text)), false) =
+            (content, corrections.choices.is_empty())
+        {
             let message = format!("{} is not a choice here", quoted(text));
             return self.report.add_at_value(path, message).offer(corrections);
         }
         let expected = nouns(forms).join(" or ");
-        let message = format!("expected {expected}, found {}", self.describe_found(content, path));
+        let message = format!(
+            "expected {expected}, found {}",
+            self.describe_found(content, path)
+        );
         let hint = self.syntax_hint(content, forms, path);
         let problem = self.report.add_at_value(path, message);
         match hint {
@@ -288,8 +344,11 @@ impl<'a> SchemaValidator<'a, '_> {
         let takes = |kind| forms.iter().any(|form| form.has_type(kind));
         let is_comment = || {
             let locations = self.report.document;
-            let behind =
-                locations.source().text.get(locations.key_range(&path.path()).end..).unwrap_or_default();
+            let behind = locations
+                .source()
+                .text
+                .get(locations.key_range(&path.path()).end..)
+                .unwrap_or_default();
             behind.trim_start_matches([':', ' ']).starts_with('#')
         };
         match content {
@@ -304,7 +363,9 @@ impl<'a> SchemaValidator<'a, '_> {
             NodeContent::Scalar(Value::String(text)) if takes("object") && text.contains(':') => {
                 Some("a setting has a blank after its `:`")
             }
-            NodeContent::Map(map) if takes("array") && map.keys().any(|key| key.starts_with('-')) => {
+            NodeContent::Map(map)
+                if takes("array") && map.keys().any(|key| key.starts_with('-')) =>
+            {
                 Some("an item of a list has a blank after its `-`")
             }
             NodeContent::Scalar(_) | NodeContent::List(_) | NodeContent::Map(_) => None,
@@ -312,13 +373,22 @@ impl<'a> SchemaValidator<'a, '_> {
     }
 
     fn describe_found(&self, content: &NodeContent, path: PathRef) -> String {
-        let written = || quoted(self.report.document.source_text(&path.path()).unwrap_or_default());
+        let written = || {
+            quoted(
+                self.report
+                    .document
+                    .source_text(&path.path())
+                    .unwrap_or_default(),
+            )
+        };
         match content {
             NodeContent::Map(_) => "a map".to_owned(),
             NodeContent::List(_) => "a list".to_owned(),
             NodeContent::Scalar(Value::Null) => "nothing".to_owned(),
             NodeContent::Scalar(Value::String(_)) => "text".to_owned(),
-            NodeContent::Scalar(Value::Number(number)) if number.as_i64().is_some_and(i64::is_negative) => {
+            NodeContent::Scalar(Value::Number(number))
+                if number.as_i64().is_some_and(i64::is_negative) =>
+            {
                 written() + ", which is negative"
             }
             NodeContent::Scalar(_) => written(),
@@ -333,9 +403,16 @@ fn description(schema: &Json) -> Option<String> {
 
 fn location_suffix(path: PathRef) -> String {
     let path = path.path().to_string();
-    if path.is_empty() { path } else { format!(" in {}", quoted(&path)) }
+    if path.is_empty() {
+        path
+    } else {
+        format!(" in {}", quoted(&path))
+    }
 }
 
 fn join_with_or(of: &[&str]) -> String {
-    of.iter().map(|key| format!("`{key}`")).collect::<Vec<_>>().join(" or ")
+    of.iter()
+        .map(|key| format!("`{key}`"))
+        .collect::<Vec<_>>()
+        .join(" or ")
 }

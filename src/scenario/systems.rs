@@ -107,14 +107,21 @@ impl DefaultSetting {
 
     /// Whether `path` would lie inside this setting if it were a map.
     fn contains(&self, path: &str) -> bool {
-        path.strip_prefix(&*self.path).is_some_and(|rest| rest.starts_with('.'))
+        path.strip_prefix(&*self.path)
+            .is_some_and(|rest| rest.starts_with('.'))
     }
 }
 
 impl SystemProfile {
     fn parse(name: &'static str, text: &'static str) -> Self {
-        let profile = serde_yaml::from_str(text).unwrap_or_else(|error| panic!("profile {name}: {error}"));
-        Self { name, text, settings: parse_settings(text), ..profile }
+        let profile =
+            serde_yaml::from_str(text).unwrap_or_else(|error| panic!("profile {name}: {error}"));
+        Self {
+            name,
+            text,
+            settings: parse_settings(text),
+            ..profile
+        }
     }
 
     pub fn settings(&self) -> impl Iterator<Item = &DefaultSetting> {
@@ -123,20 +130,33 @@ impl SystemProfile {
 
     /// The key of its section below `cluster.replication`.
     pub(super) fn protocol(&self) -> Option<&str> {
-        self.settings()
-            .find_map(|setting| setting.path.strip_prefix("cluster.replication.")?.split('.').next())
+        self.settings().find_map(|setting| {
+            setting
+                .path
+                .strip_prefix("cluster.replication.")?
+                .split('.')
+                .next()
+        })
     }
 
     /// A change `PATH=VALUE` in the words of this system; `None` if it has no such setting.
     pub fn own_setting(&self, set: &str) -> Option<String> {
-        let inside = set.strip_prefix("cluster.replication.").and_then(|set| set.split_once('.'));
+        let inside = set
+            .strip_prefix("cluster.replication.")
+            .and_then(|set| set.split_once('.'));
         let set = inside.map_or(set, |(_protocol, set)| set);
         let (key, value) = set.split_once('=')?;
         let template = self.own_settings.get(set).or(self.own_settings.get(key))?;
         // The duration may stand in a map: `{timeout: 1s}`.
-        let nanos = value.trim_end_matches('}').rsplit(' ').next().and_then(|it| parse_duration(it).ok());
+        let nanos = value
+            .trim_end_matches('}')
+            .rsplit(' ')
+            .next()
+            .and_then(|it| parse_duration(it).ok());
         let in_units = |unit: u64| (nanos.unwrap_or(0) / unit).to_string();
-        let text = template.replace("{s}", &in_units(1_000_000_000)).replace("{ms}", &in_units(1_000_000));
+        let text = template
+            .replace("{s}", &in_units(1_000_000_000))
+            .replace("{ms}", &in_units(1_000_000));
         Some(text.replace("{}", value))
     }
 
@@ -148,7 +168,8 @@ impl SystemProfile {
     /// The setting at `path`, from the top, or the one that `path` lies in (`anti_entropy: off`); `None` if this system
     /// has no such setting.
     pub fn setting(&self, path: &str) -> Option<&DefaultSetting> {
-        self.settings().find(|setting| setting.path == path || setting.contains(path))
+        self.settings()
+            .find(|setting| setting.path == path || setting.contains(path))
     }
 }
 
@@ -157,11 +178,17 @@ fn parse_settings(text: &'static str) -> Vec<DefaultSetting> {
     let mut path = Vec::new();
     let mut settings = Vec::new();
     for line in text.lines() {
-        let Some((key, rest)) = line.split_once(':') else { continue };
+        let Some((key, rest)) = line.split_once(':') else {
+            continue;
+        };
         path.truncate(key.chars().take_while(|c| *c == ' ').count() / 2);
         path.push(key.trim_start());
         if let Some((value, source)) = rest.split_once(" # ") {
-            settings.push(DefaultSetting { path: path.join("."), value: value.trim(), source });
+            settings.push(DefaultSetting {
+                path: path.join("."),
+                value: value.trim(),
+                source,
+            });
         }
     }
     settings
@@ -175,7 +202,10 @@ impl DatabaseSystem {
 
 /// The profile that `system` calls `name`.
 pub fn find_profile(name: &str) -> Option<&'static SystemProfile> {
-    let name = SYSTEM_ALIASES.iter().find(|(alias, _)| *alias == name).map_or(name, |(_, name)| name);
+    let name = SYSTEM_ALIASES
+        .iter()
+        .find(|(alias, _)| *alias == name)
+        .map_or(name, |(_, name)| name);
     PROFILES.iter().find(|profile| profile.name == name)
 }
 
@@ -196,7 +226,10 @@ pub fn all_settings() -> Vec<&'static DefaultSetting> {
         }
     }
     let is_map = |outer: &DefaultSetting| all.iter().any(|inner| outer.contains(&inner.path));
-    all.iter().filter(|setting| !is_map(setting)).copied().collect()
+    all.iter()
+        .filter(|setting| !is_map(setting))
+        .copied()
+        .collect()
 }
 
 #[cfg(test)]

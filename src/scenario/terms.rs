@@ -26,7 +26,8 @@ impl GlossaryTerm {
 
     /// Whether `text` is the term or an alias, in capitals or not.
     pub fn is_spelled(&self, text: &str) -> bool {
-        self.spellings().any(|pattern| strip_pattern(pattern, text.trim(), is_same_letter) == Some(""))
+        self.spellings()
+            .any(|pattern| strip_pattern(pattern, text.trim(), is_same_letter) == Some(""))
     }
 
     fn spellings(&self) -> impl Iterator<Item = &str> {
@@ -36,7 +37,11 @@ impl GlossaryTerm {
 
 /// Whether `text` has `pattern` as separate words. A pattern with a capital matches only in that spelling.
 fn occurs(pattern: &str, text: &str) -> bool {
-    let same = if pattern.contains(char::is_uppercase) { |a, b| a == b } else { is_same_letter };
+    let same = if pattern.contains(char::is_uppercase) {
+        |a, b| a == b
+    } else {
+        is_same_letter
+    };
     let is_word = |after: &str| !after.starts_with(char::is_alphanumeric);
     text.char_indices().any(|(at, _)| {
         !text[..at].ends_with(char::is_alphanumeric)
@@ -50,12 +55,24 @@ fn is_same_letter(a: char, b: char) -> bool {
 }
 
 /// The rest of a text that begins with the pattern.
-fn strip_pattern<'a>(pattern: &str, mut text: &'a str, same: fn(char, char) -> bool) -> Option<&'a str> {
+fn strip_pattern<'a>(
+    pattern: &str,
+    mut text: &'a str,
+    same: fn(char, char) -> bool,
+) -> Option<&'a str> {
     for wanted in pattern.chars() {
         let length = match wanted {
             '#' => text.chars().take_while(char::is_ascii_digit).count(),
-            '*' => text.chars().take_while(|c| c.is_alphanumeric()).map(char::len_utf8).sum(),
-            _ => text.chars().next().filter(|first| same(*first, wanted))?.len_utf8(),
+            '*' => text
+                .chars()
+                .take_while(|c| c.is_alphanumeric())
+                .map(char::len_utf8)
+                .sum(),
+            _ => text
+                .chars()
+                .next()
+                .filter(|first| same(*first, wanted))?
+                .len_utf8(),
         };
         if length == 0 {
             return None;
@@ -85,8 +102,13 @@ mod tests {
         ] {
             assert!(named(name).is_in(text), "{name} in {text}");
         }
-        for (name, text) in [("N", "n: go on"), ("w1", "www"), ("lag", "a flag"), ("R", "Rome"), ("OK", "ok")]
-        {
+        for (name, text) in [
+            ("N", "n: go on"),
+            ("w1", "www"),
+            ("lag", "a flag"),
+            ("R", "Rome"),
+            ("OK", "ok"),
+        ] {
             assert!(!named(name).is_in(text), "{name} in {text}");
         }
     }

@@ -23,6 +23,10 @@ pub use share::{parse_drift, parse_share, write_share};
 /// `10000` as `10,000`.
 pub fn group_digits(number: impl std::fmt::Display) -> String {
     let digits = number.to_string();
-    let groups = digits.as_bytes().rchunks(3).rev().map(String::from_utf8_lossy);
+    let groups = digits
+        .as_bytes()
+        .rchunks(3)
+        .rev()
+        .map(String::from_utf8_lossy);
     groups.collect::<Vec<_>>().join(",")
 }

@@ -32,16 +32,31 @@ const UNMODELLED: &[(&str, &str)] = &[
         "shard shards sharding vnodes num_tokens rebalance",
         "the cluster has fixed replicas, and a preset does not say which of them hold a key",
     ),
-    ("watch subscribe publish trigger notify", "a client learns a value only by a read"),
-    ("bandwidth throughput cpu iops", "a message takes the latency of its link, whatever the load"),
-    ("byzantine corrupt corruption", "replicas crash and messages get lost, but nobody lies"),
-    ("auth password tls ssl encryption", "every client may read and write every key"),
+    (
+        "watch subscribe publish trigger notify",
+        "a client learns a value only by a read",
+    ),
+    (
+        "bandwidth throughput cpu iops",
+        "a message takes the latency of its link, whatever the load",
+    ),
+    (
+        "byzantine corrupt corruption",
+        "replicas crash and messages get lost, but nobody lies",
+    ),
+    (
+        "auth password tls ssl encryption",
+        "every client may read and write every key",
+    ),
 ];
 
 /// The help for a word that is not modelled; `None` for all others.
 pub(super) fn unmodelled_help(written: &str) -> Option<&'static str> {
     let written = normalized(written);
-    UNMODELLED.iter().find(|(words, _)| words.split(' ').any(|word| word == written)).map(|(_, help)| *help)
+    UNMODELLED
+        .iter()
+        .find(|(words, _)| words.split(' ').any(|word| word == written))
+        .map(|(_, help)| *help)
 }
 
 #[cfg(test)]
@@ -52,10 +67,17 @@ mod tests {
     #[test]
     fn no_setting_is_called_unmodelled() {
         let schema = schema();
-        let maps = schema["$defs"].as_object().unwrap().values().chain([&schema]);
+        let maps = schema["$defs"]
+            .as_object()
+            .unwrap()
+            .values()
+            .chain([&schema]);
         for settings in maps.filter_map(|map| map["properties"].as_object()) {
             // The lock of Patroni expires; a `ttl` anywhere else is meant for a value.
-            for name in settings.keys().filter(|name| *name != "ttl" || !settings.contains_key("loop_wait")) {
+            for name in settings
+                .keys()
+                .filter(|name| *name != "ttl" || !settings.contains_key("loop_wait"))
+            {
                 assert_eq!(unmodelled_help(name), None, "{name}");
             }
         }

@@ -11,12 +11,17 @@ pub struct PresetChange {
 
 impl PresetChange {
     pub fn new(set: impl Into<String>, words: impl Into<String>) -> Self {
-        Self { set: vec![set.into()], description: words.into() }
+        Self {
+            set: vec![set.into()],
+            description: words.into(),
+        }
     }
 
     /// Whether `other` asks for more of the same, and need not be tried where this one helps.
     pub fn covers(&self, other: &Self) -> bool {
-        let (Some(own), Some(other)) = (self.set.first(), other.set.first()) else { return false };
+        let (Some(own), Some(other)) = (self.set.first(), other.set.first()) else {
+            return false;
+        };
         match own.split_once('=') {
             Some(("levels", "quorum")) => other == "levels=all",
             Some((path, "majority")) => other.starts_with(path),

@@ -8,9 +8,15 @@ use crate::check::pluralize;
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum ForbiddenCommand {
     #[error("the challenge does not allow `{name}`, only {}", allowed.join(", "))]
-    Action { name: &'static str, allowed: Vec<String> },
+    Action {
+        name: &'static str,
+        allowed: Vec<String>,
+    },
     #[error("the challenge does not allow `{field}` in `{action}`")]
-    Field { action: &'static str, field: &'static str },
+    Field {
+        action: &'static str,
+        field: &'static str,
+    },
     /// One key may give several commands.
     #[error("that takes {needed} actions, and you have {} left", pluralize(*left as u64, "action"))]
     TooMany { needed: usize, left: usize },

@@ -3,9 +3,9 @@
 use crate::{
     action::{
         Condition::{
-            self, All, Any, Available, Converged, Diverged, Elapsed, History, InFlight, LastOperation,
-            LastRead, LostWrites, Not, Primary, Refused, Replica, Settled, StaleReads, TimeToConsistency,
-            TimedOut, Upholds, Violated,
+            self, All, Any, Available, Converged, Diverged, Elapsed, History, InFlight,
+            LastOperation, LastRead, LostWrites, Not, Primary, Refused, Replica, Settled,
+            StaleReads, TimeToConsistency, TimedOut, Upholds, Violated,
         },
         CountRange, OperationCondition, OperationKind, ReadCondition, ReplicaCondition,
     },
@@ -43,32 +43,60 @@ pub fn step_text(step: &ScriptStep, focus: KeyId, names: &DisplayNames) -> Strin
 /// A condition, to be read after "until"; it names its key unless that is `focus`.
 pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames) -> String {
     let all = |parts: &[Condition], between: &str| {
-        parts.iter().map(|part| condition_text(part, focus, names)).collect::<Vec<_>>().join(between)
+        parts
+            .iter()
+            .map(|part| condition_text(part, focus, names))
+            .collect::<Vec<_>>()
+            .join(between)
     };
     let of = |client: &Option<ClientId>| {
-        client.map_or_else(String::new, |client| format!(" for {}", names.client(client)))
+        client.map_or_else(String::new, |client| {
+            format!(" for {}", names.client(client))
+        })
     };
     match condition {
         Settled => "settled".into(),
         Converged { within: None } => "converged".into(),
         Converged { within: Some(span) } => format!("converged within {span}"),
         Diverged => "diverged".into(),
-        Replica { node, key, expected } => {
-            let of = if *key == focus { String::new() } else { format!(" ({})", names.key(*key)) };
+        Replica {
+            node,
+            key,
+            expected,
+        } => {
+            let of = if *key == focus {
+                String::new()
+            } else {
+                format!(" ({})", names.key(*key))
+            };
             let holds = match expected {
                 ReplicaCondition::Holds(value) => format!("holds {value}"),
                 ReplicaCondition::Lacks(value) => format!("lacks {value}"),
                 ReplicaCondition::Siblings(values) => format!("holds {}", values_list(values)),
-                ReplicaCondition::SiblingCount(count) => format!("holds {}", counted(*count, "value")),
+                ReplicaCondition::SiblingCount(count) => {
+                    format!("holds {}", counted(*count, "value"))
+                }
             };
             format!("{} {holds}{of}", names.node(*node))
         }
         Primary(node) => format!("{} is primary", names.node(*node)),
-        LastRead(ReadCondition::Returns(values)) => format!("a read returns {}", values_list(values)),
+        LastRead(ReadCondition::Returns(values)) => {
+            format!("a read returns {}", values_list(values))
+        }
         LastRead(ReadCondition::Stale(CountRange { at_most: 0, .. })) => "a read is fresh".into(),
-        LastRead(ReadCondition::Stale(count)) => format!("a read is {} behind", counted(*count, "version")),
-        LastOperation { kind, client, expected } => {
-            let operation = if *kind == OperationKind::Read { "read" } else { "write" };
+        LastRead(ReadCondition::Stale(count)) => {
+            format!("a read is {} behind", counted(*count, "version"))
+        }
+        LastOperation {
+            kind,
+            client,
+            expected,
+        } => {
+            let operation = if *kind == OperationKind::Read {
+                "read"
+            } else {
+                "write"
+            };
             let expected = match expected {
                 OperationCondition::Outcome(outcome) => format!("is {}", outcome.description()),
                 OperationCondition::TookAtLeast(span) => format!("takes at least {span}"),
@@ -81,10 +109,16 @@ pub fn condition_text(condition: &Condition, focus: KeyId, names: &DisplayNames)
         LostWrites(count) => counted(*count, "lost write"),
         Refused(count) => format!("{} refused", counted(*count, "operation")),
         TimedOut(count) => format!("{} timed out", counted(*count, "operation")),
-        Upholds { guarantee, client } => format!("{} is kept{}", guarantee_text(*guarantee), of(client)),
-        Violated { guarantee, client } => format!("{} is broken{}", guarantee_text(*guarantee), of(client)),
+        Upholds { guarantee, client } => {
+            format!("{} is kept{}", guarantee_text(*guarantee), of(client))
+        }
+        Violated { guarantee, client } => {
+            format!("{} is broken{}", guarantee_text(*guarantee), of(client))
+        }
         Available(share) => format!("{share} of operations are answered"),
-        TimeToConsistency { quantile, at_most } => format!("{quantile} of writes spread within {at_most}"),
+        TimeToConsistency { quantile, at_most } => {
+            format!("{quantile} of writes spread within {at_most}")
+        }
         Elapsed(span) => format!("{span} have passed"),
         All(parts) => all(parts, " and "),
         Any(parts) => all(parts, " or "),
@@ -101,6 +135,10 @@ fn values_list(values: &[Value]) -> String {
 }
 
 fn counted(count: CountRange, what: &str) -> String {
-    let plural = if count.to_string().split(' ').next_back() == Some("1") { "" } else { "s" };
+    let plural = if count.to_string().split(' ').next_back() == Some("1") {
+        ""
+    } else {
+        "s"
+    };
     format!("{count} {what}{plural}")
 }

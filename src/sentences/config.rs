@@ -2,7 +2,8 @@
 
 use crate::{
     action::{
-        ClientChange, ClientSpec, Command, ReplicationFactor, RoutingPolicy, SettingChange, WorkloadSwitch,
+        ClientChange, ClientSpec, Command, ReplicationFactor, RoutingPolicy, SettingChange,
+        WorkloadSwitch,
     },
     base::{NodeId, describe_skew},
     net::{
@@ -26,7 +27,9 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
             let links = match scope {
                 LinkSelector::All => "all links".to_owned(),
                 LinkSelector::Between(a, b) => format!("{}–{}", names.node(*a), names.node(*b)),
-                LinkSelector::OneWay { from, to } => format!("{}→{}", names.node(*from), names.node(*to)),
+                LinkSelector::OneWay { from, to } => {
+                    format!("{}→{}", names.node(*from), names.node(*to))
+                }
             };
             match change {
                 Delay(delay) => format!("latency of {links}: {delay}"),
@@ -37,7 +40,9 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
             }
         }
         Command::Set(setting) => setting_text(setting, names.scenario()),
-        Command::Join(ClientSpec { name, node, policy, .. }) => {
+        Command::Join(ClientSpec {
+            name, node, policy, ..
+        }) => {
             let has_session = !policy.guarantees.is_empty();
             let rules = ClientChange {
                 node: Some(*node),
@@ -61,11 +66,24 @@ pub fn config_text(command: &Command, names: &DisplayNames) -> String {
 
 /// The session rules of a client.
 fn client_text(change: &ClientChange, names: &DisplayNames) -> String {
-    let ClientChange { node, guarantees, mechanism, when_unable, route } = change;
-    let guarantees = guarantees.as_ref().map(|guarantees| match guarantees.as_slice() {
-        [] => "no guarantees".to_owned(),
-        some => some.iter().copied().map(guarantee_text).collect::<Vec<_>>().join(", "),
-    });
+    let ClientChange {
+        node,
+        guarantees,
+        mechanism,
+        when_unable,
+        route,
+    } = change;
+    let guarantees = guarantees
+        .as_ref()
+        .map(|guarantees| match guarantees.as_slice() {
+            [] => "no guarantees".to_owned(),
+            some => some
+                .iter()
+                .copied()
+                .map(guarantee_text)
+                .collect::<Vec<_>>()
+                .join(", "),
+        });
     let parts = [
         node.map(|node| format!("at {}", names.node(node))),
         guarantees,
@@ -84,7 +102,11 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::Copies(ReplicationFactor::InAll(n)) => format!("N = {n}"),
         SettingChange::Copies(ReplicationFactor::PerZone(counts)) => {
             let topology = scenario.topology();
-            let each = topology.zones().iter().zip(counts).map(|(name, n)| format!("{n} in {name}"));
+            let each = topology
+                .zones()
+                .iter()
+                .zip(counts)
+                .map(|(name, n)| format!("{n} in {name}"));
             format!("N = {}", each.collect::<Vec<_>>().join(", "))
         }
         SettingChange::WriteLevel(level) => format!("write level {level}"),
@@ -94,7 +116,10 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::Timeout(timeout) => format!("timeout {timeout}"),
         SettingChange::Protocol(rule) => rule.describe().into(),
         SettingChange::Apply { standby, delay } => {
-            format!("apply delay of {}: {delay}", standby.map_or("every replica", name))
+            format!(
+                "apply delay of {}: {delay}",
+                standby.map_or("every replica", name)
+            )
         }
         SettingChange::StandbyNames(names) => {
             format!("synchronous_standby_names = '{}'", names.text(name))
@@ -102,7 +127,9 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::MinReplicas(count) => format!("min replicas {count}"),
         SettingChange::MaxLag(lag) => format!("max lag {lag}"),
         SettingChange::Hints(None) => "replicas store no more hints".into(),
-        SettingChange::Hints(Some(rules)) => format!("replicas store hints for {} of absence", rules.window),
+        SettingChange::Hints(Some(rules)) => {
+            format!("replicas store hints for {} of absence", rules.window)
+        }
     }
 }
 

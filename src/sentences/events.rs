@@ -11,8 +11,9 @@ use crate::{
         primary::{
             DiscardReason, PromotionCause,
             ReplicationEvent::{
-                self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate, RegionResynced,
-                Resynced, Saved, StartedElection, StartedFullResync, Suspected, Trusted,
+                self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate,
+                RegionResynced, Resynced, Saved, StartedElection, StartedFullResync, Suspected,
+                Trusted,
             },
             Resync::{Full, Partial},
         },
@@ -21,9 +22,10 @@ use crate::{
     sim::{
         DisplayNames, DropReason,
         EventKind::{
-            self, Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded, Dropped,
-            HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged, PartitionHealed,
-            PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent, SessionMoved, Stored,
+            self, Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
+            Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
+            PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication,
+            Sent, SessionMoved, Stored,
         },
         OperationOutcome,
     },
@@ -76,10 +78,18 @@ impl OverwriteReason {
         match self {
             Self::LogOrder(text) => text.into(),
             Self::SameClient => format!("one client wrote both; {winner} came later"),
-            Self::Concurrent { equal_stamps: false } => "concurrent, last write wins".into(),
-            Self::Concurrent { equal_stamps: true } => "concurrent; on equal stamps the value decides".into(),
-            Self::Later { equal_stamps: false } => "it came later, but its stamp is older".into(),
-            Self::Later { equal_stamps: true } => "it came later; on equal stamps the value decides".into(),
+            Self::Concurrent {
+                equal_stamps: false,
+            } => "concurrent, last write wins".into(),
+            Self::Concurrent { equal_stamps: true } => {
+                "concurrent; on equal stamps the value decides".into()
+            }
+            Self::Later {
+                equal_stamps: false,
+            } => "it came later, but its stamp is older".into(),
+            Self::Later { equal_stamps: true } => {
+                "it came later; on equal stamps the value decides".into()
+            }
             Self::Same => "the same".into(),
         }
     }
@@ -102,48 +112,113 @@ impl EventContext<'_> {
     }
 
     fn client(&self) -> &str {
-        self.client.map_or("a client", |client| self.names.client(client))
+        self.client
+            .map_or("a client", |client| self.names.client(client))
     }
 }
 
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
 pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
     let (names, client) = (ctx.names, ctx.client());
-    let (name, write) = (|node: &NodeId| names.node(*node), |write: &WriteId| ctx.write(*write));
+    let (name, write) = (
+        |node: &NodeId| names.node(*node),
+        |write: &WriteId| ctx.write(*write),
+    );
     match event {
-        Accepted { node, version, .. } => format!("{client} {} at {}", write_text(version, ctx), name(node)),
+        Accepted { node, version, .. } => {
+            format!("{client} {} at {}", write_text(version, ctx), name(node))
+        }
         EventKind::Answered { outcome, .. } => answered_text(outcome, ctx),
-        CoordinatorActed { node, key, effort, .. } => {
+        CoordinatorActed {
+            node, key, effort, ..
+        } => {
             let (node, key) = (name(node), names.key(*key));
             match effort {
-                Forwarded { to } => format!("{node} passed the request for {key} on to {}", name(to)),
-                DigestsDiffered => format!("{node} got different digests of {key}, asked for the contents"),
-                Speculated { to } => format!("{node} waited too long for {key} and asked {} too", name(to)),
-                Repaired { to, write: sent } => {
-                    format!("{node} read {key} and sent {} to {}, which lacked it", write(sent), name(to))
+                Forwarded { to } => {
+                    format!("{node} passed the request for {key} on to {}", name(to))
                 }
-                StoodIn { node: by, instead_of } => {
-                    format!("{node} gave {key} to {} instead of {}", name(by), name(instead_of))
+                DigestsDiffered => {
+                    format!("{node} got different digests of {key}, asked for the contents")
+                }
+                Speculated { to } => format!(
+                    "{node} waited too long for {key} and asked {} too",
+                    name(to)
+                ),
+                Repaired { to, write: sent } => {
+                    format!(
+                        "{node} read {key} and sent {} to {}, which lacked it",
+                        write(sent),
+                        name(to)
+                    )
+                }
+                StoodIn {
+                    node: by,
+                    instead_of,
+                } => {
+                    format!(
+                        "{node} gave {key} to {} instead of {}",
+                        name(by),
+                        name(instead_of)
+                    )
                 }
             }
         }
-        Stored { node, write: kept, over: Some((lost, _)), .. } if ctx.overwrite != OverwriteReason::Same => {
+        Stored {
+            node,
+            write: kept,
+            over: Some((lost, _)),
+            ..
+        } if ctx.overwrite != OverwriteReason::Same => {
             let why = ctx.overwrite.text(&write(kept));
-            format!("{} took {}, dropped {}: {why}", name(node), write(kept), write(lost))
+            format!(
+                "{} took {}, dropped {}: {why}",
+                name(node),
+                write(kept),
+                write(lost)
+            )
         }
-        Stored { node, key, write, .. } => format!("{} has {}", name(node), ctx.write_of(*key, *write)),
-        Rejected { node, write: lost, winner, .. } => {
+        Stored {
+            node, key, write, ..
+        } => format!("{} has {}", name(node), ctx.write_of(*key, *write)),
+        Rejected {
+            node,
+            write: lost,
+            winner,
+            ..
+        } => {
             let why = ctx.overwrite.text(&write(winner));
-            format!("{} kept {}, dropped {}: {why}", name(node), write(winner), write(lost))
+            format!(
+                "{} kept {}, dropped {}: {why}",
+                name(node),
+                write(winner),
+                write(lost)
+            )
         }
-        HeldBack { node, write: held, waits_for, .. } => {
-            format!("{} waits for {} before it shows {}", name(node), write(waits_for), write(held))
+        HeldBack {
+            node,
+            write: held,
+            waits_for,
+            ..
+        } => {
+            format!(
+                "{} waits for {} before it shows {}",
+                name(node),
+                write(waits_for),
+                write(held)
+            )
         }
-        Redirected { from, to, guarantee, .. } => {
+        Redirected {
+            from,
+            to,
+            guarantee,
+            ..
+        } => {
             let (from, to, guarantee) = (name(from), name(to), guarantee_text(*guarantee));
             format!("{from} may not serve {client} ({guarantee}): the request goes to {to}")
         }
-        Deferred { node, guarantee, .. } => {
+        Deferred {
+            node, guarantee, ..
+        } => {
             let (node, guarantee) = (name(node), guarantee_text(*guarantee));
             format!("{node} may not serve {client} yet ({guarantee}): the request waits")
         }
@@ -151,7 +226,13 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             let (client, from, to) = (names.client(*client), name(from), name(to));
             format!("session of {client}: {from} is down, {to} serves it now")
         }
-        Discarded { node, write: gone, why, instead, .. } => {
+        Discarded {
+            node,
+            write: gone,
+            why,
+            instead,
+            ..
+        } => {
             let (node, gone, others) = (name(node), write(gone), ctx.others);
             let now = instead.as_ref().map_or_else(|| "nothing".to_owned(), write);
             match why {
@@ -159,31 +240,72 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
                     format!("{node} gave up {gone}: {others} did not have it; now {now}")
                 }
                 DiscardReason::RolledBack => {
-                    format!("{node} rolled back {gone} into a file: {others} did not have it; now {now}")
+                    format!(
+                        "{node} rolled back {gone} into a file: {others} did not have it; now {now}"
+                    )
                 }
-                DiscardReason::Crashed => format!("{node} lost {gone} from its memory; the disk has {now}"),
+                DiscardReason::Crashed => {
+                    format!("{node} lost {gone} from its memory; the disk has {now}")
+                }
             }
         }
         Replication { node, news } => replication_text(name(node), *news, ctx),
-        HintStored { holder, target, key, write, .. } => {
-            format!("{} keeps {} for {}", name(holder), ctx.write_of(*key, *write), name(target))
+        HintStored {
+            holder,
+            target,
+            key,
+            write,
+            ..
+        } => {
+            format!(
+                "{} keeps {} for {}",
+                name(holder),
+                ctx.write_of(*key, *write),
+                name(target)
+            )
         }
-        HintDelivered { holder, target, key, write } => {
-            format!("{} handed {} back to {}", name(holder), ctx.write_of(*key, *write), name(target))
+        HintDelivered {
+            holder,
+            target,
+            key,
+            write,
+        } => {
+            format!(
+                "{} handed {} back to {}",
+                name(holder),
+                ctx.write_of(*key, *write),
+                name(target)
+            )
         }
-        HintExpired { holder, target, key, write } => {
+        HintExpired {
+            holder,
+            target,
+            key,
+            write,
+        } => {
             let (holder, target, write) = (name(holder), name(target), ctx.write_of(*key, *write));
             format!("{holder} threw away {write}, kept for {target}: it was too old to be safe")
         }
         LivenessChanged { by, about, belief } => {
-            let belief = if *belief == Liveness::Up { "up" } else { "down" };
+            let belief = if *belief == Liveness::Up {
+                "up"
+            } else {
+                "down"
+            };
             format!("{} believes {} {belief}", name(by), name(about))
         }
         Purged { node, key, write } => {
             let (node, key) = (name(node), names.key(*key));
             format!("{node} forgot the deletion of {key} ({write}): the grace period is over")
         }
-        Dropped { from, to, kind, carries, reason, .. } => {
+        Dropped {
+            from,
+            to,
+            kind,
+            carries,
+            reason,
+            ..
+        } => {
             let cargo = match (kind, carries) {
                 (MessageKind::Write | MessageKind::Stream, Some(carried)) => write(carried),
                 (MessageKind::Repair, Some(carried)) => format!("repair with {}", write(carried)),
@@ -204,12 +326,18 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         }
         PartitionStarted { .. } => ctx.partition.clone(),
         PartitionHealed { id, dropped } => {
-            format!("{} healed; it had stopped {}", partition_name(*id), pluralize(*dropped, "message"))
+            format!(
+                "{} healed; it had stopped {}",
+                partition_name(*id),
+                pluralize(*dropped, "message")
+            )
         }
         EventKind::NodeFault { node, fault, count } => {
             format!("{} {}", name(node), (fault.info().describe)(*count))
         }
-        EventKind::MessageFault { from, to, fault, .. } => {
+        EventKind::MessageFault {
+            from, to, fault, ..
+        } => {
             let message = format!("the message {}→{}", name(from), name(to));
             match fault {
                 MessageFault::Deliver => format!("the user delivered {message} at once"),
@@ -241,42 +369,72 @@ fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
 
 fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
     let (client, names) = (ctx.client(), ctx.names);
-    let place = ctx.operation.map_or("a replica", |operation| names.node(operation.node));
+    let place = ctx
+        .operation
+        .map_or("a replica", |operation| names.node(operation.node));
     // With one key only, every reader knows which.
-    let key = ctx.operation.filter(|_| names.key_count() > 1).map(|operation| names.key(operation.key));
+    let key = ctx
+        .operation
+        .filter(|_| names.key_count() > 1)
+        .map(|operation| names.key(operation.key));
     match outcome {
-        OperationOutcome::Written(write) => format!("{place} acknowledged {} to {client}", ctx.write(*write)),
+        OperationOutcome::Written(write) => {
+            format!("{place} acknowledged {} to {client}", ctx.write(*write))
+        }
         OperationOutcome::Found(held) => {
             let key = key.map_or_else(String::new, |key| format!("{key}="));
-            let staleness = ctx.operation.and_then(|operation| operation.staleness.as_ref());
+            let staleness = ctx
+                .operation
+                .and_then(|operation| operation.staleness.as_ref());
             let stale = staleness.map_or_else(String::new, |staleness| {
-                format!("  STALE: {} behind", pluralize(staleness.versions, "version"))
+                format!(
+                    "  STALE: {} behind",
+                    pluralize(staleness.versions, "version")
+                )
             });
             format!("{client} read {key}{} at {place}{stale}", values_text(held))
         }
-        OperationOutcome::Waited { write, replicas, wanted } => {
-            let enough = if replicas < wanted { "; the write stays" } else { "" };
+        OperationOutcome::Waited {
+            write,
+            replicas,
+            wanted,
+        } => {
+            let enough = if replicas < wanted {
+                "; the write stays"
+            } else {
+                ""
+            };
             let write = ctx.write(*write);
             format!("{client} waited for {write}: {replicas} of {wanted} replicas have it{enough}")
         }
         _ => {
-            let act = ctx.operation.and_then(|operation| operation.failed_action.as_ref());
-            let (verb, kind) =
-                act.map_or(("operation", OperationKind::Write), |act| (act.verb(), act.kind()));
+            let act = ctx
+                .operation
+                .and_then(|operation| operation.failed_action.as_ref());
+            let (verb, kind) = act.map_or(("operation", OperationKind::Write), |act| {
+                (act.verb(), act.kind())
+            });
             let key = key.map_or_else(String::new, |key| format!(" of {key}"));
             let reason = outcome_text(outcome, (place, kind), names).with_code();
             let effect = effect_text(outcome, kind);
             let has_server = *outcome != OperationOutcome::Sql(SqlError::NoServer);
-            let place = if has_server { format!(" at {place}") } else { String::new() };
+            let place = if has_server {
+                format!(" at {place}")
+            } else {
+                String::new()
+            };
             format!("{verb}{key} by {client}{place} failed: {reason}{effect}")
         }
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "one arm for each event")]
 fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>) -> String {
     let name = |node| ctx.names.node(node);
     match event {
-        BecamePrimary { term, offset, how, .. } => {
+        BecamePrimary {
+            term, offset, how, ..
+        } => {
             let how = match how {
                 PromotionCause::Promoted => "the user promoted it",
                 PromotionCause::FailedOver => "a monitor promoted it",
@@ -284,38 +442,94 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
                 PromotionCause::Elected => "the others elected it",
                 PromotionCause::Restarted => "its configuration says so",
             };
-            format!("{node} became {}, {how}: term {term}, from offset {offset}", ctx.leader)
+            format!(
+                "{node} became {}, {how}: term {term}, from offset {offset}",
+                ctx.leader
+            )
         }
         BecameReplica { of: Some(of), .. } => format!("{node} became a replica of {}", name(of)),
-        BecameReplica { of: None, .. } => format!("{node} stepped down: no majority, or a later term"),
-        Resynced { from, how: Full, offset, .. } => {
-            format!("{node} copied everything from {} (full resync), offset {offset}", name(from))
+        BecameReplica { of: None, .. } => {
+            format!("{node} stepped down: no majority, or a later term")
         }
-        Resynced { from, how: Partial { missed: 0 }, .. } => {
+        Resynced {
+            from,
+            how: Full,
+            offset,
+            ..
+        } => {
+            format!(
+                "{node} copied everything from {} (full resync), offset {offset}",
+                name(from)
+            )
+        }
+        Resynced {
+            from,
+            how: Partial { missed: 0 },
+            ..
+        } => {
             format!("{node} is connected to {}: it missed nothing", name(from))
         }
-        Resynced { from, how: Partial { missed }, offset, .. } => {
-            format!("{node} got {missed} bytes from {} (partial resync), offset {offset}", name(from))
+        Resynced {
+            from,
+            how: Partial { missed },
+            offset,
+            ..
+        } => {
+            format!(
+                "{node} got {missed} bytes from {} (partial resync), offset {offset}",
+                name(from)
+            )
         }
-        RegionResynced { from, how: Full, .. } => format!("{node} copied all of {}'s region", name(from)),
-        RegionResynced { from, how: Partial { missed: 0 }, .. } => {
-            format!("{node} takes writes from {}'s region: it missed nothing", name(from))
+        RegionResynced {
+            from, how: Full, ..
+        } => format!("{node} copied all of {}'s region", name(from)),
+        RegionResynced {
+            from,
+            how: Partial { missed: 0 },
+            ..
+        } => {
+            format!(
+                "{node} takes writes from {}'s region: it missed nothing",
+                name(from)
+            )
         }
-        RegionResynced { from, how: Partial { missed }, .. } => {
-            format!("{node} takes writes from {}'s region again: {missed} bytes came late", name(from))
+        RegionResynced {
+            from,
+            how: Partial { missed },
+            ..
+        } => {
+            format!(
+                "{node} takes writes from {}'s region again: {missed} bytes came late",
+                name(from)
+            )
         }
         Suspected { node: other } => format!("monitor at {node} believes {} down", name(other)),
         Trusted { node: other } => format!("monitor at {node} hears {} again", name(other)),
-        AgreedDown { node: other, agreeing } => {
-            format!("monitor at {node}: {agreeing} agree that {} is down", name(other))
+        AgreedDown {
+            node: other,
+            agreeing,
+        } => {
+            format!(
+                "monitor at {node}: {agreeing} agree that {} is down",
+                name(other)
+            )
         }
-        Authorised { term, votes } => format!("monitor at {node} may fail over: {votes} votes, term {term}"),
-        NoCandidate { term } => format!("monitor at {node} finds no replica to promote in term {term}"),
+        Authorised { term, votes } => {
+            format!("monitor at {node} may fail over: {votes} votes, term {term}")
+        }
+        NoCandidate { term } => {
+            format!("monitor at {node} finds no replica to promote in term {term}")
+        }
         StartedFullResync { replica, duration } => {
-            format!("{node} begins to copy all its data for {}; that takes {duration}", name(replica))
+            format!(
+                "{node} begins to copy all its data for {}; that takes {duration}",
+                name(replica)
+            )
         }
         StartedElection { term } => format!("{node} stands for election in term {term}"),
-        ReplicationEvent::Sql(event) => sql_event_text(node, event, ctx.names, |write| ctx.write(write)),
+        ReplicationEvent::Sql(event) => {
+            sql_event_text(node, event, ctx.names, |write| ctx.write(write))
+        }
         Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
     }
 }

@@ -19,7 +19,11 @@ pub enum ReplicaFinding<'a> {
     /// The key is on these replicas.
     NoCopy { owners: Vec<NodeId> },
     /// Two replicas hold writes that the other has not seen.
-    Conflict { here: &'a Version, other: NodeId, there: &'a Version },
+    Conflict {
+        here: &'a Version,
+        other: NodeId,
+        there: &'a Version,
+    },
     /// It lost its disk, and has this status.
     LostDisk(NodeStatus),
     /// It is this many versions behind, and has been stale for this time.
@@ -27,7 +31,10 @@ pub enum ReplicaFinding<'a> {
     /// It misses no acknowledged write that can still come.
     Fresh,
     /// It is what the cluster calls its leader; a later one was promoted after it.
-    Leader { role: &'static str, later: Option<NodeId> },
+    Leader {
+        role: &'static str,
+        later: Option<NodeId>,
+    },
 }
 
 impl ReplicaFinding<'_> {
@@ -35,7 +42,10 @@ impl ReplicaFinding<'_> {
         let (node, key) = (names.node(node), names.key(key));
         match self {
             Self::NoCopy { owners } => {
-                format!("{node} keeps no copy of {key}; its replicas are {}.", names.nodes(owners).join(", "))
+                format!(
+                    "{node} keeps no copy of {key}; its replicas are {}.",
+                    names.nodes(owners).join(", ")
+                )
             }
             Self::Conflict { here, other, there } => format!(
                 "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither saw the other.",
@@ -46,15 +56,29 @@ impl ReplicaFinding<'_> {
                 there.id
             ),
             Self::LostDisk(status) => {
-                format!("{node} holds nothing of {key}: it lost its disk, and is {}.", status.labels().0)
+                format!(
+                    "{node} holds nothing of {key}: it lost its disk, and is {}.",
+                    status.labels().0
+                )
             }
             Self::Stale { versions, time } => {
-                format!("{node} is STALE: {} behind, for {time}.", pluralize(*versions, "version"))
+                format!(
+                    "{node} is STALE: {} behind, for {time}.",
+                    pluralize(*versions, "version")
+                )
             }
-            Self::Fresh => format!("{node} is fresh: it misses no acknowledged write that can still come."),
+            Self::Fresh => {
+                format!("{node} is fresh: it misses no acknowledged write that can still come.")
+            }
             Self::Leader { role, later: None } => format!("{node} is the {role}."),
-            Self::Leader { role, later: Some(later) } => {
-                format!("{node} believes it is the {role}, but {} was promoted after it.", names.node(*later))
+            Self::Leader {
+                role,
+                later: Some(later),
+            } => {
+                format!(
+                    "{node} believes it is the {role}, but {} was promoted after it.",
+                    names.node(*later)
+                )
             }
         }
     }
@@ -73,11 +97,16 @@ pub fn missing_write_text(
             let span = arrives.since(now);
             match obstacle {
                 None if trace.is_overridden => {
-                    format!("the copy comes in {span}, and loses to what {node} holds (last write wins)")
+                    format!(
+                        "the copy comes in {span}, and loses to what {node} holds (last write wins)"
+                    )
                 }
                 None => format!("the copy is on its way, {span} to go"),
                 Some(DeliveryObstacle::Retried(id)) => {
-                    format!("{} stopped the copy; the next try is in {span}", partition_name(*id))
+                    format!(
+                        "{} stopped the copy; the next try is in {span}",
+                        partition_name(*id)
+                    )
                 }
                 Some(DeliveryObstacle::Held) => "the user holds the copy".into(),
                 Some(DeliveryObstacle::Dropped(DropReason::Partition(id))) => {
@@ -90,21 +119,32 @@ pub fn missing_write_text(
             }
         }
         (None, Some((reason, at))) => match reason {
-            DropReason::Partition(id) => format!("{} stopped the copy at {at}", partition_name(*id)),
+            DropReason::Partition(id) => {
+                format!("{} stopped the copy at {at}", partition_name(*id))
+            }
             DropReason::Lost => format!("the link lost the copy at {at}"),
             DropReason::Down => format!("the copy found {node} down at {at}"),
             DropReason::InboxFull => format!("the copy found the queue of {node} full at {at}"),
-            DropReason::Expired => format!("{node} dropped the copy at {at}: it had waited too long"),
+            DropReason::Expired => {
+                format!("{node} dropped the copy at {at}: it had waited too long")
+            }
         },
         (None, None) => match &trace.waits_for {
             Some(earlier) => format!("the copy is here, and waits for {earlier}"),
-            None if trace.is_overridden => format!("it came and lost to what {node} holds (last write wins)"),
+            None if trace.is_overridden => {
+                format!("it came and lost to what {node} holds (last write wins)")
+            }
             None => format!("no message to {node} carries it now"),
         },
     };
     let acknowledged = |from| format!("acknowledged at {}", names.node(from));
-    let origin = trace.coordinator.map_or_else(|| "the initial value".to_owned(), acknowledged);
-    format!("It misses {} ({}), {origin}: {copy}.", trace.value, trace.write)
+    let origin = trace
+        .coordinator
+        .map_or_else(|| "the initial value".to_owned(), acknowledged);
+    format!(
+        "It misses {} ({}), {origin}: {copy}.",
+        trace.value, trace.write
+    )
 }
 
 /// A finished read that no anomaly tells of: its line of the event list, with its time.
@@ -131,7 +171,9 @@ pub fn repair_text(repair: &RepairPlan, names: &DisplayNames) -> String {
         RepairPlan::Nothing => "only a new write; nothing else that was tried does".into(),
         RepairPlan::ByItself(after) => format!("time alone, in {after}"),
         RepairPlan::Commands(all, SimDuration::ZERO) => commands_text(all, names),
-        RepairPlan::Commands(all, after) => format!("{}; then it takes {after}", commands_text(all, names)),
+        RepairPlan::Commands(all, after) => {
+            format!("{}; then it takes {after}", commands_text(all, names))
+        }
     };
     format!("What will fix it: {fix}.")
 }
@@ -144,7 +186,10 @@ pub fn commands_text(commands: &[Command], names: &DisplayNames) -> String {
         Command::Repair(Some(node)) => format!("repair {} now", names.node(*node)),
         Command::Promote(node, _) => format!("promote {}", names.node(*node)),
         Command::Repair(None) => "repair each replica".into(),
-        Command::Message { fault: MessageFault::Deliver, .. } => "deliver the message that you hold".into(),
+        Command::Message {
+            fault: MessageFault::Deliver,
+            ..
+        } => "deliver the message that you hold".into(),
         Command::SetLink { .. } => "let no link lose anything".into(),
         Command::Admin(node, order) => order_text(names.node(*node), *order, names).0,
         other => other.name().to_owned(),
@@ -170,13 +215,21 @@ impl ChangeCost {
     fn text(self) -> String {
         let count = |count: u64, noun| (count > 0).then(|| pluralize(count, noun));
         let parts = [
-            count(self.failed, "more operation").map(|operations| format!("{operations} would have failed")),
-            self.slowest_write.map(|took| format!("a write takes up to {took}")),
-            self.slowest_read.map(|took| format!("a read takes up to {took}")),
-            count(self.reads_at_primary, "more read").map(|reads| format!("the primary answers {reads}")),
+            count(self.failed, "more operation")
+                .map(|operations| format!("{operations} would have failed")),
+            self.slowest_write
+                .map(|took| format!("a write takes up to {took}")),
+            self.slowest_read
+                .map(|took| format!("a read takes up to {took}")),
+            count(self.reads_at_primary, "more read")
+                .map(|reads| format!("the primary answers {reads}")),
         ];
         let parts: Vec<String> = parts.into_iter().flatten().collect();
-        if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) }
+        if parts.is_empty() {
+            String::new()
+        } else {
+            format!(" ({})", parts.join(", "))
+        }
     }
 }
 
@@ -195,9 +248,18 @@ pub enum ChangeResult {
 /// Changes of the preset by what each would have done.
 pub fn prevention_lines(tried: &[(&str, ChangeResult)]) -> Vec<String> {
     let openings = [
-        (ChangeResult::Prevented(ChangeCost::default()), "What would have prevented it"),
-        (ChangeResult::Refused, "These would only have made the operation itself fail"),
-        (ChangeResult::RefusedOneOfTwo, "These would only have made one of the two writes fail"),
+        (
+            ChangeResult::Prevented(ChangeCost::default()),
+            "What would have prevented it",
+        ),
+        (
+            ChangeResult::Refused,
+            "These would only have made the operation itself fail",
+        ),
+        (
+            ChangeResult::RefusedOneOfTwo,
+            "These would only have made one of the two writes fail",
+        ),
         (ChangeResult::Same, "These would not have helped"),
     ];
     let text = |(change, result): &(&str, ChangeResult)| match result {
@@ -205,7 +267,9 @@ pub fn prevention_lines(tried: &[(&str, ChangeResult)]) -> Vec<String> {
         _ => (*change).to_owned(),
     };
     let line = |(kind, opening): (ChangeResult, &str)| {
-        let alike = tried.iter().filter(|(_, result)| discriminant(result) == discriminant(&kind));
+        let alike = tried
+            .iter()
+            .filter(|(_, result)| discriminant(result) == discriminant(&kind));
         let texts: Vec<String> = alike.map(text).collect();
         (!texts.is_empty()).then(|| format!("{opening}: {}.", texts.join("; ")))
     };
@@ -216,7 +280,11 @@ pub fn prevention_lines(tried: &[(&str, ChangeResult)]) -> Vec<String> {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DeliveryEffect {
     /// What its replica shows of a key would change.
-    Changes { key: KeyId, from: String, to: String },
+    Changes {
+        key: KeyId,
+        from: String,
+        to: String,
+    },
     /// These acknowledged writes would be lost.
     Loses(Vec<String>),
     /// Every replica of every key would hold the same.
@@ -234,8 +302,12 @@ pub enum DeliveryEffect {
 /// All that a message would do; a change names its key unless that is `focus`.
 pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNames) -> String {
     let text = |effect: &DeliveryEffect| match effect {
-        DeliveryEffect::Changes { key, from, to } if *key == focus => format!("{from} becomes {to}"),
-        DeliveryEffect::Changes { key, from, to } => format!("{}: {from} becomes {to}", names.key(*key)),
+        DeliveryEffect::Changes { key, from, to } if *key == focus => {
+            format!("{from} becomes {to}")
+        }
+        DeliveryEffect::Changes { key, from, to } => {
+            format!("{}: {from} becomes {to}", names.key(*key))
+        }
         DeliveryEffect::Loses(values) => format!("{} is lost", values.join(" and ")),
         DeliveryEffect::AllAgree => "all agree".into(),
         DeliveryEffect::Answers(client) => format!("{client} has an answer"),
@@ -250,8 +322,14 @@ pub fn delivery_text(effects: &[DeliveryEffect], focus: KeyId, names: &DisplayNa
 }
 
 /// Why a script that waits until replicas agree would wait for ever; a `setting` lets them compare by themselves.
-pub fn endless_wait_text(missing: Option<(&str, String)>, steps: &[String], setting: Option<&str>) -> String {
-    let missing = missing.map_or_else(String::new, |(node, text)| format!(" {node} stays behind. {text}"));
+pub fn endless_wait_text(
+    missing: Option<(&str, String)>,
+    steps: &[String],
+    setting: Option<&str>,
+) -> String {
+    let missing = missing.map_or_else(String::new, |(node, text)| {
+        format!(" {node} stays behind. {text}")
+    });
     let steps = match steps {
         [] => String::new(),
         steps => format!(" Put {} before this step.", steps.join(" and ")),

@@ -15,7 +15,12 @@ pub enum LuckFinding {
     /// The anomaly returned in every run.
     Always { runs: u32, since: Option<SimTime> },
     /// With the runs in which it returned from before that step, and from after it.
-    TurningPoint { at: RunPosition, returns: (u32, u32), runs: u32, since: Option<SimTime> },
+    TurningPoint {
+        at: RunPosition,
+        returns: (u32, u32),
+        runs: u32,
+        since: Option<SimTime>,
+    },
     /// Luck matters, but no single step made the anomaly clearly more likely.
     NoSingleStep { runs: u32, since: Option<SimTime> },
     /// The same luck did not bring it back.
@@ -23,25 +28,49 @@ pub enum LuckFinding {
 }
 
 pub fn luck_heading(kind: AnomalyKind, at: SimTime) -> String {
-    format!("{} at {at}: how often it returns with other luck", kind.name())
+    format!(
+        "{} at {at}: how often it returns with other luck",
+        kind.name()
+    )
 }
 
 pub fn luck_text(finding: LuckFinding) -> String {
-    let after = |since: Option<SimTime>| since.map_or_else(String::new, |since| format!(" after {since}"));
+    let after =
+        |since: Option<SimTime>| since.map_or_else(String::new, |since| format!(" after {since}"));
     match finding {
         LuckFinding::Trying { total } => format!("Trying: {total} runs so far …"),
         LuckFinding::Always { runs, since: None } => {
-            format!("In {runs} of {runs} runs from each moment: the commands alone seem to decide it.")
+            format!(
+                "In {runs} of {runs} runs from each moment: the commands alone seem to decide it."
+            )
         }
-        LuckFinding::Always { runs, since: Some(since) } => {
+        LuckFinding::Always {
+            runs,
+            since: Some(since),
+        } => {
             format!("In {runs} of {runs} runs from each moment. I tried no moment before {since}.")
         }
-        LuckFinding::TurningPoint { at, returns: (from, to), runs, since } => {
-            let at = if at.step == 0 { "the timers' random start".into() } else { at.at.to_string() };
-            format!("Turning point{}: {at}, from {from} to {to} of {runs} runs.", after(since))
+        LuckFinding::TurningPoint {
+            at,
+            returns: (from, to),
+            runs,
+            since,
+        } => {
+            let at = if at.step == 0 {
+                "the timers' random start".into()
+            } else {
+                at.at.to_string()
+            };
+            format!(
+                "Turning point{}: {at}, from {from} to {to} of {runs} runs.",
+                after(since)
+            )
         }
         LuckFinding::NoSingleStep { runs, since } => {
-            format!("Luck matters, but I found no turning point{} in {runs} runs a moment.", after(since))
+            format!(
+                "Luck matters, but I found no turning point{} in {runs} runs a moment.",
+                after(since)
+            )
         }
         LuckFinding::Unrepeatable => {
             "I cannot tell: my replay of these commands differs from this run.".into()

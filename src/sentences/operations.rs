@@ -15,32 +15,76 @@ use super::{
 };
 
 pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
-    let RunOperation { client, key, act, level, required, invoked, contacts, .. } = operation;
-    let argument = act.argument().map_or_else(String::new, |value| format!(" {}", brief(&value)));
+    let RunOperation {
+        client,
+        key,
+        act,
+        level,
+        required,
+        invoked,
+        contacts,
+        ..
+    } = operation;
+    let argument = act
+        .argument()
+        .map_or_else(String::new, |value| format!(" {}", brief(&value)));
     let first = contacts.first().map_or("?", |node| names.node(*node));
     let onward = match contacts.get(1..) {
         Some([]) | None => String::new(),
         Some(onward) => format!("; redirected to {}", names.nodes(onward).join(" ")),
     };
-    let (client, at, verb, key) = (names.client(*client), invoked.at.at, act.verb(), names.key(*key));
+    let (client, at, verb, key) = (
+        names.client(*client),
+        invoked.at.at,
+        act.verb(),
+        names.key(*key),
+    );
     let level = format!("level {level} ({required} must answer)");
     format!("{client} asked {first} at {at} to {verb}{argument}, key {key}, {level}{onward}.")
 }
 
 pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
-    let RunOperation { coordinator, asked, answered, answer, returned, act, contacts, .. } = operation;
+    let RunOperation {
+        coordinator,
+        asked,
+        answered,
+        answer,
+        returned,
+        act,
+        contacts,
+        ..
+    } = operation;
     let coordinator = coordinator.map(|node| format!("{} coordinated", names.node(node)));
     let coordinator = coordinator.as_deref().unwrap_or("no coordinator is known");
-    let list = |nodes: &[_]| if nodes.is_empty() { "none".into() } else { names.nodes(nodes).join(" ") };
-    let by = if returned.is_some() { "in time" } else { "so far" };
+    let list = |nodes: &[_]| {
+        if nodes.is_empty() {
+            "none".into()
+        } else {
+            names.nodes(nodes).join(" ")
+        }
+    };
+    let by = if returned.is_some() {
+        "in time"
+    } else {
+        "so far"
+    };
     let replica = contacts.last().map_or("?", |node| names.node(*node));
-    let result =
-        answer.as_ref().map(|outcome| outcome_text(outcome, (replica, act.kind()), names).with_code());
+    let result = answer
+        .as_ref()
+        .map(|outcome| outcome_text(outcome, (replica, act.kind()), names).with_code());
     let result = result.as_deref().unwrap_or("no answer yet");
     let when = returned.map_or_else(String::new, |returned| {
-        format!(" at {} (after {})", returned.at.at, returned.at.at.since(operation.invoked.at.at))
+        format!(
+            " at {} (after {})",
+            returned.at.at,
+            returned.at.at.since(operation.invoked.at.at)
+        )
     });
-    format!("{coordinator}; asked: {}; answered {by}: {}; {result}{when}.", list(asked), list(answered))
+    format!(
+        "{coordinator}; asked: {}; answered {by}: {}; {result}{when}.",
+        list(asked),
+        list(answered)
+    )
 }
 
 /// The certain facts about an operation that has ended.
@@ -65,6 +109,14 @@ pub fn standing_text(operation: &RunOperation) -> Option<String> {
 
 /// What went wrong with it, and what shows that.
 pub fn anomaly_text(anomaly: &Anomaly) -> String {
-    let evidence: Vec<&str> = anomaly.evidence.iter().map(|evidence| &*evidence.text).collect();
-    format!("{}: {}.", anomaly.kind.name().to_uppercase(), evidence.join("; "))
+    let evidence: Vec<&str> = anomaly
+        .evidence
+        .iter()
+        .map(|evidence| &*evidence.text)
+        .collect();
+    format!(
+        "{}: {}.",
+        anomaly.kind.name().to_uppercase(),
+        evidence.join("; ")
+    )
 }

@@ -4,7 +4,9 @@
 use crate::{
     action::{
         OperationKind::{self, Read, Write},
-        SessionGuarantee::{self, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads},
+        SessionGuarantee::{
+            self, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,
+        },
         SqlDialect,
     },
     check::WriteOutcome,
@@ -12,9 +14,9 @@ use crate::{
     sim::{
         DisplayNames,
         OperationOutcome::{
-            self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
-            NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly,
-            Throttled, TimedOut, Unavailable, Waited, Written,
+            self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected,
+            Found, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable,
+            ReadOnly, Throttled, TimedOut, Unavailable, Waited, Written,
         },
     },
 };
@@ -40,7 +42,11 @@ impl OutcomeText {
     pub fn with_code(&self) -> String {
         let word = self.label.split(' ').next().unwrap_or_default();
         let is_code = word.len() > 3 && word.chars().all(|letter| letter.is_ascii_uppercase());
-        if is_code { format!("{word}, {}", self.reason) } else { self.reason.clone() }
+        if is_code {
+            format!("{word}, {}", self.reason)
+        } else {
+            self.reason.clone()
+        }
     }
 }
 
@@ -59,8 +65,14 @@ pub fn outcome_text(
     match outcome {
         OperationOutcome::Sql(error) => sql_error_text(*error, replica, names),
         Written(write) => text("ok", format!("{replica} wrote {write}"), ""),
-        Waited { replicas, wanted, .. } => text("ok", format!("{replicas} of {wanted} replicas have it"), ""),
-        Found(held) => text("ok", format!("{replica} returned {}", versions_text(held)), ""),
+        Waited {
+            replicas, wanted, ..
+        } => text("ok", format!("{replicas} of {wanted} replicas have it"), ""),
+        Found(held) => text(
+            "ok",
+            format!("{replica} returned {}", versions_text(held)),
+            "",
+        ),
         Unavailable { required, alive } => text(
             "UNAVAILABLE",
             format!("{required} must answer, and {replica} believes {alive} up"),
@@ -76,15 +88,24 @@ pub fn outcome_text(
             let ask = primary.map(|primary| format!("Ask the primary: ?at={primary}"));
             let advice = ask.as_deref().unwrap_or("Wait until there is a primary.");
             let (label, reason) = match (operation, primary) {
-                (Read, _) => ("not primary", "may not answer this read, and no primary got it".into()),
-                (Write, Some(it)) => ("READONLY", format!("takes no writes; the primary it knows is {it}")),
+                (Read, _) => (
+                    "not primary",
+                    "may not answer this read, and no primary got it".into(),
+                ),
+                (Write, Some(it)) => (
+                    "READONLY",
+                    format!("takes no writes; the primary it knows is {it}"),
+                ),
                 (Write, None) => ("READONLY", "takes no writes, and knows no primary".into()),
             };
             text(label, format!("{replica} {reason}"), advice)
         }
         ReadOnly { primary } => text(
             "READONLY",
-            format!("{} is read-only and refuses all writes", names.node(*primary)),
+            format!(
+                "{} is read-only and refuses all writes",
+                names.node(*primary)
+            ),
             "Let it accept writes again (access: read_write).",
         ),
         ConditionFailed { found } => text(
@@ -95,9 +116,17 @@ pub fn outcome_text(
             ),
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         ),
-        NotFound => text("not found", format!("{replica} has no value to delete"), "Write a value first."),
+        NotFound => text(
+            "not found",
+            format!("{replica} has no value to delete"),
+            "Write a value first.",
+        ),
         Throttled { region } => {
-            let region = names.scenario().settings.regions().and_then(|regions| regions.names.get(*region));
+            let region = names
+                .scenario()
+                .settings
+                .regions()
+                .and_then(|regions| regions.names.get(*region));
             let region = region.map_or("another region", |name| name);
             let reason = format!("{region} is as far behind as the bound allows");
             text("THROTTLED", reason, "Wait until the others have caught up.")
@@ -109,7 +138,10 @@ pub fn outcome_text(
         ),
         NotFresh(guarantee) => text(
             &format!("{} first", guarantee_abbreviation(*guarantee)),
-            format!("{replica} lacks what this client has read or written ({})", guarantee_text(*guarantee)),
+            format!(
+                "{replica} lacks what this client has read or written ({})",
+                guarantee_text(*guarantee)
+            ),
             "Ask again when the replicas have caught up, or ask another one (?at=NAME).",
         ),
         TimedOut { received, required } => text(
@@ -117,9 +149,11 @@ pub fn outcome_text(
             format!("{replica} had {received} of {required} answers in time"),
             unknown,
         ),
-        CoordinatorCrashed => {
-            text("crashed", format!("{replica} crashed before it answered{}", mariadb_code(2013)), unknown)
-        }
+        CoordinatorCrashed => text(
+            "crashed",
+            format!("{replica} crashed before it answered{}", mariadb_code(2013)),
+            unknown,
+        ),
         Disconnected => text(
             "disconnected",
             format!("{replica} stopped taking writes and closed the connection"),
@@ -132,58 +166,97 @@ pub fn outcome_text(
         ),
         NoCommitPoint { member } => text(
             "no majority",
-            format!("{} cannot tell which of its writes a majority has", names.node(*member)),
+            format!(
+                "{} cannot tell which of its writes a majority has",
+                names.node(*member)
+            ),
             "Ask again later, or for all that it has (?level=one).",
         ),
-        ClientLeft => text("client left", format!("{replica} had no answer when the client left"), unknown),
+        ClientLeft => text(
+            "client left",
+            format!("{replica} had no answer when the client left"),
+            unknown,
+        ),
     }
 }
 
 /// The label and the reason name the real code of the error.
 fn sql_error_text(error: SqlError, server: &str, names: &DisplayNames) -> OutcomeText {
     let (label, reason, advice) = match error {
-        SqlError::ReadOnly => {
-            ("read-only", format!("{server} is no primary and takes no writes"), "Ask the primary.")
-        }
-        SqlError::StartingUp => ("starting", format!("{server} is starting up"), "Ask again in a moment."),
-        SqlError::ShuttingDown => {
-            ("stopping", format!("{server} is shutting down"), "Ask another server (?at=NAME).")
-        }
-        SqlError::SessionTerminated => {
-            ("terminated", format!("{server} ended the session"), "Read the key before you write again.")
-        }
+        SqlError::ReadOnly => (
+            "read-only",
+            format!("{server} is no primary and takes no writes"),
+            "Ask the primary.",
+        ),
+        SqlError::StartingUp => (
+            "starting",
+            format!("{server} is starting up"),
+            "Ask again in a moment.",
+        ),
+        SqlError::ShuttingDown => (
+            "stopping",
+            format!("{server} is shutting down"),
+            "Ask another server (?at=NAME).",
+        ),
+        SqlError::SessionTerminated => (
+            "terminated",
+            format!("{server} ended the session"),
+            "Read the key before you write again.",
+        ),
         SqlError::LockTimeout => {
             let reason = format!("{server} keeps the row locked for a commit that waits");
-            ("row locked", reason, "Bring a synchronous standby back, or cancel that commit.")
+            (
+                "row locked",
+                reason,
+                "Bring a synchronous standby back, or cancel that commit.",
+            )
         }
         SqlError::StatementTimeout => {
-            let reason = format!("{server} cancelled the statement, which waited too long for a lock");
+            let reason =
+                format!("{server} cancelled the statement, which waited too long for a lock");
             ("cancelled", reason, "Ask again later.")
         }
         SqlError::PositionNotReached => {
-            let reason =
-                format!("{server} did not reach the log position of the client's last write in time");
-            ("too far behind", reason, "Ask again, or ask another server (?at=NAME).")
+            let reason = format!(
+                "{server} did not reach the log position of the client's last write in time"
+            );
+            (
+                "too far behind",
+                reason,
+                "Ask again, or ask another server (?at=NAME).",
+            )
         }
-        SqlError::NoServer => {
-            ("no server", "the balancer offers no server".into(), "Ask again, or name a server (?at=NAME).")
-        }
+        SqlError::NoServer => (
+            "no server",
+            "the balancer offers no server".into(),
+            "Ask again, or name a server (?at=NAME).",
+        ),
     };
     match sql_dialect(names).and_then(|dialect| error.code(dialect)) {
-        Some(code) => text(&format!("{code} {label}"), format!("{reason} ({code})"), advice),
+        Some(code) => text(
+            &format!("{code} {label}"),
+            format!("{reason} ({code})"),
+            advice,
+        ),
         None => text(label, reason, advice),
     }
 }
 
 fn text(label: &str, reason: String, advice: &str) -> OutcomeText {
-    OutcomeText { label: label.into(), reason, advice: advice.into() }
+    OutcomeText {
+        label: label.into(),
+        reason,
+        advice: advice.into(),
+    }
 }
 
 /// What a client can do that does not know whether its operation happened.
 pub fn unknown_outcome_advice(operation: OperationKind) -> &'static str {
     match operation {
         Read => "Ask again, or another replica (?at=NAME), or for a lower level.",
-        Write => "A write may have been done, may still be, or never: read it before you write again.",
+        Write => {
+            "A write may have been done, may still be, or never: read it before you write again."
+        }
     }
 }
 
@@ -234,10 +307,14 @@ pub fn guarantee_abbreviation(guarantee: SessionGuarantee) -> &'static str {
 /// What became of an acknowledged write.
 pub fn write_outcome_text(outcome: WriteOutcome) -> &'static str {
     match outcome {
-        WriteOutcome::Visible => "Visible: most replicas of its key show it, or some do and more will.",
+        WriteOutcome::Visible => {
+            "Visible: most replicas of its key show it, or some do and more will."
+        }
         WriteOutcome::Superseded => "Superseded: a later write replaced it.",
         WriteOutcome::Stranded => "Stranded: few replicas or none show it, yet it is not gone.",
-        WriteOutcome::Overwritten => "Overwritten: replicas silently dropped it for a concurrent write.",
+        WriteOutcome::Overwritten => {
+            "Overwritten: replicas silently dropped it for a concurrent write."
+        }
         WriteOutcome::RolledBack => "Rolled back: a member gave it up to follow its primary.",
         WriteOutcome::Lost => "Lost: no replica shows it, and none will.",
     }

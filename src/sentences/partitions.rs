@@ -23,7 +23,10 @@ pub fn partition_text(
     let scenario = names.scenario();
     let sides = match shape {
         PartitionShape::Groups(groups) => {
-            let mut sides: Vec<String> = groups.iter().map(|group| partition_side(scenario, group)).collect();
+            let mut sides: Vec<String> = groups
+                .iter()
+                .map(|group| partition_side(scenario, group))
+                .collect();
             let mut all = (0..scenario.replicas.len()).map(NodeId::at);
             if all.any(|node| !groups.iter().flatten().any(|named| *named == node)) {
                 sides.push("all others".into());
@@ -32,7 +35,9 @@ pub fn partition_text(
         }
         PartitionShape::Isolate(node) => format!("{} | all others", names.node(*node)),
         PartitionShape::Link(a, b) => format!("the link {}–{}", names.node(*a), names.node(*b)),
-        PartitionShape::OneWay { from, to } => format!("the way {}→{}", names.node(*from), names.node(*to)),
+        PartitionShape::OneWay { from, to } => {
+            format!("the way {}→{}", names.node(*from), names.node(*to))
+        }
     };
     format!("{}{name}: {sides}", partition_name(id))
 }
@@ -42,12 +47,17 @@ pub fn partition_side(scenario: &Scenario, nodes: &[NodeId]) -> String {
     let replica = |node: &NodeId| scenario.replicas.get(node.index());
     let zone = |node: &NodeId| replica(node).and_then(|replica| replica.zone.as_ref());
     let is_whole = |name: &&Arc<str>| {
-        let all = scenario.replicas.iter().filter(|replica| replica.zone.as_ref() == Some(name));
+        let all = scenario
+            .replicas
+            .iter()
+            .filter(|replica| replica.zone.as_ref() == Some(name));
         all.count() == nodes.len() && nodes.iter().all(|node| zone(node) == Some(name))
     };
     if let Some(name) = nodes.first().and_then(zone).filter(is_whole) {
         return name.to_string();
     }
-    let names = nodes.iter().map(|node| replica(node).map_or("?", |replica| &*replica.name));
+    let names = nodes
+        .iter()
+        .map(|node| replica(node).map_or("?", |replica| &*replica.name));
     format!("{{{}}}", names.collect::<Vec<_>>().join(" "))
 }

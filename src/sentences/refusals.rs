@@ -54,7 +54,11 @@ pub enum Refusal {
     #[error("no replica of this cluster stands in a zone")]
     NoZones,
     #[error("the fog hides {hidden}: {observer} cannot know it; {next}")]
-    HiddenByFog { hidden: &'static str, observer: String, next: String },
+    HiddenByFog {
+        hidden: &'static str,
+        observer: String,
+        next: String,
+    },
     #[error("no question is up")]
     NoQuestion,
     #[error("there are {0} answers")]

@@ -8,16 +8,28 @@ use crate::base::SimTime;
 pub enum ReloadProblem {
     /// `what` is "the claim" or "the answer"; as in the next one.
     #[error("line {line}: {what} fails: {why}")]
-    ClaimFails { line: usize, what: &'static str, why: String },
+    ClaimFails {
+        line: usize,
+        what: &'static str,
+        why: String,
+    },
     #[error("line {line}: the run cannot judge {what}: {why}")]
-    ClaimUnknown { line: usize, what: &'static str, why: String },
+    ClaimUnknown {
+        line: usize,
+        what: &'static str,
+        why: String,
+    },
     #[error("line {line}: the step fails: {why}")]
     StepFails { line: usize, why: String },
     #[error("your own commands are part of this run; `laggard check` judges the story alone")]
     HasOwnCommands,
     /// With the time of the command in the old run.
     #[error("not repeated: your {command} at {at}: {why}")]
-    NotRepeated { command: &'static str, at: SimTime, why: SkipReason },
+    NotRepeated {
+        command: &'static str,
+        at: SimTime,
+        why: SkipReason,
+    },
     #[error("not repeated: the branches of the old run")]
     BranchesGone,
     #[error("not repeated: the old run was so long that its beginning is no longer kept")]

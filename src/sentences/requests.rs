@@ -6,8 +6,8 @@ use super::outcomes::unknown_outcome_advice;
 use crate::{
     action::OperationKind,
     sim::CommandError::{
-        self, NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined, TooManyKeys,
-        UnsupportedUpdate,
+        self, NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined,
+        TooManyKeys, UnsupportedUpdate,
     },
 };
 
@@ -29,14 +29,18 @@ pub enum CallError {
     #[error("The cluster gave no answer.")]
     NoAnswer,
     /// The operation goes on when the clock does.
-    #[error("The cluster was paused before the answer came. The operation goes on when the clock does.")]
+    #[error(
+        "The cluster was paused before the answer came. The operation goes on when the clock does."
+    )]
     PausedDuringCall,
     /// By a step back, by an undo, or by another preset.
     #[error("A user took the run back to before this request.")]
     Reverted,
     #[error("The cluster no longer remembers this operation: too many came after it.")]
     Forgotten,
-    #[error("A key, a value or a name is blank, too long, or has an invisible character. Nothing was done.")]
+    #[error(
+        "A key, a value or a name is blank, too long, or has an invisible character. Nothing was done."
+    )]
     InvalidText,
     /// With the reason why the disk takes no more.
     #[error("The session's journal cannot keep this write: {0}. Nothing was done.")]
@@ -70,7 +74,9 @@ impl CallError {
                 "Let it run (the space bar on its screen), then ask again; or wait for it, with the header Prefer: wait=60."
             }
             Self::Replaying | Self::StoryBegan => "Ask again in a moment.",
-            Self::InvalidText => "Use visible text on one line. Pasted text may hide U+FEFF or U+2028.",
+            Self::InvalidText => {
+                "Use visible text on one line. Pasted text may hide U+FEFF or U+2028."
+            }
             Self::DiskFull(_) => "Free some space on the disk of the server, then ask again.",
             Self::PausedDuringCall | Self::Forgotten | Self::NoAnswer | Self::NotKept => {
                 unknown_outcome_advice(OperationKind::Write)

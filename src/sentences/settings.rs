@@ -2,9 +2,9 @@
 
 use crate::{
     action::{
-        AntiEntropyMode, ClusterSettings, ConsistencyLevel, CountedReplicas, DigestKind, Durability,
-        HintHolder, LevelError, NonPrimaryWrites, ReadConsistency, ReadTargets, SpeculationDelay,
-        WritePropagation,
+        AntiEntropyMode, ClusterSettings, ConsistencyLevel, CountedReplicas, DigestKind,
+        Durability, HintHolder, LevelError, NonPrimaryWrites, ReadConsistency, ReadTargets,
+        SpeculationDelay, WritePropagation,
     },
     base::{Probability, SimDuration, ZoneId},
     net::DeliveryOrder,
@@ -12,9 +12,9 @@ use crate::{
 };
 
 use Setting::{
-    AntiEntropy, Apply, Copies, CopiesByZone, Detector, Digest, Disk, Duplication, FanOut, Freshness, Gossip,
-    Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order, OtherWrites, ReadsAsk, Retransmission,
-    Rule, SloppyQuorum, StandbyNames, Timeout, Tombstones,
+    AntiEntropy, Apply, Copies, CopiesByZone, Detector, Digest, Disk, Duplication, FanOut,
+    Freshness, Gossip, Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order,
+    OtherWrites, ReadsAsk, Retransmission, Rule, SloppyQuorum, StandbyNames, Timeout, Tombstones,
 };
 
 use super::config::ratio;
@@ -80,7 +80,12 @@ impl Setting {
             Level { level, .. } => level.to_string(),
             Freshness(level) => level.name().replace('_', " "),
             Copies(count, _) | FanOut(count) | MinReplicas(count) => count.to_string(),
-            CopiesByZone(zones) => join(zones.iter().map(|(name, copies)| format!("{name} {copies}")), ", "),
+            CopiesByZone(zones) => join(
+                zones
+                    .iter()
+                    .map(|(name, copies)| format!("{name} {copies}")),
+                ", ",
+            ),
             Timeout(span) | MaxLag(span) | Apply(Some(span)) => span.to_string(),
             Apply(None) => "varies".into(),
             StandbyNames(names) => names.as_deref().unwrap_or("none").into(),
@@ -120,21 +125,49 @@ impl Setting {
 /// One sentence on what a setting means now.
 #[expect(clippy::too_many_lines, reason = "one arm for each setting")]
 pub fn setting_meaning(setting: Setting) -> String {
-    let others = |count: u16| if count == 1 { "one other".into() } else { format!("{count} others") };
+    let others = |count: u16| {
+        if count == 1 {
+            "one other".into()
+        } else {
+            format!("{count} others")
+        }
+    };
     match setting {
         Rule((_, meaning)) => meaning,
-        Level { overlap, stale: None, .. } => overlap,
-        Level { overlap, stale: Some(share), .. } => {
+        Level {
+            overlap,
+            stale: None,
+            ..
+        } => overlap,
+        Level {
+            overlap,
+            stale: Some(share),
+            ..
+        } => {
             format!("{overlap}; predicted {share} stale right after a write")
         }
-        Freshness(ReadConsistency::Strong) => "a read meets every write acknowledged before it".into(),
+        Freshness(ReadConsistency::Strong) => {
+            "a read meets every write acknowledged before it".into()
+        }
         Freshness(ReadConsistency::Bounded) => "a read may be behind, within a set bound".into(),
-        Freshness(ReadConsistency::Session) => "a client never goes back behind what it wrote or read".into(),
-        Freshness(ReadConsistency::Prefix) => "a read may be behind, but shows writes in their order".into(),
-        Freshness(ReadConsistency::Eventual) => "a read may be behind, and behind an earlier one".into(),
-        Copies(copies, of) => format!("{copies} of {of} replicas hold each key; a new one starts empty"),
-        CopiesByZone(_) => "each zone holds a key on this many replicas; a new one starts empty".into(),
-        Timeout(span) => format!("a client waits {span} for an answer; after that a write may still happen"),
+        Freshness(ReadConsistency::Session) => {
+            "a client never goes back behind what it wrote or read".into()
+        }
+        Freshness(ReadConsistency::Prefix) => {
+            "a read may be behind, but shows writes in their order".into()
+        }
+        Freshness(ReadConsistency::Eventual) => {
+            "a read may be behind, and behind an earlier one".into()
+        }
+        Copies(copies, of) => {
+            format!("{copies} of {of} replicas hold each key; a new one starts empty")
+        }
+        CopiesByZone(_) => {
+            "each zone holds a key on this many replicas; a new one starts empty".into()
+        }
+        Timeout(span) => {
+            format!("a client waits {span} for an answer; after that a write may still happen")
+        }
         ReadsAsk(None | Some(ReadTargets::All), _) => {
             "a read asks every replica and takes the first answers (as Dynamo)".into()
         }
@@ -143,54 +176,113 @@ pub fn setting_meaning(setting: Setting) -> String {
             format!("a read asks as many as its level needs, one more after {span}")
         }
         ReadsAsk(_, Some(SpeculationDelay::Percentile(share))) => {
-            format!("a read asks as many as its level needs, one more where {share} of 100 were quicker")
+            format!(
+                "a read asks as many as its level needs, one more where {share} of 100 were quicker"
+            )
         }
         SloppyQuorum(true) => "if a replica is away, the next healthy node stands in for it".into(),
         SloppyQuorum(false) => "only the replicas of a key count".into(),
         Retransmission(None) => "no replica sends a lost write again".into(),
-        Retransmission(Some(span)) => format!("a replica sends a write again each {span} until an ack comes"),
+        Retransmission(Some(span)) => {
+            format!("a replica sends a write again each {span} until an ack comes")
+        }
         Hints(None) => "no replica keeps a write for another that misses it".into(),
-        Hints(Some(span)) => format!("another replica keeps a missed write, for at most {span} of absence"),
-        HintsAt(HintHolder::Coordinator) => "the coordinator keeps a missed write (as Cassandra)".into(),
-        HintsAt(HintHolder::Next) => "the next node on the preference list keeps it (as Dynamo)".into(),
+        Hints(Some(span)) => {
+            format!("another replica keeps a missed write, for at most {span} of absence")
+        }
+        HintsAt(HintHolder::Coordinator) => {
+            "the coordinator keeps a missed write (as Cassandra)".into()
+        }
+        HintsAt(HintHolder::Next) => {
+            "the next node on the preference list keeps it (as Dynamo)".into()
+        }
         Tombstones(None) => "replicas remember deletes for ever".into(),
-        Tombstones(Some(span)) => format!("replicas forget a delete after {span}; then the value may return"),
+        Tombstones(Some(span)) => {
+            format!("replicas forget a delete after {span}; then the value may return")
+        }
         Detector(None) => "all know at once of a crash, and none of a partition or a freeze".into(),
-        Detector(Some(span)) => format!("a replica believes another down after {span} without news"),
+        Detector(Some(span)) => {
+            format!("a replica believes another down after {span} without news")
+        }
         AntiEntropy(None) => "no background repair: a replica may miss a write for ever".into(),
         AntiEntropy(Some((every, count))) => {
-            format!("every {every} each replica compares what it holds with {}", others(count))
+            format!(
+                "every {every} each replica compares what it holds with {}",
+                others(count)
+            )
         }
-        Gossip(AntiEntropyMode::Push) => "push: a replica tells what it holds; quick while few know".into(),
-        Gossip(AntiEntropyMode::Pull) => "pull: a replica asks for what it lacks; quick if many know".into(),
-        Gossip(AntiEntropyMode::PushPull) => "push-pull: both tell each other; the fewest rounds".into(),
-        FanOut(count) => format!("in each round a replica turns to {}, chosen by chance", others(count)),
+        Gossip(AntiEntropyMode::Push) => {
+            "push: a replica tells what it holds; quick while few know".into()
+        }
+        Gossip(AntiEntropyMode::Pull) => {
+            "pull: a replica asks for what it lacks; quick if many know".into()
+        }
+        Gossip(AntiEntropyMode::PushPull) => {
+            "push-pull: both tell each other; the fewest rounds".into()
+        }
+        FanOut(count) => format!(
+            "in each round a replica turns to {}, chosen by chance",
+            others(count)
+        ),
         Digest(DigestKind::Full) => "replicas send each other everything they hold".into(),
-        Digest(DigestKind::Vector) => "replicas compare the names of writes, then send what differs".into(),
-        Digest(DigestKind::Merkle) => "replicas compare a tree of hashes, then send what differs".into(),
+        Digest(DigestKind::Vector) => {
+            "replicas compare the names of writes, then send what differs".into()
+        }
+        Digest(DigestKind::Merkle) => {
+            "replicas compare a tree of hashes, then send what differs".into()
+        }
         MinReplicas(0) => "the primary takes writes even if no replica gets them".into(),
-        MinReplicas(count) => format!("below {count} good replicas the primary refuses writes (NOREPLICAS)"),
+        MinReplicas(count) => {
+            format!("below {count} good replicas the primary refuses writes (NOREPLICAS)")
+        }
         MaxLag(span) => format!("a replica is good if the primary heard from it within {span}"),
         OtherWrites(NonPrimaryWrites::Refuse) => "a replica refuses writes (READONLY)".into(),
-        OtherWrites(NonPrimaryWrites::Redirect) => "a replica passes writes to the primary it knows".into(),
+        OtherWrites(NonPrimaryWrites::Redirect) => {
+            "a replica passes writes to the primary it knows".into()
+        }
         Disk(Durability::Journal) => "a crash loses nothing that a replica had".into(),
         Disk(Durability::Snapshot { every }) => format!("a crash loses up to {every} of writes"),
-        Apply(Some(span)) => format!("readers see a write {span} after their replica has received it"),
-        Apply(None) => "the time from receipt to readable varies: turning this sets one for all".into(),
-        StandbyNames(None) => "synchronous_standby_names is empty: no commit waits for a standby".into(),
-        StandbyNames(Some(names)) => {
-            format!("a commit waits for the standbys {names}, unless synchronous_commit is off or local")
+        Apply(Some(span)) => {
+            format!("readers see a write {span} after their replica has received it")
         }
-        Latency(_, Some(typical)) => format!("a message sent from now on typically takes {typical}"),
-        Latency(percent, None) => format!("links differ; now each takes ×{} its own time", ratio(percent)),
-        Loss(None) | Duplication(None) | Order(None) => "links differ: turning this sets all of them".into(),
-        Loss(Some(Probability::NEVER)) => "links lose nothing; partitions and crashes still do".into(),
-        Loss(Some(Probability::ALWAYS)) => "links lose every message: no replica hears from another".into(),
+        Apply(None) => {
+            "the time from receipt to readable varies: turning this sets one for all".into()
+        }
+        StandbyNames(None) => {
+            "synchronous_standby_names is empty: no commit waits for a standby".into()
+        }
+        StandbyNames(Some(names)) => {
+            format!(
+                "a commit waits for the standbys {names}, unless synchronous_commit is off or local"
+            )
+        }
+        Latency(_, Some(typical)) => {
+            format!("a message sent from now on typically takes {typical}")
+        }
+        Latency(percent, None) => format!(
+            "links differ; now each takes ×{} its own time",
+            ratio(percent)
+        ),
+        Loss(None) | Duplication(None) | Order(None) => {
+            "links differ: turning this sets all of them".into()
+        }
+        Loss(Some(Probability::NEVER)) => {
+            "links lose nothing; partitions and crashes still do".into()
+        }
+        Loss(Some(Probability::ALWAYS)) => {
+            "links lose every message: no replica hears from another".into()
+        }
         Loss(Some(share)) => format!("links lose {share} of the messages, by chance"),
         Duplication(Some(Probability::NEVER)) => "no message arrives twice".into(),
-        Duplication(Some(share)) => format!("{share} of messages arrive twice; the second must do no harm"),
-        Order(Some(DeliveryOrder::Fifo)) => "on each link a message never overtakes an earlier one".into(),
-        Order(Some(DeliveryOrder::Unordered)) => "a message may overtake an earlier one on its link".into(),
+        Duplication(Some(share)) => {
+            format!("{share} of messages arrive twice; the second must do no harm")
+        }
+        Order(Some(DeliveryOrder::Fifo)) => {
+            "on each link a message never overtakes an earlier one".into()
+        }
+        Order(Some(DeliveryOrder::Unordered)) => {
+            "a message may overtake an earlier one on its link".into()
+        }
     }
 }
 
@@ -206,7 +298,9 @@ pub fn level_names(settings: &ClusterSettings) -> &'static str {
 /// Why this cluster has no such level.
 pub fn level_error_text(level: ConsistencyLevel, error: LevelError) -> String {
     match error {
-        LevelError::TooHigh { asked, copies } => format!("{level} needs {asked} replicas; N is {copies}"),
+        LevelError::TooHigh { asked, copies } => {
+            format!("{level} needs {asked} replicas; N is {copies}")
+        }
         _ => error.to_string(),
     }
 }
@@ -214,11 +308,15 @@ pub fn level_error_text(level: ConsistencyLevel, error: LevelError) -> String {
 /// What both levels and N promise together, to coordinators in zone `local`.
 pub fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String {
     let copies = settings.copies;
-    let (write, read) =
-        (settings.block_for(settings.write_level, local), settings.block_for(settings.read_level, local));
+    let (write, read) = (
+        settings.block_for(settings.write_level, local),
+        settings.block_for(settings.read_level, local),
+    );
     let sum = format!("W{} + R{}", write.count, read.count);
     if settings.propagation == WritePropagation::Gossip {
-        return format!("{sum}, N{copies}: writes travel by anti-entropy alone, and reads may miss them");
+        return format!(
+            "{sum}, N{copies}: writes travel by anti-entropy alone, and reads may miss them"
+        );
     }
     if write.counted == CountedReplicas::AllAndHints {
         return "a hint is enough for a write: a read may miss it".into();
@@ -234,6 +332,8 @@ pub fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String
             "read and write sets overlap in every zone".into()
         }
         (true, true) => "read and write sets overlap within one zone, not between two".into(),
-        (false, true) => "read and write sets need not overlap: a read may miss the latest write".into(),
+        (false, true) => {
+            "read and write sets need not overlap: a read may miss the latest write".into()
+        }
     }
 }

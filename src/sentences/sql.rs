@@ -4,8 +4,8 @@ use crate::{
     base::{NodeId, WriteId},
     check::pluralize,
     protocol::sql::{
-        ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlEvent,
-        SqlRole,
+        ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool,
+        SqlEvent, SqlRole,
         policy::{AdminOrder, AdminTask as Task, SqlDialect},
     },
     sim::{DisplayNames, MonitoredLag, SqlServerView},
@@ -33,24 +33,45 @@ pub(super) fn sql_event_text(
         }
         SqlEvent::Promoted { .. } => format!("{node} became primary"),
         SqlEvent::Repointed { primary } => format!("{node} now follows {}", name(primary)),
-        SqlEvent::Connected { primary, missed: 0 } => format!("{node} connected to {}", name(primary)),
+        SqlEvent::Connected { primary, missed: 0 } => {
+            format!("{node} connected to {}", name(primary))
+        }
         SqlEvent::Connected { primary, missed } => {
-            format!("{node} connected to {}, and lacks {}", name(primary), pluralize(missed, "write"))
+            format!(
+                "{node} connected to {}, and lacks {}",
+                name(primary),
+                pluralize(missed, "write")
+            )
         }
         SqlEvent::TimedOut { primary } => {
-            format!("{node} heard nothing from {} for too long, and tries to connect anew", name(primary))
+            format!(
+                "{node} heard nothing from {} for too long, and tries to connect anew",
+                name(primary)
+            )
         }
-        SqlEvent::Disconnected { primary } => format!("{node} lost its connection to {}", name(primary)),
+        SqlEvent::Disconnected { primary } => {
+            format!("{node} lost its connection to {}", name(primary))
+        }
         SqlEvent::DroppedStandby { standby } => {
             format!("{node} gave up its silent connection to {}", name(standby))
         }
         SqlEvent::Received { write: newest } => {
-            format!("{node} received {}, and has not applied it yet", write(newest))
+            format!(
+                "{node} received {}, and has not applied it yet",
+                write(newest)
+            )
         }
         SqlEvent::Failed(fault) => format!("{node} {}", fault_text(fault, names)),
         SqlEvent::CommitCancelled { write: commit } => {
-            let warning = if is_postgres { "OK with WARNING 01000" } else { "a plain OK" };
-            format!("{node} stopped waiting for a confirmation of {}: {warning}", write(commit))
+            let warning = if is_postgres {
+                "OK with WARNING 01000"
+            } else {
+                "a plain OK"
+            };
+            format!(
+                "{node} stopped waiting for a confirmation of {}: {warning}",
+                write(commit)
+            )
         }
         SqlEvent::SemiSyncSuspended => {
             format!("{node} got no acknowledgement in time: its commits no longer wait")
@@ -70,16 +91,26 @@ pub(super) fn sql_event_text(
             format!("PostgreSQL on {node} does not start: its log has diverged from its primary's")
         }
         SqlEvent::Rewound { from } => {
-            format!("pg_rewind made the data of {node} equal to that of {}", name(from))
+            format!(
+                "pg_rewind made the data of {node} equal to that of {}",
+                name(from)
+            )
         }
-        SqlEvent::RewindNeedless => format!("pg_rewind changed nothing on {node}: its log has not diverged"),
+        SqlEvent::RewindNeedless => {
+            format!("pg_rewind changed nothing on {node}: its log has not diverged")
+        }
         SqlEvent::RewindFailed => {
             format!("pg_rewind failed on {node}: its log lacks the last common checkpoint")
         }
-        SqlEvent::Copied { from } => format!("{node} replaced its data by a copy of {}", name(from)),
+        SqlEvent::Copied { from } => {
+            format!("{node} replaced its data by a copy of {}", name(from))
+        }
         SqlEvent::TookLock => format!("Patroni on {node} took the leader lock"),
         SqlEvent::LostEtcd => format!("Patroni on {node} no longer reaches etcd"),
-        SqlEvent::Demoted(cause) => format!("Patroni stops the primary on {node}: {}", demotion_text(cause)),
+        SqlEvent::Demoted(cause) => format!(
+            "Patroni stops the primary on {node}: {}",
+            demotion_text(cause)
+        ),
         SqlEvent::TooFarBehind => {
             format!("{node} may not take over: it lacks more than maximum_lag_on_failover")
         }
@@ -89,21 +120,37 @@ pub(super) fn sql_event_text(
         SqlEvent::ChoseStandbys { first: None, .. } => {
             format!("Patroni on {node} finds no synchronous standby")
         }
-        SqlEvent::ChoseStandbys { first: Some(first), count: 1 } => {
-            format!("Patroni on {node} made {} the synchronous standby", name(first))
+        SqlEvent::ChoseStandbys {
+            first: Some(first),
+            count: 1,
+        } => {
+            format!(
+                "Patroni on {node} made {} the synchronous standby",
+                name(first)
+            )
         }
         SqlEvent::ChoseStandbys { count, .. } => {
             format!("Patroni on {node} lets any of {count} standbys confirm commits")
         }
-        SqlEvent::Offered(pool) => format!("the balancer added {node} to its pool for {}", pool_text(pool)),
+        SqlEvent::Offered(pool) => format!(
+            "the balancer added {node} to its pool for {}",
+            pool_text(pool)
+        ),
         SqlEvent::Withdrawn(pool) => {
-            format!("the balancer removed {node} from its pool for {}", pool_text(pool))
+            format!(
+                "the balancer removed {node} from its pool for {}",
+                pool_text(pool)
+            )
         }
     }
 }
 
 fn pool_text(pool: ServerPool) -> &'static str {
-    if pool == ServerPool::Primary { "writes" } else { "reads" }
+    if pool == ServerPool::Primary {
+        "writes"
+    } else {
+        "reads"
+    }
 }
 
 fn demotion_text(cause: DemotionCause) -> &'static str {
@@ -118,8 +165,12 @@ fn demotion_text(cause: DemotionCause) -> &'static str {
 pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
     let why = match fault {
         ReplicationFault::Diverged => "cannot follow: its log has entries that its primary lacks",
-        ReplicationFault::LogRemoved => "cannot follow: its primary has removed the log that it needs",
-        ReplicationFault::DuplicateKey => "stopped applying: the primary inserts a row that it has already",
+        ReplicationFault::LogRemoved => {
+            "cannot follow: its primary has removed the log that it needs"
+        }
+        ReplicationFault::DuplicateKey => {
+            "stopped applying: the primary inserts a row that it has already"
+        }
         ReplicationFault::MissingRow => "stopped applying: the primary changes a row that it lacks",
         ReplicationFault::OutOfOrder => "stopped applying: it has used the next GTID number itself",
     };
@@ -136,12 +187,33 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
     let (kill, stop) = (("kill", "killed"), ("stop", "began to stop"));
     let ((advice, past), object) = match order.task {
         Task::Follow => (tell, format!("{node} to follow {primary}")),
-        Task::Rewind => (("run", "started"), format!("pg_rewind on {node} against {primary}")),
-        Task::Copy => (("make", "began to make"), format!("{node} a new copy of {primary}")),
-        Task::MoveAddress => (("move", "moved"), format!("the primary's address to {node}")),
-        Task::Cancel => (("cancel", "cancelled"), format!("the waiting commits on {node}")),
-        Task::Terminate => (("end", "ended"), format!("the sessions of the waiting commits on {node}")),
-        Task::LongQuery => (start, format!("a query of {} on {node}", order.duration.unwrap_or_default())),
+        Task::Rewind => (
+            ("run", "started"),
+            format!("pg_rewind on {node} against {primary}"),
+        ),
+        Task::Copy => (
+            ("make", "began to make"),
+            format!("{node} a new copy of {primary}"),
+        ),
+        Task::MoveAddress => (
+            ("move", "moved"),
+            format!("the primary's address to {node}"),
+        ),
+        Task::Cancel => (
+            ("cancel", "cancelled"),
+            format!("the waiting commits on {node}"),
+        ),
+        Task::Terminate => (
+            ("end", "ended"),
+            format!("the sessions of the waiting commits on {node}"),
+        ),
+        Task::LongQuery => (
+            start,
+            format!(
+                "a query of {} on {node}",
+                order.duration.unwrap_or_default()
+            ),
+        ),
         Task::Vacuum => (run, format!("VACUUM on {node}")),
         Task::VacuumTruncate => (run, format!("a VACUUM that shortens the table on {node}")),
         Task::PauseApply => (tell, format!("{node} to stop applying its log")),
@@ -151,18 +223,27 @@ pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) ->
         Task::PurgeLogs => (("purge", "purged"), format!("the binary logs of {node}")),
         Task::StopDatabase => (stop, format!("the database on {node}")),
         Task::KillDatabase => (kill, format!("the database on {node}")),
-        Task::StartDatabase => (("start", "tried to start"), format!("the database on {node}")),
+        Task::StartDatabase => (
+            ("start", "tried to start"),
+            format!("the database on {node}"),
+        ),
         Task::KillPatroni => (kill, format!("Patroni on {node}")),
         Task::StartPatroni => (start, format!("Patroni on {node}")),
         Task::CutEtcd => (("cut", "cut"), format!("{node} off from etcd")),
         Task::HealEtcd => (("let", "let"), format!("{node} reach etcd again")),
     };
-    (format!("{advice} {object}"), format!("the user {past} {object}"))
+    (
+        format!("{advice} {object}"),
+        format!("the user {past} {object}"),
+    )
 }
 
 /// An acknowledged write that the newest primary lacks, and that some other server still has.
 pub fn stranded_text(newest: NodeId, names: &DisplayNames) -> String {
-    format!("the newest primary, {}, lacks it; a rewind or a new copy would drop it", names.node(newest))
+    format!(
+        "the newest primary, {}, lacks it; a rewind or a new copy would drop it",
+        names.node(newest)
+    )
 }
 
 /// What keeps a stale standby behind, and what its monitoring says. `newest` is the running primary that was promoted
@@ -180,14 +261,18 @@ pub fn standby_lines(
             name(newest)
         )),
         (SqlRole::Standby, None, _) => Some(format!("{own} follows no primary.")),
-        (SqlRole::Standby, Some(old), Some(newest)) if old != newest => {
-            Some(format!("{own} follows {}, but the newest primary is {}.", name(old), name(newest)))
-        }
+        (SqlRole::Standby, Some(old), Some(newest)) if old != newest => Some(format!(
+            "{own} follows {}, but the newest primary is {}.",
+            name(old),
+            name(newest)
+        )),
         _ => None,
     };
     let obstacle = match (view.fault, view.apply, view.receiver) {
         (Some(fault), ..) => Some(format!("{own} {}.", fault_text(fault, names))),
-        (_, ApplyState::Paused, _) => Some(format!("The user has told {own} to stop applying its log.")),
+        (_, ApplyState::Paused, _) => {
+            Some(format!("The user has told {own} to stop applying its log."))
+        }
         (_, ApplyState::BlockedByQuery, _) => {
             Some(format!("A long query keeps {own} from applying its log."))
         }
@@ -195,17 +280,25 @@ pub fn standby_lines(
         _ => None,
     };
     let is_running = view.process == ProcessState::Running;
-    let monitoring = view.monitored_lag.filter(|_| is_running).map(|lag| match (sql_dialect(names), lag) {
-        (Some(SqlDialect::Mariadb), MonitoredLag::Of(lag)) => {
-            format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
-        }
-        (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
-        (_, MonitoredLag::Of(lag)) => format!("a replay_lag of {lag}, from the last report of {own}"),
-        (_, MonitoredLag::Idle) => {
-            "no replay_lag: at its last report it had applied all that it had".to_owned()
-        }
-        (_, MonitoredLag::Unknown) => format!("no row for {own} in pg_stat_replication"),
-    });
+    let monitoring =
+        view.monitored_lag
+            .filter(|_| is_running)
+            .map(|lag| match (sql_dialect(names), lag) {
+                (Some(SqlDialect::Mariadb), MonitoredLag::Of(lag)) => {
+                    format!("Seconds_Behind_Master: {}", lag.as_secs_f64())
+                }
+                (Some(SqlDialect::Mariadb), _) => "Seconds_Behind_Master: NULL".to_owned(),
+                (_, MonitoredLag::Of(lag)) => {
+                    format!("a replay_lag of {lag}, from the last report of {own}")
+                }
+                (_, MonitoredLag::Idle) => {
+                    "no replay_lag: at its last report it had applied all that it had".to_owned()
+                }
+                (_, MonitoredLag::Unknown) => format!("no row for {own} in pg_stat_replication"),
+            });
     let monitoring = monitoring.map(|text| format!("Operators see {text}."));
-    [source, obstacle, monitoring].into_iter().flatten().collect()
+    [source, obstacle, monitoring]
+        .into_iter()
+        .flatten()
+        .collect()
 }

@@ -6,21 +6,27 @@ mod explanations;
 use std::{fmt::Write as _, sync::Arc};
 
 use self::events::{config_commands, fault_events, replication_events, write_events};
-use self::explanations::{deliveries, findings, luck_findings, missing_writes, repairs, write_findings};
+use self::explanations::{
+    deliveries, findings, luck_findings, missing_writes, repairs, write_findings,
+};
 use super::*;
 use crate::{
     action::{
-        AntiEntropyMode, CausalContext, ClientChange, ClientSpec, Command, ConsistencyLevel, DigestKind,
-        Durability, GuaranteeFallback, HealTarget, HintHolder, HintRules, KeyOperation, LevelError,
-        MessageFault, NodeFault, NodeStatus, NonPrimaryWrites, OperationKind, ReadConsistency, ReadTargets,
-        ReplicationFactor, SessionGuarantee, SessionMechanism, SettingChange, SpeculationDelay,
-        WorkloadSwitch,
+        AntiEntropyMode, CausalContext, ClientChange, ClientSpec, Command, ConsistencyLevel,
+        DigestKind, Durability, GuaranteeFallback, HealTarget, HintHolder, HintRules, KeyOperation,
+        LevelError, MessageFault, NodeFault, NodeStatus, NonPrimaryWrites, OperationKind,
+        ReadConsistency, ReadTargets, ReplicationFactor, SessionGuarantee, SessionMechanism,
+        SettingChange, SpeculationDelay, WorkloadSwitch,
     },
     base::{
-        ClientId, KeyId, NodeId, OperationId, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
+        ClientId, KeyId, NodeId, OperationId, PartitionId, Probability, Seed, SimDuration, SimTime,
+        WriteId,
     },
     check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
-    data::{CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
+    data::{
+        CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version,
+        VersionVector,
+    },
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::{
         CoordinatorAction, Liveness, MessageKind,
@@ -73,7 +79,10 @@ fn version(id: u32, value: Value) -> Arc<Version> {
         key: X,
         value,
         stamp: Timestamp::at(0),
-        dot: Dot { node: AMS, counter: id },
+        dot: Dot {
+            node: AMS,
+            counter: id,
+        },
         context: VersionVector::default(),
         revisions: RevisionPath::NONE,
         dependencies: None,
@@ -88,20 +97,35 @@ fn outcomes() -> Vec<OperationOutcome> {
     use OperationOutcome as O;
     vec![
         O::Written(WriteId(1)),
-        O::Waited { write: WriteId(1), replicas: 1, wanted: 2 },
+        O::Waited {
+            write: WriteId(1),
+            replicas: 1,
+            wanted: 2,
+        },
         O::Found(jam()),
         O::Found(KeyState::Empty),
-        O::Unavailable { required: 2, alive: 1 },
-        O::NoReplicas { good: 0, required: 1 },
+        O::Unavailable {
+            required: 2,
+            alive: 1,
+        },
+        O::NoReplicas {
+            good: 0,
+            required: 1,
+        },
         O::NotPrimary { primary: Some(LON) },
         O::NotPrimary { primary: None },
-        O::ConditionFailed { found: Some(WriteId(3)) },
+        O::ConditionFailed {
+            found: Some(WriteId(3)),
+        },
         O::ConditionFailed { found: None },
         O::NotFound,
         O::Throttled { region: 1 },
         O::CoordinatorDown,
         O::NotFresh(SessionGuarantee::ReadYourWrites),
-        O::TimedOut { received: 1, required: 2 },
+        O::TimedOut {
+            received: 1,
+            required: 2,
+        },
         O::CoordinatorCrashed,
         O::Disconnected,
         O::PrimaryUnreachable,
@@ -151,9 +175,17 @@ fn settings() -> Vec<Setting> {
     use Setting as S;
     let (level, share) = (ConsistencyLevel::Quorum, Some(Probability::percent(5)));
     let overlap = overlap_text(&scenario().settings, None);
-    let bounds = [ReadConsistency::Strong, ReadConsistency::Bounded, ReadConsistency::Session];
+    let bounds = [
+        ReadConsistency::Strong,
+        ReadConsistency::Bounded,
+        ReadConsistency::Session,
+    ];
     let mut settings = vec![
-        S::Level { level, overlap, stale: Some("12 %".into()) },
+        S::Level {
+            level,
+            overlap,
+            stale: Some("12 %".into()),
+        },
         S::Apply(Some(SECOND)),
         S::Apply(None),
         S::StandbyNames(Some("ANY 1 (*)".into())),
@@ -163,8 +195,14 @@ fn settings() -> Vec<Setting> {
         S::Timeout(SECOND),
         S::ReadsAsk(Some(ReadTargets::All), None),
         S::ReadsAsk(Some(ReadTargets::Exactly), None),
-        S::ReadsAsk(Some(ReadTargets::Exactly), Some(SpeculationDelay::After(SECOND))),
-        S::ReadsAsk(Some(ReadTargets::Exactly), Some(SpeculationDelay::Percentile(99))),
+        S::ReadsAsk(
+            Some(ReadTargets::Exactly),
+            Some(SpeculationDelay::After(SECOND)),
+        ),
+        S::ReadsAsk(
+            Some(ReadTargets::Exactly),
+            Some(SpeculationDelay::Percentile(99)),
+        ),
         S::SloppyQuorum(true),
         S::SloppyQuorum(false),
         S::AntiEntropy(None),
@@ -184,13 +222,25 @@ fn settings() -> Vec<Setting> {
         S::Order(None),
     ];
     settings.extend(
-        bounds.into_iter().chain([ReadConsistency::Prefix, ReadConsistency::Eventual]).map(S::Freshness),
+        bounds
+            .into_iter()
+            .chain([ReadConsistency::Prefix, ReadConsistency::Eventual])
+            .map(S::Freshness),
     );
     for span in [None, Some(SECOND)] {
-        settings.extend([S::Retransmission(span), S::Hints(span), S::Tombstones(span), S::Detector(span)]);
+        settings.extend([
+            S::Retransmission(span),
+            S::Hints(span),
+            S::Tombstones(span),
+            S::Detector(span),
+        ]);
     }
     settings.extend([HintHolder::Coordinator, HintHolder::Next].map(S::HintsAt));
-    let modes = [AntiEntropyMode::Push, AntiEntropyMode::Pull, AntiEntropyMode::PushPull];
+    let modes = [
+        AntiEntropyMode::Push,
+        AntiEntropyMode::Pull,
+        AntiEntropyMode::PushPull,
+    ];
     settings.extend(modes.map(S::Gossip));
     settings.extend([DigestKind::Full, DigestKind::Vector, DigestKind::Merkle].map(S::Digest));
     for share in [Some(Probability::NEVER), share, Some(Probability::ALWAYS)] {
@@ -202,22 +252,41 @@ fn settings() -> Vec<Setting> {
 #[expect(clippy::too_many_lines, reason = "one line for each tip")]
 fn tips() -> Vec<Tip> {
     let [ams, lon, nyc, eu] = ["ams", "lon", "nyc", "eu"].map(str::to_owned);
-    let recover = |then| Tip::Recover { fault: NodeFault::Restart, replica: "nyc".into(), then };
-    let region = |level, bound| Tip::ReadInRegion { region: "eu".into(), level, bound };
+    let recover = |then| Tip::Recover {
+        fault: NodeFault::Restart,
+        replica: "nyc".into(),
+        then,
+    };
+    let region = |level, bound| Tip::ReadInRegion {
+        region: "eu".into(),
+        level,
+        bound,
+    };
     let bound = Some((5, SECOND));
     vec![
         Tip::BeginLesson { minutes: 5 },
         Tip::ContinueScript(3, 9),
         Tip::WriteInPast,
-        Tip::ExplainStaleRead { script: Some((3, 9)) },
+        Tip::ExplainStaleRead {
+            script: Some((3, 9)),
+        },
         Tip::ExplainStaleRead { script: None },
         recover(AfterRecovery::HandlesQueue),
-        recover(AfterRecovery::GetsHints { holder: ams.clone(), one: true }),
-        recover(AfterRecovery::GetsHints { holder: ams.clone(), one: false }),
+        recover(AfterRecovery::GetsHints {
+            holder: ams.clone(),
+            one: true,
+        }),
+        recover(AfterRecovery::GetsHints {
+            holder: ams.clone(),
+            one: false,
+        }),
         recover(AfterRecovery::IsEmpty),
         recover(AfterRecovery::KeepsDisk),
         Tip::ReadRouted("alice".into()),
-        Tip::InspectFalseBelief { by: ams.clone(), about: nyc.clone() },
+        Tip::InspectFalseBelief {
+            by: ams.clone(),
+            about: nyc.clone(),
+        },
         Tip::HealOrWrite,
         Tip::HealAndCompare,
         Tip::WriteOnThisSide(ams.clone()),
@@ -240,17 +309,35 @@ fn tips() -> Vec<Tip> {
         Tip::Promote,
         Tip::PromoteBeyond(ams.clone()),
         Tip::RestartOne,
-        Tip::AwaitFailover { role: "primary", by_election: false },
-        Tip::AwaitFailover { role: "primary", by_election: true },
-        Tip::EndSplitBrain { by: Box::new(Tip::Heal), role: "primary" },
+        Tip::AwaitFailover {
+            role: "primary",
+            by_election: false,
+        },
+        Tip::AwaitFailover {
+            role: "primary",
+            by_election: true,
+        },
+        Tip::EndSplitBrain {
+            by: Box::new(Tip::Heal),
+            role: "primary",
+        },
         Tip::WriteThenRead(ams.clone()),
         Tip::IsolateAndWatch(nyc.clone()),
         Tip::AdministerDatabase(nyc.clone()),
         Tip::AwaitPatroni,
         Tip::CancelCommit(ams.clone()),
-        Tip::Follow { server: nyc.clone(), primary: ams.clone() },
-        Tip::ReplaceData { server: nyc.clone(), primary: ams.clone() },
-        Tip::WriteWithMajority { primary: ams, far: nyc },
+        Tip::Follow {
+            server: nyc.clone(),
+            primary: ams.clone(),
+        },
+        Tip::ReplaceData {
+            server: nyc.clone(),
+            primary: ams.clone(),
+        },
+        Tip::WriteWithMajority {
+            primary: ams,
+            far: nyc,
+        },
         Tip::WriteAtIsolated(lon),
         Tip::WriteAtPrimary,
         Tip::ReachWriteRegion(eu.clone()),
@@ -295,16 +382,25 @@ fn status_messages() -> Vec<StatusMessage> {
         S::Refused(CommandError::NothingToHeal),
         S::CannotTravel(CannotTravel::AtBeginning),
         S::Quiescent,
-        S::NeverConverges { helps: Vec::new(), words: "; what helps: heal the partition".into() },
+        S::NeverConverges {
+            helps: Vec::new(),
+            words: "; what helps: heal the partition".into(),
+        },
         S::NotReached("converged".into()),
-        S::GivenUp { at: SimTime(0), steps: 1_000 },
+        S::GivenUp {
+            at: SimTime(0),
+            steps: 1_000,
+        },
         S::NoCopy,
         S::NoAnomaly,
         S::NoLaterAnomaly,
         S::NoEarlierAnomaly,
         S::NoAnomalyInTime,
         S::NoBreakpoint,
-        S::StepFailed { step: 7, why: "there is no partition".into() },
+        S::StepFailed {
+            step: 7,
+            why: "there is no partition".into(),
+        },
         S::ScriptOver,
     ]
 }
@@ -340,16 +436,33 @@ fn every_sentence() {
     };
     let names = names();
     let outcome = |(outcome, kind): (OperationOutcome, OperationKind)| {
-        let OutcomeText { label, reason, advice } = outcome_text(&outcome, ("ams", kind), &names);
+        let OutcomeText {
+            label,
+            reason,
+            advice,
+        } = outcome_text(&outcome, ("ams", kind), &names);
         format!(
             "{label}: {reason}{} | {advice}",
-            if outcome.is_ok() { "" } else { effect_text(&outcome, kind) }
+            if outcome.is_ok() {
+                ""
+            } else {
+                effect_text(&outcome, kind)
+            }
         )
     };
-    let writes = outcomes().into_iter().map(|outcome| (outcome, OperationKind::Write));
-    let reads =
-        [Some(LON), None].map(|primary| (OperationOutcome::NotPrimary { primary }, OperationKind::Read));
-    part("How an operation ended, and what its client can do", writes.chain(reads).map(outcome).collect());
+    let writes = outcomes()
+        .into_iter()
+        .map(|outcome| (outcome, OperationKind::Write));
+    let reads = [Some(LON), None].map(|primary| {
+        (
+            OperationOutcome::NotPrimary { primary },
+            OperationKind::Read,
+        )
+    });
+    part(
+        "How an operation ended, and what its client can do",
+        writes.chain(reads).map(outcome).collect(),
+    );
     let fates = [
         WriteOutcome::Visible,
         WriteOutcome::Superseded,
@@ -359,34 +472,69 @@ fn every_sentence() {
         WriteOutcome::Lost,
     ];
     part("When an anomaly was decided", luck_findings());
-    part("What became of a write", fates.map(|fate| write_outcome_text(fate).to_owned()).into());
+    part(
+        "What became of a write",
+        fates.map(|fate| write_outcome_text(fate).to_owned()).into(),
+    );
 
-    let write = KeyOperation::Write { value: Value::text("jam"), context: CausalContext::Last, stamp: None };
+    let write = KeyOperation::Write {
+        value: Value::text("jam"),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     let write = answered(write, None);
-    let stale = Staleness { versions: 1, since: SimTime(0), missing: vec![WriteId(2)] };
-    let reads = [answered(KeyOperation::Read, None), answered(KeyOperation::Read, Some(stale))];
+    let stale = Staleness {
+        versions: 1,
+        since: SimTime(0),
+        missing: vec![WriteId(2)],
+    };
+    let reads = [
+        answered(KeyOperation::Read, None),
+        answered(KeyOperation::Read, Some(stale)),
+    ];
     let events = |kinds: Vec<EventKind>| -> Vec<String> {
-        kinds.iter().map(|kind| event(kind, &write, OverwriteReason::Same)).collect()
+        kinds
+            .iter()
+            .map(|kind| event(kind, &write, OverwriteReason::Same))
+            .collect()
     };
     part("Events: writes", events(write_events()));
     let kind = |outcome| EventKind::Answered { op: OP, outcome };
     let mut answers: Vec<String> = reads
         .iter()
-        .map(|read| event(&kind(OperationOutcome::Found(jam())), read, OverwriteReason::Same))
+        .map(|read| {
+            event(
+                &kind(OperationOutcome::Found(jam())),
+                read,
+                OverwriteReason::Same,
+            )
+        })
         .collect();
-    let others = outcomes().into_iter().filter(|outcome| !matches!(outcome, OperationOutcome::Found(_)));
+    let others = outcomes()
+        .into_iter()
+        .filter(|outcome| !matches!(outcome, OperationOutcome::Found(_)));
     answers.extend(events(others.map(kind).collect()));
     part("Events: answers", answers);
     let reasons = [
         OverwriteReason::LogOrder("the primary's order decides"),
         OverwriteReason::SameClient,
-        OverwriteReason::Concurrent { equal_stamps: false },
+        OverwriteReason::Concurrent {
+            equal_stamps: false,
+        },
         OverwriteReason::Concurrent { equal_stamps: true },
-        OverwriteReason::Later { equal_stamps: false },
+        OverwriteReason::Later {
+            equal_stamps: false,
+        },
         OverwriteReason::Later { equal_stamps: true },
     ];
     let over = Some((WriteId(1), CausalOrder::Concurrent));
-    let stored = EventKind::Stored { node: LON, key: X, write: WriteId(2), content: 0, over };
+    let stored = EventKind::Stored {
+        node: LON,
+        key: X,
+        write: WriteId(2),
+        content: 0,
+        over,
+    };
     let rejected = EventKind::Rejected {
         node: NYC,
         key: X,
@@ -401,47 +549,106 @@ fn every_sentence() {
     part("Events: conflicts", conflicts);
     part("Events: faults", events(fault_events()));
     part("Events: replication", events(replication_events()));
-    part("Events: changes", config_commands().iter().map(|command| config_text(command, &names)).collect());
+    part(
+        "Events: changes",
+        config_commands()
+            .iter()
+            .map(|command| config_text(command, &names))
+            .collect(),
+    );
 
-    let steps = scenario().script.iter().map(|step| step_text(step, X, &names)).collect();
+    let steps = scenario()
+        .script
+        .iter()
+        .map(|step| step_text(step, X, &names))
+        .collect();
     part("Steps and conditions", steps);
     part("Why a replica shows what it shows", findings());
     part("Where the copy of a missing write is", missing_writes());
-    part("What repairs a replica, and what would have prevented it", repairs());
+    part(
+        "What repairs a replica, and what would have prevented it",
+        repairs(),
+    );
     part("What became of a write", write_findings());
     part("What a message would do now", deliveries());
     let setting = |setting: Setting| format!("{}: {}", setting.value(), setting_meaning(setting));
     let mut texts: Vec<String> = settings().into_iter().map(setting).collect();
     texts.extend(
-        [HAS_LEADER, NO_LEADER, NO_PRIMARY, SET_BY_REGION, HINTS_OFF, ANTI_ENTROPY_OFF].map(str::to_owned),
+        [
+            HAS_LEADER,
+            NO_LEADER,
+            NO_PRIMARY,
+            SET_BY_REGION,
+            HINTS_OFF,
+            ANTI_ENTROPY_OFF,
+        ]
+        .map(str::to_owned),
     );
     texts.push(level_names(&scenario().settings).to_owned());
-    texts.push(level_error_text(ConsistencyLevel::All, LevelError::TooHigh { asked: 9, copies: 3 }));
+    texts.push(level_error_text(
+        ConsistencyLevel::All,
+        LevelError::TooHigh {
+            asked: 9,
+            copies: 3,
+        },
+    ));
     part("Settings", texts);
     let tip = |tip| Advice { select: None, tip }.to_string();
     let mut advice: Vec<String> = tips().into_iter().map(tip).collect();
-    advice
-        .extend([Tip::WriteAs, Tip::ChangeClient, Tip::IsolateForTwoClients].map(|of| tip(of("ann".into()))));
+    advice.extend(
+        [Tip::WriteAs, Tip::ChangeClient, Tip::IsolateForTwoClients]
+            .map(|of| tip(of("ann".into()))),
+    );
     for index in [1, 11] {
-        advice.push(Advice { select: Some((index, "lon".into())), tip: Tip::WriteAcross }.to_string());
+        advice.push(
+            Advice {
+                select: Some((index, "lon".into())),
+                tip: Tip::WriteAcross,
+            }
+            .to_string(),
+        );
     }
-    advice.extend(PAUSED_HINTS.iter().chain([&SCRIPT_HINT]).map(|hint| hint.trim().to_owned()));
-    advice.push(lost_write_text("jam (w1)", Some("fig (w2)"), "concurrent, last write wins", 200));
-    advice.push(lost_write_text("jam (w1)", None, "its tombstone was forgotten", 200));
+    advice.extend(
+        PAUSED_HINTS
+            .iter()
+            .chain([&SCRIPT_HINT])
+            .map(|hint| hint.trim().to_owned()),
+    );
+    advice.push(lost_write_text(
+        "jam (w1)",
+        Some("fig (w2)"),
+        "concurrent, last write wins",
+        200,
+    ));
+    advice.push(lost_write_text(
+        "jam (w1)",
+        None,
+        "its tombstone was forgotten",
+        200,
+    ));
     advice.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
     advice.extend([actions_left_text(1).0, actions_left_text(0).0]);
     advice.extend([GOAL_NEEDS_TIME, GOAL_MISSED].map(str::to_owned));
     part("What to try next", advice);
-    part("What the laboratory answers", status_messages().iter().map(ToString::to_string).collect());
+    part(
+        "What the laboratory answers",
+        status_messages().iter().map(ToString::to_string).collect(),
+    );
     let errors = call_errors();
     part(
         "What a client is told over HTTP",
-        errors.iter().map(|it| format!("{it} | {}", it.advice())).collect(),
+        errors
+            .iter()
+            .map(|it| format!("{it} | {}", it.advice()))
+            .collect(),
     );
     insta::assert_snapshot!(script);
 }
 
 #[test]
 fn a_factor_has_no_needless_digits() {
-    assert_eq!([100, 25, 150, 1_005, 1_000].map(ratio), ["1", "0.25", "1.5", "10.05", "10"]);
+    assert_eq!(
+        [100, 25, 150, 1_005, 1_000].map(ratio),
+        ["1", "0.25", "1.5", "10.05", "10"]
+    );
 }

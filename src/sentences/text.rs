@@ -20,7 +20,10 @@ pub fn values_text(held: &KeyState) -> String {
 
 /// The same with the names of their writes: `jam (w1) + fig (w2)`.
 pub fn versions_text(held: &KeyState) -> String {
-    join_or_nothing(held.versions().iter().map(|version| version_text(version)), " + ")
+    join_or_nothing(
+        held.versions().iter().map(|version| version_text(version)),
+        " + ",
+    )
 }
 
 /// `jam (w1)`.
@@ -37,11 +40,22 @@ pub(super) fn brief(value: &dyn Display) -> String {
 pub fn list_text(things: impl ExactSizeIterator<Item: ToString>, max: usize) -> String {
     let more = things.len().saturating_sub(max);
     let listed = join(things.take(max), ", ");
-    if more == 0 { listed } else { format!("{listed} and {more} more") }
+    if more == 0 {
+        listed
+    } else {
+        format!("{listed} and {more} more")
+    }
 }
 
 /// `a and b`, or `nothing`.
-pub(super) fn join_or_nothing(things: impl Iterator<Item = impl ToString>, between: &str) -> String {
+pub(super) fn join_or_nothing(
+    things: impl Iterator<Item = impl ToString>,
+    between: &str,
+) -> String {
     let things: Vec<String> = things.map(|thing| thing.to_string()).collect();
-    if things.is_empty() { "nothing".into() } else { things.join(between) }
+    if things.is_empty() {
+        "nothing".into()
+    } else {
+        things.join(between)
+    }
 }

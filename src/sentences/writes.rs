@@ -24,17 +24,35 @@ pub enum WriteFinding {
     /// The preset gave it.
     Initial,
     /// A replica accepted it.
-    Written { client: ClientId, node: NodeId, at: SimTime },
+    Written {
+        client: ClientId,
+        node: NodeId,
+        at: SimTime,
+    },
     /// `None`: the client still waits.
-    Answer { client: ClientId, node: NodeId, answer: Option<(OperationOutcome, SimTime)> },
+    Answer {
+        client: ClientId,
+        node: NodeId,
+        answer: Option<(OperationOutcome, SimTime)>,
+    },
     /// It reached these replicas at these times.
     Stored(Vec<(NodeId, SimTime)>),
     /// The first read that returned it.
-    Read { client: ClientId, node: NodeId, at: SimTime, later_reads: u64 },
+    Read {
+        client: ClientId,
+        node: NodeId,
+        at: SimTime,
+        later_reads: u64,
+    },
     /// These replicas gave it up at these times, for the same reason.
     Ended(WriteEnding, Vec<(NodeId, SimTime)>),
     /// Another client sent the write that replaced it, and had not read it. That write may have been sent first.
-    Unseen { client: ClientId, version: Arc<Version>, sent: SimTime, was_overtaken: bool },
+    Unseen {
+        client: ClientId,
+        version: Arc<Version>,
+        sent: SimTime,
+        was_overtaken: bool,
+    },
     /// These replicas show it.
     Shown(Vec<NodeId>),
     /// This replica shows a concurrent write, too.
@@ -76,42 +94,81 @@ impl WriteFinding {
                 };
                 format!("{client} {did}; {node} accepted it at {at}.")
             }
-            Self::Answer { client, node, answer } => {
+            Self::Answer {
+                client,
+                node,
+                answer,
+            } => {
                 let client = names.client(*client);
                 match answer {
                     None => format!("No answer has reached {client} yet."),
-                    Some((outcome, at)) if outcome.is_ok() => format!("{client} got the OK at {at}."),
+                    Some((outcome, at)) if outcome.is_ok() => {
+                        format!("{client} got the OK at {at}.")
+                    }
                     Some((outcome, at)) => {
-                        let error = outcome_text(outcome, (names.node(*node), OperationKind::Write), names);
-                        format!("{client} got no OK, but an error at {at}: {}.", error.with_code())
+                        let error =
+                            outcome_text(outcome, (names.node(*node), OperationKind::Write), names);
+                        format!(
+                            "{client} got no OK, but an error at {at}: {}.",
+                            error.with_code()
+                        )
                     }
                 }
             }
             Self::Stored(places) => format!("It reached {}.", places_text(places, names)),
-            Self::Read { client, node, at, later_reads } => {
+            Self::Read {
+                client,
+                node,
+                at,
+                later_reads,
+            } => {
                 let later = match later_reads {
                     0 => String::new(),
                     count => format!("; {} returned it, too", pluralize(*count, "later read")),
                 };
-                format!("{} read it at {} ({at}){later}.", names.client(*client), names.node(*node))
+                format!(
+                    "{} read it at {} ({at}){later}.",
+                    names.client(*client),
+                    names.node(*node)
+                )
             }
             Self::Ended(ending, places) => ending.text(&places_text(places, names)),
-            Self::Unseen { client, version, sent, was_overtaken } => {
+            Self::Unseen {
+                client,
+                version,
+                sent,
+                was_overtaken,
+            } => {
                 let (client, other) = (names.client(*client), version_text(version));
                 if *was_overtaken {
-                    format!("{client} had sent {other} earlier, at {sent}, but it arrived later and won.")
+                    format!(
+                        "{client} had sent {other} earlier, at {sent}, but it arrived later and won."
+                    )
                 } else {
-                    format!("{client} sent {other} at {sent}, without having read {}.", write.id)
+                    format!(
+                        "{client} sent {other} at {sent}, without having read {}.",
+                        write.id
+                    )
                 }
             }
             Self::Shown(showing) => format!("Now it is visible at {}.", nodes(showing)),
             Self::Beside { node, sibling } => {
-                format!("{} shows it beside {}, as a sibling.", names.node(*node), version_text(sibling))
+                format!(
+                    "{} shows it beside {}, as a sibling.",
+                    names.node(*node),
+                    version_text(sibling)
+                )
             }
-            Self::Hidden(hiding) => format!("Now it is a hidden loser of a conflict at {}.", nodes(hiding)),
+            Self::Hidden(hiding) => format!(
+                "Now it is a hidden loser of a conflict at {}.",
+                nodes(hiding)
+            ),
             Self::Merged(merged) => format!("Now it is merged into {key} at {}.", nodes(merged)),
             Self::Logged(servers) => {
-                format!("Now it is in the log of {}, where no reader sees it yet.", nodes(servers))
+                format!(
+                    "Now it is in the log of {}, where no reader sees it yet.",
+                    nodes(servers)
+                )
             }
             Self::HeldNowhere => "Now no replica holds it.".into(),
         }
@@ -122,7 +179,9 @@ impl WriteEnding {
     fn text(&self, places: &str) -> String {
         match self {
             Self::ReplacedBy(other) => format!("{} replaced it at {places}.", version_text(other)),
-            Self::LostTo(other) => format!("It lost to {} on arrival at {places}.", version_text(other)),
+            Self::LostTo(other) => {
+                format!("It lost to {} on arrival at {places}.", version_text(other))
+            }
             Self::Discarded(DiscardReason::Resynced | DiscardReason::RolledBack) => {
                 format!("{places} discarded it to follow a log without it.")
             }
@@ -137,5 +196,10 @@ impl WriteEnding {
 
 /// `ams (0.10s), lon (0.20s)`.
 fn places_text(places: &[(NodeId, SimTime)], names: &DisplayNames) -> String {
-    list_text(places.iter().map(|(node, at)| format!("{} ({at})", names.node(*node))), MAX_LISTED)
+    list_text(
+        places
+            .iter()
+            .map(|(node, at)| format!("{} ({at})", names.node(*node))),
+        MAX_LISTED,
+    )
 }

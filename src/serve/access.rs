@@ -48,7 +48,14 @@ pub(super) struct AccessControl {
 /// The page for phones needs these before it has a code.
 const PUBLIC_PATHS: [&str; 2] = ["/", "/favicon.ico"];
 /// None of these may tell which replica is stale.
-const STUDENT_PATHS: [&str; 6] = ["/users/", "/kv/", "/join", "/class", "/vote", "/openapi.json"];
+const STUDENT_PATHS: [&str; 6] = [
+    "/users/",
+    "/kv/",
+    "/join",
+    "/class",
+    "/vote",
+    "/openapi.json",
+];
 
 /// The code's name in a cookie and in a query.
 const CODE: &str = "code";
@@ -61,7 +68,10 @@ const MAX_CODE_LENGTH: usize = 32;
 /// New codes for this run of the program. The speaker may have chosen the code of the class.
 pub(super) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
     let join = chosen.map_or_else(|| random_code(4), |chosen| Ok(chosen.to_owned()))?;
-    Ok(AccessCodes { join, admin: random_code(12)? })
+    Ok(AccessCodes {
+        join,
+        admin: random_code(12)?,
+    })
 }
 
 /// Checks a code that the speaker chooses for the class, and puts it into capitals.
@@ -78,7 +88,11 @@ pub fn parse_join_code(text: &str) -> Result<String, String> {
 const LETTERS: &[u8] = b"CDFGHJKMNPQRTVWXY34679";
 
 fn random_code(length: usize) -> Result<String, getrandom::Error> {
-    let letter = |_| Ok(char::from(LETTERS[getrandom::u32()? as usize % LETTERS.len()]));
+    let letter = |_| {
+        Ok(char::from(
+            LETTERS[getrandom::u32()? as usize % LETTERS.len()],
+        ))
+    };
     (0..length).map(letter).collect()
 }
 
@@ -86,7 +100,8 @@ fn random_code(length: usize) -> Result<String, getrandom::Error> {
 pub(crate) fn random_token() -> HttpResult<String> {
     let random = || {
         getrandom::u64().map_err(|_| {
-            let detail = "This machine gives no random numbers, so the server cannot tell phones apart.";
+            let detail =
+                "This machine gives no random numbers, so the server cannot tell phones apart.";
             HttpError::temporary(detail, "Ask again.")
         })
     };
@@ -102,12 +117,17 @@ pub(super) async fn authorize(
 ) -> Response {
     let (mut request, body) = request.into_parts();
     let query_code = take_code(&mut request.uri);
-    let role = match control.check_request(&peer, query_code.as_deref(), &request).await {
+    let role = match control
+        .check_request(&peer, query_code.as_deref(), &request)
+        .await
+    {
         Ok(role) => role,
         Err(refusal) => return refusal.into_response(),
     };
     let has_pass = control.has_pass(&request.headers);
-    request.extensions.insert(StudentAddress((role < AccessRole::Teacher).then_some(peer.ip)));
+    request.extensions.insert(StudentAddress(
+        (role < AccessRole::Teacher).then_some(peer.ip),
+    ));
     let mut response = next.run(Request::from_parts(request, body)).await;
     if role == AccessRole::Student {
         // The class is to find out by itself.
@@ -115,7 +135,12 @@ pub(super) async fn authorize(
             response.headers_mut().remove(name);
         }
     }
-    if let Some(codes) = control.server.codes.as_ref().filter(|_| role > AccessRole::Anonymous) {
+    if let Some(codes) = control
+        .server
+        .codes
+        .as_ref()
+        .filter(|_| role > AccessRole::Anonymous)
+    {
         // A browser that has opened the URL of the QR code sends the code as a cookie from now on.
         if let Some(code) = query_code.filter(|code| role_of_code(codes, code) == role) {
             set_cookie(&mut response, CODE, &code);
@@ -141,22 +166,38 @@ impl AccessControl {
         let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| class.by_token(token));
         // After `U` the phones of the restored class still have the code of the earlier program.
         let has_joined = participant.is_some_and(|it| it.status == ParticipantStatus::Here);
-        let role = if has_joined { role.max(AccessRole::Student) } else { role };
+        let role = if has_joined {
+            role.max(AccessRole::Student)
+        } else {
+            role
+        };
         let is_admitted = role == AccessRole::Teacher || has_joined || self.has_pass(headers);
-        let sender = if is_admitted { SenderKind::Admitted } else { SenderKind::Stranger };
+        let sender = if is_admitted {
+            SenderKind::Admitted
+        } else {
+            SenderKind::Stranger
+        };
         let participant = || participant.map(|it| it.number);
         if peer.exceeds_rate_limit(sender, participant) {
-            let detail = format!("More than {MAX_REQUESTS} requests came from your address within a second.");
+            let detail = format!(
+                "More than {MAX_REQUESTS} requests came from your address within a second."
+            );
             return Err(HttpError::too_many_requests(1, &detail));
         }
         check_origin(request, &self.server)?;
         if let Some(codes) = codes.filter(|_| !is_admitted) {
             let checked = peer.wait_for_code_check(&sent_codes, &codes.join).await;
             let detail = "Too many wrong codes came from your address.";
-            checked.map_err(|TooManyGuesses| HttpError::too_many_requests(GUESS_DELAY.as_secs(), detail))?;
+            checked.map_err(|TooManyGuesses| {
+                HttpError::too_many_requests(GUESS_DELAY.as_secs(), detail)
+            })?;
         }
         let required = required_role(&request.method, request.uri.path());
-        if role < required { Err(access_denied(role)) } else { Ok(role) }
+        if role < required {
+            Err(access_denied(role))
+        } else {
+            Ok(role)
+        }
     }
 
     fn has_pass(&self, headers: &HeaderMap) -> bool {
@@ -165,7 +206,9 @@ impl AccessControl {
 }
 
 fn set_cookie(response: &mut Response, name: &str, value: &str) {
-    if let Ok(cookie) = HeaderValue::from_str(&format!("{name}={value}; Path=/; HttpOnly; SameSite=Strict")) {
+    if let Ok(cookie) = HeaderValue::from_str(&format!(
+        "{name}={value}; Path=/; HttpOnly; SameSite=Strict"
+    )) {
         response.headers_mut().append(header::SET_COOKIE, cookie);
     }
 }
@@ -177,7 +220,9 @@ fn take_code(uri: &mut Uri) -> Option<String> {
     let is_other = |pair: &&str| pair.split('=').next() != Some(CODE);
     let others: Vec<&str> = query.split('&').filter(is_other).collect();
     let mark = if others.is_empty() { "" } else { "?" };
-    *uri = format!("{}{mark}{}", uri.path(), others.join("&")).parse().ok()?;
+    *uri = format!("{}{mark}{}", uri.path(), others.join("&"))
+        .parse()
+        .ok()?;
     Some(code)
 }
 
@@ -195,8 +240,7 @@ fn required_role(method: &Method, path: &str) -> AccessRole {
 fn access_denied(role: AccessRole) -> HttpError {
     if role == AccessRole::Student {
         let detail = "A class reads and writes values; everything else is for the teacher.";
-        let advice =
-            "Bring the admin code: laggard said at its start where it is, and Enter in its view J copies it.";
+        let advice = "Bring the admin code: laggard said at its start where it is, and Enter in its view J copies it.";
         return HttpError::new(StatusCode::FORBIDDEN, detail, advice);
     }
     HttpError::new(
@@ -208,16 +252,25 @@ fn access_denied(role: AccessRole) -> HttpError {
 
 /// The codes in the query, in a header and in a cookie.
 fn request_codes<'a>(query_code: Option<&'a str>, headers: &'a HeaderMap) -> Vec<&'a str> {
-    let credentials =
-        headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.split_once(' '));
-    let bearer =
-        credentials.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer")).map(|(_, code)| code.trim());
-    let all = [query_code, bearer, cookie(headers, CODE)].into_iter().flatten();
-    all.filter(|code| (1..=MAX_CODE_LENGTH).contains(&code.len())).collect()
+    let credentials = headers
+        .get(header::AUTHORIZATION)
+        .and_then(|value| value.to_str().ok()?.split_once(' '));
+    let bearer = credentials
+        .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
+        .map(|(_, code)| code.trim());
+    let all = [query_code, bearer, cookie(headers, CODE)]
+        .into_iter()
+        .flatten();
+    all.filter(|code| (1..=MAX_CODE_LENGTH).contains(&code.len()))
+        .collect()
 }
 
 fn best_role(codes: &AccessCodes, sent_codes: &[&str]) -> AccessRole {
-    sent_codes.iter().map(|code| role_of_code(codes, code)).max().unwrap_or(AccessRole::Anonymous)
+    sent_codes
+        .iter()
+        .map(|code| role_of_code(codes, code))
+        .max()
+        .unwrap_or(AccessRole::Anonymous)
 }
 
 fn role_of_code(codes: &AccessCodes, code: &str) -> AccessRole {
@@ -230,7 +283,10 @@ fn role_of_code(codes: &AccessCodes, code: &str) -> AccessRole {
 
 /// The value of a cookie.
 pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
-    let lines = headers.get_all(header::COOKIE).iter().filter_map(|line| line.to_str().ok());
+    let lines = headers
+        .get_all(header::COOKIE)
+        .iter()
+        .filter_map(|line| line.to_str().ok());
     pair_value(lines.flat_map(|line| line.split(';')), name)
 }
 
@@ -244,14 +300,21 @@ mod tests {
     use super::*;
 
     fn headers(pairs: &[(header::HeaderName, &str)]) -> HeaderMap {
-        pairs.iter().map(|(name, text)| (name.clone(), text.parse().expect("a header"))).collect()
+        pairs
+            .iter()
+            .map(|(name, text)| (name.clone(), text.parse().expect("a header")))
+            .collect()
     }
 
     #[test]
     fn each_code_gives_its_right_wherever_it_stands() {
-        let codes = AccessCodes { join: "K7QM".into(), admin: "WXRTCDFGHJKM".into() };
-        let gives =
-            |code: Option<&str>, headers: &HeaderMap| best_role(&codes, &request_codes(code, headers));
+        let codes = AccessCodes {
+            join: "K7QM".into(),
+            admin: "WXRTCDFGHJKM".into(),
+        };
+        let gives = |code: Option<&str>, headers: &HeaderMap| {
+            best_role(&codes, &request_codes(code, headers))
+        };
         for (code, means) in [
             ("k7qm", AccessRole::Student),
             ("WXRTCDFGHJKM", AccessRole::Teacher),
@@ -261,9 +324,16 @@ mod tests {
             assert_eq!(gives(Some(code), &HeaderMap::new()), means, "{code}");
             let cookie = headers(&[(header::COOKIE, &format!("a=b; code={code}"))]);
             assert_eq!(gives(None, &cookie), means, "{code}");
-            assert_eq!(gives(Some("OLD"), &cookie), means, "an old link does no harm");
             assert_eq!(
-                gives(None, &headers(&[(header::AUTHORIZATION, &format!("Bearer {code}"))])),
+                gives(Some("OLD"), &cookie),
+                means,
+                "an old link does no harm"
+            );
+            assert_eq!(
+                gives(
+                    None,
+                    &headers(&[(header::AUTHORIZATION, &format!("Bearer {code}"))])
+                ),
                 means,
                 "{code}"
             );
@@ -290,20 +360,33 @@ mod tests {
     fn the_code_is_taken_out_of_the_address() {
         for (from, to, code) in [
             ("/kv/a?code=X", "/kv/a", Some("X")),
-            ("/kv/a?at=oslo&code=X&level=one", "/kv/a?at=oslo&level=one", Some("X")),
+            (
+                "/kv/a?at=oslo&code=X&level=one",
+                "/kv/a?at=oslo&level=one",
+                Some("X"),
+            ),
             ("/kv/a?at=oslo", "/kv/a?at=oslo", None),
         ] {
             let mut uri: Uri = from.parse().expect("an address");
-            assert_eq!((take_code(&mut uri).as_deref(), uri.to_string().as_str()), (code, to), "{from}");
+            assert_eq!(
+                (take_code(&mut uri).as_deref(), uri.to_string().as_str()),
+                (code, to),
+                "{from}"
+            );
         }
     }
 
     #[test]
     fn codes_can_be_told_and_are_new_each_time() {
-        let [one, other] = [None, Some("GREEN7")].map(|chosen| generate_codes(chosen).expect("randomness"));
+        let [one, other] =
+            [None, Some("GREEN7")].map(|chosen| generate_codes(chosen).expect("randomness"));
         assert_eq!((one.join.len(), one.admin.len()), (4, 12));
         assert_eq!(parse_join_code("green7").as_ref(), Ok(&other.join));
-        assert!(["", "no", "two words", "grün", "c&d"].iter().all(|text| parse_join_code(text).is_err()));
+        assert!(
+            ["", "no", "two words", "grün", "c&d"]
+                .iter()
+                .all(|text| parse_join_code(text).is_err())
+        );
         assert_ne!(one.admin, other.admin);
     }
 }

@@ -15,12 +15,18 @@ const DEFAULT_PORT: u16 = 8080;
 /// machine.
 pub fn parse_address(text: &str) -> Result<SocketAddr, String> {
     let localhost = IpAddr::V4(Ipv4Addr::LOCALHOST);
-    let text = text.trim().replace("localhost", "127.0.0.1").replace("lan", "0.0.0.0");
+    let text = text
+        .trim()
+        .replace("localhost", "127.0.0.1")
+        .replace("lan", "0.0.0.0");
     if text.is_empty() {
         return Ok(SocketAddr::new(localhost, 0));
     }
-    let port =
-        text.strip_prefix(':').unwrap_or(&text).parse::<u16>().map(|port| SocketAddr::new(localhost, port));
+    let port = text
+        .strip_prefix(':')
+        .unwrap_or(&text)
+        .parse::<u16>()
+        .map(|port| SocketAddr::new(localhost, port));
     let ip = || text.parse::<IpAddr>().map(|ip| SocketAddr::new(ip, 0));
     port.or_else(|_| ip()).or_else(|_| text.parse::<SocketAddr>()).map_err(|_| {
         "that is no address to listen at\nhelp: a port, or an address and a port: 8080, 127.0.0.1:8080; lan lets other \
@@ -44,28 +50,61 @@ pub fn listen(
             "error: only this machine reaches that address, and it needs no code\nhelp: {help}"
         ));
     }
-    let addresses = if ip.is_unspecified() { reachable_addresses(ip) } else { vec![ip] };
+    let addresses = if ip.is_unspecified() {
+        reachable_addresses(ip)
+    } else {
+        vec![ip]
+    };
     if addresses.is_empty() && hosts.is_empty() {
         let help = "join one, or name the address that others know: --host NAME";
-        return Err(format!("error: no other machine reaches this one: it is in no network\nhelp: {help}"));
+        return Err(format!(
+            "error: no other machine reaches this one: it is in no network\nhelp: {help}"
+        ));
     }
     let default = SocketAddr::new(ip, DEFAULT_PORT);
-    let candidates = if is_open && address.port() == 0 { vec![default, address] } else { vec![address] };
-    let bound = TcpListener::bind(&*candidates).and_then(|listener| Ok((listener.local_addr()?, listener)));
+    let candidates = if is_open && address.port() == 0 {
+        vec![default, address]
+    } else {
+        vec![address]
+    };
+    let bound =
+        TcpListener::bind(&*candidates).and_then(|listener| Ok((listener.local_addr()?, listener)));
     let (bound_to, listener) = bound.map_err(|error| {
-        format!("error: the server cannot listen at {address}: {error}\nhelp: {}", help(&error))
+        format!(
+            "error: the server cannot listen at {address}: {error}\nhelp: {}",
+            help(&error)
+        )
     })?;
-    let addresses = addresses.into_iter().map(|ip| SocketAddr::new(ip, bound_to.port()).to_string());
-    let addresses = hosts.iter().map(|host| with_port(host, bound_to.port())).chain(addresses).collect();
+    let addresses = addresses
+        .into_iter()
+        .map(|ip| SocketAddr::new(ip, bound_to.port()).to_string());
+    let addresses = hosts
+        .iter()
+        .map(|host| with_port(host, bound_to.port()))
+        .chain(addresses)
+        .collect();
     let codes = is_open.then(|| generate_codes(join_code)).transpose();
     let codes = codes.map_err(|error| format!("error: no code: {error}"))?;
-    Ok((listener, ServerInfo { addresses, codes, clock: ClockMode::WallClock }))
+    Ok((
+        listener,
+        ServerInfo {
+            addresses,
+            codes,
+            clock: ClockMode::WallClock,
+        },
+    ))
 }
 
 /// A host keeps a port of its own: a container's port may have another number outside.
 fn with_port(host: &str, port: u16) -> String {
-    let has_port = host.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-    if has_port { host.to_owned() } else { format!("{host}:{port}") }
+    let has_port = host
+        .rsplit_once(':')
+        .is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    if has_port {
+        host.to_owned()
+    } else {
+        format!("{host}:{port}")
+    }
 }
 
 fn help(error: &io::Error) -> String {
@@ -73,9 +112,14 @@ fn help(error: &io::Error) -> String {
         io::ErrorKind::AddrNotAvailable => {
             let own = reachable_addresses(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
             let own: Vec<String> = own.iter().map(|ip| format!("{ip}, ")).collect();
-            format!("this machine does not have that address; it has {}127.0.0.1", own.concat())
+            format!(
+                "this machine does not have that address; it has {}127.0.0.1",
+                own.concat()
+            )
         }
-        io::ErrorKind::PermissionDenied => "ports below 1024 are for the system: take 8080".to_owned(),
+        io::ErrorKind::PermissionDenied => {
+            "ports below 1024 are for the system: take 8080".to_owned()
+        }
         _ => "another port may be free; without one, a free one is taken".to_owned(),
     }
 }
@@ -84,7 +128,8 @@ fn help(error: &io::Error) -> String {
 /// first.
 fn reachable_addresses(like: IpAddr) -> Vec<IpAddr> {
     let interfaces = if_addrs::get_if_addrs().unwrap_or_default().into_iter();
-    let interfaces = interfaces.filter(|it| it.is_oper_up() && !it.is_loopback() && !it.is_link_local());
+    let interfaces =
+        interfaces.filter(|it| it.is_oper_up() && !it.is_loopback() && !it.is_link_local());
     let interfaces = interfaces.filter(|it| !is_virtual_interface(&it.name));
     let mut found: Vec<_> = interfaces.map(|it| (it.is_p2p(), it.ip())).collect();
     found.retain(|(_, ip)| ip.is_ipv4() == like.is_ipv4());
@@ -94,9 +139,21 @@ fn reachable_addresses(like: IpAddr) -> Vec<IpAddr> {
 
 /// True if only containers and virtual machines are behind an interface with this name.
 fn is_virtual_interface(name: &str) -> bool {
-    ["docker", "br-", "veth", "virbr", "lxcbr", "lxdbr", "podman", "cni", "vboxnet", "vmnet", "vEthernet"]
-        .iter()
-        .any(|prefix| name.starts_with(prefix))
+    [
+        "docker",
+        "br-",
+        "veth",
+        "virbr",
+        "lxcbr",
+        "lxdbr",
+        "podman",
+        "cni",
+        "vboxnet",
+        "vmnet",
+        "vEthernet",
+    ]
+    .iter()
+    .any(|prefix| name.starts_with(prefix))
 }
 
 fn is_private(ip: IpAddr) -> bool {
@@ -145,8 +202,13 @@ mod tests {
         let taken = listen(address, None, &[]).expect_err("taken");
         assert!(taken.contains("help: another port"), "{taken}");
         // TEST-NET-1: nobody has it.
-        assert!(listen(address, Some("GREEN7"), &[]).expect_err("nobody needs it").contains("--serve=lan"));
-        let absent = listen(parse_address("192.0.2.1").expect("an address"), None, &[]).expect_err("absent");
+        assert!(
+            listen(address, Some("GREEN7"), &[])
+                .expect_err("nobody needs it")
+                .contains("--serve=lan")
+        );
+        let absent =
+            listen(parse_address("192.0.2.1").expect("an address"), None, &[]).expect_err("absent");
         assert!(absent.contains("does not have that address"), "{absent}");
     }
 }

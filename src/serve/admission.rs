@@ -45,7 +45,11 @@ pub(crate) async fn join(
 }
 
 /// Keeps a participant's place busy during a request, and as long as the stream of its page is open.
-pub(super) async fn track_participant(service: ServiceState, request: Request, next: Next) -> Response {
+pub(super) async fn track_participant(
+    service: ServiceState,
+    request: Request,
+    next: Next,
+) -> Response {
     let token = cookie(request.headers(), TOKEN_COOKIE);
     let token = token.filter(|token| service.class.state().by_token(token).is_some());
     let guard = token.map(|token| service.place_limits().visit(token));
@@ -54,7 +58,8 @@ pub(super) async fn track_participant(service: ServiceState, request: Request, n
         return response;
     }
     // The closure owns the guard, so the guard ends with the stream.
-    response.map(|body| Body::from_stream(body.into_data_stream().inspect(move |_| _ = guard.as_ref())))
+    response
+        .map(|body| Body::from_stream(body.into_data_stream().inspect(move |_| _ = guard.as_ref())))
 }
 
 /// Puts the [`HttpSession`] of a request into its extensions, and the secret into the response.
@@ -64,9 +69,13 @@ pub(super) async fn attach_session(
     mut request: Request,
     next: Next,
 ) -> HttpResult {
-    let header = request.headers().get(SESSION).map(|header| header.to_str().unwrap_or_default().to_owned());
+    let header = request
+        .headers()
+        .get(SESSION)
+        .map(|header| header.to_str().unwrap_or_default().to_owned());
     // A phone speaks only for its participant.
-    let (Some(header), None) = (header, find_participant(&service.class, request.headers())?) else {
+    let (Some(header), None) = (header, find_participant(&service.class, request.headers())?)
+    else {
         return Ok(next.run(request).await);
     };
     if service.snapshot().is_in_past() {
@@ -110,16 +119,24 @@ async fn begin_session(
 ) -> HttpResult<(HttpSession, BusyGuard)> {
     let secret = random_token()?;
     let _turn = make_room(service, address, PlaceKind::Session).await?;
-    let session = service.class.begin_session(address.0, &secret, &service.snapshot().view);
+    let session = service
+        .class
+        .begin_session(address.0, &secret, &service.snapshot().view);
     Ok((session, service.place_limits().begin(&secret)))
 }
 
 fn resume_session(service: &ClusterService, secret: &str) -> HttpResult<(HttpSession, BusyGuard)> {
     let session = service.class.state().session(secret).cloned();
-    let session = session.filter(|session| client_named(&service.snapshot().view, &session.name).is_some());
+    let session =
+        session.filter(|session| client_named(&service.snapshot().view, &session.name).is_some());
     let session = session.ok_or_else(|| {
-        let detail = "No session has that secret: it never began, it has ended, or an undo removed it.";
-        HttpError::new(StatusCode::CONFLICT, detail, "Begin a new one with Laggard-Session: new.")
+        let detail =
+            "No session has that secret: it never began, it has ended, or an undo removed it.";
+        HttpError::new(
+            StatusCode::CONFLICT,
+            detail,
+            "Begin a new one with Laggard-Session: new.",
+        )
     })?;
     Ok((session, service.place_limits().visit(secret)))
 }
@@ -133,10 +150,16 @@ async fn make_room(
     let turn = service.admission_lock.lock().await;
     let class = service.class.state();
     // A client may have left since the last snapshot.
-    let is_full =
-        class.is_full(&service.snapshot().view) && class.is_full(&service.handle.fresh_snapshot().await.view);
-    let room = if is_full { ClusterRoom::Full } else { ClusterRoom::Free };
-    let displaced = service.place_limits().make_room(&class, (address.0, kind), room)?;
+    let is_full = class.is_full(&service.snapshot().view)
+        && class.is_full(&service.handle.fresh_snapshot().await.view);
+    let room = if is_full {
+        ClusterRoom::Full
+    } else {
+        ClusterRoom::Free
+    };
+    let displaced = service
+        .place_limits()
+        .make_room(&class, (address.0, kind), room)?;
     if let Some(place) = displaced {
         end_place(service, place).await;
     }
@@ -146,15 +169,21 @@ async fn make_room(
 async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
     match place.kind {
         PlaceKind::Participant => {
-            let Some(participant) = service.class.state().by_token(place.secret).cloned() else { return };
+            let Some(participant) = service.class.state().by_token(place.secret).cloned() else {
+                return;
+            };
             service.class.leave(place.secret);
             service.remove_client(&participant).await;
         }
         PlaceKind::Session => {
             service.class.end_session(place.name);
             // Its first request may still be on its way to the cluster.
-            if let Some(client) = client_named(&service.handle.fresh_snapshot().await.view, place.name) {
-                service.dismiss(client, place.address, PlaceKind::Session).await;
+            if let Some(client) =
+                client_named(&service.handle.fresh_snapshot().await.view, place.name)
+            {
+                service
+                    .dismiss(client, place.address, PlaceKind::Session)
+                    .await;
             }
         }
     }
@@ -163,7 +192,9 @@ async fn end_place(service: &ClusterService, place: ClassPlace<'_>) {
 impl From<JoinError> for HttpError {
     fn from(error: JoinError) -> Self {
         match error {
-            JoinError::NoName => Self::bad_request("That is no name.", "Give letters or digits: ada."),
+            JoinError::NoName => {
+                Self::bad_request("That is no name.", "Give letters or digits: ada.")
+            }
             JoinError::Taken(free) => {
                 let detail = "Another participant has that name, or one that looks like it.";
                 Self::new(StatusCode::CONFLICT, detail, format!("{free} is free."))
@@ -190,9 +221,19 @@ mod tests {
     async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_place() {
         let scenario = Scenario::find("user-profile").expect("a preset");
         let (seed, first_stale_read) = (scenario.seed, StaleReadAction::Ignore);
-        let (handle, _task) =
-            spawn(scenario.into(), LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running });
-        let service = Arc::new(ClusterService::new(handle, ClockMode::WallClock, Arc::default()));
+        let (handle, _task) = spawn(
+            scenario.into(),
+            LaboratoryOptions {
+                seed,
+                first_stale_read,
+                clock: ClockState::Running,
+            },
+        );
+        let service = Arc::new(ClusterService::new(
+            handle,
+            ClockMode::WallClock,
+            Arc::default(),
+        ));
         tokio::spawn(expire_places(Arc::clone(&service)));
         let routes = Router::new()
             .route(
@@ -201,19 +242,34 @@ mod tests {
             )
             .route(
                 "/class",
-                get(async || Body::from_stream(tokio_stream::pending::<Result<String, axum::Error>>())),
+                get(async || {
+                    Body::from_stream(tokio_stream::pending::<Result<String, axum::Error>>())
+                }),
             )
             .layer(from_fn_with_state(Arc::clone(&service), track_participant))
             .with_state(Arc::clone(&service));
-        let (routes, address) =
-            (TowerToHyperService::new(routes), StudentAddress(Some([10, 0, 0, 1].into())));
+        let (routes, address) = (
+            TowerToHyperService::new(routes),
+            StudentAddress(Some([10, 0, 0, 1].into())),
+        );
         let ask = async |path: &str, name: &str, value: &str| {
-            let request = Request::get(path).header(name, value).extension(address).body(Body::empty());
-            routes.call(request.expect("a request")).await.expect("an answer")
+            let request = Request::get(path)
+                .header(name, value)
+                .extension(address)
+                .body(Body::empty());
+            routes
+                .call(request.expect("a request"))
+                .await
+                .expect("an answer")
         };
         let places_after = async |hours: u64| {
             sleep(Duration::from_secs(hours * 3_600)).await;
-            service.class.state().places().map(|place| place.name.to_owned()).collect::<Vec<_>>()
+            service
+                .class
+                .state()
+                .places()
+                .map(|place| place.name.to_owned())
+                .collect::<Vec<_>>()
         };
         for name in ["ada", "ben"] {
             join(&service, address, name, name).await.expect("a place");
@@ -222,7 +278,10 @@ mod tests {
         ask("/kv/user123.profile", "laggard-session", "new").await;
         assert_eq!(places_after(0).await, ["session1", "@ada", "@ben"]);
         assert_eq!(places_after(1).await, ["@ada", "@ben"]);
-        assert_eq!(client_named(&service.handle.fresh_snapshot().await.view, "session1"), None);
+        assert_eq!(
+            client_named(&service.handle.fresh_snapshot().await.view, "session1"),
+            None
+        );
         assert_eq!(places_after(3).await, ["@ada"]);
         drop(page);
         assert!(places_after(4).await.is_empty());

@@ -27,7 +27,10 @@ const TOOK: HeaderName = HeaderName::from_static("laggard-took");
 pub(super) const SESSION: HeaderName = HeaderName::from_static("laggard-session");
 
 /// What there is to say of an operation that succeeded, or why it failed.
-pub(crate) fn headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<HeaderMap, HttpError> {
+pub(crate) fn headers(
+    operation: &RunOperation,
+    snapshot: &Snapshot,
+) -> Result<HeaderMap, HttpError> {
     let mut headers = HeaderMap::new();
     let mut add_header = |name: HeaderName, text: &str| {
         // Names may have letters that no header can hold.
@@ -39,7 +42,11 @@ pub(crate) fn headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<H
         return Err(operation_error(operation, outcome, snapshot));
     }
     add_header(REPLICA, &replica_name(operation, snapshot));
-    let client = snapshot.view.clients.get(operation.client.index()).map_or("", |client| &client.name);
+    let client = snapshot
+        .view
+        .clients
+        .get(operation.client.index())
+        .map_or("", |client| &client.name);
     add_header(CLIENT, client);
     if let Some(version) = version(operation) {
         add_header(VERSION, &version);
@@ -49,18 +56,31 @@ pub(crate) fn headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<H
     if let Some(context) = context::context_header(operation, snapshot) {
         add_header(CONTEXT, &context);
     }
-    if let Some(staleness) = operation.staleness.as_ref().filter(|_| !client.starts_with(NAME_PREFIX)) {
+    if let Some(staleness) = operation
+        .staleness
+        .as_ref()
+        .filter(|_| !client.starts_with(NAME_PREFIX))
+    {
         add_header(STALE, &pluralize(staleness.versions, "version"));
-        add_header(STALE_FOR, &operation.invoked.at.at.since(staleness.since).to_string());
+        add_header(
+            STALE_FOR,
+            &operation.invoked.at.at.since(staleness.since).to_string(),
+        );
     }
     if let Some(returned) = operation.returned {
-        add_header(TOOK, &returned.at.at.since(operation.invoked.at.at).to_string());
+        add_header(
+            TOOK,
+            &returned.at.at.since(operation.invoked.at.at).to_string(),
+        );
     }
     Ok(headers)
 }
 
 /// As [`headers`], for an operation in a copy of the run. Its client and its writes mean nothing to a later request.
-pub(super) fn copy_headers(operation: &RunOperation, snapshot: &Snapshot) -> Result<HeaderMap, HttpError> {
+pub(super) fn copy_headers(
+    operation: &RunOperation,
+    snapshot: &Snapshot,
+) -> Result<HeaderMap, HttpError> {
     let all = headers(operation, snapshot)?;
     let with_value = |name: HeaderName| all.get(&name).cloned().map(|value| (name, value));
     Ok([REPLICA, TOOK].into_iter().filter_map(with_value).collect())
@@ -68,19 +88,33 @@ pub(super) fn copy_headers(operation: &RunOperation, snapshot: &Snapshot) -> Res
 
 /// The writes that were made or found, by their names on the screen.
 fn version(operation: &RunOperation) -> Option<String> {
-    let names: Vec<String> = operation.versions().iter().map(|version| version.id.to_string()).collect();
+    let names: Vec<String> = operation
+        .versions()
+        .iter()
+        .map(|version| version.id.to_string())
+        .collect();
     (!names.is_empty()).then(|| names.join("+"))
 }
 
 /// The name of the replica that a client was last sent to.
 pub(crate) fn replica_name(operation: &RunOperation, snapshot: &Snapshot) -> String {
-    let view = operation.contacts.last().and_then(|node| snapshot.view.replicas.get(node.index()));
+    let view = operation
+        .contacts
+        .last()
+        .and_then(|node| snapshot.view.replicas.get(node.index()));
     view.map_or_else(String::new, |replica| replica.name.to_string())
 }
 
 /// Why an operation failed, and what may help.
-fn operation_error(operation: &RunOperation, outcome: &OperationOutcome, snapshot: &Snapshot) -> HttpError {
-    let contact = operation.contacts.last().and_then(|node| snapshot.view.replicas.get(node.index()));
+fn operation_error(
+    operation: &RunOperation,
+    outcome: &OperationOutcome,
+    snapshot: &Snapshot,
+) -> HttpError {
+    let contact = operation
+        .contacts
+        .last()
+        .and_then(|node| snapshot.view.replicas.get(node.index()));
     let replica = match contact {
         Some(replica) if replica.status.queues_messages() => {
             format!("{}, which is {},", replica.name, replica.status.labels().0)
@@ -88,8 +122,11 @@ fn operation_error(operation: &RunOperation, outcome: &OperationOutcome, snapsho
         Some(replica) => replica.name.to_string(),
         None => String::new(),
     };
-    let OutcomeText { reason, advice, .. } =
-        outcome_text(outcome, (&replica, operation.act.kind()), &snapshot.view.names);
+    let OutcomeText { reason, advice, .. } = outcome_text(
+        outcome,
+        (&replica, operation.act.kind()),
+        &snapshot.view.names,
+    );
     if !outcome.is_refusal() {
         return HttpError::new(StatusCode::GATEWAY_TIMEOUT, format!("{reason}."), advice);
     }
@@ -104,7 +141,10 @@ fn operation_error(operation: &RunOperation, outcome: &OperationOutcome, snapsho
 
 /// The client said how long it waits, and that time is over.
 pub(super) fn timeout_error(after: Duration, operation: OperationKind) -> HttpError {
-    let detail = format!("No answer came within {} s, and you wait no longer.", after.as_secs());
+    let detail = format!(
+        "No answer came within {} s, and you wait no longer.",
+        after.as_secs()
+    );
     let advice = unknown_outcome_advice(operation);
     HttpError::new(StatusCode::GATEWAY_TIMEOUT, detail, advice)
 }
@@ -128,11 +168,13 @@ impl From<CallError> for HttpError {
             CallError::Reverted => StatusCode::CONFLICT,
             CallError::Refused(refused) => match refused {
                 CommandError::NoSuchKey => StatusCode::NOT_FOUND,
-                CommandError::TooManyKeys(_) | CommandError::TooManyClients | CommandError::TooManyJoined => {
-                    StatusCode::INSUFFICIENT_STORAGE
-                }
+                CommandError::TooManyKeys(_)
+                | CommandError::TooManyClients
+                | CommandError::TooManyJoined => StatusCode::INSUFFICIENT_STORAGE,
                 CommandError::NoConditionalWrites => StatusCode::NOT_IMPLEMENTED,
-                CommandError::NotWritable(_) | CommandError::UnsupportedUpdate(_) => StatusCode::CONFLICT,
+                CommandError::NotWritable(_) | CommandError::UnsupportedUpdate(_) => {
+                    StatusCode::CONFLICT
+                }
                 _ => StatusCode::BAD_REQUEST,
             },
         };

@@ -73,17 +73,43 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
     };
     let name = |node: &NodeId| &*view.replicas[node.index()].name;
     let replicas = view.replicas.iter().map(|replica| {
-        let held = view.keys.iter().zip(&replica.held).zip(&replica.owns).filter(|(_, owns)| **owns);
+        let held = view
+            .keys
+            .iter()
+            .zip(&replica.held)
+            .zip(&replica.owns)
+            .filter(|(_, owns)| **owns);
         let holds = held.map(|((key, held), _)| {
-            (&**key, held.versions().iter().map(|version| value_json(&version.value)).collect())
+            (
+                &**key,
+                held.versions()
+                    .iter()
+                    .map(|version| value_json(&version.value))
+                    .collect(),
+            )
         });
-        ReplicaSummary { holds: holds.collect(), name: &replica.name, status: replica.status.labels().0 }
+        ReplicaSummary {
+            holds: holds.collect(),
+            name: &replica.name,
+            status: replica.status.labels().0,
+        }
     });
     ClusterSummary {
-        clients: view.active_clients().map(|(_, client)| &*client.name).collect(),
-        clock: if snapshot.clock == ClockState::Running { "running" } else { "stopped" },
+        clients: view
+            .active_clients()
+            .map(|(_, client)| &*client.name)
+            .collect(),
+        clock: if snapshot.clock == ClockState::Running {
+            "running"
+        } else {
+            "stopped"
+        },
         replicas: replicas.collect(),
-        sides: view.sides.iter().map(|side| side.iter().map(name).collect()).collect(),
+        sides: view
+            .sides
+            .iter()
+            .map(|side| side.iter().map(name).collect())
+            .collect(),
         time_s: SimDuration(view.position.at.0).as_secs_f64(),
         verdicts: snapshot.verdicts.iter().map(verdict).collect(),
     }
@@ -96,18 +122,28 @@ pub(super) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) 
     // JSON has escapes that the YAML of presets does not know.
     let json = serde_json::from_str::<Json>(&body).ok();
     let name = json.as_ref().and_then(Json::as_str).unwrap_or(body.trim());
-    let body = json.as_ref().map_or_else(|| body.trim().to_owned(), Json::to_string);
+    let body = json
+        .as_ref()
+        .map_or_else(|| body.trim().to_owned(), Json::to_string);
     let snapshot = service.snapshot();
     let view = &snapshot.view;
     // A preset knows neither partitions nor clients that appeared later, and a name with @ is no plain YAML.
-    let partition = view.partitions.iter().find(|partition| partition.name.as_deref() == Some(name));
-    let client = view.active_clients().find(|(_, client)| *client.name == *name);
+    let partition = view
+        .partitions
+        .iter()
+        .find(|partition| partition.name.as_deref() == Some(name));
+    let client = view
+        .active_clients()
+        .find(|(_, client)| *client.name == *name);
     let commands = match (step_name, partition, client) {
         ("heal", Some(partition), _) => vec![Command::Heal(HealTarget::One(partition.id))],
         ("leave", _, Some((client, _))) => vec![Command::Leave(client)],
         _ => parse_step(&snapshot, step_name, &body)?,
     };
-    service.handle.command(commands, CommandSource::Key("POST".into())).await?;
+    service
+        .handle
+        .command(commands, CommandSource::Key("POST".into()))
+        .await?;
     if step_name == "leave" {
         service.class.end_session(name);
     }
@@ -117,12 +153,18 @@ pub(super) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) 
 /// Advances the clock of `laggard serve --when-asked`. The body is a duration as presets write it: `5s`.
 pub(super) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
     let body = body.map_err(|error| body_error(error.status()))?;
-    let span = serde_yaml::from_str::<SimDuration>(body.trim()).ok().filter(|span| *span <= MAX_WAIT);
+    let span = serde_yaml::from_str::<SimDuration>(body.trim())
+        .ok()
+        .filter(|span| *span <= MAX_WAIT);
     let advice = format!("Send a number with its unit, at most {MAX_WAIT}: 500ms, 5s, 2min.");
     let span = span.ok_or_else(|| HttpError::bad_request("That is no span of time.", advice))?;
     if service.clock_mode == ClockMode::WallClock {
         let advice = "Wait, or serve the cluster with --when-asked.";
-        return Err(HttpError::new(StatusCode::CONFLICT, "Time passes by itself here.", advice));
+        return Err(HttpError::new(
+            StatusCode::CONFLICT,
+            "Time passes by itself here.",
+            advice,
+        ));
     }
     service.handle.clone().wait(span).await?;
     Ok("OK\n".into_response())
@@ -152,22 +194,47 @@ fn parse_step(snapshot: &Snapshot, step_name: &str, body: &str) -> HttpResult<Ve
         HttpError::bad_request(format!("That is no {step_name}: {why}."), advice)
     };
     // A `set` may name a client. So the script first repeats all joins and leaves, and each client gets its id.
-    let joins_and_leaves = snapshot.view.clients.iter().enumerate().flat_map(|(index, client)| {
-        let name = Json::from(&*client.name);
-        let joins = (index >= scenario.clients.len()).then(|| format!("{{join: {{name: {name}}}}}, "));
-        joins.into_iter().chain(client.has_left.then(|| format!("{{leave: {name}}}, ")))
-    });
-    let before: Vec<String> = if step_name == "set" { joins_and_leaves.collect() } else { Vec::new() };
+    let joins_and_leaves = snapshot
+        .view
+        .clients
+        .iter()
+        .enumerate()
+        .flat_map(|(index, client)| {
+            let name = Json::from(&*client.name);
+            let joins =
+                (index >= scenario.clients.len()).then(|| format!("{{join: {{name: {name}}}}}, "));
+            joins
+                .into_iter()
+                .chain(client.has_left.then(|| format!("{{leave: {name}}}, ")))
+        });
+    let before: Vec<String> = if step_name == "set" {
+        joins_and_leaves.collect()
+    } else {
+        Vec::new()
+    };
     let script = format!("script=[{}{{{step_name}: {body}}}]", before.concat());
-    let changed = scenario.with_changes(&[script, "expect=[]".into()]).map_err(|error| {
-        let why = error.lines().next().unwrap_or_default().trim_start_matches("error: ");
-        let in_script = why.strip_prefix("`script=").and_then(|why| why.split_once("`: "));
-        refused(in_script.map_or(why, |(_, why)| why))
-    })?;
+    let changed = scenario
+        .with_changes(&[script, "expect=[]".into()])
+        .map_err(|error| {
+            let why = error
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .trim_start_matches("error: ");
+            let in_script = why
+                .strip_prefix("`script=")
+                .and_then(|why| why.split_once("`: "));
+            refused(in_script.map_or(why, |(_, why)| why))
+        })?;
     let is_alone = step_name == "set" || changed.script.len() == 1;
     let command = |step: ScriptStep| match (step.action, step.timing, step.claim) {
         (StepAction::Do(command), StepTiming::Next, None) if is_alone => Ok(command),
         _ => Err(refused("it says something else beside")),
     };
-    changed.script.into_iter().skip(before.len()).map(command).collect()
+    changed
+        .script
+        .into_iter()
+        .skip(before.len())
+        .map(command)
+        .collect()
 }

@@ -75,11 +75,20 @@ pub(super) async fn accept(listener: TcpListener, routes: Router) {
             continue;
         };
         let ip = address.ip().to_canonical();
-        let peer = Arc::clone(peers.entry(ip).or_insert_with(|| Arc::new(PeerLimits::new(ip))));
-        let permit = peer.connect().zip(Arc::clone(&permits).try_acquire_owned().ok());
+        let peer = Arc::clone(
+            peers
+                .entry(ip)
+                .or_insert_with(|| Arc::new(PeerLimits::new(ip))),
+        );
+        let permit = peer
+            .connect()
+            .zip(Arc::clone(&permits).try_acquire_owned().ok());
         let routes = permit.is_some().then(|| routes.clone());
-        let rejection =
-            if permit.is_none() { Arc::clone(&rejection_permits).try_acquire_owned().ok() } else { None };
+        let rejection = if permit.is_none() {
+            Arc::clone(&rejection_permits).try_acquire_owned().ok()
+        } else {
+            None
+        };
         if permit.is_some() || rejection.is_some() {
             tokio::spawn(async move {
                 serve_connection(stream, peer, routes).await;
@@ -92,7 +101,9 @@ pub(super) async fn accept(listener: TcpListener, routes: Router) {
 /// [`MAX_CONNECTIONS`], or fewer if the system allows fewer open files.
 fn max_connections() -> usize {
     let files = system::raise_file_limit(MAX_CONNECTIONS + RESERVED_FILES);
-    usize::try_from(files.saturating_sub(RESERVED_FILES)).unwrap_or(usize::MAX).max(MAX_REJECTED)
+    usize::try_from(files.saturating_sub(RESERVED_FILES))
+        .unwrap_or(usize::MAX)
+        .max(MAX_REJECTED)
 }
 
 /// Without `routes` the only response is "too many connections".
@@ -100,7 +111,11 @@ async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Opti
     drop(stream.set_nodelay(true));
     system::set_tcp_user_timeout(&stream, TCP_TIMEOUT_MS);
     let (linger_time, linger_bytes) = LINGER_LIMITS;
-    let idle = if routes.is_some() { IDLE_TIMEOUT } else { linger_time };
+    let idle = if routes.is_some() {
+        IDLE_TIMEOUT
+    } else {
+        linger_time
+    };
     let routes = routes.map(TowerToHyperService::new);
     let handler = service_fn(|mut request: Request<Incoming>| {
         request.extensions_mut().insert(Arc::clone(&peer));
@@ -146,7 +161,10 @@ pub(super) async fn read_body(request: Request, next: Next) -> Response {
         Ok(Ok(body)) => next.run(Request::from_parts(head, body.into())).await,
         Ok(Err(error)) => body_error(error.status()).into_response(),
         Err(_) => {
-            let detail = format!("The body did not arrive within {} seconds.", BODY_TIMEOUT.as_secs());
+            let detail = format!(
+                "The body did not arrive within {} seconds.",
+                BODY_TIMEOUT.as_secs()
+            );
             HttpError::new(StatusCode::REQUEST_TIMEOUT, detail, "Send it at once.").into_response()
         }
     }
@@ -162,9 +180,16 @@ mod tests {
 
     /// What a body is answered with.
     async fn status(body: Body) -> u16 {
-        let routes = Router::new().route("/", put(async |body: Bytes| body)).layer(from_fn(read_body));
+        let routes = Router::new()
+            .route("/", put(async |body: Bytes| body))
+            .layer(from_fn(read_body));
         let request = Request::put("/").body(body).expect("a request");
-        TowerToHyperService::new(routes).call(request).await.expect("an answer").status().as_u16()
+        TowerToHyperService::new(routes)
+            .call(request)
+            .await
+            .expect("an answer")
+            .status()
+            .as_u16()
     }
 
     #[tokio::test(start_paused = true)]
@@ -173,7 +198,11 @@ mod tests {
         assert_eq!(status("blue".into()).await, 200);
         assert_eq!(status(vec![b'x'; MAX_BODY].into()).await, 200);
         assert_eq!(status(vec![b'x'; MAX_BODY + 1].into()).await, 413);
-        assert_eq!(status(Body::from_stream(tokio_stream::iter(chunks))).await, 413, "it has no end");
+        assert_eq!(
+            status(Body::from_stream(tokio_stream::iter(chunks))).await,
+            413,
+            "it has no end"
+        );
         let never = tokio_stream::pending::<Result<Bytes, Infallible>>();
         assert_eq!(status(Body::from_stream(never)).await, 408);
     }

@@ -8,7 +8,8 @@ use serde_json::Value as Json;
 
 use super::problem::{HttpError, HttpResult};
 use crate::{
-    action::CausalContext, base::NodeId, check::run_history::RunOperation, data::VersionVector, lab::Snapshot,
+    action::CausalContext, base::NodeId, check::run_history::RunOperation, data::VersionVector,
+    lab::Snapshot,
 };
 
 /// As presets write a version vector: `{"oslo": 2, "lima": 1}`.
@@ -17,28 +18,51 @@ pub(super) const CONTEXT: HeaderName = HeaderName::from_static("laggard-context"
 /// The header of a response. None if no write led to it.
 pub(super) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
     let mut vector = VersionVector::EMPTY;
-    operation.versions().iter().for_each(|version| vector.join(&version.history()));
-    let entries: BTreeMap<String, u32> =
-        vector.entries().map(|(actor, count)| (snapshot.actor_name(actor), count)).collect();
+    operation
+        .versions()
+        .iter()
+        .for_each(|version| vector.join(&version.history()));
+    let entries: BTreeMap<String, u32> = vector
+        .entries()
+        .map(|(actor, count)| (snapshot.actor_name(actor), count))
+        .collect();
     (!entries.is_empty()).then(|| Json::from_iter(entries).to_string())
 }
 
 /// The header of a write. The replicas must know all of it: a context from an undone future would hide writes still to come.
-pub(super) fn parse_context(text: &HeaderValue, key: &str, snapshot: &Snapshot) -> HttpResult<CausalContext> {
+pub(super) fn parse_context(
+    text: &HeaderValue,
+    key: &str,
+    snapshot: &Snapshot,
+) -> HttpResult<CausalContext> {
     let advice = "Send the header of an answer as it stands, or none.";
     let entries = serde_json::from_slice::<BTreeMap<String, u32>>(text.as_bytes())
         .map_err(|error| HttpError::bad_request(format!("That is no context: {error}."), advice))?;
     let mut known = VersionVector::EMPTY;
     let index = snapshot.view.keys.iter().position(|name| **name == *key);
-    let held = snapshot.view.replicas.iter().filter_map(|replica| replica.held.get(index?));
+    let held = snapshot
+        .view
+        .replicas
+        .iter()
+        .filter_map(|replica| replica.held.get(index?));
     held.for_each(|held| known.join(&held.history()));
-    let actors: BTreeMap<String, NodeId> =
-        known.entries().map(|(actor, _)| (snapshot.actor_name(actor), actor)).collect();
+    let actors: BTreeMap<String, NodeId> = known
+        .entries()
+        .map(|(actor, _)| (snapshot.actor_name(actor), actor))
+        .collect();
     let entry = |(name, count): (String, u32)| Some((*actors.get(&name)?, count));
-    let vector = entries.into_iter().map(entry).collect::<Option<Vec<_>>>().map(VersionVector::from_entries);
-    vector.filter(|vector| known.includes(vector)).map(CausalContext::Vector).ok_or_else(|| {
-        let detail = "No answer had that context: it is of another key, or an undo removed its writes.";
-        let advice = "Read the value again, and send the context that comes with it.";
-        HttpError::new(StatusCode::CONFLICT, detail, advice)
-    })
+    let vector = entries
+        .into_iter()
+        .map(entry)
+        .collect::<Option<Vec<_>>>()
+        .map(VersionVector::from_entries);
+    vector
+        .filter(|vector| known.includes(vector))
+        .map(CausalContext::Vector)
+        .ok_or_else(|| {
+            let detail =
+                "No answer had that context: it is of another key, or an undo removed its writes.";
+            let advice = "Read the value again, and send the context that comes with it.";
+            HttpError::new(StatusCode::CONFLICT, detail, advice)
+        })
 }

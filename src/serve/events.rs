@@ -20,7 +20,9 @@ const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(15);
 pub(super) async fn events(service: ServiceState, headers: HeaderMap) -> Response {
     let snapshot = service.handle.fresh_snapshot().await;
     let batches = service.events.subscribe();
-    let last = headers.get("last-event-id").and_then(|id| id.to_str().ok()?.parse().ok());
+    let last = headers
+        .get("last-event-id")
+        .and_then(|id| id.to_str().ok()?.parse().ok());
     let last = last.unwrap_or(snapshot.view.position.step);
     let (missed, cursor) = events_since(&snapshot, (last, snapshot.run.generation()));
     let later = stream::unfold((batches, cursor), |(mut batches, mut cursor)| async move {
@@ -31,7 +33,9 @@ pub(super) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
                 Ok(Ok(())) => {}
             }
             let batch = batches.borrow_and_update().clone();
-            let Some(snapshot) = &batch.snapshot else { continue };
+            let Some(snapshot) = &batch.snapshot else {
+                continue;
+            };
             let (text, until) = if batch.since == cursor {
                 (batch.text, batch.until)
             } else {
@@ -43,8 +47,15 @@ pub(super) async fn events(service: ServiceState, headers: HeaderMap) -> Respons
             }
         }
     });
-    let first = if missed.is_empty() { Bytes::from_static(KEEP_ALIVE) } else { missed };
+    let first = if missed.is_empty() {
+        Bytes::from_static(KEEP_ALIVE)
+    } else {
+        missed
+    };
     let all = stream::iter([first]).chain(later).map(Ok::<_, Infallible>);
-    let headers = [(header::CONTENT_TYPE, "text/event-stream"), (header::CACHE_CONTROL, "no-cache")];
+    let headers = [
+        (header::CONTENT_TYPE, "text/event-stream"),
+        (header::CACHE_CONTROL, "no-cache"),
+    ];
     (headers, Body::from_stream(all)).into_response()
 }

@@ -35,7 +35,8 @@ pub(super) async fn history(
     // A long session takes time and memory.
     let _turn = service.replay_lock.lock().await;
     let snapshot = service.handle.fresh_snapshot().await;
-    let replay = move || ExportedRun::from_snapshot(&snapshot, format)?.text(format, key.as_deref());
+    let replay =
+        move || ExportedRun::from_snapshot(&snapshot, format)?.text(format, key.as_deref());
     let text = spawn_blocking(replay).await.map_err(|_| {
         let detail = "The session could not be run again.";
         HttpError::new(StatusCode::INTERNAL_SERVER_ERROR, detail, "Report this.")
@@ -54,11 +55,20 @@ impl From<ExportError> for HttpError {
         match error {
             ExportError::NoSuchKey(keys) => {
                 let advice = format!("There are: {}.", keys.join(", "));
-                Self::new(StatusCode::NOT_FOUND, "The cluster has no such key.", advice)
+                Self::new(
+                    StatusCode::NOT_FOUND,
+                    "The cluster has no such key.",
+                    advice,
+                )
             }
             ExportError::Unmodelled(why) => {
-                let advice = "Ask for another key (?key=NAME), or for format=json, which says everything.";
-                Self::new(StatusCode::CONFLICT, format!("This run has no EDN: {why}."), advice)
+                let advice =
+                    "Ask for another key (?key=NAME), or for format=json, which says everything.";
+                Self::new(
+                    StatusCode::CONFLICT,
+                    format!("This run has no EDN: {why}."),
+                    advice,
+                )
             }
             ExportError::CannotReplay(why) => {
                 let detail = format!("The session is too long to be run again: {why}.");

@@ -23,28 +23,78 @@ pub(super) async fn metrics(service: ServiceState) -> Response {
 fn metrics_text(snapshot: &Snapshot) -> String {
     let (tally, view) = (&snapshot.tally, &snapshot.view);
     let total = |count: u64| vec![(String::new(), count)];
-    let dropped = [("loss", tally.lost), ("partition", tally.partition), ("down", tally.down)];
+    let dropped = [
+        ("loss", tally.lost),
+        ("partition", tally.partition),
+        ("down", tally.down),
+    ];
     let dropped = dropped.map(|(reason, count)| (format!("{{reason=\"{reason}\"}}"), count));
     let by_replica = |is: fn(&Snapshot, NodeId) -> bool| {
         let replicas = snapshot.node_ids().map(|node| {
-            let name = snapshot.replica_name(node).replace('\\', r"\\").replace('"', "\\\"");
-            (format!("{{replica=\"{name}\"}}"), u64::from(is(snapshot, node)))
+            let name = snapshot
+                .replica_name(node)
+                .replace('\\', r"\\")
+                .replace('"', "\\\"");
+            (
+                format!("{{replica=\"{name}\"}}"),
+                u64::from(is(snapshot, node)),
+            )
         });
         replicas.collect()
     };
     let (up, stale) = (by_replica(Snapshot::is_up), by_replica(Snapshot::is_stale));
     let metrics = [
-        ("reads_total", "Reads that were answered.", total(tally.reads)),
-        ("stale_reads_total", "Reads that missed an acknowledged write.", total(tally.stale_reads)),
-        ("writes_total", "Writes that replicas accepted.", total(tally.writes)),
-        ("refused_total", "Operations that certainly did nothing.", total(tally.refused)),
-        ("timed_out_total", "Operations with an unknown outcome.", total(tally.timed_out)),
-        ("messages_sent_total", "Messages between replicas.", total(tally.sent)),
-        ("messages_delivered_total", "Messages that arrived.", total(tally.delivered)),
-        ("messages_dropped_total", "Messages that never arrived, by what stopped them.", dropped.to_vec()),
-        ("partitions", "Partitions that stand.", total(view.partitions.len() as u64)),
+        (
+            "reads_total",
+            "Reads that were answered.",
+            total(tally.reads),
+        ),
+        (
+            "stale_reads_total",
+            "Reads that missed an acknowledged write.",
+            total(tally.stale_reads),
+        ),
+        (
+            "writes_total",
+            "Writes that replicas accepted.",
+            total(tally.writes),
+        ),
+        (
+            "refused_total",
+            "Operations that certainly did nothing.",
+            total(tally.refused),
+        ),
+        (
+            "timed_out_total",
+            "Operations with an unknown outcome.",
+            total(tally.timed_out),
+        ),
+        (
+            "messages_sent_total",
+            "Messages between replicas.",
+            total(tally.sent),
+        ),
+        (
+            "messages_delivered_total",
+            "Messages that arrived.",
+            total(tally.delivered),
+        ),
+        (
+            "messages_dropped_total",
+            "Messages that never arrived, by what stopped them.",
+            dropped.to_vec(),
+        ),
+        (
+            "partitions",
+            "Partitions that stand.",
+            total(view.partitions.len() as u64),
+        ),
         ("replica_up", "Whether the replica handles messages.", up),
-        ("replica_stale", "Whether it lacks an acknowledged write of the key on the screen.", stale),
+        (
+            "replica_stale",
+            "Whether it lacks an acknowledged write of the key on the screen.",
+            stale,
+        ),
     ];
     let seconds = SimDuration(view.position.at.0).as_secs_f64();
     let mut text = format!(
@@ -52,8 +102,15 @@ fn metrics_text(snapshot: &Snapshot) -> String {
          laggard_simulated_seconds {seconds}\n"
     );
     for (name, help, values) in metrics {
-        let kind = if name.ends_with("_total") { "counter" } else { "gauge" };
-        let _ = writeln!(text, "# HELP laggard_{name} {help}\n# TYPE laggard_{name} {kind}");
+        let kind = if name.ends_with("_total") {
+            "counter"
+        } else {
+            "gauge"
+        };
+        let _ = writeln!(
+            text,
+            "# HELP laggard_{name} {help}\n# TYPE laggard_{name} {kind}"
+        );
         for (labels, value) in values {
             let _ = writeln!(text, "laggard_{name}{labels} {value}");
         }

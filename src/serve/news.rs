@@ -36,27 +36,44 @@ pub(super) async fn publish_events(
             let snapshot = Arc::clone(&snapshots.borrow_and_update());
             let since = events.borrow().until;
             let (text, until) = events_since(&snapshot, since);
-            events.send_replace(EventBatch { since, until, text, snapshot: Some(snapshot) });
+            events.send_replace(EventBatch {
+                since,
+                until,
+                text,
+                snapshot: Some(snapshot),
+            });
         }
         sleep(BATCH_INTERVAL).await;
     }
 }
 
 /// The events after the cursor, oldest first, and the new cursor.
-pub(super) fn events_since(snapshot: &Snapshot, (step, generation): EventCursor) -> (Bytes, EventCursor) {
+pub(super) fn events_since(
+    snapshot: &Snapshot,
+    (step, generation): EventCursor,
+) -> (Bytes, EventCursor) {
     let now = snapshot.view.position;
     let (mut text, mut since) = (String::new(), step);
     if now.step < step || snapshot.run.generation() != generation {
-        let sentence = "the run went to another moment, or its past has changed: ask how things stand";
+        let sentence =
+            "the run went to another moment, or its past has changed: ask how things stand";
         text += &format_event("rewind", now, sentence);
         since = step.min(now.step);
     }
-    let new: Vec<&EventLine> = snapshot.events.iter().take_while(|line| line.at.step > since).collect();
+    let new: Vec<&EventLine> = snapshot
+        .events
+        .iter()
+        .take_while(|line| line.at.step > since)
+        .collect();
     if new.len() == MAX_EVENTS {
         text += &format_event("missed", now, "more may have happened than is remembered");
     }
     for line in new.iter().rev() {
-        text += &format_event(json!(line.category).as_str().unwrap_or_default(), line.at, &line.text);
+        text += &format_event(
+            json!(line.category).as_str().unwrap_or_default(),
+            line.at,
+            &line.text,
+        );
     }
     (text.into(), (now.step, snapshot.run.generation()))
 }

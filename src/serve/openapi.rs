@@ -5,7 +5,10 @@
 use axum::{http::header::CONTENT_TYPE, response::IntoResponse};
 
 pub(super) async fn get_document() -> impl IntoResponse {
-    ([(CONTENT_TYPE, "application/json")], include_str!("../../assets/openapi.json"))
+    (
+        [(CONTENT_TYPE, "application/json")],
+        include_str!("../../assets/openapi.json"),
+    )
 }
 
 #[cfg(test)]
@@ -20,7 +23,8 @@ pub(super) mod tests {
         export::ExportFormat,
         scenario::schema::schema,
         serve::{
-            cluster::ClusterSummary, problem::ProblemDetails, resource::PatchOperation, server::endpoints,
+            cluster::ClusterSummary, problem::ProblemDetails, resource::PatchOperation,
+            server::endpoints,
         },
     };
 
@@ -44,15 +48,26 @@ pub(super) mod tests {
     #[test]
     fn the_shipped_document_is_that_of_the_server() {
         let document = document();
-        let described: BTreeSet<String> =
-            document["paths"].as_object().expect("paths").keys().cloned().collect();
+        let described: BTreeSet<String> = document["paths"]
+            .as_object()
+            .expect("paths")
+            .keys()
+            .cloned()
+            .collect();
         assert_eq!(described, endpoints().map(|(path, _)| path).collect());
         let made = format!("{document:#}\n");
         if env::var_os("UPDATE_DOCS").is_some() {
-            fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/openapi.json"), made).expect("writable");
+            fs::write(
+                concat!(env!("CARGO_MANIFEST_DIR"), "/assets/openapi.json"),
+                made,
+            )
+            .expect("writable");
         } else {
             let shipped = include_str!("../../assets/openapi.json");
-            assert!(made == shipped, "run UPDATE_DOCS=1 cargo test --lib shipped_document");
+            assert!(
+                made == shipped,
+                "run UPDATE_DOCS=1 cargo test --lib shipped_document"
+            );
         }
     }
 
@@ -72,13 +87,20 @@ pub(super) mod tests {
         }
         let mut schemas = SchemaSettings::draft2020_12().into_generator();
         schemas.subschema_for::<(
-            (ClusterSummary<'_>, ExportFormat, PatchOperation, ProblemDetails),
+            (
+                ClusterSummary<'_>,
+                ExportFormat,
+                PatchOperation,
+                ProblemDetails,
+            ),
             (JoinRequest, OperationRequest, VoteRequest),
         )>();
         let mut known = preset["$defs"].as_object().expect("definitions").clone();
         known.extend(schemas.take_definitions(true));
         document["components"]["schemas"] = needed(&document, &known).into();
-        let text = document.to_string().replace("#/$defs/", "#/components/schemas/");
+        let text = document
+            .to_string()
+            .replace("#/$defs/", "#/components/schemas/");
         serde_json::from_str(&text).expect("JSON")
     }
 
@@ -87,9 +109,15 @@ pub(super) mod tests {
         let mut needed = Map::new();
         let mut unread = vec![from.to_string()];
         while let Some(text) = unread.pop() {
-            for name in text.split("\"#/$defs/").skip(1).filter_map(|rest| rest.split('"').next()) {
+            for name in text
+                .split("\"#/$defs/")
+                .skip(1)
+                .filter_map(|rest| rest.split('"').next())
+            {
                 if !needed.contains_key(name) {
-                    let definition = known.get(name).unwrap_or_else(|| panic!("nothing defines {name}"));
+                    let definition = known
+                        .get(name)
+                        .unwrap_or_else(|| panic!("nothing defines {name}"));
                     needed.insert(name.to_owned(), definition.clone());
                     unread.push(definition.to_string());
                 }

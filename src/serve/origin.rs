@@ -2,7 +2,9 @@
 
 use std::net::IpAddr;
 
-use axum::http::{HeaderMap, HeaderName, Method, StatusCode, Uri, header, request::Parts, uri::Authority};
+use axum::http::{
+    HeaderMap, HeaderName, Method, StatusCode, Uri, header, request::Parts, uri::Authority,
+};
 
 use super::problem::{HttpError, HttpResult};
 use crate::lab::ServerInfo;
@@ -20,7 +22,11 @@ pub(super) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<(
     })?;
     if !is_own_host(&host, server) {
         let advice = "Use the address that laggard printed, or start laggard with --host NAME.";
-        return Err(HttpError::new(StatusCode::FORBIDDEN, "This server does not have that name.", advice));
+        return Err(HttpError::new(
+            StatusCode::FORBIDDEN,
+            "This server does not have that name.",
+            advice,
+        ));
     }
     if is_cross_site(&request.headers, &host) && !opens_link(request) {
         let detail = "That comes from another site, and only its own pages may ask this one.";
@@ -32,9 +38,10 @@ pub(super) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<(
 
 /// Checks a name for `--host`, with or without a port, and puts it into small letters.
 pub fn parse_host_name(text: &str) -> Result<String, String> {
-    let example =
-        "a host is a name or an address, with a port if clients use another one: laggard, lab.local:9000";
-    parse_authority(text).map(|host| host.as_str().to_ascii_lowercase()).ok_or_else(|| example.to_owned())
+    let example = "a host is a name or an address, with a port if clients use another one: laggard, lab.local:9000";
+    parse_authority(text)
+        .map(|host| host.as_str().to_ascii_lowercase())
+        .ok_or_else(|| example.to_owned())
 }
 
 fn parse_host(headers: &HeaderMap) -> Option<Authority> {
@@ -54,7 +61,10 @@ fn parse_authority(text: &str) -> Option<Authority> {
 /// `--host` are accepted.
 fn is_own_host(host: &Authority, server: &ServerInfo) -> bool {
     let name = host.host();
-    let mut own = server.addresses.iter().filter_map(|address| parse_authority(address));
+    let mut own = server
+        .addresses
+        .iter()
+        .filter_map(|address| parse_authority(address));
     let ip = name.trim_matches(['[', ']']).parse::<IpAddr>();
     ip.is_ok_and(|ip| ip.is_loopback() || server.codes.is_some())
         || name.eq_ignore_ascii_case("localhost")
@@ -80,7 +90,10 @@ fn is_cross_site(headers: &HeaderMap, host: &Authority) -> bool {
 fn opens_link(request: &Parts) -> bool {
     request.method == Method::GET
         && LINKABLE_PATHS.contains(&request.uri.path())
-        && request.headers.get(FETCH_DESTINATION).is_none_or(|destination| destination == "document")
+        && request
+            .headers
+            .get(FETCH_DESTINATION)
+            .is_none_or(|destination| destination == "document")
 }
 
 #[cfg(test)]
@@ -93,9 +106,19 @@ mod tests {
     #[test]
     fn other_sites_and_other_hosts_are_kept_out() {
         let addresses = vec!["lab:80".into(), "127.0.0.1:8080".into()];
-        let closed = ServerInfo { addresses, codes: None, clock: ClockMode::WallClock };
-        let codes = Some(AccessCodes { join: "K7QM".into(), admin: "WXRTCDFGHJKM".into() });
-        let open = ServerInfo { codes, ..closed.clone() };
+        let closed = ServerInfo {
+            addresses,
+            codes: None,
+            clock: ClockMode::WallClock,
+        };
+        let codes = Some(AccessCodes {
+            join: "K7QM".into(),
+            admin: "WXRTCDFGHJKM".into(),
+        });
+        let open = ServerInfo {
+            codes,
+            ..closed.clone()
+        };
         for (host, origin, statuses) in [
             ("127.0.0.1:8080", None, [200, 200]),
             ("LocalHost:8080", None, [200, 200]),
@@ -106,16 +129,31 @@ mod tests {
             ("127.0.0.1:8080", Some("https://example.org"), [403, 403]),
             ("127.0.0.1:8080", Some("null"), [403, 403]),
             ("example.org:8080", None, [403, 403]),
-            ("example.org:8080", Some("http://example.org:8080"), [403, 403]),
-            ("192.168.1.5:8080", Some("http://192.168.1.5:8080"), [403, 200]),
+            (
+                "example.org:8080",
+                Some("http://example.org:8080"),
+                [403, 403],
+            ),
+            (
+                "192.168.1.5:8080",
+                Some("http://192.168.1.5:8080"),
+                [403, 200],
+            ),
             ("example.org@127.0.0.1:8080", None, [400, 400]),
             ("127.0.0.1:x", None, [400, 400]),
             ("", None, [400, 400]),
         ] {
             let request = Request::get("/kv/x").header(header::HOST, host);
-            let request = origin.into_iter().fold(request, |request, it| request.header(header::ORIGIN, it));
+            let request = origin
+                .into_iter()
+                .fold(request, |request, it| request.header(header::ORIGIN, it));
             let (request, ()) = request.body(()).expect("a request").into_parts();
-            let status = |server| check_origin(&request, server).into_response().status().as_u16();
+            let status = |server| {
+                check_origin(&request, server)
+                    .into_response()
+                    .status()
+                    .as_u16()
+            };
             assert_eq!([&closed, &open].map(status), statuses, "{host} {origin:?}");
         }
     }

@@ -64,7 +64,11 @@ struct PeerUsage {
 
 impl PeerLimits {
     pub(super) fn new(ip: IpAddr) -> Self {
-        let max_connections = if ip.is_loopback() { Semaphore::MAX_PERMITS } else { MAX_CONNECTIONS };
+        let max_connections = if ip.is_loopback() {
+            Semaphore::MAX_PERMITS
+        } else {
+            MAX_CONNECTIONS
+        };
         Self {
             ip,
             connections: Arc::new(Semaphore::new(max_connections)),
@@ -104,7 +108,10 @@ impl PeerLimits {
         codes: &[&str],
         right: &str,
     ) -> Result<(), TooManyGuesses> {
-        if codes.iter().all(|code| self.usage().wrong_codes.contains(*code)) {
+        if codes
+            .iter()
+            .all(|code| self.usage().wrong_codes.contains(*code))
+        {
             return Ok(());
         }
         let _waiting = self.waiting.try_acquire().map_err(|_| TooManyGuesses)?;
@@ -131,10 +138,16 @@ impl PeerLimits {
         if !usage.wrong_codes.insert(code.to_owned()) {
             return Duration::ZERO;
         }
-        let (cooldown, limit) =
-            (usage.guess_cooldown + GUESS_COOLDOWN_SECS, MAX_GUESSES * GUESS_COOLDOWN_SECS);
+        let (cooldown, limit) = (
+            usage.guess_cooldown + GUESS_COOLDOWN_SECS,
+            MAX_GUESSES * GUESS_COOLDOWN_SECS,
+        );
         usage.guess_cooldown = cooldown.min(limit);
-        if cooldown > limit { GUESS_DELAY } else { Duration::ZERO }
+        if cooldown > limit {
+            GUESS_DELAY
+        } else {
+            Duration::ZERO
+        }
     }
 
     /// Called once a second. False if there is nothing left to remember.
@@ -169,7 +182,8 @@ mod tests {
 
     /// True if the code is checked without waiting. If not, its sender hangs up.
     fn is_checked(peer: &PeerLimits, code: &str) -> bool {
-        tokio::task::unconstrained(peer.wait_for_code_check(&[code], RIGHT)).now_or_never() == Some(Ok(()))
+        tokio::task::unconstrained(peer.wait_for_code_check(&[code], RIGHT)).now_or_never()
+            == Some(Ok(()))
     }
 
     fn after_too_many_guesses(ip: IpAddr) -> PeerLimits {
@@ -188,7 +202,10 @@ mod tests {
                 .map(|it| it + 1)
         };
         assert_eq!(allowed(Stranger, None), Some(MAX_REQUESTS));
-        assert_eq!(allowed(Admitted, Some(1)), Some(MAX_REQUESTS + RESERVED_REQUESTS));
+        assert_eq!(
+            allowed(Admitted, Some(1)),
+            Some(MAX_REQUESTS + RESERVED_REQUESTS)
+        );
         assert_eq!(allowed(Admitted, Some(2)), Some(RESERVED_REQUESTS));
         assert!(!peer.tick(), "nobody is there any more");
         assert_eq!(allowed(Stranger, None), Some(MAX_REQUESTS));
@@ -201,7 +218,10 @@ mod tests {
         for ip in [FAR, Ipv4Addr::LOCALHOST.into()] {
             let peer = after_too_many_guesses(ip);
             for guess in ["A", "B"] {
-                assert!(!is_checked(&peer, guess) && !is_checked(&peer, RIGHT), "both look the same");
+                assert!(
+                    !is_checked(&peer, guess) && !is_checked(&peer, RIGHT),
+                    "both look the same"
+                );
                 yield_now().await;
                 advance(GUESS_DELAY).await;
                 yield_now().await;
@@ -218,17 +238,28 @@ mod tests {
         assert!((0..100).all(|_| is_checked(&peer, "OLD") && is_checked(&peer, "OLDER")));
         assert!(is_checked(&peer, RIGHT));
         let peer = after_too_many_guesses(FAR);
-        let mut waiting: Vec<_> =
-            (0..MAX_WAITING).map(|_| Box::pin(peer.wait_for_code_check(&["A"], RIGHT))).collect();
-        assert!(waiting.iter_mut().all(|check| check.now_or_never().is_none()));
-        assert_eq!(peer.wait_for_code_check(&["B"], RIGHT).await, Err(TooManyGuesses));
+        let mut waiting: Vec<_> = (0..MAX_WAITING)
+            .map(|_| Box::pin(peer.wait_for_code_check(&["A"], RIGHT)))
+            .collect();
+        assert!(
+            waiting
+                .iter_mut()
+                .all(|check| check.now_or_never().is_none())
+        );
+        assert_eq!(
+            peer.wait_for_code_check(&["B"], RIGHT).await,
+            Err(TooManyGuesses)
+        );
     }
 
     #[test]
     fn a_connection_that_ends_makes_room_for_the_next() {
         let peer = PeerLimits::new(FAR);
         let mut all: Vec<_> = (0..MAX_CONNECTIONS).map_while(|_| peer.connect()).collect();
-        assert_eq!((all.len(), peer.connect().is_none(), peer.tick()), (MAX_CONNECTIONS, true, true));
+        assert_eq!(
+            (all.len(), peer.connect().is_none(), peer.tick()),
+            (MAX_CONNECTIONS, true, true)
+        );
         all.pop();
         assert!(peer.connect().is_some());
     }

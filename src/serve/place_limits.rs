@@ -81,15 +81,27 @@ impl PlaceLimits {
     /// Notes a new place.
     pub(super) fn begin(&mut self, secret: &str) -> BusyGuard {
         let guard = BusyGuard::default();
-        let activity = PlaceActivity { last_seen: self.now, is_used: false, guard: guard.clone() };
+        let activity = PlaceActivity {
+            last_seen: self.now,
+            is_used: false,
+            guard: guard.clone(),
+        };
         self.activity.insert(secret.to_owned(), activity);
         guard
     }
 
     /// Notes a request with the secret of a place.
     pub(super) fn visit(&mut self, secret: &str) -> BusyGuard {
-        let guard = self.activity.get(secret).map(|activity| activity.guard.clone()).unwrap_or_default();
-        let activity = PlaceActivity { last_seen: self.now, is_used: true, guard: guard.clone() };
+        let guard = self
+            .activity
+            .get(secret)
+            .map(|activity| activity.guard.clone())
+            .unwrap_or_default();
+        let activity = PlaceActivity {
+            last_seen: self.now,
+            is_used: true,
+            guard: guard.clone(),
+        };
         self.activity.insert(secret.to_owned(), activity);
         guard
     }
@@ -102,7 +114,11 @@ impl PlaceLimits {
         room: ClusterRoom,
     ) -> Result<Option<ClassPlace<'a>>, PlaceRefusal> {
         self.check(address, RunResource::FormerClient(kind))?;
-        let own = || class.places().filter(|place| place.address == address && place.kind == kind);
+        let own = || {
+            class
+                .places()
+                .filter(|place| place.address == address && place.kind == kind)
+        };
         let is_spare = |place: &ClassPlace<'_>| self.usage(place).0 != PlaceUsage::Active;
         if address.is_some() && own().count() >= MAX_PLACES {
             let spare = own().filter(is_spare).min_by_key(|place| self.usage(place));
@@ -114,18 +130,32 @@ impl PlaceLimits {
         // The address with the most places gives one up.
         let counts = count_by_address(class.places());
         let fair_share = FEW_PLACES.max(counts.get(&address).map_or(1, |count| count + 1));
-        let candidates =
-            class.places().filter(|place| is_spare(place) || counts[&place.address] > fair_share);
-        let first = candidates.min_by_key(|place| (Reverse(counts[&place.address]), self.usage(place)));
+        let candidates = class
+            .places()
+            .filter(|place| is_spare(place) || counts[&place.address] > fair_share);
+        let first =
+            candidates.min_by_key(|place| (Reverse(counts[&place.address]), self.usage(place)));
         first.map(Some).ok_or(PlaceRefusal::ClassFull)
     }
 
     /// An error if the address has used up its share of the resource.
-    pub(super) fn check(&self, address: Option<IpAddr>, resource: RunResource) -> Result<(), PlaceRefusal> {
-        let share = if resource == RunResource::Key { 1_000 } else { 100 };
+    pub(super) fn check(
+        &self,
+        address: Option<IpAddr>,
+        resource: RunResource,
+    ) -> Result<(), PlaceRefusal> {
+        let share = if resource == RunResource::Key {
+            1_000
+        } else {
+            100
+        };
         let spent = address.and_then(|address| self.spent.get(&(address, resource)));
         let is_exhausted = spent.is_some_and(|spent| *spent >= share);
-        if is_exhausted { Err(PlaceRefusal::Exhausted(resource)) } else { Ok(()) }
+        if is_exhausted {
+            Err(PlaceRefusal::Exhausted(resource))
+        } else {
+            Ok(())
+        }
     }
 
     pub(super) fn spend(&mut self, address: Option<IpAddr>, resource: RunResource) {
@@ -147,13 +177,20 @@ impl PlaceLimits {
         places.reverse();
         places.retain(|place| {
             // A place from before a restart has no activity yet.
-            let restored =
-                || PlaceActivity { last_seen: self.now, is_used: true, guard: BusyGuard::default() };
+            let restored = || PlaceActivity {
+                last_seen: self.now,
+                is_used: true,
+                guard: BusyGuard::default(),
+            };
             let mut activity = before.remove(place.secret).unwrap_or_else(restored);
             if activity.is_busy() {
                 activity.last_seen = self.now;
             }
-            let mut lifetime = if place.kind == PlaceKind::Session { SESSION_SECS } else { PARTICIPANT_SECS };
+            let mut lifetime = if place.kind == PlaceKind::Session {
+                SESSION_SECS
+            } else {
+                PARTICIPANT_SECS
+            };
             if let Some(address) = place.address.filter(|_| !activity.is_used) {
                 let newer = unused.entry(address).or_default();
                 if *newer >= FEW_PLACES {
@@ -170,7 +207,11 @@ impl PlaceLimits {
 
     /// Also the time of the last request.
     fn usage(&self, place: &ClassPlace<'_>) -> (PlaceUsage, u64) {
-        match self.activity.get(place.secret).filter(|activity| !activity.is_busy()) {
+        match self
+            .activity
+            .get(place.secret)
+            .filter(|activity| !activity.is_busy())
+        {
             None => (PlaceUsage::Active, u64::MAX),
             Some(it) if !it.is_used => (PlaceUsage::Unused, it.last_seen),
             Some(it) if self.now - it.last_seen > IDLE_SECS => (PlaceUsage::Idle, it.last_seen),
@@ -187,7 +228,8 @@ impl PlaceActivity {
 
 impl From<PlaceRefusal> for HttpError {
     fn from(refusal: PlaceRefusal) -> Self {
-        let full = |detail: String, advice| Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, advice);
+        let full =
+            |detail: String, advice| Self::new(StatusCode::INSUFFICIENT_STORAGE, detail, advice);
         let exhausted = |detail| Self::too_many_requests(REFILL_SECS, detail);
         match refusal {
             PlaceRefusal::AddressFull => full(
@@ -229,18 +271,26 @@ mod tests {
     impl TestClass {
         fn join(&mut self, host: u8, phones: Range<usize>) {
             for phone in phones.map(|phone| phone.to_string()) {
-                self.class.join(Some(address(host)), &phone, &phone).expect("a place");
+                self.class
+                    .join(Some(address(host)), &phone, &phone)
+                    .expect("a place");
                 self.limits.begin(&phone);
             }
         }
 
         fn visit(&mut self, phones: Range<usize>) -> Vec<BusyGuard> {
-            phones.map(|phone| self.limits.visit(&phone.to_string())).collect()
+            phones
+                .map(|phone| self.limits.visit(&phone.to_string()))
+                .collect()
         }
 
         fn gives_way(&self, host: u8, room: ClusterRoom) -> Result<Option<usize>, PlaceRefusal> {
             let class = self.class.state();
-            let place = self.limits.make_room(&class, (Some(address(host)), PlaceKind::Participant), room)?;
+            let place = self.limits.make_room(
+                &class,
+                (Some(address(host)), PlaceKind::Participant),
+                room,
+            )?;
             Ok(place.map(|place| place.secret.parse().expect("a number")))
         }
 
@@ -248,7 +298,10 @@ mod tests {
         fn wait(&mut self, seconds: u64) -> usize {
             for _ in 0..=seconds / REFILL_SECS {
                 let class = self.class.state();
-                self.limits.advance(&class).iter().for_each(|place| self.class.leave(place.secret));
+                self.limits
+                    .advance(&class)
+                    .iter()
+                    .for_each(|place| self.class.leave(place.secret));
             }
             self.class.state().places().count()
         }
@@ -272,7 +325,10 @@ mod tests {
         let mut test = TestClass::default();
         test.join(1, 0..MAX_PLACES);
         test.visit(0..MAX_PLACES);
-        assert_eq!(test.gives_way(1, ClusterRoom::Free), Err(PlaceRefusal::AddressFull));
+        assert_eq!(
+            test.gives_way(1, ClusterRoom::Free),
+            Err(PlaceRefusal::AddressFull)
+        );
         assert_eq!(test.gives_way(2, ClusterRoom::Free), Ok(None));
         let _open_pages = test.visit(0..7);
         test.wait(IDLE_SECS);
@@ -284,12 +340,18 @@ mod tests {
         let mut test = TestClass::default();
         test.join(1, 0..FEW_PLACES);
         let _few = test.visit(0..FEW_PLACES);
-        assert_eq!(test.gives_way(9, ClusterRoom::Full), Err(PlaceRefusal::ClassFull));
+        assert_eq!(
+            test.gives_way(9, ClusterRoom::Full),
+            Err(PlaceRefusal::ClassFull)
+        );
         test.join(2, 10..20);
         test.join(3, 20..40);
         let _many = test.visit(10..40);
         assert_eq!(test.gives_way(9, ClusterRoom::Full), Ok(Some(20)));
-        assert_eq!(test.gives_way(3, ClusterRoom::Full), Err(PlaceRefusal::ClassFull));
+        assert_eq!(
+            test.gives_way(3, ClusterRoom::Full),
+            Err(PlaceRefusal::ClassFull)
+        );
     }
 
     #[test]
@@ -297,7 +359,10 @@ mod tests {
         let mut test = TestClass::default();
         let resource = RunResource::FormerClient(PlaceKind::Participant);
         (0..100).for_each(|_| test.limits.spend(Some(address(1)), resource));
-        assert_eq!(test.gives_way(1, ClusterRoom::Free), Err(PlaceRefusal::Exhausted(resource)));
+        assert_eq!(
+            test.gives_way(1, ClusterRoom::Free),
+            Err(PlaceRefusal::Exhausted(resource))
+        );
         assert_eq!(test.gives_way(2, ClusterRoom::Free), Ok(None));
         test.wait(0);
         assert_eq!(test.gives_way(1, ClusterRoom::Free), Ok(None));

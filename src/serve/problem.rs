@@ -22,18 +22,33 @@ pub(crate) struct HttpError {
 }
 
 impl HttpError {
-    pub(crate) fn new(status: StatusCode, detail: impl Into<String>, advice: impl Into<String>) -> Self {
-        Self { status, detail: detail.into(), advice: advice.into(), retry_after: None }
+    pub(crate) fn new(
+        status: StatusCode,
+        detail: impl Into<String>,
+        advice: impl Into<String>,
+    ) -> Self {
+        Self {
+            status,
+            detail: detail.into(),
+            advice: advice.into(),
+            retry_after: None,
+        }
     }
 
     /// The cluster has done nothing, and the same request may succeed a second later.
     pub(crate) fn temporary(detail: impl Into<String>, advice: impl Into<String>) -> Self {
-        Self { retry_after: Some(1), ..Self::new(StatusCode::SERVICE_UNAVAILABLE, detail, advice) }
+        Self {
+            retry_after: Some(1),
+            ..Self::new(StatusCode::SERVICE_UNAVAILABLE, detail, advice)
+        }
     }
 
     pub(super) fn too_many_requests(seconds: u64, detail: &str) -> Self {
         let advice = format!("Ask again in {}.", pluralize(seconds, "second"));
-        Self { retry_after: Some(seconds), ..Self::new(StatusCode::TOO_MANY_REQUESTS, detail, advice) }
+        Self {
+            retry_after: Some(seconds),
+            ..Self::new(StatusCode::TOO_MANY_REQUESTS, detail, advice)
+        }
     }
 
     pub(crate) fn bad_request(detail: impl Into<String>, advice: impl Into<String>) -> Self {
@@ -62,19 +77,35 @@ pub(super) struct ProblemDetails {
 
 impl IntoResponse for HttpError {
     fn into_response(self) -> Response {
-        let Self { status, detail, advice, retry_after } = self;
+        let Self {
+            status,
+            detail,
+            advice,
+            retry_after,
+        } = self;
         let title = status.canonical_reason().unwrap_or_default();
-        let details = ProblemDetails { detail, status: status.as_u16(), title, r#try: advice };
+        let details = ProblemDetails {
+            detail,
+            status: status.as_u16(),
+            title,
+            r#try: advice,
+        };
         let body = serde_json::to_string(&details).unwrap_or_default();
         let mut response = (status, format!("{body}\n")).into_response();
         let content_type = HeaderValue::from_static("application/problem+json");
-        response.headers_mut().insert(header::CONTENT_TYPE, content_type);
+        response
+            .headers_mut()
+            .insert(header::CONTENT_TYPE, content_type);
         if status == StatusCode::UNAUTHORIZED {
             let scheme = HeaderValue::from_static("Bearer realm=\"laggard\"");
-            response.headers_mut().insert(header::WWW_AUTHENTICATE, scheme);
+            response
+                .headers_mut()
+                .insert(header::WWW_AUTHENTICATE, scheme);
         }
         if let Some(seconds) = retry_after {
-            response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
+            response
+                .headers_mut()
+                .insert(header::RETRY_AFTER, seconds.into());
         }
         response
     }

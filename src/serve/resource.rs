@@ -56,7 +56,10 @@ impl PatchOperation {
                 return Ok(by);
             }
             let advice = format!("Count by 1 to {MAX_AMOUNT}.");
-            Err(HttpError::bad_request("That is no step for a counter.", advice))
+            Err(HttpError::bad_request(
+                "That is no step for a counter.",
+                advice,
+            ))
         };
         let element = |element| match element {
             Literal::Number(number) => Ok(Value::Number(number)),
@@ -89,13 +92,24 @@ const USERS_PATH: &str = "/users/";
 impl Resource {
     pub(super) async fn of(parts: &mut Parts) -> HttpResult<Self> {
         let is_profile = parts.uri.path().starts_with(USERS_PATH);
-        let Path(name) = Path::<String>::from_request_parts(parts, &()).await.map_err(|_| {
-            HttpError::bad_request("That name is no text.", "Write it in UTF-8, percent-encoded.")
-        })?;
+        let Path(name) = Path::<String>::from_request_parts(parts, &())
+            .await
+            .map_err(|_| {
+                HttpError::bad_request(
+                    "That name is no text.",
+                    "Write it in UTF-8, percent-encoded.",
+                )
+            })?;
         Ok(if is_profile {
-            Self { key: format!("{name}.profile"), format: ValueFormat::Object }
+            Self {
+                key: format!("{name}.profile"),
+                format: ValueFormat::Object,
+            }
         } else {
-            Self { key: name, format: ValueFormat::Plain }
+            Self {
+                key: name,
+                format: ValueFormat::Plain,
+            }
         })
     }
 
@@ -129,7 +143,10 @@ impl Resource {
             [] => JsonObject::new(),
             [value] => value_to_object(value)?,
             several => {
-                let detail = format!("This replica holds {} versions that conflict.", several.len());
+                let detail = format!(
+                    "This replica holds {} versions that conflict.",
+                    several.len()
+                );
                 let advice = "GET shows them; settle it with PUT, by the same client.";
                 return Err(HttpError::new(StatusCode::CONFLICT, detail, advice));
             }
@@ -156,7 +173,10 @@ impl Resource {
             }
             [value] => Ok(json_response(&json(value)?)),
             several => {
-                let all = several.iter().map(|value| json(value)).collect::<HttpResult<Vec<_>>>()?;
+                let all = several
+                    .iter()
+                    .map(|value| json(value))
+                    .collect::<HttpResult<Vec<_>>>()?;
                 Ok((StatusCode::MULTIPLE_CHOICES, json_response(&all.into())).into_response())
             }
         }
@@ -165,38 +185,65 @@ impl Resource {
 
 /// JSON and a line break, for the shell.
 pub(crate) fn json_response(json: &Json) -> Response {
-    ([(header::CONTENT_TYPE, "application/json")], format!("{json}\n")).into_response()
+    (
+        [(header::CONTENT_TYPE, "application/json")],
+        format!("{json}\n"),
+    )
+        .into_response()
 }
 
 fn live_values(versions: &[Arc<Version>]) -> Vec<&Value> {
-    versions.iter().map(|version| &version.value).filter(|value| !value.is_tombstone()).collect()
+    versions
+        .iter()
+        .map(|version| &version.value)
+        .filter(|value| !value.is_tombstone())
+        .collect()
 }
 
 /// The position of a syntax error, as the end of a sentence. Empty for valid JSON of another shape, for which serde's message
 /// names Rust types.
 pub(crate) fn json_error_text(error: &serde_json::Error) -> String {
-    if error.is_data() { String::new() } else { format!(": {error}") }
+    if error.is_data() {
+        String::new()
+    } else {
+        format!(": {error}")
+    }
 }
 
 fn parse_object(body: &[u8]) -> HttpResult<JsonObject> {
     serde_json::from_slice(body).map_err(|error| {
         let advice = r#"Send one, such as {"favorite_color":"green"}."#;
-        HttpError::bad_request(format!("That is no JSON object{}.", json_error_text(&error)), advice)
+        HttpError::bad_request(
+            format!("That is no JSON object{}.", json_error_text(&error)),
+            advice,
+        )
     })
 }
 
 fn value_to_object(value: &Value) -> HttpResult<JsonObject> {
-    let object = if let Value::Text(text) = value { serde_json::from_str(text).ok() } else { None };
+    let object = if let Value::Text(text) = value {
+        serde_json::from_str(text).ok()
+    } else {
+        None
+    };
     object.ok_or_else(|| {
         let detail = "The value here is no JSON object.";
-        HttpError::new(StatusCode::CONFLICT, detail, "Read it at /kv/, or write over it with PUT.")
+        HttpError::new(
+            StatusCode::CONFLICT,
+            detail,
+            "Read it at /kv/, or write over it with PUT.",
+        )
     })
 }
 
 /// The text of an object. Equal objects have equal texts.
 fn object_to_value(object: JsonObject) -> HttpResult<Value> {
     let text = Json::Object(object).to_string();
-    if text.len() > MAX_BODY { Err(body_too_large()) } else { Ok(Value::text(&text)) }
+    if text.len() > MAX_BODY {
+        Err(body_too_large())
+    } else {
+        Ok(Value::text(&text))
+    }
 }
 
 /// The error for a body that axum could not read.
@@ -204,7 +251,10 @@ pub(super) fn body_error(status: StatusCode) -> HttpError {
     if status == StatusCode::PAYLOAD_TOO_LARGE {
         return body_too_large();
     }
-    HttpError::bad_request("That body is no text, or its end never came.", "Send UTF-8, all of it.")
+    HttpError::bad_request(
+        "That body is no text, or its end never came.",
+        "Send UTF-8, all of it.",
+    )
 }
 
 fn body_too_large() -> HttpError {
@@ -237,7 +287,10 @@ mod tests {
 
     fn merged(held: &str, patch: &str) -> String {
         let mut held = parse_object(held.as_bytes()).expect("an object");
-        merge(&mut held, parse_object(patch.as_bytes()).expect("an object"));
+        merge(
+            &mut held,
+            parse_object(patch.as_bytes()).expect("an object"),
+        );
         Json::Object(held).to_string()
     }
 
@@ -251,7 +304,11 @@ mod tests {
             (r#"{"a":"b","b":"c"}"#, r#"{"a":null}"#, r#"{"b":"c"}"#),
             (r#"{"a":["b"]}"#, r#"{"a":"c"}"#, r#"{"a":"c"}"#),
             (r#"{"a":"c"}"#, r#"{"a":["b"]}"#, r#"{"a":["b"]}"#),
-            (r#"{"a":{"b":"c"}}"#, r#"{"a":{"b":"d","c":null}}"#, r#"{"a":{"b":"d"}}"#),
+            (
+                r#"{"a":{"b":"c"}}"#,
+                r#"{"a":{"b":"d","c":null}}"#,
+                r#"{"a":{"b":"d"}}"#,
+            ),
             (r#"{"a":[{"b":"c"}]}"#, r#"{"a":[1]}"#, r#"{"a":[1]}"#),
             (r#"{"e":null}"#, r#"{"a":1}"#, r#"{"a":1,"e":null}"#),
             ("{}", r#"{"a":{"bb":{"ccc":null}}}"#, r#"{"a":{"bb":{}}}"#),

@@ -34,17 +34,29 @@ pub(super) struct KeyRequest {
 impl FromRequestParts<Arc<ClusterService>> for KeyRequest {
     type Rejection = HttpError;
 
-    async fn from_request_parts(parts: &mut Parts, service: &Arc<ClusterService>) -> HttpResult<Self> {
+    async fn from_request_parts(
+        parts: &mut Parts,
+        service: &Arc<ClusterService>,
+    ) -> HttpResult<Self> {
         let (resource, context) = (Resource::of(parts).await?, service.request_context(parts)?);
-        Ok(Self { service: Arc::clone(service), resource, context, headers: parts.headers.clone() })
+        Ok(Self {
+            service: Arc::clone(service),
+            resource,
+            context,
+            headers: parts.headers.clone(),
+        })
     }
 }
 
 pub(super) async fn get(request: KeyRequest) -> HttpResult {
-    let CompletedOperation { operation, headers, .. } = request.run(KeyOperation::Read).await?;
+    let CompletedOperation {
+        operation, headers, ..
+    } = request.run(KeyOperation::Read).await?;
     // A 404 has the headers, too: the empty answer may be a stale one.
-    let response =
-        request.resource.to_response(operation.versions()).unwrap_or_else(HttpError::into_response);
+    let response = request
+        .resource
+        .to_response(operation.versions())
+        .unwrap_or_else(HttpError::into_response);
     if response.status() == StatusCode::OK && is_not_modified(&request.headers, &headers) {
         return Ok((StatusCode::NOT_MODIFIED, headers).into_response());
     }
@@ -53,10 +65,16 @@ pub(super) async fn get(request: KeyRequest) -> HttpResult {
 
 /// True if `If-None-Match` names the version that was read.
 fn is_not_modified(request_headers: &HeaderMap, response_headers: &HeaderMap) -> bool {
-    let tags =
-        request_headers.get(header::IF_NONE_MATCH).and_then(|tags| tags.to_str().ok()).unwrap_or_default();
-    let found = response_headers.get(header::ETAG).and_then(|tag| tag.to_str().ok());
-    tags.split(',').map(str::trim).any(|tag| tag == "*" || Some(tag.trim_start_matches("W/")) == found)
+    let tags = request_headers
+        .get(header::IF_NONE_MATCH)
+        .and_then(|tags| tags.to_str().ok())
+        .unwrap_or_default();
+    let found = response_headers
+        .get(header::ETAG)
+        .and_then(|tag| tag.to_str().ok());
+    tags.split(',')
+        .map(str::trim)
+        .any(|tag| tag == "*" || Some(tag.trim_start_matches("W/")) == found)
 }
 
 pub(super) async fn put(request: KeyRequest, body: Bytes) -> HttpResult {
@@ -65,7 +83,9 @@ pub(super) async fn put(request: KeyRequest, body: Bytes) -> HttpResult {
 }
 
 pub(super) async fn delete(request: KeyRequest) -> HttpResult {
-    request.write(Value::Tombstone, request.write_context().await?).await
+    request
+        .write(Value::Tombstone, request.write_context().await?)
+        .await
 }
 
 /// Counters and sets change at the replica. An object is read, merged, and written at the same replica. Without `If-Match`,
@@ -79,15 +99,24 @@ pub(super) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
     if let Some(update) = request.resource.parse_update(&patch)? {
         if headers.contains_key(header::IF_MATCH) || headers.contains_key(header::IF_NONE_MATCH) {
             let advice = "Leave out If-Match and If-None-Match.";
-            return Err(HttpError::bad_request("A change of a counter or a set takes no condition.", advice));
+            return Err(HttpError::bad_request(
+                "A change of a counter or a set takes no condition.",
+                advice,
+            ));
         }
-        return request.run(KeyOperation::Update(update)).await.map(write_response);
+        return request
+            .run(KeyOperation::Update(update))
+            .await
+            .map(write_response);
     }
     let precondition = request.precondition().await?;
     let (held, at) = match precondition {
         None => request.read_versions(&request.context).await?,
         Some(WritePrecondition::Version(expected)) => {
-            let read = request.context.clone().at_leader(&request.service.snapshot().view);
+            let read = request
+                .context
+                .clone()
+                .at_leader(&request.service.snapshot().view);
             let (held, at) = request.read_versions(&read).await?;
             // The patch must merge into the named version. The leader judges again when it writes.
             if !held.iter().map(|version| version.id).eq([expected]) {
@@ -105,19 +134,35 @@ pub(super) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
 
 impl KeyRequest {
     async fn run(&self, action: KeyOperation) -> HttpResult<CompletedOperation> {
-        self.service.run_operation(&self.context, &self.resource.key, action).await
+        self.service
+            .run_operation(&self.context, &self.resource.key, action)
+            .await
     }
 
     async fn write(&self, value: Value, context: CausalContext) -> HttpResult {
-        self.run(KeyOperation::Write { value, context, stamp: None }).await.map(write_response)
+        self.run(KeyOperation::Write {
+            value,
+            context,
+            stamp: None,
+        })
+        .await
+        .map(write_response)
     }
 
     /// The versions that a read returns, and the replica that it asked. Neither for a key that does not exist.
-    async fn read_versions(&self, read: &RequestContext) -> HttpResult<(Vec<Arc<Version>>, Option<NodeId>)> {
-        match self.service.run_operation(read, &self.resource.key, KeyOperation::Read).await {
-            Ok(CompletedOperation { operation, .. }) => {
-                Ok((operation.versions().to_vec(), operation.contacts.last().copied()))
-            }
+    async fn read_versions(
+        &self,
+        read: &RequestContext,
+    ) -> HttpResult<(Vec<Arc<Version>>, Option<NodeId>)> {
+        match self
+            .service
+            .run_operation(read, &self.resource.key, KeyOperation::Read)
+            .await
+        {
+            Ok(CompletedOperation { operation, .. }) => Ok((
+                operation.versions().to_vec(),
+                operation.contacts.last().copied(),
+            )),
             Err(problem) if problem.is_not_found() => Ok((Vec::new(), None)),
             Err(problem) => Err(problem),
         }
@@ -128,9 +173,15 @@ impl KeyRequest {
         if let Some(precondition) = self.precondition().await? {
             return Ok(CausalContext::Conditional(precondition));
         }
-        let Some(text) = self.headers.get(CONTEXT) else { return Ok(self.context.causal_context()) };
+        let Some(text) = self.headers.get(CONTEXT) else {
+            return Ok(self.context.causal_context());
+        };
         // An older snapshot may lack writes that the client has seen.
-        context::parse_context(text, &self.resource.key, &*self.service.handle.fresh_snapshot().await)
+        context::parse_context(
+            text,
+            &self.resource.key,
+            &*self.service.handle.fresh_snapshot().await,
+        )
     }
 
     /// The condition in `If-Match` or `If-None-Match`. An error if no leader can judge it.
@@ -140,24 +191,40 @@ impl KeyRequest {
             ([], []) => return Ok(None),
             ([any], []) if *any == "*" => WritePrecondition::Absent,
             ([], [tag]) => {
-                let name = tag.to_str().ok().and_then(|tag| tag.strip_prefix("\"w")?.strip_suffix('"'));
+                let name = tag
+                    .to_str()
+                    .ok()
+                    .and_then(|tag| tag.strip_prefix("\"w")?.strip_suffix('"'));
                 let write = name.and_then(|number| number.parse().ok()).map(WriteId);
-                let advice = "Send the ETag of an answer as it stands, with its quotes: If-Match: \"w3\"";
-                let write = write.ok_or_else(|| HttpError::bad_request("That names no version.", advice))?;
+                let advice =
+                    "Send the ETag of an answer as it stands, with its quotes: If-Match: \"w3\"";
+                let write = write
+                    .ok_or_else(|| HttpError::bad_request("That names no version.", advice))?;
                 WritePrecondition::Version(write)
             }
             _ => {
-                let detail =
-                    "A write takes one condition: that nothing is there, or that a certain version is.";
-                return Err(HttpError::bad_request(detail, "Send If-None-Match: * or If-Match: ETAG."));
+                let detail = "A write takes one condition: that nothing is there, or that a certain version is.";
+                return Err(HttpError::bad_request(
+                    detail,
+                    "Send If-None-Match: * or If-Match: ETAG.",
+                ));
             }
         };
-        if !self.service.snapshot().view.settings.protocol.has_conditional_writes() {
+        if !self
+            .service
+            .snapshot()
+            .view
+            .settings
+            .protocol
+            .has_conditional_writes()
+        {
             return Err(CallError::from(CommandError::NoConditionalWrites).into());
         }
         match precondition {
             // The write would create the key before the leader refuses it.
-            WritePrecondition::Version(expected) if !self.service.has_key(&self.resource.key).await => {
+            WritePrecondition::Version(expected)
+                if !self.service.has_key(&self.resource.key).await =>
+            {
                 Err(version_mismatch(expected))
             }
             _ => Ok(Some(precondition)),
@@ -170,6 +237,11 @@ fn write_response(done: CompletedOperation) -> Response {
 }
 
 fn version_mismatch(expected: WriteId) -> HttpError {
-    let detail = format!("The replica that was asked does not hold {expected}. Nothing was written.");
-    HttpError::new(StatusCode::PRECONDITION_FAILED, detail, "Read it again, and send its ETag with If-Match.")
+    let detail =
+        format!("The replica that was asked does not hold {expected}. Nothing was written.");
+    HttpError::new(
+        StatusCode::PRECONDITION_FAILED,
+        detail,
+        "Read it again, and send its ETag with If-Match.",
+    )
 }

@@ -29,10 +29,27 @@ use crate::{
 
 /// Every address with its handlers. `assets/openapi.yaml` describes them.
 pub(super) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<ClusterService>>)> {
-    let key = || get(routes::get).put(routes::put).delete(routes::delete).patch(routes::patch);
+    let key = || {
+        get(routes::get)
+            .put(routes::put)
+            .delete(routes::delete)
+            .patch(routes::patch)
+    };
     // These do what a step of a preset with this name does.
-    let steps = ["partition", "isolate", "heal", "skew", "repair", "promote", "admin", "set", "leave"];
-    let steps = steps.into_iter().chain(NodeFault::ALL.into_iter().map(|fault| fault.info().name));
+    let steps = [
+        "partition",
+        "isolate",
+        "heal",
+        "skew",
+        "repair",
+        "promote",
+        "admin",
+        "set",
+        "leave",
+    ];
+    let steps = steps
+        .into_iter()
+        .chain(NodeFault::ALL.into_iter().map(|fault| fault.info().name));
     let others = [
         ("users/{id}/profile", key()),
         ("kv/{key}", key()),
@@ -47,7 +64,9 @@ pub(super) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<Clus
         ("class", get(phones::follow).post(phones::read_or_write)),
         ("vote", post(phones::vote)),
     ];
-    let all = steps.map(|step| (step, post(cluster::apply_step))).chain(others);
+    let all = steps
+        .map(|step| (step, post(cluster::apply_step)))
+        .chain(others);
     all.map(|(path, handlers)| (format!("/{path}"), handlers))
 }
 
@@ -59,10 +78,18 @@ pub async fn run(
 ) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
-    let service = Arc::new(ClusterService::new(handle, server.clock, Arc::clone(&class)));
+    let service = Arc::new(ClusterService::new(
+        handle,
+        server.clock,
+        Arc::clone(&class),
+    ));
     tokio::spawn(expire_places(Arc::clone(&service)));
     let pass = random_token().map_err(|error| io::Error::other(error.detail))?;
-    let control = Arc::new(AccessControl { server, class, pass });
+    let control = Arc::new(AccessControl {
+        server,
+        class,
+        pass,
+    });
     let sessions = middleware::from_fn_with_state(Arc::clone(&service), attach_session);
     let routes = endpoints()
         .fold(Router::new(), |router, (path, handlers)| {

@@ -26,8 +26,8 @@ use super::{
 };
 use crate::{
     action::{
-        CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation, OperationKind,
-        ReadConsistency, RoutingPolicy, SessionGuarantee,
+        CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation,
+        OperationKind, ReadConsistency, RoutingPolicy, SessionGuarantee,
     },
     base::{ClientId, NodeId},
     check::run_history::RunOperation,
@@ -123,7 +123,9 @@ impl ClusterService {
     }
 
     pub(super) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
-        self.place_limits.lock().unwrap_or_else(PoisonError::into_inner)
+        self.place_limits
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The snapshot on the screen. It may lack the last operations and keys, but has all clients.
@@ -143,25 +145,53 @@ impl ClusterService {
         action: KeyOperation,
     ) -> HttpResult<CompletedOperation> {
         if key.chars().count() > MAX_KEY_LENGTH || key.chars().any(char::is_control) {
-            let detail = format!("A key has at most {MAX_KEY_LENGTH} characters, and no control characters.");
+            let detail = format!(
+                "A key has at most {MAX_KEY_LENGTH} characters, and no control characters."
+            );
             return Err(HttpError::bad_request(detail, "Take another name."));
         }
-        let RequestContext { client, participant, address, at, level, max_wait, cause, caller } =
-            request.clone();
+        let RequestContext {
+            client,
+            participant,
+            address,
+            at,
+            level,
+            max_wait,
+            cause,
+            caller,
+        } = request.clone();
         let operation = action.kind();
         if let Some(level) = level {
-            self.snapshot().view.settings.check_level(level, operation).map_err(|unfit| {
-                let advice = "Ask for another, or for none: the cluster has a level of its own.";
-                HttpError::bad_request(format!("That level cannot be: {unfit}."), advice)
-            })?;
+            self.snapshot()
+                .view
+                .settings
+                .check_level(level, operation)
+                .map_err(|unfit| {
+                    let advice =
+                        "Ask for another, or for none: the cluster has a level of its own.";
+                    HttpError::bad_request(format!("That level cannot be: {unfit}."), advice)
+                })?;
         }
         let access = self.snapshot().script.phones;
         if let Some(operation) =
             story::operation_for_copy(caller, (key, &action), access, &self.class.state())?
         {
-            return self.run_in_copy(CopyCall { operation, at, level }).await;
+            return self
+                .run_in_copy(CopyCall {
+                    operation,
+                    at,
+                    level,
+                })
+                .await;
         }
-        let is_new_key = || !self.snapshot().view.keys.iter().any(|known| **known == *key);
+        let is_new_key = || {
+            !self
+                .snapshot()
+                .view
+                .keys
+                .iter()
+                .any(|known| **known == *key)
+        };
         if address.is_some() && operation == OperationKind::Write && is_new_key() {
             let mut limits = self.place_limits();
             limits.check(address, RunResource::Key)?;
@@ -169,24 +199,47 @@ impl ClusterService {
         }
         let when_paused = match self.clock_mode {
             ClockMode::OnRequest => PausedClockPolicy::Advance,
-            ClockMode::WallClock if max_wait.is_none() && participant.is_none() => PausedClockPolicy::Reject,
+            ClockMode::WallClock if max_wait.is_none() && participant.is_none() => {
+                PausedClockPolicy::Reject
+            }
             // The owner of a phone sees that the clock is paused.
             ClockMode::WallClock => PausedClockPolicy::Wait,
         };
         let (key, caller) = (key.into(), caller.kind);
-        let call = ExternalCall { client, participant, at, key, action, level, when_paused, cause, caller };
+        let call = ExternalCall {
+            client,
+            participant,
+            at,
+            key,
+            action,
+            level,
+            when_paused,
+            cause,
+            caller,
+        };
         let call = self.handle.call(call);
         let operation = match max_wait {
             Some(time) => {
                 let mut snapshots = self.handle.snapshots.clone();
-                let runs = |it: &Arc<Snapshot>| when_paused == PausedClockPolicy::Advance || it.is_running();
-                timeout(time, snapshots.wait_for(runs)).await.map_err(|_| CallError::ClockPaused)?.ok();
-                timeout(time, call).await.map_err(|_| answer::timeout_error(time, operation))??
+                let runs = |it: &Arc<Snapshot>| {
+                    when_paused == PausedClockPolicy::Advance || it.is_running()
+                };
+                timeout(time, snapshots.wait_for(runs))
+                    .await
+                    .map_err(|_| CallError::ClockPaused)?
+                    .ok();
+                timeout(time, call)
+                    .await
+                    .map_err(|_| answer::timeout_error(time, operation))??
             }
             None => call.await?,
         };
         let headers = answer::headers(&operation, &self.snapshot())?;
-        Ok(CompletedOperation { operation, headers, is_from_copy: false })
+        Ok(CompletedOperation {
+            operation,
+            headers,
+            is_from_copy: false,
+        })
     }
 
     async fn run_in_copy(&self, call: CopyCall) -> HttpResult<CompletedOperation> {
@@ -194,42 +247,69 @@ impl ClusterService {
         let operation = self.handle.call_copy(call).await?;
         let headers = answer::copy_headers(&operation, &self.snapshot())?;
         story::keep_write(asked, &self.class);
-        Ok(CompletedOperation { operation, headers, is_from_copy: true })
+        Ok(CompletedOperation {
+            operation,
+            headers,
+            is_from_copy: true,
+        })
     }
 
     /// Removes a former participant's client. While the screen shows the past the client stays, until another
     /// participant takes its name.
     pub(crate) async fn remove_client(&self, participant: &Participant) {
         if let Some(client) = participant.client(&self.snapshot().view) {
-            self.dismiss(client, participant.address, PlaceKind::Participant).await;
+            self.dismiss(client, participant.address, PlaceKind::Participant)
+                .await;
         }
     }
 
     /// Lets the client of a former place leave, unless the screen shows the past.
     pub(super) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: PlaceKind) {
-        self.place_limits().spend(address, RunResource::FormerClient(kind));
+        self.place_limits()
+            .spend(address, RunResource::FormerClient(kind));
         if !self.snapshot().is_in_past() {
-            let source = self.command_source(if kind == PlaceKind::Session { "session" } else { "phone" });
+            let source = self.command_source(if kind == PlaceKind::Session {
+                "session"
+            } else {
+                "phone"
+            });
             // The cluster refuses to remove its last client.
-            let _ = self.handle.command(vec![Command::Leave(client)], source).await;
+            let _ = self
+                .handle
+                .command(vec![Command::Leave(client)], source)
+                .await;
         }
     }
 
     pub(crate) fn request_context(&self, parts: &Parts) -> HttpResult<RequestContext> {
         let Ok(Query(options)) = Query::<RequestOptions>::try_from_uri(&parts.uri) else {
             let advice = "There are client=NAME, at=REPLICA and level=LEVEL, joined by &.";
-            return Err(HttpError::bad_request("The server does not know this query.", advice));
+            return Err(HttpError::bad_request(
+                "The server does not know this query.",
+                advice,
+            ));
         };
         let snapshot = self.snapshot();
         let replicas = || snapshot.view.replicas.iter().map(|replica| &*replica.name);
         let phone = find_participant(&self.class, &parts.headers)?;
-        let source = if phone.is_some() { "phone" } else { parts.method.as_str() };
+        let source = if phone.is_some() {
+            "phone"
+        } else {
+            parts.method.as_str()
+        };
         if snapshot.is_in_past() {
             // A client of the present may not exist there.
             return Err(CallError::InPast.into());
         }
-        let named = || options.client.or_else(|| cookie(&parts.headers, "client").map(str::to_owned));
-        let address = parts.extensions.get::<StudentAddress>().and_then(|address| address.0);
+        let named = || {
+            options
+                .client
+                .or_else(|| cookie(&parts.headers, "client").map(str::to_owned))
+        };
+        let address = parts
+            .extensions
+            .get::<StudentAddress>()
+            .and_then(|address| address.0);
         let client = match (&phone, parts.extensions.get::<HttpSession>()) {
             // A phone speaks only for its participant.
             (Some(phone), _) => new_client(&phone.name, next_replica(&snapshot)),
@@ -245,13 +325,24 @@ impl ClusterService {
             },
         };
         let is_class = phone.is_some() || address.is_some();
-        let kind = if is_class { CallerKind::Class } else { CallerKind::Presenter };
+        let kind = if is_class {
+            CallerKind::Class
+        } else {
+            CallerKind::Presenter
+        };
         Ok(RequestContext {
             client,
-            caller: Caller { kind, participant: phone.as_ref().map(|phone| phone.number) },
+            caller: Caller {
+                kind,
+                participant: phone.as_ref().map(|phone| phone.number),
+            },
             participant: phone.map(|phone| phone.clients),
             address,
-            at: options.at.as_deref().map(|name| parse_replica(name, replicas())).transpose()?,
+            at: options
+                .at
+                .as_deref()
+                .map(|name| parse_replica(name, replicas()))
+                .transpose()?,
             level: options.level.as_deref().map(parse_level).transpose()?,
             max_wait: wait_preference(&parts.headers),
             cause: self.command_source(source),
@@ -260,8 +351,11 @@ impl ClusterService {
 
     fn command_source(&self, word: &str) -> CommandSource {
         let mut known = self.command_sources.iter();
-        let known = known.find(|source| matches!(source, CommandSource::Key(known) if **known == *word));
-        known.cloned().unwrap_or_else(|| CommandSource::Key(word.into()))
+        let known =
+            known.find(|source| matches!(source, CommandSource::Key(known) if **known == *word));
+        known
+            .cloned()
+            .unwrap_or_else(|| CommandSource::Key(word.into()))
     }
 }
 
@@ -269,17 +363,34 @@ impl RequestContext {
     /// The same request as a read of the leader's version, unless it names a replica or a level of its own.
     pub(super) fn at_leader(self, view: &ClusterView) -> Self {
         let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
-        if view.settings.check_level(strong, OperationKind::Read).is_ok() {
-            return Self { level: self.level.or(Some(strong)), ..self };
+        if view
+            .settings
+            .check_level(strong, OperationKind::Read)
+            .is_ok()
+        {
+            return Self {
+                level: self.level.or(Some(strong)),
+                ..self
+            };
         }
-        let mut roles = view.replicas.iter().map(|replica| replica.role_label.as_ref());
+        let mut roles = view
+            .replicas
+            .iter()
+            .map(|replica| replica.role_label.as_ref());
         let leader = roles.position(|role| role.is_some_and(|role| role.is_leader));
-        Self { at: self.at.or(leader.map(NodeId::at)), ..self }
+        Self {
+            at: self.at.or(leader.map(NodeId::at)),
+            ..self
+        }
     }
 
     /// The context of a write that names none.
     pub(super) fn causal_context(&self) -> CausalContext {
-        if *self.client.name == *ANYONE { CausalContext::None } else { CausalContext::Last }
+        if *self.client.name == *ANYONE {
+            CausalContext::None
+        } else {
+            CausalContext::Last
+        }
     }
 }
 
@@ -293,7 +404,10 @@ fn new_client(name: &str, at: NodeId) -> ClientSpec {
 /// The client of a session reads its own writes and never reads backwards.
 fn session_client(name: &str, at: NodeId) -> ClientSpec {
     let mut client = new_client(name, at);
-    client.policy.guarantees = vec![SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads];
+    client.policy.guarantees = vec![
+        SessionGuarantee::ReadYourWrites,
+        SessionGuarantee::MonotonicReads,
+    ];
     client.policy.when_unable = GuaranteeFallback::Redirect;
     client
 }
@@ -303,27 +417,42 @@ fn next_replica(snapshot: &Snapshot) -> NodeId {
     NodeId::at(snapshot.view.clients.len() % snapshot.view.replicas.len())
 }
 
-fn parse_replica<'a>(name: &str, names: impl Iterator<Item = &'a str> + Clone) -> HttpResult<NodeId> {
-    names.clone().position(|known| known == name).map(NodeId::at).ok_or_else(|| {
-        let advice = match nearest(name, names.clone()) {
-            Some(near) => format!("Did you mean {near}?"),
-            None => format!("There are: {}.", names.collect::<Vec<_>>().join(", ")),
-        };
-        HttpError::bad_request("No replica has that name.", advice)
-    })
+fn parse_replica<'a>(
+    name: &str,
+    names: impl Iterator<Item = &'a str> + Clone,
+) -> HttpResult<NodeId> {
+    names
+        .clone()
+        .position(|known| known == name)
+        .map(NodeId::at)
+        .ok_or_else(|| {
+            let advice = match nearest(name, names.clone()) {
+                Some(near) => format!("Did you mean {near}?"),
+                None => format!("There are: {}.", names.collect::<Vec<_>>().join(", ")),
+            };
+            HttpError::bad_request("No replica has that name.", advice)
+        })
 }
 
 fn parse_level(name: &str) -> HttpResult<ConsistencyLevel> {
     ConsistencyLevel::parse(name).ok_or_else(|| {
-        let names = ConsistencyLevel::NAMED.iter().map(|level| level.to_string().to_lowercase());
-        let advice = format!("There are: {}, or a number.", names.collect::<Vec<_>>().join(", "));
+        let names = ConsistencyLevel::NAMED
+            .iter()
+            .map(|level| level.to_string().to_lowercase());
+        let advice = format!(
+            "There are: {}, or a number.",
+            names.collect::<Vec<_>>().join(", ")
+        );
         HttpError::bad_request("That is no consistency level.", advice)
     })
 }
 
 /// The seconds of `Prefer: wait=60`. The server ignores preferences that it does not know.
 fn wait_preference(headers: &HeaderMap) -> Option<Duration> {
-    let lines = headers.get_all(PREFER).iter().filter_map(|line| line.to_str().ok());
+    let lines = headers
+        .get_all(PREFER)
+        .iter()
+        .filter_map(|line| line.to_str().ok());
     let mut preferences = lines.flat_map(|line| line.split([',', ';']));
     let seconds = preferences.find_map(|text| text.trim().strip_prefix("wait=")?.parse().ok());
     seconds.map(Duration::from_secs)

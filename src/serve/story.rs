@@ -30,35 +30,74 @@ pub(super) fn operation_for_copy(
 ) -> HttpResult<Option<CopyOperation>> {
     use CausalContext::{Conditional, Vector};
     let is_read = *action == KeyOperation::Read;
-    if let Some(owner) = class.present().find(|participant| *participant.name == *key) {
+    if let Some(owner) = class
+        .present()
+        .find(|participant| *participant.name == *key)
+    {
         if !is_read && caller.participant != Some(owner.number) {
-            return Err(write_refusal("That key belongs to a participant.", caller, class));
+            return Err(write_refusal(
+                "That key belongs to a participant.",
+                caller,
+                class,
+            ));
         }
-        if matches!(action, KeyOperation::Write { context: Conditional(_) | Vector(_), .. }) {
+        if matches!(
+            action,
+            KeyOperation::Write {
+                context: Conditional(_) | Vector(_),
+                ..
+            }
+        ) {
             let advice = "Leave out If-Match, If-None-Match and Laggard-Context.";
-            return Err(HttpError::bad_request("Your own key takes only plain writes.", advice));
+            return Err(HttpError::bad_request(
+                "Your own key takes only plain writes.",
+                advice,
+            ));
         }
         let (owner, action, class) = (Box::new(owner.clone()), action.clone(), Arc::clone(class));
-        return Ok(Some(CopyOperation::OwnKey { owner, action, class }));
+        return Ok(Some(CopyOperation::OwnKey {
+            owner,
+            action,
+            class,
+        }));
     }
     match (caller.kind, access) {
         (CallerKind::Presenter, _) | (_, PhoneAccess::Shared) => Ok(None),
         _ if is_read => Ok(Some(CopyOperation::Read(key.into()))),
-        _ => Err(write_refusal("The screen tells a story, and a write would change it.", caller, class)),
+        _ => Err(write_refusal(
+            "The screen tells a story, and a write would change it.",
+            caller,
+            class,
+        )),
     }
 }
 
 /// Keeps an acknowledged write in the state of the class, which outlives every copy.
 pub(super) fn keep_write(operation: CopyOperation, class: &Classroom) {
-    if let CopyOperation::OwnKey { owner, action: KeyOperation::Write { value, .. }, .. } = operation {
-        class.keep_own_value(owner.number, (!value.is_tombstone()).then(|| value.to_string()));
+    if let CopyOperation::OwnKey {
+        owner,
+        action: KeyOperation::Write { value, .. },
+        ..
+    } = operation
+    {
+        class.keep_own_value(
+            owner.number,
+            (!value.is_tombstone()).then(|| value.to_string()),
+        );
     }
 }
 
 fn write_refusal(reason: &str, caller: Caller, class: &ClassState) -> HttpError {
-    let advice = match class.present().find(|participant| Some(participant.number) == caller.participant) {
+    let advice = match class
+        .present()
+        .find(|participant| Some(participant.number) == caller.participant)
+    {
         Some(participant) => format!("Write your own key: /kv/{}.", participant.name),
         None => "Join by a name (POST /join). Then you have a key of your own.".to_owned(),
     };
-    HttpError::new(StatusCode::FORBIDDEN, format!("{reason} Nothing was done."), advice)
+    HttpError::new(
+        StatusCode::FORBIDDEN,
+        format!("{reason} Nothing was done."),
+        advice,
+    )
 }

@@ -25,8 +25,15 @@ pub fn parse_host_name(name: &str) -> Result<String, String> {
     Ok(name.to_owned())
 }
 
-pub fn listen(_: SocketAddr, _: Option<&str>, _: &[String]) -> Result<(TcpListener, ServerInfo), String> {
-    Err(format!("error: {}", Refusal::NeedsNativeProgram("HTTP, and a class by phone")))
+pub fn listen(
+    _: SocketAddr,
+    _: Option<&str>,
+    _: &[String],
+) -> Result<(TcpListener, ServerInfo), String> {
+    Err(format!(
+        "error: {}",
+        Refusal::NeedsNativeProgram("HTTP, and a class by phone")
+    ))
 }
 
 pub fn run(

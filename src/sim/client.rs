@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        ClientPolicy, ClusterSettings, ConsistencyLevel, OperationKind, ReplicaWait, SessionGuarantee,
-        SessionMechanism, SharedOperation,
+        ClientPolicy, ClusterSettings, ConsistencyLevel, OperationKind, ReplicaWait,
+        SessionGuarantee, SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
@@ -61,7 +61,8 @@ pub(super) struct OpenOperation {
 impl OpenOperation {
     /// False for WAIT with a timeout of 0, which waits for ever.
     pub(super) fn has_deadline(&self) -> bool {
-        self.wait.is_none_or(|wait| wait.timeout > SimDuration::ZERO)
+        self.wait
+            .is_none_or(|wait| wait.timeout > SimDuration::ZERO)
     }
 }
 
@@ -92,12 +93,21 @@ impl ClientState {
 
     /// The level of an operation that names none itself.
     #[inline]
-    pub(super) fn level(&self, kind: OperationKind, settings: &ClusterSettings) -> ConsistencyLevel {
+    pub(super) fn level(
+        &self,
+        kind: OperationKind,
+        settings: &ClusterSettings,
+    ) -> ConsistencyLevel {
         let (own, usual) = match kind {
             OperationKind::Read => (self.read_level, settings.read_level),
             OperationKind::Write => (self.write_level, settings.write_level),
         };
-        let quorum = self.policy.mechanism == SessionMechanism::Quorum && !self.policy.guarantees.is_empty();
-        own.unwrap_or(if quorum { ConsistencyLevel::Quorum } else { usual })
+        let quorum =
+            self.policy.mechanism == SessionMechanism::Quorum && !self.policy.guarantees.is_empty();
+        own.unwrap_or(if quorum {
+            ConsistencyLevel::Quorum
+        } else {
+            usual
+        })
     }
 }

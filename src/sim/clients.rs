@@ -31,7 +31,8 @@ impl Simulation {
     /// The client with this name, unless it has left.
     pub fn client_named(&self, name: &str) -> Option<ClientId> {
         let mut all = self.client_specs.iter().zip(&self.clients);
-        all.position(|(spec, client)| &*spec.name == name && !client.has_left).map(ClientId::at)
+        all.position(|(spec, client)| &*spec.name == name && !client.has_left)
+            .map(ClientId::at)
     }
 
     /// True for the user of a preset without clients, who writes as another client at each replica. A participant who
@@ -42,11 +43,16 @@ impl Simulation {
 
     /// True if this client exists and has not left.
     pub fn has_client(&self, client: ClientId) -> bool {
-        self.clients.get(client.index()).is_some_and(|client| !client.has_left)
+        self.clients
+            .get(client.index())
+            .is_some_and(|client| !client.has_left)
     }
 
     pub(super) fn active_client_count(&self) -> usize {
-        self.clients.iter().filter(|client| !client.has_left).count()
+        self.clients
+            .iter()
+            .filter(|client| !client.has_left)
+            .count()
     }
 
     /// Ends a client's operations without an answer. Replicas may still perform them.
@@ -65,7 +71,10 @@ impl Simulation {
 
     /// Operations with a deadline; WAIT with a timeout of 0 has none.
     pub fn operations_with_timeout(&self) -> usize {
-        self.open.iter().filter(|(_, open)| open.has_deadline()).count()
+        self.open
+            .iter()
+            .filter(|(_, open)| open.has_deadline())
+            .count()
     }
 
     pub fn is_waiting(&self, client: ClientId) -> bool {
@@ -79,12 +88,16 @@ impl Simulation {
             None => request.node.or_else(|| Some(self.route(request.client))),
         };
         let mut records = std::mem::take(&mut self.records);
-        let place = server.filter(|_| request.wait.is_none()).map(|node| (request.client, node, request.key));
+        let place = server
+            .filter(|_| request.wait.is_none())
+            .map(|node| (request.client, node, request.key));
         let is_done = place.is_some_and(|place| match &request.action {
             KeyOperation::Read => self.read_at_once(place, request.level, &mut records),
-            KeyOperation::Write { value, context: CausalContext::Last, stamp: None } => {
-                self.write_at_once(place, (value, request.level, seed_key), &mut records)
-            }
+            KeyOperation::Write {
+                value,
+                context: CausalContext::Last,
+                stamp: None,
+            } => self.write_at_once(place, (value, request.level, seed_key), &mut records),
             KeyOperation::Write { .. } | KeyOperation::Update(_) => false,
         });
         self.records = records;
@@ -97,13 +110,18 @@ impl Simulation {
     fn open_operation(&mut self, request: &ClientOperation, server: Option<NodeId>, seed_key: u64) {
         let op = self.next_op;
         self.next_op.0 = op.0.wrapping_add(1);
-        let ClientOperation { client, key, wait, .. } = *request;
+        let ClientOperation {
+            client, key, wait, ..
+        } = *request;
         let node = server.unwrap_or(self.clients[client.index()].node);
-        let level = request
-            .level
-            .unwrap_or_else(|| self.clients[client.index()].level(request.action.kind(), &self.settings));
+        let level = request.level.unwrap_or_else(|| {
+            self.clients[client.index()].level(request.action.kind(), &self.settings)
+        });
         let block_for = self.block_for(level, node);
-        let required = self.settings.protocol.required(block_for.count, request, node);
+        let required = self
+            .settings
+            .protocol
+            .required(block_for.count, request, node);
         let connect_timeout = self.connect_timeout(request, node);
         let action = SharedOperation::from(request.action.clone());
         self.record_with(|| EventKind::Asked {
@@ -116,8 +134,10 @@ impl Simulation {
             action: action.clone(),
         });
         if server.is_none() {
-            return self
-                .record(EventKind::Answered { op, outcome: OperationOutcome::Sql(SqlError::NoServer) });
+            return self.record(EventKind::Answered {
+                op,
+                outcome: OperationOutcome::Sql(SqlError::NoServer),
+            });
         }
         let state = &self.clients[client.index()];
         let open = OpenOperation {
@@ -156,7 +176,9 @@ impl Simulation {
 
     /// Hands an operation to its replica, if that is running and eligible.
     pub(super) fn send_to_coordinator(&mut self, op: OperationId) {
-        let Some(open) = self.open.get_mut(op) else { return };
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
         open.waits_for = None;
         let node = open.node;
         let status = self.nodes[node.index()].status;
@@ -169,18 +191,29 @@ impl Simulation {
         if let Some(guarantee) = self.unmet_guarantee(op) {
             return self.on_ineligible_replica(op, guarantee);
         }
-        let Some(open) = self.open.get_mut(op) else { return };
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
         // Each attempt has messages of its own.
         let cause = open.seed_key ^ (u64::from(open.attempts) << 56);
         open.attempts = open.attempts.saturating_add(1);
-        let OpenOperation { client, key, level, required, wait, .. } = *open;
+        let OpenOperation {
+            client,
+            key,
+            level,
+            required,
+            wait,
+            ..
+        } = *open;
         let (action, dependencies) = (open.action.clone(), open.dependencies.clone());
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
             block_for.count = required;
         }
-        let ClientState { timeout, session, .. } = &self.clients[client.index()];
+        let ClientState {
+            timeout, session, ..
+        } = &self.clients[client.index()];
         let context = match &*action {
             KeyOperation::Write { context, .. } => session.context_for(key, context).clone(),
             KeyOperation::Read if freshness.is_some() => session.minimum(key),
@@ -203,17 +236,28 @@ impl Simulation {
             min_position: self.min_position(client, node),
         };
         let stamp = session.observed_clock();
-        self.run_replica(node, cause, ReplicaEvent::Request { request: &request, stamp });
+        self.run_replica(
+            node,
+            cause,
+            ReplicaEvent::Request {
+                request: &request,
+                stamp,
+            },
+        );
     }
 
     pub(super) fn on_reply(&mut self, op: OperationId, answer: OperationOutcome) {
-        let Some(open) = self.open.get(op) else { return };
+        let Some(open) = self.open.get(op) else {
+            return;
+        };
         let stamp = self.nodes[open.node.index()].replica.last_timestamp();
         let broken = match &answer {
             OperationOutcome::Found(held) => self.broken_guarantee(open, held),
             _ => None,
         };
-        self.clients[open.client.index()].session.observe_clock(stamp);
+        self.clients[open.client.index()]
+            .session
+            .observe_clock(stamp);
         match broken {
             Some(guarantee) => self.on_ineligible_replica(op, guarantee),
             None => self.finish(op, answer),
@@ -222,15 +266,25 @@ impl Simulation {
 
     /// Ends an operation for its client; does nothing if it has ended already.
     pub(super) fn finish(&mut self, op: OperationId, outcome: OperationOutcome) {
-        let Some(open) = self.open.remove(op) else { return };
+        let Some(open) = self.open.remove(op) else {
+            return;
+        };
         let conflicts = self.settings.conflict_resolution(open.key);
-        let ClientState { session, last_commit, .. } = &mut self.clients[open.client.index()];
+        let ClientState {
+            session,
+            last_commit,
+            ..
+        } = &mut self.clients[open.client.index()];
         match (&outcome, &open.version) {
             (OperationOutcome::Found(held), _) => session.record_read(open.key, held, || conflicts),
             (OperationOutcome::Written(_) | OperationOutcome::Waited { .. }, Some(version)) => {
                 session.record_write(version, conflicts);
-                let server = self.nodes[open.node.index()].replica.sql().zip(self.settings.sql());
-                *last_commit = server.map(|(it, policy)| (self.now, it.awaited_position(policy, self.seed)));
+                let server = self.nodes[open.node.index()]
+                    .replica
+                    .sql()
+                    .zip(self.settings.sql());
+                *last_commit =
+                    server.map(|(it, policy)| (self.now, it.awaited_position(policy, self.seed)));
             }
             _ => {}
         }
@@ -238,17 +292,24 @@ impl Simulation {
     }
 
     pub(super) fn on_timeout(&mut self, op: OperationId) {
-        let Some(open) = self.open.get(op) else { return };
+        let Some(open) = self.open.get(op) else {
+            return;
+        };
         if let Some(guarantee) = open.waits_for {
             // Its replica never took it up.
             return self.finish(op, OperationOutcome::NotFresh(guarantee));
         }
-        self.give_up(op, |received, required| OperationOutcome::TimedOut { received, required });
+        self.give_up(op, |received, required| OperationOutcome::TimedOut {
+            received,
+            required,
+        });
     }
 
     /// Ends an operation without an answer. `outcome` gets the numbers of received and of required responses.
     fn give_up(&mut self, op: OperationId, outcome: impl Fn(u16, u16) -> OperationOutcome) {
-        let Some(open) = self.open.get(op) else { return };
+        let Some(open) = self.open.get(op) else {
+            return;
+        };
         let OpenOperation { node, required, .. } = *open;
         let placement = Placement::new(&self.topology, &self.settings);
         let received = self.nodes[node.index()].replica.abandon(op, placement);
@@ -257,7 +318,10 @@ impl Simulation {
 
     /// Hands a replica that thaws the requests that lie in its sockets.
     pub(super) fn deliver_queued_requests(&mut self, node: NodeId) {
-        for op in self.open.ids(|open| open.node == node && open.attempts == 0 && open.waits_for.is_none()) {
+        for op in self
+            .open
+            .ids(|open| open.node == node && open.attempts == 0 && open.waits_for.is_none())
+        {
             self.send_to_coordinator(op);
         }
     }
@@ -266,8 +330,14 @@ impl Simulation {
     /// fate of their writes.
     pub(super) fn fail_pending_operations(&mut self, node: NodeId) {
         for op in self.open.ids(|open| open.node == node) {
-            let was_waiting = self.open.get(op).is_none_or(|open| open.waits_for.is_some());
-            let (down, crashed) = (OperationOutcome::CoordinatorDown, OperationOutcome::CoordinatorCrashed);
+            let was_waiting = self
+                .open
+                .get(op)
+                .is_none_or(|open| open.waits_for.is_some());
+            let (down, crashed) = (
+                OperationOutcome::CoordinatorDown,
+                OperationOutcome::CoordinatorCrashed,
+            );
             self.finish(op, if was_waiting { down } else { crashed });
         }
     }
@@ -280,9 +350,14 @@ impl Simulation {
     #[expect(clippy::inline_always, reason = "as `record_step`")]
     #[inline(always)]
     fn schedule_workload(&mut self) {
-        let Some(spec) = &self.scenario.workload else { return };
+        let Some(spec) = &self.scenario.workload else {
+            return;
+        };
         if let Some(at) = self.workload.next_time(spec, self.now) {
-            self.queue.push_with(at, || ScheduledEvent::WorkloadOperation { era: self.workload.era });
+            self.queue
+                .push_with(at, || ScheduledEvent::WorkloadOperation {
+                    era: self.workload.era,
+                });
         }
     }
 
@@ -291,15 +366,25 @@ impl Simulation {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        if let Some(drawn @ DrawnOperation { client, node, key, kind }) =
-            self.workload.next_operation(&self.scenario, &self.clients)
+        if let Some(
+            drawn @ DrawnOperation {
+                client,
+                node,
+                key,
+                kind,
+            },
+        ) = self.workload.next_operation(&self.scenario, &self.clients)
         {
             let count = self.workload.submitted;
             let is_done = node.is_some_and(|node| match kind {
                 OperationKind::Read => self.read_at_once((client, node, key), None, records),
                 OperationKind::Write => {
                     !self.settings.kind(key).is_crdt()
-                        && self.write_at_once((client, node, key), (&number(count), None, count), records)
+                        && self.write_at_once(
+                            (client, node, key),
+                            (&number(count), None, count),
+                            records,
+                        )
                 }
             });
             if !is_done {
@@ -323,11 +408,19 @@ impl Simulation {
         if self.settings.sql().is_some() && node.is_some() && kind == OperationKind::Write {
             node = self.offered(ServerPool::Primary).first().copied();
         }
-        self.required_primary(node.unwrap_or(self.clients[request.client.index()].node), kind).or(node)
+        self.required_primary(
+            node.unwrap_or(self.clients[request.client.index()].node),
+            kind,
+        )
+        .or(node)
     }
 
     /// The time at which a running workload stops by itself.
     pub fn workload_stops(&self) -> Option<SimTime> {
-        self.scenario.workload.as_ref().filter(|_| self.workload.running)?.stop_at
+        self.scenario
+            .workload
+            .as_ref()
+            .filter(|_| self.workload.running)?
+            .stop_at
     }
 }

@@ -8,12 +8,14 @@ use super::{CommandError, Simulation};
 use crate::{
     action::{
         AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
-        ConsistencyLevel, HealTarget, KeyOperation, LevelError, MessageFault, NodeFault, NodeStatus,
-        OperationKind, PromotionMethod, ReplicationFactor, SettingChange, WorkloadSwitch, WritePrecondition,
-        WritePropagation,
+        ConsistencyLevel, HealTarget, KeyOperation, LevelError, MessageFault, NodeFault,
+        NodeStatus, OperationKind, PromotionMethod, ReplicationFactor, SettingChange,
+        WorkloadSwitch, WritePrecondition, WritePropagation,
     },
     base::{ClientId, MessageId, NodeId, PartitionId, SimDuration, ZoneId},
-    net::{ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape},
+    net::{
+        ActivePartitions, DeliveryOrder, LinkSelector, MAX_PARTITIONS, Partition, PartitionShape,
+    },
     protocol::primary::MemberRole,
     scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
 };
@@ -32,25 +34,36 @@ fn is_valid_name(name: &str) -> bool {
 }
 
 /// The error, unless the condition holds.
-#[expect(clippy::fn_params_excessive_bools, reason = "a condition is one")]
 fn ensure(condition: bool, error: CommandError) -> Result<(), CommandError> {
     if condition { Ok(()) } else { Err(error) }
 }
 
-pub(super) fn matching_partitions(partitions: &ActivePartitions, target: &HealTarget) -> Vec<PartitionId> {
+pub(super) fn matching_partitions(
+    partitions: &ActivePartitions,
+    target: &HealTarget,
+) -> Vec<PartitionId> {
     let matches = |partition: &&Partition| match target {
         HealTarget::All => true,
         HealTarget::One(id) => partition.id == *id,
         HealTarget::Named(name) => partition.name.as_ref() == Some(name),
     };
-    partitions.active().iter().filter(matches).map(|partition| partition.id).collect()
+    partitions
+        .active()
+        .iter()
+        .filter(matches)
+        .map(|partition| partition.id)
+        .collect()
 }
 
 impl Simulation {
     /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
     /// join and add a key, in this order; then it submits one operation of that client on that key.
     pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
-        let leaving = if let Some(Command::Leave(client)) = commands.first() { Some(*client) } else { None };
+        let leaving = if let Some(Command::Leave(client)) = commands.first() {
+            Some(*client)
+        } else {
+            None
+        };
         commands.iter().try_for_each(|command| match command {
             Command::Join(newcomer) => self.check_newcomer(newcomer, leaving),
             Command::Submit(request) => self.check_operation(request),
@@ -63,7 +76,10 @@ impl Simulation {
             Command::Submit(request) => self.check_request(request),
             Command::AddKey(name) => {
                 ensure(!self.keys.contains(name), CommandError::KeyExists)?;
-                ensure(self.keys.len() < MAX_KEYS, CommandError::TooManyKeys(MAX_KEYS))
+                ensure(
+                    self.keys.len() < MAX_KEYS,
+                    CommandError::TooManyKeys(MAX_KEYS),
+                )
             }
             Command::Partition { shape, .. } => self.check_partition(shape),
             Command::Heal(target) => {
@@ -71,11 +87,17 @@ impl Simulation {
                     HealTarget::Named(name) => CommandError::NoSuchPartition(name.to_string()),
                     HealTarget::All | HealTarget::One(_) => CommandError::NothingToHeal,
                 };
-                ensure(!matching_partitions(self.partitions(), target).is_empty(), error)
+                ensure(
+                    !matching_partitions(self.partitions(), target).is_empty(),
+                    error,
+                )
             }
             Command::Fault(fault, node) => self.check_fault(*fault, *node),
             Command::Repair(node) => {
-                ensure(self.settings.protocol.has_no_leader(), CommandError::LeaderlessOnly)?;
+                ensure(
+                    self.settings.protocol.has_no_leader(),
+                    CommandError::LeaderlessOnly,
+                )?;
                 node.map_or(Ok(()), |node| self.expect_up(node))
             }
             Command::Message { id, fault } => self.check_message_fault(*id, *fault),
@@ -102,19 +124,28 @@ impl Simulation {
     }
 
     fn check_node(&self, node: NodeId) -> Result<(), CommandError> {
-        ensure(node.index() < self.nodes.len(), CommandError::NoSuchReplica(node))
+        ensure(
+            node.index() < self.nodes.len(),
+            CommandError::NoSuchReplica(node),
+        )
     }
 
     fn check_request(&self, request: &ClientOperation) -> Result<(), CommandError> {
         self.expect_present(request.client)?;
-        ensure(request.key.index() < self.keys.len(), CommandError::NoSuchKey)?;
+        ensure(
+            request.key.index() < self.keys.len(),
+            CommandError::NoSuchKey,
+        )?;
         self.check_operation(request)
     }
 
     /// The client and the key need not exist yet.
     fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
         if let Some(level) = request.level {
-            let has_levels = self.settings.protocol.has_setting(&SettingChange::ReadLevel(level));
+            let has_levels = self
+                .settings
+                .protocol
+                .has_setting(&SettingChange::ReadLevel(level));
             ensure(has_levels, CommandError::LeaderlessOnly)?;
             match self.settings.check_level(level, request.action.kind()) {
                 // The client finds out by itself.
@@ -134,36 +165,56 @@ impl Simulation {
         if self.settings.regions().is_some() && request.wait.is_some() {
             return Err(LevelError::WritesByMajority.into());
         }
-        ensure(request.wait.is_none() || self.settings.sql().is_none(), CommandError::NoSuchSetting)?;
+        ensure(
+            request.wait.is_none() || self.settings.sql().is_none(),
+            CommandError::NoSuchSetting,
+        )?;
         request.node.map_or(Ok(()), |node| self.check_node(node))
     }
 
     fn check_precondition(&self, request: &ClientOperation) -> Result<(), CommandError> {
-        let KeyOperation::Write { context: CausalContext::Conditional(precondition), .. } = &request.action
+        let KeyOperation::Write {
+            context: CausalContext::Conditional(precondition),
+            ..
+        } = &request.action
         else {
             return Ok(());
         };
-        ensure(self.settings.protocol.has_conditional_writes(), CommandError::NoConditionalWrites)?;
+        ensure(
+            self.settings.protocol.has_conditional_writes(),
+            CommandError::NoConditionalWrites,
+        )?;
         let client = self.clients.get(request.client.index());
         let known = client.is_some_and(|client| client.session.last_version(request.key).is_some());
-        ensure(known || *precondition != WritePrecondition::LastRead, CommandError::NoKnownVersion)
+        ensure(
+            known || *precondition != WritePrecondition::LastRead,
+            CommandError::NoKnownVersion,
+        )
     }
 
     fn check_partition(&self, shape: &PartitionShape) -> Result<(), CommandError> {
-        ensure(self.partitions.active().len() < MAX_PARTITIONS, CommandError::TooManyPartitions)?;
+        ensure(
+            self.partitions.active().len() < MAX_PARTITIONS,
+            CommandError::TooManyPartitions,
+        )?;
         match shape {
-            PartitionShape::Groups(groups) => {
-                groups.iter().flatten().try_for_each(|node| self.check_node(*node))
-            }
+            PartitionShape::Groups(groups) => groups
+                .iter()
+                .flatten()
+                .try_for_each(|node| self.check_node(*node)),
             PartitionShape::Isolate(node) => self.check_node(*node),
-            PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => self.check_pair(*a, *b),
+            PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => {
+                self.check_pair(*a, *b)
+            }
         }
     }
 
     fn check_scope(&self, scope: LinkSelector) -> Result<(), CommandError> {
         match scope {
             LinkSelector::All => Ok(()),
-            LinkSelector::Between(a, b) | LinkSelector::OneWay { from: a, to: b } => self.check_pair(a, b),
+            LinkSelector::Between(a, b) | LinkSelector::OneWay { from: a, to: b } => {
+                self.check_pair(a, b)
+            }
         }
     }
 
@@ -186,7 +237,9 @@ impl Simulation {
             SettingChange::WriteLevel(level) => {
                 Ok(self.settings.check_level(*level, OperationKind::Write)?)
             }
-            SettingChange::ReadLevel(level) => Ok(self.settings.check_level(*level, OperationKind::Read)?),
+            SettingChange::ReadLevel(level) => {
+                Ok(self.settings.check_level(*level, OperationKind::Read)?)
+            }
             SettingChange::AntiEntropy(None) => {
                 let is_needed = self.settings.propagation == WritePropagation::Gossip;
                 ensure(!is_needed, CommandError::NeedsAntiEntropy)
@@ -194,10 +247,14 @@ impl Simulation {
             SettingChange::AntiEntropy(Some(AntiEntropy { every, .. })) => {
                 ensure(*every > SimDuration::ZERO, CommandError::ZeroPeriod)
             }
-            SettingChange::Apply { standby, .. } => standby.map_or(Ok(()), |node| self.check_node(node)),
-            SettingChange::StandbyNames(names) => {
-                names.standbys.iter().flatten().try_for_each(|node| self.check_node(*node))
+            SettingChange::Apply { standby, .. } => {
+                standby.map_or(Ok(()), |node| self.check_node(node))
             }
+            SettingChange::StandbyNames(names) => names
+                .standbys
+                .iter()
+                .flatten()
+                .try_for_each(|node| self.check_node(*node)),
             SettingChange::MinReplicas(_)
             | SettingChange::MaxLag(_)
             | SettingChange::LatencyPercent(_)
@@ -213,7 +270,10 @@ impl Simulation {
             ReplicationFactor::InAll(n) => ((1..=self.nodes.len()).contains(&usize::from(*n)), 0),
             ReplicationFactor::PerZone(zones) => {
                 let members = |zone| self.topology.members(ZoneId::at(zone)).len();
-                let fits = zones.iter().enumerate().all(|(zone, n)| usize::from(*n) <= members(zone));
+                let fits = zones
+                    .iter()
+                    .enumerate()
+                    .all(|(zone, n)| usize::from(*n) <= members(zone));
                 (fits && copies.total() > 0, zones.len())
             }
         };
@@ -225,28 +285,57 @@ impl Simulation {
     }
 
     /// The client `leaving` frees its name and its place first.
-    fn check_newcomer(&self, newcomer: &ClientSpec, leaving: Option<ClientId>) -> Result<(), CommandError> {
+    fn check_newcomer(
+        &self,
+        newcomer: &ClientSpec,
+        leaving: Option<ClientId>,
+    ) -> Result<(), CommandError> {
         let name = &newcomer.name;
-        let is_taken = self.client_named(name).is_some_and(|client| Some(client) != leaving)
-            || self.scenario.replicas.iter().any(|it| it.name == *name || it.zone.as_ref() == Some(name));
+        let is_taken = self
+            .client_named(name)
+            .is_some_and(|client| Some(client) != leaving)
+            || self
+                .scenario
+                .replicas
+                .iter()
+                .any(|it| it.name == *name || it.zone.as_ref() == Some(name));
         ensure(is_valid_name(name), CommandError::InvalidName)?;
         ensure(!is_taken, CommandError::NameTaken(Arc::clone(name)))?;
-        ensure(leaving.is_some() || self.active_client_count() < MAX_CLIENTS, CommandError::TooManyClients)?;
-        ensure(self.clients.len() < MAX_TOTAL_CLIENTS, CommandError::TooManyJoined)?;
+        ensure(
+            leaving.is_some() || self.active_client_count() < MAX_CLIENTS,
+            CommandError::TooManyClients,
+        )?;
+        ensure(
+            self.clients.len() < MAX_TOTAL_CLIENTS,
+            CommandError::TooManyJoined,
+        )?;
         self.check_node(newcomer.node)?;
         // A client's level may be for its reads alone.
         let fits_writes = |level: &ConsistencyLevel| {
-            self.settings.check_level(*level, OperationKind::Write) != Err(LevelError::WritesByMajority)
+            self.settings.check_level(*level, OperationKind::Write)
+                != Err(LevelError::WritesByMajority)
         };
-        let write = newcomer.write_level.filter(fits_writes).map(SettingChange::WriteLevel);
+        let write = newcomer
+            .write_level
+            .filter(fits_writes)
+            .map(SettingChange::WriteLevel);
         let levels = [write, newcomer.read_level.map(SettingChange::ReadLevel)];
-        let mut levels = levels.iter().flatten().filter(|level| self.settings.protocol.has_setting(level));
+        let mut levels = levels
+            .iter()
+            .flatten()
+            .filter(|level| self.settings.protocol.has_setting(level));
         levels.try_for_each(|level| self.check_setting(level))
     }
 
     fn expect_present(&self, client: ClientId) -> Result<(), CommandError> {
-        let spec = self.client_specs.get(client.index()).ok_or(CommandError::NoSuchClient)?;
-        ensure(self.has_client(client), CommandError::HasLeft(Arc::clone(&spec.name)))
+        let spec = self
+            .client_specs
+            .get(client.index())
+            .ok_or(CommandError::NoSuchClient)?;
+        ensure(
+            self.has_client(client),
+            CommandError::HasLeft(Arc::clone(&spec.name)),
+        )
     }
 
     fn check_promotion(&self, node: NodeId, how: PromotionMethod) -> Result<(), CommandError> {
@@ -256,31 +345,51 @@ impl Simulation {
         }
         if let Some(server) = self.sql_server(node) {
             ensure(!server.takes_writes(), CommandError::AlreadyPrimary)?;
-            return server.promotion_error().map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)));
+            return server
+                .promotion_error()
+                .map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)));
         }
         let member = self.member(node).ok_or(CommandError::NoPrimary)?;
-        ensure(self.settings.regions().is_none(), CommandError::LeaderElected)?;
-        ensure(member.role != MemberRole::Primary, CommandError::AlreadyPrimary)
+        ensure(
+            self.settings.regions().is_none(),
+            CommandError::LeaderElected,
+        )?;
+        ensure(
+            member.role != MemberRole::Primary,
+            CommandError::AlreadyPrimary,
+        )
     }
 
     fn check_order(&self, node: NodeId, order: AdminOrder) -> Result<(), CommandError> {
-        let policy = self.settings.sql().ok_or(CommandError::OrderRefused("it is no SQL server"))?;
-        order.primary.into_iter().chain([node]).try_for_each(|node| self.check_node(node))?;
+        let policy = self
+            .settings
+            .sql()
+            .ok_or(CommandError::OrderRefused("it is no SQL server"))?;
+        order
+            .primary
+            .into_iter()
+            .chain([node])
+            .try_for_each(|node| self.check_node(node))?;
         // These need no running host: they change the network, or a file.
         let is_passive = matches!(order.task, AdminTask::CutEtcd | AdminTask::HealEtcd)
             || order.task == AdminTask::Follow && self.status(node) == NodeStatus::Crashed;
         if !is_passive {
             self.expect_up(node)?;
         }
-        let error =
-            policy.task_error(order.task).map(|(why, _)| why).or_else(|| self.order_error(node, order));
+        let error = policy
+            .task_error(order.task)
+            .map(|(why, _)| why)
+            .or_else(|| self.order_error(node, order));
         error.map_or(Ok(()), |why| Err(CommandError::OrderRefused(why)))
     }
 
     fn expect_up(&self, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
         let status = self.status(node);
-        ensure(status == NodeStatus::Up, CommandError::ReplicaUnavailable(status))
+        ensure(
+            status == NodeStatus::Up,
+            CommandError::ReplicaUnavailable(status),
+        )
     }
 
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
@@ -288,13 +397,20 @@ impl Simulation {
         let (info, status) = (fault.info(), self.status(node));
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
-                NodeStatus::Up if status == info.status_after => CommandError::AlreadyInStatus(status),
+                NodeStatus::Up if status == info.status_after => {
+                    CommandError::AlreadyInStatus(status)
+                }
                 NodeStatus::Up => CommandError::ReplicaUnavailable(status),
                 needed => CommandError::NotInStatus(needed),
             });
         }
-        let forgets = fault == NodeFault::Crash && self.settings.protocol.changes_actor_after_crash();
-        if fault.destroys_disk() || forgets { self.check_disks(node) } else { Ok(()) }
+        let forgets =
+            fault == NodeFault::Crash && self.settings.protocol.changes_actor_after_crash();
+        if fault.destroys_disk() || forgets {
+            self.check_disks(node)
+        } else {
+            Ok(())
+        }
     }
 
     /// An error if the replica may not lose another disk.
@@ -306,19 +422,39 @@ impl Simulation {
 
     fn check_message_fault(&self, id: MessageId, fault: MessageFault) -> Result<(), CommandError> {
         let is_held = self.find_held(id).is_some();
-        ensure(!is_held || fault != MessageFault::Hold, CommandError::AlreadyHeld)?;
-        let in_flight = self.arrivals().map(|(_, message)| message).find(|message| message.id == id);
+        ensure(
+            !is_held || fault != MessageFault::Hold,
+            CommandError::AlreadyHeld,
+        )?;
+        let in_flight = self
+            .arrivals()
+            .map(|(_, message)| message)
+            .find(|message| message.id == id);
         ensure(is_held || in_flight.is_some(), CommandError::NoSuchMessage)?;
-        ensure(fault != MessageFault::Delay(SimDuration::ZERO), CommandError::ZeroDelay)?;
-        if let Some(message) = in_flight.or_else(|| self.held_messages().find(|message| message.id == id)) {
+        ensure(
+            fault != MessageFault::Delay(SimDuration::ZERO),
+            CommandError::ZeroDelay,
+        )?;
+        if let Some(message) =
+            in_flight.or_else(|| self.held_messages().find(|message| message.id == id))
+        {
             // Requests, answers, votes and probes each stand for themselves: others may overtake them.
             let header = message.body.header();
-            ensure(!header.is_on_replication_channel(), CommandError::PartOfStream)?;
-            ensure(header.channel.is_none() || fault != MessageFault::Duplicate, CommandError::NoDuplicates)?;
+            ensure(
+                !header.is_on_replication_channel(),
+                CommandError::PartOfStream,
+            )?;
+            ensure(
+                header.channel.is_none() || fault != MessageFault::Duplicate,
+                CommandError::NoDuplicates,
+            )?;
         }
         // Other messages have overtaken a held one already, so the link's order does not matter.
-        let Some(message) = in_flight else { return Ok(()) };
-        let keeps_order = self.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
+        let Some(message) = in_flight else {
+            return Ok(());
+        };
+        let keeps_order =
+            self.network.profile(message.from, message.to).order == DeliveryOrder::Fifo;
         let may_reorder = !matches!(fault, MessageFault::Drop | MessageFault::Duplicate);
         ensure(!(keeps_order && may_reorder), CommandError::FifoLink)
     }

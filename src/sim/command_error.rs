@@ -74,7 +74,9 @@ pub enum CommandError {
     NoPrimary,
     #[error("each region elects its leader by majority itself")]
     LeaderElected,
-    #[error("conditional writes need a leader that judges them: lightweight transactions are not modelled")]
+    #[error(
+        "conditional writes need a leader that judges them: lightweight transactions are not modelled"
+    )]
     NoConditionalWrites,
     #[error("that client has neither read nor written the key yet")]
     NoKnownVersion,
@@ -90,7 +92,9 @@ pub enum CommandError {
     NoWorkload,
     #[error("that message is not on its way any more")]
     NoSuchMessage,
-    #[error("the replication connection keeps its messages in order: partition its link or slow it down")]
+    #[error(
+        "the replication connection keeps its messages in order: partition its link or slow it down"
+    )]
     PartOfStream,
     #[error("that message travels over TCP, which discards a second copy: delay, hold or drop it")]
     NoDuplicates,
@@ -106,7 +110,9 @@ pub enum CommandError {
 
 /// Help for a replica in this state.
 fn recovery_hint(status: NodeStatus) -> String {
-    status.recovery().map_or_else(String::new, |end| format!(": {} it first", end.info().name))
+    status
+        .recovery()
+        .map_or_else(String::new, |end| format!(": {} it first", end.info().name))
 }
 
 /// The updates that a key of this kind allows.

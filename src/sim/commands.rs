@@ -17,7 +17,9 @@ use super::{
 impl Simulation {
     /// Applies a command now, as one step. A refused command changes nothing and counts as no step.
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
-        self.with_facts(facts, |simulation, records| simulation.record_command(command, records))
+        self.with_facts(facts, |simulation, records| {
+            simulation.record_command(command, records)
+        })
     }
 
     /// As [`Self::apply`], but it appends records.
@@ -69,10 +71,18 @@ impl Simulation {
             Command::Leave(client) => self.leave(*client),
             Command::SetClient { client, change } => self.set_client(*client, change),
             Command::Promote(node, how) => {
-                self.run_replica(*node, self.step, ReplicaEvent::Admin(AdminCommand::Promote(*how)));
+                self.run_replica(
+                    *node,
+                    self.step,
+                    ReplicaEvent::Admin(AdminCommand::Promote(*how)),
+                );
             }
             Command::Admin(node, order) => {
-                self.run_replica(*node, self.step, ReplicaEvent::Admin(AdminCommand::Sql(*order)));
+                self.run_replica(
+                    *node,
+                    self.step,
+                    ReplicaEvent::Admin(AdminCommand::Sql(*order)),
+                );
             }
             Command::Workload(WorkloadSwitch::Start) => self.start_workload(),
             Command::Workload(WorkloadSwitch::Stop) => self.workload.running = false,
@@ -88,7 +98,10 @@ impl Simulation {
     }
 
     fn repair(&mut self, only: Option<NodeId>) {
-        for node in self.node_ids().filter(|node| only.is_none_or(|only| only == *node)) {
+        for node in self
+            .node_ids()
+            .filter(|node| only.is_none_or(|only| only == *node))
+        {
             if self.is_up(node) {
                 self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Repair));
             }

@@ -31,9 +31,13 @@ const INITIAL_RTO: SimDuration = SimDuration::millis(210);
 impl StalledConnection {
     /// The first retransmission after `now`.
     fn next_retry(since: SimTime, now: SimTime) -> SimTime {
-        let tries =
-            iter::successors(Some(INITIAL_RTO), |before| Some(SimDuration(2 * before.0 + INITIAL_RTO.0)));
-        tries.map(|after| since + after).find(|at| *at > now).unwrap_or(now)
+        let tries = iter::successors(Some(INITIAL_RTO), |before| {
+            Some(SimDuration(2 * before.0 + INITIAL_RTO.0))
+        });
+        tries
+            .map(|after| since + after)
+            .find(|at| *at > now)
+            .unwrap_or(now)
     }
 }
 
@@ -45,7 +49,10 @@ impl StalledConnections {
     /// The stalled connection on which this message travels.
     fn index_of(&self, message: &NetworkMessage) -> Option<usize> {
         let link = (message.from, message.to);
-        self.0.iter().position(|stalled| stalled.link == link).filter(|_| message.body.is_streamed())
+        self.0
+            .iter()
+            .position(|stalled| stalled.link == link)
+            .filter(|_| message.body.is_streamed())
     }
 
     /// A partition has dropped a streamed message. Returns the time of the next retransmission; `None` if the connection
@@ -56,18 +63,26 @@ impl StalledConnections {
         now: SimTime,
         patience: SimDuration,
     ) -> Option<SimTime> {
-        let since = self.index_of(message).map_or(now, |index| self.0.remove(index).since);
+        let since = self
+            .index_of(message)
+            .map_or(now, |index| self.0.remove(index).since);
         if now.since(since) > patience {
             return None;
         }
         let next = StalledConnection::next_retry(since, now);
-        self.0.push(StalledConnection { link: (message.from, message.to), since, last: now, next });
+        self.0.push(StalledConnection {
+            link: (message.from, message.to),
+            since,
+            last: now,
+            next,
+        });
         Some(next)
     }
 
     /// True if a partition holds this message up, and it is due at the next retransmission.
     pub(super) fn will_retry(&self, message: &NetworkMessage, due: SimTime) -> bool {
-        self.index_of(message).is_some_and(|index| self.0[index].next == due)
+        self.index_of(message)
+            .is_some_and(|index| self.0[index].next == due)
     }
 
     /// The time at which TCP sends a message again that would arrive now: because earlier ones of its
@@ -82,7 +97,8 @@ impl StalledConnections {
         let stalled = &mut self.0[index];
         if partitions.blocks(message.from, message.to) {
             if stalled.next == now {
-                (stalled.last, stalled.next) = (now, StalledConnection::next_retry(stalled.since, now));
+                (stalled.last, stalled.next) =
+                    (now, StalledConnection::next_retry(stalled.since, now));
             }
             let is_tried_again =
                 stalled.last == now && message.sent < now && now.since(stalled.since) <= patience;

@@ -78,8 +78,11 @@ impl Simulation {
 
     /// True if no client, message or replica has data that it could pass on. Most runs end so, and need no look-ahead.
     pub(super) fn has_no_data_to_move(&self) -> bool {
-        let arriving =
-            || self.arrivals().map(|(_, message)| message).filter(|message| self.will_arrive(message));
+        let arriving = || {
+            self.arrivals()
+                .map(|(_, message)| message)
+                .filter(|message| self.will_arrive(message))
+        };
         let has_data = |message: &NetworkMessage| match message.label.kind {
             kind if kind.is_gossip() => self.carries_new_data(message),
             kind => kind == MessageKind::Forward || message.label.carries.is_some(),
@@ -102,7 +105,8 @@ impl Simulation {
     pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
         let profile = self.network.profile(from, to);
         // A lost message may have a copy that arrives.
-        let carries = profile.loss != Probability::ALWAYS || profile.duplicate != Probability::NEVER;
+        let carries =
+            profile.loss != Probability::ALWAYS || profile.duplicate != Probability::NEVER;
         self.is_up(from) && self.is_up(to) && !self.partitions.blocks(from, to) && carries
     }
 
@@ -110,13 +114,21 @@ impl Simulation {
     /// link does not lose it, no partition drops it, and its receiver runs.
     pub fn is_spreading(&self, write: &Version) -> bool {
         self.carriers(write).any(|message| {
-            message.body.carries_write(write) && self.will_arrive(message) && self.carries_new_data(message)
+            message.body.carries_write(write)
+                && self.will_arrive(message)
+                && self.carries_new_data(message)
         }) || self.will_apply(write)
     }
 
     #[inline]
-    pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: impl FnOnce() -> NetworkMessage) {
-        let slot = self.queue.push_with(arrives, || ScheduledEvent::Arrival(message()));
+    pub(super) fn schedule_arrival(
+        &mut self,
+        arrives: SimTime,
+        message: impl FnOnce() -> NetworkMessage,
+    ) {
+        let slot = self
+            .queue
+            .push_with(arrives, || ScheduledEvent::Arrival(message()));
         if self.message_index.is_built() {
             self.index_message(slot);
         }
@@ -125,7 +137,8 @@ impl Simulation {
     #[inline(never)]
     fn index_message(&mut self, slot: u32) {
         if let Some(message) = self.queue.get(slot).and_then(message_of) {
-            self.message_index.add((slot, message), messages_by_slot(&self.queue));
+            self.message_index
+                .add((slot, message), messages_by_slot(&self.queue));
         }
     }
 
@@ -133,7 +146,10 @@ impl Simulation {
     pub(crate) fn carriers(&self, write: &Version) -> impl Iterator<Item = &NetworkMessage> {
         let all = || messages_by_slot(&self.queue);
         let is_short = self.queue.slot_count() <= MAX_SEARCHED;
-        let places = (!is_short).then(|| self.message_index.of(write.id, all)).into_iter().flatten();
+        let places = (!is_short)
+            .then(|| self.message_index.of(write.id, all))
+            .into_iter()
+            .flatten();
         let indexed = places.filter_map(|place| {
             let message = self.queue.get(place.slot).and_then(message_of)?;
             (message.id == place.message).then_some(message)
@@ -145,7 +161,9 @@ impl Simulation {
 
     /// Messages that will arrive or be dropped, without those that the user holds back.
     pub(crate) fn arrivals(&self) -> impl Iterator<Item = (SimTime, &NetworkMessage)> {
-        self.queue.iter().filter_map(|(at, event)| Some((at, message_of(event)?)))
+        self.queue
+            .iter()
+            .filter_map(|(at, event)| Some((at, message_of(event)?)))
     }
 
     /// True if the link does not lose this message, no partition drops it, and its receiver runs.
@@ -161,9 +179,17 @@ impl Simulation {
 }
 
 fn message_of(event: &ScheduledEvent) -> Option<&NetworkMessage> {
-    if let ScheduledEvent::Arrival(message) = event { Some(message) } else { None }
+    if let ScheduledEvent::Arrival(message) = event {
+        Some(message)
+    } else {
+        None
+    }
 }
 
-fn messages_by_slot(queue: &EventQueue<ScheduledEvent>) -> impl Iterator<Item = (u32, &NetworkMessage)> {
-    queue.slots().filter_map(|(slot, event)| Some((slot, message_of(event)?)))
+fn messages_by_slot(
+    queue: &EventQueue<ScheduledEvent>,
+) -> impl Iterator<Item = (u32, &NetworkMessage)> {
+    queue
+        .slots()
+        .filter_map(|(slot, event)| Some((slot, message_of(event)?)))
 }

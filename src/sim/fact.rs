@@ -104,9 +104,17 @@ impl StepRecord {
         self.make_facts(&mut |fact| facts.push(fact));
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of record")]
     fn make_facts(&self, take: &mut dyn FnMut(Fact)) {
         use EventKind::{Accepted, Answered, Asked, Delivered, Sent, Stored};
-        let asked = |&AskedOperation { op, client, node, key, .. }: &_, action: KeyOperation| Asked {
+        let asked = |&AskedOperation {
+                         op,
+                         client,
+                         node,
+                         key,
+                         ..
+                     }: &_,
+                     action: KeyOperation| Asked {
             op,
             client,
             node,
@@ -122,18 +130,33 @@ impl StepRecord {
             content: KeyState::digest_of_write(write),
             over,
         };
-        let mut add = |kind| take(Fact { at: self.at(), kind });
+        let mut add = |kind| {
+            take(Fact {
+                at: self.at(),
+                kind,
+            });
+        };
         match *self {
             Self::Fact(ref fact) => add(fact.kind.clone()),
             Self::Read(ref read, ref found) => {
                 add(asked(read, KeyOperation::Read));
-                add(Answered { op: read.op, outcome: OperationOutcome::Found(found.clone()) });
+                add(Answered {
+                    op: read.op,
+                    outcome: OperationOutcome::Found(found.clone()),
+                });
             }
             Self::Write(ref write @ AskedOperation { op, node, key, .. }, ref version, over) => {
                 add(asked(write, KeyOperation::write(version.value.clone())));
-                add(Accepted { op, node, version: Arc::clone(version) });
+                add(Accepted {
+                    op,
+                    node,
+                    version: Arc::clone(version),
+                });
                 add(stored(node, key, version.id, over));
-                add(Answered { op, outcome: OperationOutcome::Written(version.id) });
+                add(Answered {
+                    op,
+                    outcome: OperationOutcome::Written(version.id),
+                });
             }
             Self::Copy(StoredCopy {
                 message,
@@ -148,11 +171,32 @@ impl StepRecord {
                 ..
             }) => {
                 let (op, kind) = (Some(op), MessageKind::WriteAck);
-                add(Delivered { message, from, to, kind: MessageKind::Write, carries: Some(write), op });
+                add(Delivered {
+                    message,
+                    from,
+                    to,
+                    kind: MessageKind::Write,
+                    carries: Some(write),
+                    op,
+                });
                 add(stored(to, key, write, over));
-                add(Sent { message: ack, from: to, to: from, kind, carries: None, arrives, op });
+                add(Sent {
+                    message: ack,
+                    from: to,
+                    to: from,
+                    kind,
+                    carries: None,
+                    arrives,
+                    op,
+                });
             }
-            Self::Ack(LateAck { message, from, to, op, .. }) => {
+            Self::Ack(LateAck {
+                message,
+                from,
+                to,
+                op,
+                ..
+            }) => {
                 add(Delivered {
                     message,
                     from,

@@ -20,7 +20,8 @@ impl Simulation {
 
     /// True if `write` would bring `node` nothing new.
     pub(crate) fn reflects(&self, node: NodeId, write: &Version) -> bool {
-        self.held(node, write.key).reflects(write, self.settings.conflict_resolution(write.key))
+        self.held(node, write.key)
+            .reflects(write, self.settings.conflict_resolution(write.key))
     }
 
     /// The replicas of `key`, in order of preference.
@@ -92,7 +93,10 @@ impl Simulation {
 
     /// Operations that replicas still work on, even if their clients no longer wait.
     pub fn coordinating(&self) -> usize {
-        self.nodes.iter().map(|node| node.replica.leaderless().coordinating()).sum()
+        self.nodes
+            .iter()
+            .map(|node| node.replica.leaderless().coordinating())
+            .sum()
     }
 
     pub fn workload_running(&self) -> bool {
@@ -102,7 +106,11 @@ impl Simulation {
     /// The size of a clone: its scheduled events, the replicas' slots and the clients' sessions.
     pub fn weight(&self) -> u64 {
         let logs: usize = self.nodes.iter().map(|node| node.replica.weight()).sum();
-        let clients: usize = self.clients.iter().map(|client| 3 + client.session.weight()).sum();
+        let clients: usize = self
+            .clients
+            .iter()
+            .map(|client| 3 + client.session.weight())
+            .sum();
         let slots = self.nodes.len() * self.keys.len();
         self.queue.len() + (self.held_messages.len() + slots + logs + clients) as u64
     }

@@ -16,7 +16,10 @@ pub(super) struct HealthCheck {
 
 impl HealthCheck {
     pub(super) fn new(offered_since: Option<SimTime>) -> Self {
-        Self { offered_since, contradictions: 0 }
+        Self {
+            offered_since,
+            contradictions: 0,
+        }
     }
 
     /// Counts one check: its time if the server has passed it. Returns true if the opinion has changed.

@@ -62,75 +62,159 @@ impl Simulation {
 
     /// Changes an answer or a message; `None` if the bug suppresses it.
     pub(super) fn corrupt_output(&self, output: ReplicaOutput) -> Option<ReplicaOutput> {
-        let Some(bug) = self.injected_bug else { return Some(output) };
+        let Some(bug) = self.injected_bug else {
+            return Some(output);
+        };
         Some(match (bug, output) {
             (InjectedBug::NeverAnswers, ReplicaOutput::Reply { .. }) => return None,
-            (InjectedBug::AnswersEmpty, ReplicaOutput::Reply { op, answer: OperationOutcome::Found(_) }) => {
-                ReplicaOutput::Reply { op, answer: OperationOutcome::Found(KeyState::Empty) }
-            }
-            (bug, ReplicaOutput::Send { to, body: ProtocolMessage::Leaderless(said) }) => match (bug, said) {
+            (
+                InjectedBug::AnswersEmpty,
+                ReplicaOutput::Reply {
+                    op,
+                    answer: OperationOutcome::Found(_),
+                },
+            ) => ReplicaOutput::Reply {
+                op,
+                answer: OperationOutcome::Found(KeyState::Empty),
+            },
+            (
+                bug,
+                ReplicaOutput::Send {
+                    to,
+                    body: ProtocolMessage::Leaderless(said),
+                },
+            ) => match (bug, said) {
                 (
                     InjectedBug::GossipsNothing,
                     Said::Sync { .. } | Said::SyncReply { .. } | Said::Compare(_),
                 ) => return None,
-                (InjectedBug::DropsDependencies, Said::Write { op, key, held, attempt, instead_of }) => {
+                (
+                    InjectedBug::DropsDependencies,
+                    Said::Write {
+                        op,
+                        key,
+                        held,
+                        attempt,
+                        instead_of,
+                    },
+                ) => {
                     let held = without_dependencies(&held);
                     ReplicaOutput::Send {
                         to,
-                        body: Said::Write { op, key, held, attempt, instead_of }.into(),
+                        body: Said::Write {
+                            op,
+                            key,
+                            held,
+                            attempt,
+                            instead_of,
+                        }
+                        .into(),
                     }
                 }
-                (_, said) => ReplicaOutput::Send { to, body: said.into() },
+                (_, said) => ReplicaOutput::Send {
+                    to,
+                    body: said.into(),
+                },
             },
             (_, output) => output,
         })
     }
 
     pub(super) fn ignores_timer(&self, timer: Timer) -> bool {
-        self.injected_bug == Some(InjectedBug::NeverStepsDown) && timer == Timer::Primary(MemberTimer::Cron)
+        self.injected_bug == Some(InjectedBug::NeverStepsDown)
+            && timer == Timer::Primary(MemberTimer::Cron)
     }
 
     /// Delivers a message wrongly; false if the bug does not affect it.
     pub(super) fn deliver_with_bug(&mut self, message: &NetworkMessage) -> bool {
-        let Some(bug) = self.injected_bug else { return false };
-        let &NetworkMessage { from, to, cause, .. } = message;
+        let Some(bug) = self.injected_bug else {
+            return false;
+        };
+        let &NetworkMessage {
+            from, to, cause, ..
+        } = message;
         match &message.body {
             ProtocolMessage::Leaderless(said) => {
                 let answer = match (bug, said) {
                     (InjectedBug::WritesUnstored, &Said::Write { op, attempt, .. }) => {
                         Said::WriteAck { op, attempt }
                     }
-                    (InjectedBug::RepairsUnstored, &Said::Repair { op, ref held, attempt, .. }) => {
-                        Said::RepairAck { op, content: held.digest(), attempt }
-                    }
-                    (InjectedBug::HintsUnstored, &Said::Hint { cause, key, attempt, .. }) => {
-                        Said::HintAck { cause, key, attempt }
-                    }
+                    (
+                        InjectedBug::RepairsUnstored,
+                        &Said::Repair {
+                            op,
+                            ref held,
+                            attempt,
+                            ..
+                        },
+                    ) => Said::RepairAck {
+                        op,
+                        content: held.digest(),
+                        attempt,
+                    },
+                    (
+                        InjectedBug::HintsUnstored,
+                        &Said::Hint {
+                            cause,
+                            key,
+                            attempt,
+                            ..
+                        },
+                    ) => Said::HintAck {
+                        cause,
+                        key,
+                        attempt,
+                    },
                     (InjectedBug::CountsOneAckForAll, &Said::WriteAck { op, attempt }) => {
                         for node in self.node_ids().filter(|node| *node != to) {
-                            self.deliver_body((node, to, cause), &Said::WriteAck { op, attempt }.into());
+                            self.deliver_body(
+                                (node, to, cause),
+                                &Said::WriteAck { op, attempt }.into(),
+                            );
                         }
                         return true;
                     }
                     _ => return false,
                 };
-                self.apply_output(to, ReplicaOutput::Send { to: from, body: answer.into() }, cause);
+                self.apply_output(
+                    to,
+                    ReplicaOutput::Send {
+                        to: from,
+                        body: answer.into(),
+                    },
+                    cause,
+                );
             }
             ProtocolMessage::Primary(stream) => {
                 let changed = match (bug, &**stream) {
                     (InjectedBug::AcknowledgesAhead, &Stream::Ack { session, round, .. }) => {
-                        Stream::Ack { session, round, offset: u64::MAX }
+                        Stream::Ack {
+                            session,
+                            round,
+                            offset: u64::MAX,
+                        }
                     }
                     (InjectedBug::KeepsOldData, Stream::Resync { session, answer })
                         if answer.how == Resync::Full =>
                     {
-                        let held = self.key_ids().flat_map(|key| self.held(to, key).versions().to_vec());
-                        let answer = ResyncAnswer { versions: held.collect(), ..answer.clone() };
-                        Stream::Resync { session: *session, answer }
+                        let held = self
+                            .key_ids()
+                            .flat_map(|key| self.held(to, key).versions().to_vec());
+                        let answer = ResyncAnswer {
+                            versions: held.collect(),
+                            ..answer.clone()
+                        };
+                        Stream::Resync {
+                            session: *session,
+                            answer,
+                        }
                     }
                     _ => return false,
                 };
-                self.deliver_body((from, to, cause), &ProtocolMessage::Primary(Box::new(changed)));
+                self.deliver_body(
+                    (from, to, cause),
+                    &ProtocolMessage::Primary(Box::new(changed)),
+                );
             }
             _ => return false,
         }
@@ -138,7 +222,15 @@ impl Simulation {
     }
 
     fn deliver_body(&mut self, (from, to, cause): (NodeId, NodeId, u64), body: &ProtocolMessage) {
-        self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp: None });
+        self.run_replica(
+            to,
+            cause,
+            ReplicaEvent::Message {
+                from,
+                body,
+                stamp: None,
+            },
+        );
     }
 }
 

@@ -13,7 +13,10 @@ const MAX_TRACKED_REPLICAS: usize = 64;
 
 impl Simulation {
     pub fn believes_up(&self, by: NodeId, about: NodeId) -> bool {
-        let liveness = self.nodes[by.index()].liveness.as_deref().unwrap_or(&self.shared_liveness);
+        let liveness = self.nodes[by.index()]
+            .liveness
+            .as_deref()
+            .unwrap_or(&self.shared_liveness);
         by == about || liveness.up[about.index()]
     }
 
@@ -27,8 +30,12 @@ impl Simulation {
 
     /// A restarted process believes all others up.
     pub(super) fn reset_liveness(&mut self, by: NodeId) {
-        let Some(liveness) = &self.nodes[by.index()].liveness else { return };
-        let down = (0..liveness.up.len()).map(NodeId::at).filter(|node| !liveness.up[node.index()]);
+        let Some(liveness) = &self.nodes[by.index()].liveness else {
+            return;
+        };
+        let down = (0..liveness.up.len())
+            .map(NodeId::at)
+            .filter(|node| !liveness.up[node.index()]);
         for about in down.collect::<Vec<_>>() {
             self.set_liveness(by, about, Liveness::Up);
         }
@@ -37,7 +44,12 @@ impl Simulation {
     /// Each replica comes to believe up all whose heartbeats can reach it, directly or through others. Then
     /// failure detection ends. For a copy with luck.
     pub(super) fn spread_heartbeats(&mut self) {
-        if self.settings.leaderless_mut().and_then(|rules| rules.failure_detector.take()).is_none() {
+        if self
+            .settings
+            .leaderless_mut()
+            .and_then(|rules| rules.failure_detector.take())
+            .is_none()
+        {
             return;
         }
         for about in self.node_ids() {
@@ -71,7 +83,12 @@ impl Simulation {
     #[inline(never)]
     pub(super) fn record_knowledge(&mut self, message: &NetworkMessage) {
         let node = &mut self.nodes[message.to.index()];
-        node.knowledge.on_message(message.from, self.now, message.body.sender_state(), &node.replica);
+        node.knowledge.on_message(
+            message.from,
+            self.now,
+            message.body.sender_state(),
+            &node.replica,
+        );
     }
 
     /// A replica's knowledge is lost with its process.

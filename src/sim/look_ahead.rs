@@ -39,7 +39,8 @@ const CENTURY: i64 = 100 * 365 * 86_400 * 1_000_000_000;
 impl AwaitedChange {
     fn matches(self, record: &StepRecord) -> bool {
         let StepRecord::Fact(fact) = record else {
-            return self == Self::Data && matches!(record, StepRecord::Write(..) | StepRecord::Copy(_));
+            return self == Self::Data
+                && matches!(record, StepRecord::Write(..) | StepRecord::Copy(_));
         };
         match self {
             Self::Data => fact.kind.changes_data(),
@@ -50,7 +51,10 @@ impl AwaitedChange {
                     | EventKind::HintStored { .. }
                     | EventKind::HintExpired { .. }
                     | EventKind::HintDelivered { .. }
-                    | EventKind::Delivered { kind: MessageKind::Hint, .. }
+                    | EventKind::Delivered {
+                        kind: MessageKind::Hint,
+                        ..
+                    }
             ),
         }
     }
@@ -69,11 +73,14 @@ impl Simulation {
 
     /// True if a replica's role, belief or hints may change without a command.
     pub fn status_may_change(&self) -> bool {
-        self.may_suspect_wrongly() || self.has_expiring_hint() || self.may_come(AwaitedChange::Status)
+        self.may_suspect_wrongly()
+            || self.has_expiring_hint()
+            || self.may_come(AwaitedChange::Status)
     }
 
     fn may_come(&self, awaited: AwaitedChange) -> bool {
-        self.forecasts.may_come(awaited, self.position(), || self.look_ahead(awaited))
+        self.forecasts
+            .may_come(awaited, self.position(), || self.look_ahead(awaited))
     }
 
     fn look_ahead(&self, awaited: AwaitedChange) -> ChangeForecast {
@@ -81,15 +88,34 @@ impl Simulation {
             return ChangeForecast::default();
         }
         let next = |now: u64, interval: u64| (now / interval + 1).saturating_mul(interval);
-        let at = SimTime(next(self.now.0, self.settings.protocol.reaction_time().max(CHECKPOINT_TIME).0));
-        let checkpoint = RunPosition { step: next(self.step, CHECKPOINT_STEPS), at };
+        let at = SimTime(next(
+            self.now.0,
+            self.settings
+                .protocol
+                .reaction_time()
+                .max(CHECKPOINT_TIME)
+                .0,
+        ));
+        let checkpoint = RunPosition {
+            step: next(self.step, CHECKPOINT_STEPS),
+            at,
+        };
         let mut copy = self.clone();
         if copy.finds_change(awaited, checkpoint) {
-            return ChangeForecast { may_come: true, valid_before: RunPosition { step: copy.step, at } };
+            return ChangeForecast {
+                may_come: true,
+                valid_before: RunPosition {
+                    step: copy.step,
+                    at,
+                },
+            };
         }
         copy.advance_clock(copy.next_at().map_or(at, |next| next.min(at)));
         let may_come = !copy.rules_out(awaited) && copy.finds_later_change(awaited);
-        ChangeForecast { may_come, valid_before: checkpoint }
+        ChangeForecast {
+            may_come,
+            valid_before: checkpoint,
+        }
     }
 
     /// True if the state alone shows that the change never comes.
@@ -115,11 +141,17 @@ impl Simulation {
     fn finds_later_change(mut self, awaited: AwaitedChange) -> bool {
         let is_data = awaited == AwaitedChange::Data;
         let has_leader = !self.settings.protocol.has_no_leader();
-        let budget = if is_data && has_leader { STEP_BUDGET_WITH_LEADER } else { STEP_BUDGET.0 };
+        let budget = if is_data && has_leader {
+            STEP_BUDGET_WITH_LEADER
+        } else {
+            STEP_BUDGET.0
+        };
         let last_step = self.step + budget + STEP_BUDGET.1 * self.queue.len();
         self.round_finds_change(awaited, last_step)
             || is_data && self.election_may_change_data()
-            || is_data && self.will_purge() && self.after_purge().luck_finds_change(awaited, last_step)
+            || is_data
+                && self.will_purge()
+                && self.after_purge().luck_finds_change(awaited, last_step)
             || self.luck_finds_change(awaited, last_step)
     }
 
@@ -133,9 +165,20 @@ impl Simulation {
             | ScheduledEvent::WorkloadOperation { .. }
             | ScheduledEvent::HealthCheck => false,
         };
-        let last = self.queue.iter().filter(|(_, event)| is_pending_work(event)).map(|(at, _)| at).max();
+        let last = self
+            .queue
+            .iter()
+            .filter(|(_, event)| is_pending_work(event))
+            .map(|(at, _)| at)
+            .max();
         let at = last.unwrap_or(self.now) + self.settings.protocol.reaction_time();
-        self.finds_change(awaited, RunPosition { step: last_step, at }) || self.step >= last_step
+        self.finds_change(
+            awaited,
+            RunPosition {
+                step: last_step,
+                at,
+            },
+        ) || self.step >= last_step
     }
 
     /// Runs this copy with luck in all that replicas try again and again.
@@ -143,14 +186,27 @@ impl Simulation {
         self.network.remove_chance();
         self.spread_heartbeats();
         let gossip = self.settings.anti_entropy.take();
-        let gossip = gossip.filter(|_| awaited == AwaitedChange::Data && self.connected_replicas_differ());
-        let exchange = gossip.map(|it| AdminCommand::Exchange(AntiEntropy { fan_out: u16::MAX, ..it }));
+        let gossip =
+            gossip.filter(|_| awaited == AwaitedChange::Data && self.connected_replicas_differ());
+        let exchange = gossip.map(|it| {
+            AdminCommand::Exchange(AntiEntropy {
+                fan_out: u16::MAX,
+                ..it
+            })
+        });
         (0..LUCKY_ROUNDS).any(|_| {
             self.node_ids().any(|node| {
-                let Some(exchange) = exchange.filter(|_| self.is_up(node)) else { return false };
+                let Some(exchange) = exchange.filter(|_| self.is_up(node)) else {
+                    return false;
+                };
                 self.run_replica(node, 0, ReplicaEvent::Admin(exchange));
-                self.finds_change(awaited, RunPosition { step: last_step, at: self.now })
-                    || self.step >= last_step
+                self.finds_change(
+                    awaited,
+                    RunPosition {
+                        step: last_step,
+                        at: self.now,
+                    },
+                ) || self.step >= last_step
             }) || self.round_finds_change(awaited, last_step)
         })
     }

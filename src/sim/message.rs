@@ -6,7 +6,9 @@ use crate::{
     base::{KeyId, MessageId, NodeId, OperationId, SimDuration, SimTime, WriteId},
     data::{KeyState, Timestamp, Version},
     net::MessageSeedKey,
-    protocol::{CorrelationId, EventKind, Liveness, MessageContents, MessageKind, ProtocolMessage, Replica},
+    protocol::{
+        CorrelationId, EventKind, Liveness, MessageContents, MessageKind, ProtocolMessage, Replica,
+    },
 };
 
 #[derive(Debug, Clone)]
@@ -38,22 +40,41 @@ pub(super) type SentMessage = (MessageId, SimTime);
 
 impl MessageSummary {
     #[inline]
-    pub(super) fn sent(self, (from, to): (NodeId, NodeId), (message, arrives): SentMessage) -> EventKind {
+    pub(super) fn sent(
+        self,
+        (from, to): (NodeId, NodeId),
+        (message, arrives): SentMessage,
+    ) -> EventKind {
         let Self { kind, carries, op } = self;
-        EventKind::Sent { message, from, to, kind, carries, arrives, op }
+        EventKind::Sent {
+            message,
+            from,
+            to,
+            kind,
+            carries,
+            arrives,
+            op,
+        }
     }
 }
 
 impl NetworkMessage {
     /// True if the receiver is to store this write.
     pub(crate) fn carries_write(&self, write: &Version) -> bool {
-        self.label.carries.is_some_and(|newest| newest >= write.id) && self.body.carries_write(write)
+        self.label.carries.is_some_and(|newest| newest >= write.id)
+            && self.body.carries_write(write)
     }
 
     /// Identifies the message for its random draws, apart from its link.
     pub(super) fn seed_key(&self) -> MessageSeedKey {
-        let Self { label, cause, body, .. } = self;
-        MessageSeedKey { kind: label.kind as u64, cause: *cause, attempt: u64::from(body.header().attempt) }
+        let Self {
+            label, cause, body, ..
+        } = self;
+        MessageSeedKey {
+            kind: label.kind as u64,
+            cause: *cause,
+            attempt: u64::from(body.header().attempt),
+        }
     }
 }
 
@@ -89,7 +110,8 @@ impl PeerKnowledge {
 
     fn record_state(&mut self, key: KeyId, at: SimTime, held: &KeyState) {
         if key.index() < MAX_TRACKED_KEYS {
-            self.last_states.resize(self.last_states.len().max(key.index() + 1), None);
+            self.last_states
+                .resize(self.last_states.len().max(key.index() + 1), None);
             self.last_states[key.index()] = Some((at, held.clone()));
         }
     }
@@ -126,12 +148,21 @@ impl ReplicaKnowledge {
         contents: MessageContents<'_>,
         receiver: &Replica,
     ) {
-        self.peers.resize(self.peers.len().max(from.index() + 1), None);
-        let new = || PeerKnowledge { last_heard: at, last_states: Vec::new() };
+        self.peers
+            .resize(self.peers.len().max(from.index() + 1), None);
+        let new = || PeerKnowledge {
+            last_heard: at,
+            last_states: Vec::new(),
+        };
         let peer = self.peers[from.index()].get_or_insert_with(new);
         peer.last_heard = at;
-        let request =
-            |id| self.requests.iter().rev().find(|(known, _)| *known == id).map(|(_, request)| request);
+        let request = |id| {
+            self.requests
+                .iter()
+                .rev()
+                .find(|(known, _)| *known == id)
+                .map(|(_, request)| request)
+        };
         let reported = match contents {
             MessageContents::Nothing => None,
             MessageContents::OneKey(key, held) => Some((key, held)),
@@ -164,7 +195,10 @@ pub(super) struct PeerLiveness {
 
 impl PeerLiveness {
     pub(super) fn all_up(count: usize) -> Self {
-        Self { up: vec![true; count], down_since: vec![SimDuration::ZERO; count] }
+        Self {
+            up: vec![true; count],
+            down_since: vec![SimDuration::ZERO; count],
+        }
     }
 
     /// An earlier belief that the node is down keeps its time.

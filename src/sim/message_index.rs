@@ -53,10 +53,16 @@ impl fmt::Debug for LazyMessageIndex {
 
 impl MessageIndex {
     fn new<'a>(all: impl Iterator<Item = (u32, &'a NetworkMessage)>) -> Self {
-        let all: Vec<IndexEntry> = all.filter_map(|(slot, message)| IndexEntry::of(slot, message)).collect();
+        let all: Vec<IndexEntry> = all
+            .filter_map(|(slot, message)| IndexEntry::of(slot, message))
+            .collect();
         let capacity = (2 * all.len()).max(64).next_power_of_two();
         let (entries, buckets) = (Vec::with_capacity(capacity), vec![0; capacity]);
-        let mut index = Self { entries, buckets, was_queried: AtomicBool::new(false) };
+        let mut index = Self {
+            entries,
+            buckets,
+            was_queried: AtomicBool::new(false),
+        };
         for entry in all {
             index.add(entry);
         }
@@ -69,14 +75,18 @@ impl MessageIndex {
 
     fn add(&mut self, entry: IndexEntry) {
         let bucket = self.bucket(entry.write);
-        self.entries.push(IndexEntry { previous: self.buckets[bucket], ..entry });
+        self.entries.push(IndexEntry {
+            previous: self.buckets[bucket],
+            ..entry
+        });
         self.buckets[bucket] = u32::try_from(self.entries.len()).unwrap_or(0);
     }
 
     fn of(&self, write: WriteId) -> impl Iterator<Item = IndexEntry> {
         let at = |place: u32| self.entries.get((place as usize).wrapping_sub(1)).copied();
-        let chain =
-            std::iter::successors(at(self.buckets[self.bucket(write)]), move |place| at(place.previous));
+        let chain = std::iter::successors(at(self.buckets[self.bucket(write)]), move |place| {
+            at(place.previous)
+        });
         chain.filter(move |place| place.write == write)
     }
 }
@@ -85,8 +95,17 @@ impl IndexEntry {
     /// `None` for a message without a write.
     fn of(slot: u32, message: &NetworkMessage) -> Option<Self> {
         let newest = message.label.carries?;
-        let write = if message.body.carries_single_version() { newest } else { MULTIPLE_WRITES };
-        Some(Self { write, message: message.id, slot, previous: 0 })
+        let write = if message.body.carries_single_version() {
+            newest
+        } else {
+            MULTIPLE_WRITES
+        };
+        Some(Self {
+            write,
+            message: message.id,
+            slot,
+            previous: 0,
+        })
     }
 }
 
@@ -101,7 +120,9 @@ impl LazyMessageIndex {
         (slot, message): (u32, &NetworkMessage),
         all: impl Iterator<Item = (u32, &'a NetworkMessage)>,
     ) {
-        let (Some(index), Some(place)) = (self.0.get_mut(), IndexEntry::of(slot, message)) else { return };
+        let (Some(index), Some(place)) = (self.0.get_mut(), IndexEntry::of(slot, message)) else {
+            return;
+        };
         if index.entries.len() < index.buckets.len() {
             index.add(place);
         } else if *index.was_queried.get_mut() {
@@ -112,7 +133,11 @@ impl LazyMessageIndex {
     }
 
     /// Messages that may carry `write`, and some others; `all` are the messages on their way.
-    pub(super) fn of<'a, M>(&self, write: WriteId, all: impl Fn() -> M) -> impl Iterator<Item = IndexEntry>
+    pub(super) fn of<'a, M>(
+        &self,
+        write: WriteId,
+        all: impl Fn() -> M,
+    ) -> impl Iterator<Item = IndexEntry>
     where
         M: Iterator<Item = (u32, &'a NetworkMessage)>,
     {
@@ -162,7 +187,11 @@ mod tests {
             newest.drain(..newest.len().saturating_sub(20));
             for write in newest.iter().filter(|_| step / 1_000 % 2 == 0) {
                 let brings = |message: &&NetworkMessage| message.carries_write(write);
-                let mut indexed: Vec<_> = simulation.carriers(write).filter(brings).map(|it| it.id).collect();
+                let mut indexed: Vec<_> = simulation
+                    .carriers(write)
+                    .filter(brings)
+                    .map(|it| it.id)
+                    .collect();
                 let mut all: Vec<_> = simulation
                     .arrivals()
                     .map(|(_, message)| message)

@@ -27,7 +27,11 @@ impl DisplayNames {
     pub(super) fn new(scenario: &Arc<Scenario>) -> Self {
         Self {
             scenario: Arc::clone(scenario),
-            clients: scenario.clients.iter().map(|client| Arc::clone(&client.name)).collect(),
+            clients: scenario
+                .clients
+                .iter()
+                .map(|client| Arc::clone(&client.name))
+                .collect(),
             keys: scenario.keys.iter().cloned().collect(),
         }
     }
@@ -45,7 +49,10 @@ impl DisplayNames {
     }
 
     pub fn node(&self, node: NodeId) -> &str {
-        self.scenario.replicas.get(node.index()).map_or("?", |replica| &replica.name)
+        self.scenario
+            .replicas
+            .get(node.index())
+            .map_or("?", |replica| &replica.name)
     }
 
     pub fn nodes(&self, nodes: &[NodeId]) -> Vec<&str> {

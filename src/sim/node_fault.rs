@@ -24,8 +24,13 @@ impl Simulation {
             }
             NodeFault::Restart => {
                 self.nodes[node.index()].status = NodeStatus::Up;
-                self.shared_liveness.set(node, Liveness::Up, self.monotonic());
-                self.record(EventKind::NodeFault { node, fault, count: 0 });
+                self.shared_liveness
+                    .set(node, Liveness::Up, self.monotonic());
+                self.record(EventKind::NodeFault {
+                    node,
+                    fault,
+                    count: 0,
+                });
                 self.reset_liveness(node);
                 self.run_replica(node, 0, ReplicaEvent::Restart);
             }
@@ -33,21 +38,30 @@ impl Simulation {
                 if self.status(node) != NodeStatus::Crashed {
                     self.crash(NodeFault::Crash, node);
                 }
-                let hints = self.nodes[node.index()].replica.leaderless().hints().count();
+                let hints = self.nodes[node.index()]
+                    .replica
+                    .leaderless()
+                    .hints()
+                    .count();
                 self.run_replica(node, 0, ReplicaEvent::LoseDisk);
                 let count = u32::try_from(hints).unwrap_or(u32::MAX);
                 self.record(EventKind::NodeFault { node, fault, count });
             }
             NodeFault::Freeze => {
                 self.nodes[node.index()].status = NodeStatus::Frozen;
-                self.record(EventKind::NodeFault { node, fault, count: 0 });
+                self.record(EventKind::NodeFault {
+                    node,
+                    fault,
+                    count: 0,
+                });
             }
             NodeFault::Thaw => self.thaw(node),
         }
     }
 
     fn crash(&mut self, fault: NodeFault, node: NodeId) {
-        self.shared_liveness.set(node, Liveness::Down, self.monotonic());
+        self.shared_liveness
+            .set(node, Liveness::Down, self.monotonic());
         let target = &mut self.nodes[node.index()];
         target.status = NodeStatus::Crashed;
         target.life += 1;
@@ -55,8 +69,15 @@ impl Simulation {
         let unread = std::mem::take(&mut target.inbox);
         target.dropped += unread.len() as u64;
         self.clear_knowledge(node);
-        let hints = self.nodes[node.index()].replica.leaderless().hints_in_memory();
-        let count = if fault == NodeFault::Crash { u32::try_from(hints).unwrap_or(u32::MAX) } else { 0 };
+        let hints = self.nodes[node.index()]
+            .replica
+            .leaderless()
+            .hints_in_memory();
+        let count = if fault == NodeFault::Crash {
+            u32::try_from(hints).unwrap_or(u32::MAX)
+        } else {
+            0
+        };
         self.record(EventKind::NodeFault { node, fault, count });
         self.run_replica(node, 0, ReplicaEvent::Crash);
         for message in &unread {
@@ -70,8 +91,16 @@ impl Simulation {
         target.status = NodeStatus::Up;
         let queued = std::mem::take(&mut target.inbox);
         let count = u32::try_from(queued.len()).unwrap_or(u32::MAX);
-        self.record(EventKind::NodeFault { node, fault: NodeFault::Thaw, count });
-        let late = self.settings.protocol.drops_expired_requests().then_some(self.settings.timeout);
+        self.record(EventKind::NodeFault {
+            node,
+            fault: NodeFault::Thaw,
+            count,
+        });
+        let late = self
+            .settings
+            .protocol
+            .drops_expired_requests()
+            .then_some(self.settings.timeout);
         for message in &queued {
             if late.is_some_and(|timeout| self.now.since(message.sent) > timeout) {
                 self.record_drop(message, DropReason::Expired);

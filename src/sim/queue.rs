@@ -105,7 +105,10 @@ impl TimingWheel {
     fn insert<T>(&mut self, key: QueueKey, slots: &mut [QueueSlot<T>]) -> Option<u32> {
         (key.tick().wrapping_sub(self.tick) < TICKS as u64).then_some(())?;
         let head = self.heads[key.list()];
-        let next = if slots.get(head as usize).is_some_and(|head| head.key.at() <= key.at()) {
+        let next = if slots
+            .get(head as usize)
+            .is_some_and(|head| head.key.at() <= key.at())
+        {
             insert_after(head, key, slots)?
         } else {
             self.filled[key.list() / 64] |= 1 << (key.list() % 64);
@@ -145,7 +148,10 @@ impl TimingWheel {
 fn insert_after<T>(mut before: u32, key: QueueKey, slots: &mut [QueueSlot<T>]) -> Option<u32> {
     for _ in 0..MAX_WALK {
         let next = slots[before as usize].next;
-        if slots.get(next as usize).is_none_or(|next| key.at() < next.key.at()) {
+        if slots
+            .get(next as usize)
+            .is_none_or(|next| key.at() < next.key.at())
+        {
             slots[before as usize].next = key.slot();
             return Some(next);
         }
@@ -158,7 +164,16 @@ impl<T> Default for EventQueue<T> {
     fn default() -> Self {
         let (heap, slots) = (BinaryHeap::with_capacity(12), Vec::with_capacity(12));
         let (first, pages) = (NO_KEY, BTreeMap::new());
-        Self { first, wheel: None, heap, pages, pushed: 0, popped: 0, slots, free: NO_SLOT }
+        Self {
+            first,
+            wheel: None,
+            heap,
+            pages,
+            pushed: 0,
+            popped: 0,
+            slots,
+            free: NO_SLOT,
+        }
     }
 }
 
@@ -173,11 +188,18 @@ impl<T> EventQueue<T> {
     #[expect(clippy::inline_always, reason = "as `PushWith`")]
     #[inline(always)]
     pub(crate) fn push_with(&mut self, at: SimTime, payload: impl FnOnce() -> T) -> u32 {
-        let index = if self.free == NO_SLOT { self.add_slot() } else { self.free };
+        let index = if self.free == NO_SLOT {
+            self.add_slot()
+        } else {
+            self.free
+        };
         let low = self.pushed << SLOT_BITS | u64::from(index);
         let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
         (self.first, self.pushed) = (earlier(self.first, key), self.pushed + 1);
-        let next = self.wheel.as_mut().and_then(|wheel| wheel.insert(key, &mut self.slots));
+        let next = self
+            .wheel
+            .as_mut()
+            .and_then(|wheel| wheel.insert(key, &mut self.slots));
         let next = next.unwrap_or_else(|| self.push_far(key));
         let slot = &mut self.slots[index as usize];
         (self.free, slot.next, slot.key) = (slot.next, next, key);
@@ -187,12 +209,23 @@ impl<T> EventQueue<T> {
 
     #[cold]
     fn add_slot(&mut self) -> u32 {
-        let slot = u32::try_from(self.slots.len()).ok().filter(|slot| slot >> SLOT_BITS == 0);
-        self.slots.push(QueueSlot { key: NO_KEY, next: NO_SLOT, payload: None });
+        let slot = u32::try_from(self.slots.len())
+            .ok()
+            .filter(|slot| slot >> SLOT_BITS == 0);
+        self.slots.push(QueueSlot {
+            key: NO_KEY,
+            next: NO_SLOT,
+            payload: None,
+        });
         if self.slots.len() == SLOTS_WITHOUT_WHEEL {
             // No key fits before the next event leaves.
             let (tick, heads, filled) = (u64::MAX / 2, [NO_SLOT; TICKS], [0; TICKS / 64]);
-            self.wheel = Some(Box::new(TimingWheel { tick, heads, filled, len: 0 }));
+            self.wheel = Some(Box::new(TimingWheel {
+                tick,
+                heads,
+                filled,
+                len: 0,
+            }));
         }
         slot.expect("fewer than 67 million events are pending")
     }
@@ -230,10 +263,17 @@ impl<T> EventQueue<T> {
         let (key, at) = (self.first, self.next_at()?);
         let next = std::mem::replace(&mut self.slots[key.slot() as usize].next, self.free);
         (self.free, self.popped) = (key.slot(), self.popped + 1);
-        if !self.wheel.as_mut().is_some_and(|wheel| wheel.advance(key, next)) {
+        if !self
+            .wheel
+            .as_mut()
+            .is_some_and(|wheel| wheel.advance(key, next))
+        {
             self.pop_far();
         }
-        let near = self.wheel.as_ref().and_then(|wheel| self.slots.get(wheel.first(key.list()) as usize));
+        let near = self
+            .wheel
+            .as_ref()
+            .and_then(|wheel| self.slots.get(wheel.first(key.list()) as usize));
         self.first = earlier(near.map_or(NO_KEY, |slot| slot.key), self.first_in_heap());
         Some((at, key.slot()))
     }
@@ -254,11 +294,18 @@ impl<T> EventQueue<T> {
 
     /// Removes a payload that matches, and returns it with its time. Searches all of them.
     pub(crate) fn take(&mut self, wanted: impl Fn(&T) -> bool) -> Option<(SimTime, T)> {
-        let slot = self.slots.iter_mut().find(|slot| slot.payload.as_ref().is_some_and(&wanted))?;
+        let slot = self
+            .slots
+            .iter_mut()
+            .find(|slot| slot.payload.as_ref().is_some_and(&wanted))?;
         let taken = (slot.key.at(), slot.payload.take()?);
         (slot.next, self.free, self.popped) = (self.free, slot.key.slot(), self.popped + 1);
-        self.heap =
-            self.slots.iter().filter(|slot| slot.payload.is_some()).map(|slot| Reverse(slot.key)).collect();
+        self.heap = self
+            .slots
+            .iter()
+            .filter(|slot| slot.payload.is_some())
+            .map(|slot| Reverse(slot.key))
+            .collect();
         (self.first, self.pages) = (self.first_in_heap(), BTreeMap::new());
         if let Some(wheel) = &mut self.wheel {
             (wheel.heads, wheel.filled, wheel.len) = ([NO_SLOT; TICKS], [0; TICKS / 64], 0);
@@ -285,12 +332,16 @@ impl<T> EventQueue<T> {
 
     /// Pending payloads by slot.
     pub(crate) fn slots(&self) -> impl Iterator<Item = (u32, &T)> {
-        (0..).zip(&self.slots).filter_map(|(index, slot)| Some((index, slot.payload.as_ref()?)))
+        (0..)
+            .zip(&self.slots)
+            .filter_map(|(index, slot)| Some((index, slot.payload.as_ref()?)))
     }
 
     /// Pending payloads with their times, in no particular order: sort before a result depends on it.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
-        self.slots.iter().filter_map(|slot| Some((slot.key.at(), slot.payload.as_ref()?)))
+        self.slots
+            .iter()
+            .filter_map(|slot| Some((slot.key.at(), slot.payload.as_ref()?)))
     }
 }
 

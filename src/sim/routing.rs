@@ -47,10 +47,18 @@ impl Simulation {
             }
             RoutingPolicy::Random => {
                 state.routing_turn += 1;
-                let mut stream = self.seed.stream(RandomPurpose::Routing, [u64::from(client.0), turn]);
-                let up: Vec<NodeId> =
-                    self.node_ids().filter(|node| self.accepts_connections(*node)).collect();
-                if up.is_empty() { at } else { up[stream.index(up.len())] }
+                let mut stream = self
+                    .seed
+                    .stream(RandomPurpose::Routing, [u64::from(client.0), turn]);
+                let up: Vec<NodeId> = self
+                    .node_ids()
+                    .filter(|node| self.accepts_connections(*node))
+                    .collect();
+                if up.is_empty() {
+                    at
+                } else {
+                    up[stream.index(up.len())]
+                }
             }
         }
     }
@@ -59,14 +67,20 @@ impl Simulation {
         if self.accepts_connections(bound) {
             return bound;
         }
-        let Some(to) = self.nearest_up(at, &[]) else { return bound };
+        let Some(to) = self.nearest_up(at, &[]) else {
+            return bound;
+        };
         let state = &mut self.clients[client.index()];
         state.bound_to = to;
         if state.policy.mechanism == SessionMechanism::Sticky {
             // The server that remembered the session is gone.
             state.session.clear_tokens();
         }
-        self.record(EventKind::SessionMoved { client, from: bound, to });
+        self.record(EventKind::SessionMoved {
+            client,
+            from: bound,
+            to,
+        });
         to
     }
 
@@ -87,7 +101,9 @@ impl Simulation {
     fn next_up(&self, index: usize) -> NodeId {
         let count = self.nodes.len();
         let ring = || (0..count).map(|step| NodeId::at((index + step) % count));
-        ring().find(|node| self.accepts_connections(*node)).unwrap_or(NodeId::at(index % count))
+        ring()
+            .find(|node| self.accepts_connections(*node))
+            .unwrap_or(NodeId::at(index % count))
     }
 }
 
@@ -100,7 +116,11 @@ impl ClientState {
         let is_checked = matches!(action, KeyOperation::Read)
             && self.policy.mechanism == SessionMechanism::Token
             && !self.policy.guarantees.is_empty();
-        if is_checked { self.session.read_token(key) } else { None }
+        if is_checked {
+            self.session.read_token(key)
+        } else {
+            None
+        }
     }
 
     /// The versions that a write must come after.
@@ -114,7 +134,11 @@ impl ClientState {
 
 impl Simulation {
     /// The guarantee that an answer with `held` would break.
-    pub(super) fn broken_guarantee(&self, open: &OpenOperation, held: &KeyState) -> Option<SessionGuarantee> {
+    pub(super) fn broken_guarantee(
+        &self,
+        open: &OpenOperation,
+        held: &KeyState,
+    ) -> Option<SessionGuarantee> {
         #[cfg(test)]
         if self.ignores_tokens() {
             return None;
@@ -123,15 +147,22 @@ impl Simulation {
         let conflicts = self.settings.conflict_resolution(open.key);
         let policy = &self.clients[open.client.index()].policy;
         let held = &self.with_purged_tombstone(open.key, held);
-        let breaks =
-            |guarantee: &&SessionGuarantee| owed.first_missing(**guarantee, held, conflicts).is_some();
+        let breaks = |guarantee: &&SessionGuarantee| {
+            owed.first_missing(**guarantee, held, conflicts).is_some()
+        };
         policy.guarantees.iter().find(breaks).copied()
     }
 
     /// Replaces an empty state by the deletion that left it, if its tombstone was purged.
     pub fn with_purged_tombstone(&self, key: KeyId, held: &KeyState) -> KeyState {
-        let forgotten = self.nodes.iter().filter_map(|node| node.replica.store().purged_tombstone(key));
-        match forgotten.filter(|_| held.is_empty()).max_by(|a, b| a.last_write_order(b)) {
+        let forgotten = self
+            .nodes
+            .iter()
+            .filter_map(|node| node.replica.store().purged_tombstone(key));
+        match forgotten
+            .filter(|_| held.is_empty())
+            .max_by(|a, b| a.last_write_order(b))
+        {
             Some(deletion) => KeyState::One(Arc::clone(deletion)),
             None => held.clone(),
         }
@@ -142,15 +173,23 @@ impl Simulation {
     pub(super) fn unmet_guarantee(&self, op: OperationId) -> Option<SessionGuarantee> {
         let open = self.open.get(op)?;
         let after = open.dependencies.as_deref()?;
-        let missing = after.iter().find(|version| self.dependency_check(open.node).is_unmet(version))?;
+        let missing = after
+            .iter()
+            .find(|version| self.dependency_check(open.node).is_unmet(version))?;
         let client = &self.clients[open.client.index()];
-        let own =
-            client.session.has_written(missing) && client.policy.promises(SessionGuarantee::MonotonicWrites);
-        Some(if own { SessionGuarantee::MonotonicWrites } else { SessionGuarantee::WritesFollowReads })
+        let own = client.session.has_written(missing)
+            && client.policy.promises(SessionGuarantee::MonotonicWrites);
+        Some(if own {
+            SessionGuarantee::MonotonicWrites
+        } else {
+            SessionGuarantee::WritesFollowReads
+        })
     }
 
     pub(super) fn on_ineligible_replica(&mut self, op: OperationId, guarantee: SessionGuarantee) {
-        let Some(open) = self.open.get_mut(op) else { return };
+        let Some(open) = self.open.get_mut(op) else {
+            return;
+        };
         let (node, key, action) = (open.node, open.key, open.action.clone());
         let client = &self.clients[open.client.index()];
         match client.policy.when_unable {
@@ -165,17 +204,27 @@ impl Simulation {
                 if let Some(open) = self.open.get_mut(op) {
                     open.node = to;
                 }
-                self.record(EventKind::Redirected { op, from: node, to, guarantee });
+                self.record(EventKind::Redirected {
+                    op,
+                    from: node,
+                    to,
+                    guarantee,
+                });
                 self.send_to_coordinator(op);
             }
             GuaranteeFallback::Wait => {
                 let first = open.waits_for.replace(guarantee).is_none() && open.attempts <= 1;
                 self.waiting_operations += 1;
                 if first {
-                    self.record(EventKind::Deferred { op, node, guarantee });
+                    self.record(EventKind::Deferred {
+                        op,
+                        node,
+                        guarantee,
+                    });
                 }
                 if !self.placement().is_owner(node, key) && matches!(*action, KeyOperation::Read) {
-                    self.queue.push(self.now + RETRY_INTERVAL, ScheduledEvent::ReadRetry(op));
+                    self.queue
+                        .push(self.now + RETRY_INTERVAL, ScheduledEvent::ReadRetry(op));
                 }
             }
         }
@@ -183,16 +232,26 @@ impl Simulation {
 
     /// Continues operations that waited for a change of the data at `node`.
     pub(super) fn resume_operations(&mut self, node: NodeId) {
-        self.waiting_operations = self.open.iter().filter(|(_, open)| open.waits_for.is_some()).count();
+        self.waiting_operations = self
+            .open
+            .iter()
+            .filter(|(_, open)| open.waits_for.is_some())
+            .count();
         let waits = |open: &OpenOperation| open.node == node && open.waits_for.is_some();
         for op in self.open.ids(waits) {
             // An earlier operation of this loop may have served this one.
-            let Some(open) = self.open.get(op).filter(|open| waits(open)) else { continue };
+            let Some(open) = self.open.get(op).filter(|open| waits(open)) else {
+                continue;
+            };
             let eligible = match &*open.action {
-                KeyOperation::Write { .. } | KeyOperation::Update(_) => self.unmet_guarantee(op).is_none(),
+                KeyOperation::Write { .. } | KeyOperation::Update(_) => {
+                    self.unmet_guarantee(op).is_none()
+                }
                 KeyOperation::Read => {
                     self.placement().is_owner(node, open.key)
-                        && self.broken_guarantee(open, self.held(node, open.key)).is_none()
+                        && self
+                            .broken_guarantee(open, self.held(node, open.key))
+                            .is_none()
                 }
             };
             if eligible {
@@ -203,7 +262,11 @@ impl Simulation {
 
     /// Repeats a read at a coordinator without a copy.
     pub(super) fn retry_read(&mut self, op: OperationId) {
-        if self.open.get(op).is_some_and(|open| open.waits_for.is_some()) {
+        if self
+            .open
+            .get(op)
+            .is_some_and(|open| open.waits_for.is_some())
+        {
             self.send_to_coordinator(op);
         }
     }

@@ -16,8 +16,8 @@ mod tests;
 use std::{mem, sync::Arc};
 
 use super::{
-    AskedOperation, Fact, LateAck, NetworkMessage, ScheduledEvent, Simulation, StepRecord, StoredCopy,
-    message::MessageSummary,
+    AskedOperation, Fact, LateAck, NetworkMessage, ScheduledEvent, Simulation, StepRecord,
+    StoredCopy, message::MessageSummary,
 };
 use crate::{
     action::{AntiEntropy, ConsistencyLevel, DigestKind, OperationKind, WritePropagation},
@@ -43,10 +43,18 @@ impl Simulation {
         #[cfg(test)]
         let is_plain = is_plain && self.injected_bug.is_none();
         let is_direct = self.settings.propagation == WritePropagation::Direct;
-        self.shortcuts = self.settings.leaderless().filter(|_| is_plain).map_or([false; 3], |policy| {
-            let reads = policy.tombstones.is_none() && !policy.repairs_every_read();
-            [true, reads, is_direct && policy.hints.is_none() && policy.retransmit.is_none()]
-        });
+        self.shortcuts =
+            self.settings
+                .leaderless()
+                .filter(|_| is_plain)
+                .map_or([false; 3], |policy| {
+                    let reads = policy.tombstones.is_none() && !policy.repairs_every_read();
+                    [
+                        true,
+                        reads,
+                        is_direct && policy.hints.is_none() && policy.retransmit.is_none(),
+                    ]
+                });
     }
 
     #[inline]
@@ -67,8 +75,13 @@ impl Simulation {
             }
             _ => return false,
         };
-        let &NetworkMessage { id, from, to, lost, .. } = message;
-        if !self.allows(ShortcutKind::Messages) || lost || !self.is_up(to) || self.partitions.blocks(from, to)
+        let &NetworkMessage {
+            id, from, to, lost, ..
+        } = message;
+        if !self.allows(ShortcutKind::Messages)
+            || lost
+            || !self.is_up(to)
+            || self.partitions.blocks(from, to)
         {
             return false;
         }
@@ -79,7 +92,13 @@ impl Simulation {
                 // It owns nothing, so it needs no call of `drop`.
                 mem::forget(self.queue.take_slot(slot));
                 records.push_with(|| {
-                    StepRecord::Ack(LateAck { at: self.position(), message: id, from, to, op })
+                    StepRecord::Ack(LateAck {
+                        at: self.position(),
+                        message: id,
+                        from,
+                        to,
+                        op,
+                    })
                 });
                 true
             }
@@ -102,23 +121,56 @@ impl Simulation {
     /// Stores and acknowledges the write in this slot of the queue.
     #[inline(never)]
     fn store_copy(&mut self, slot: u32, records: &mut Vec<StepRecord>) {
-        let Some(ScheduledEvent::Arrival(message)) = self.queue.get_mut(slot) else { return };
-        let NetworkMessage { id, from, to, cause, .. } = *message;
-        let ProtocolMessage::Leaderless(LeaderlessMessage::Write { op, key, ref mut held, attempt, .. }) =
-            message.body
+        let Some(ScheduledEvent::Arrival(message)) = self.queue.get_mut(slot) else {
+            return;
+        };
+        let NetworkMessage {
+            id,
+            from,
+            to,
+            cause,
+            ..
+        } = *message;
+        let ProtocolMessage::Leaderless(LeaderlessMessage::Write {
+            op,
+            key,
+            ref mut held,
+            attempt,
+            ..
+        }) = message.body
         else {
             return;
         };
-        let KeyState::One(version) = mem::take(held) else { return };
+        let KeyState::One(version) = mem::take(held) else {
+            return;
+        };
         // Without its version the message owns nothing.
         mem::forget(self.queue.take_slot(slot));
-        let label = MessageSummary { kind: MessageKind::WriteAck, carries: None, op: Some(op) };
+        let label = MessageSummary {
+            kind: MessageKind::WriteAck,
+            carries: None,
+            op: Some(op),
+        };
         let body = || LeaderlessMessage::WriteAck { op, attempt }.into();
         let (ack, ack_arrives) = self.transmit((to, from, None), label, (cause, attempt), body);
-        let (at, write, over) =
-            (self.position(), version.id, self.nodes[to.index()].replica.overwrite(version));
+        let (at, write, over) = (
+            self.position(),
+            version.id,
+            self.nodes[to.index()].replica.overwrite(version),
+        );
         records.push_with(|| {
-            StepRecord::Copy(StoredCopy { at, message: id, from, to, op, key, write, over, ack, ack_arrives })
+            StepRecord::Copy(StoredCopy {
+                at,
+                message: id,
+                from,
+                to,
+                op,
+                key,
+                write,
+                over,
+                ack,
+                ack_arrives,
+            })
         });
     }
 
@@ -132,16 +184,24 @@ impl Simulation {
         level: Option<ConsistencyLevel>,
     ) -> Option<AskedOperation> {
         let state = &self.clients[client.index()];
-        let is_instant =
-            self.allows(if kind == OperationKind::Read { ShortcutKind::Reads } else { ShortcutKind::Writes })
-                && state.policy.guarantees.is_empty()
-                && matches!(
-                    level.unwrap_or_else(|| state.level(kind, &self.settings)),
-                    ConsistencyLevel::One
-                )
-                && self.is_up(node)
-                && self.is_owner(node, key);
-        is_instant.then(|| AskedOperation { at: self.position(), op: self.next_op, client, node, key })
+        let is_instant = self.allows(if kind == OperationKind::Read {
+            ShortcutKind::Reads
+        } else {
+            ShortcutKind::Writes
+        }) && state.policy.guarantees.is_empty()
+            && matches!(
+                level.unwrap_or_else(|| state.level(kind, &self.settings)),
+                ConsistencyLevel::One
+            )
+            && self.is_up(node)
+            && self.is_owner(node, key);
+        is_instant.then(|| AskedOperation {
+            at: self.position(),
+            op: self.next_op,
+            client,
+            node,
+            key,
+        })
     }
 
     /// True if a write with a stamp of this time replaces the state of `key` at `node`, and changes nothing else.
@@ -167,10 +227,14 @@ impl Simulation {
         level: Option<ConsistencyLevel>,
         records: &mut Vec<StepRecord>,
     ) -> bool {
-        let Some(read) = self.instant_operation(OperationKind::Read, place, level) else { return false };
+        let Some(read) = self.instant_operation(OperationKind::Read, place, level) else {
+            return false;
+        };
         self.next_op.0 = read.op.0.wrapping_add(1);
-        let (replica, session) =
-            (&self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
+        let (replica, session) = (
+            &self.nodes[node.index()].replica,
+            &mut self.clients[client.index()].session,
+        );
         let found = replica.held(key);
         session.observe_clock(replica.last_timestamp());
         session.record_read(key, found, || self.settings.conflict_resolution(key));
@@ -194,8 +258,10 @@ impl Simulation {
             return false;
         };
         (self.next_op.0, self.next_write.0) = (op.0.wrapping_add(1), id.0 + 1);
-        let (replica, session) =
-            (&mut self.nodes[node.index()].replica, &mut self.clients[client.index()].session);
+        let (replica, session) = (
+            &mut self.nodes[node.index()].replica,
+            &mut self.clients[client.index()].session,
+        );
         let version = Arc::new(replica.next_plain_version(
             (id, key, value.clone()),
             session.context(key),
@@ -208,13 +274,30 @@ impl Simulation {
         records.push_with(|| StepRecord::Write(write, Arc::clone(&version), over));
         let mut others = mem::take(&mut self.receivers);
         self.placement().list_owners(key, &mut others);
-        let label = MessageSummary { kind: MessageKind::Write, carries: Some(id), op: Some(op) };
+        let label = MessageSummary {
+            kind: MessageKind::Write,
+            carries: Some(id),
+            op: Some(op),
+        };
         for to in others.iter().copied().filter(|to| *to != node) {
             let held = || KeyState::One(Arc::clone(&version));
-            let body =
-                || LeaderlessMessage::Write { op, key, held: held(), attempt: 0, instead_of: None }.into();
+            let body = || {
+                LeaderlessMessage::Write {
+                    op,
+                    key,
+                    held: held(),
+                    attempt: 0,
+                    instead_of: None,
+                }
+                .into()
+            };
             let sent = self.transmit((node, to, None), label, (cause, 0), body);
-            records.push_with(|| StepRecord::Fact(Fact { at, kind: label.sent((node, to), sent) }));
+            records.push_with(|| {
+                StepRecord::Fact(Fact {
+                    at,
+                    kind: label.sent((node, to), sent),
+                })
+            });
         }
         self.receivers = others;
         true
@@ -223,15 +306,33 @@ impl Simulation {
     /// Opens a round of anti-entropy. Returns false if it needs the general way.
     pub(super) fn gossip_at_once(&mut self, node: NodeId, settings: AntiEntropy) -> bool {
         let is_plain = self.allows(ShortcutKind::Messages) && settings.digest == DigestKind::Full;
-        let (nodes, parts) = (self.placement().nodes, self.nodes[node.index()].replica.leaderless_parts());
-        let Some((replica, store)) = parts.filter(|_| is_plain) else { return false };
+        let (nodes, parts) = (
+            self.placement().nodes,
+            self.nodes[node.index()].replica.leaderless_parts(),
+        );
+        let Some((replica, store)) = parts.filter(|_| is_plain) else {
+            return false;
+        };
         let contents = store.shared_contents();
-        let Some(newest) = contents.iter().filter_map(|(_, held)| held.newest()).max() else { return false };
+        let Some(newest) = contents.iter().filter_map(|(_, held)| held.newest()).max() else {
+            return false;
+        };
         let ((round, exchange), peers) = replica.next_round(settings, (node, nodes), self.seed);
         let carries = exchange.pushes().then_some(newest);
-        let label = MessageSummary { kind: MessageKind::Sync, carries, op: None };
+        let label = MessageSummary {
+            kind: MessageKind::Sync,
+            carries,
+            op: None,
+        };
         for to in peers {
-            let sync = || LeaderlessMessage::Sync { round, exchange, contents: Arc::clone(&contents) }.into();
+            let sync = || {
+                LeaderlessMessage::Sync {
+                    round,
+                    exchange,
+                    contents: Arc::clone(&contents),
+                }
+                .into()
+            };
             let sent = self.transmit((node, to, None), label, (round, 0), sync);
             self.record_sent((node, to), label, sent);
         }

@@ -11,8 +11,8 @@ use crate::{
     data::{CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
     net::{ActivePartitions, Network},
     protocol::{
-        AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer, Topology,
-        chain::ChainMaster, sql::LockStore,
+        AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer,
+        Topology, chain::ChainMaster, sql::LockStore,
     },
     scenario::{ClientSpec, Scenario},
 };
@@ -92,7 +92,11 @@ pub(super) enum ScheduledEvent {
     /// A replica's next round of anti-entropy is due.
     Gossip(NodeId),
     /// A replica's own timer. It counts only in the same `life`.
-    Timer { node: NodeId, life: u32, timer: Timer },
+    Timer {
+        node: NodeId,
+        life: u32,
+        timer: Timer,
+    },
     /// A client stops waiting for its answer.
     Timeout(OperationId),
     /// A read that waits at a replica without a copy tries again.
@@ -152,7 +156,9 @@ impl Simulation {
     pub(crate) fn with_luck(scenario: Arc<Scenario>, workload_seed: Seed, seed: Seed) -> Self {
         let count = scenario.replicas.len();
         let mut simulation = Self {
-            nodes: (0..count).map(|index| SimulatedNode::new(NodeId::at(index), &scenario, seed)).collect(),
+            nodes: (0..count)
+                .map(|index| SimulatedNode::new(NodeId::at(index), &scenario, seed))
+                .collect(),
             shared_liveness: PeerLiveness::all_up(count),
             topology: scenario.topology(),
             network: scenario.network.clone(),
@@ -215,7 +221,11 @@ impl Simulation {
             let placement = Placement::new(&self.topology, &self.settings);
             for node in &mut self.nodes {
                 if placement.is_owner(node.replica.id, *key) {
-                    node.replica.set_initial_value(*key, &held, self.settings.conflict_resolution(*key));
+                    node.replica.set_initial_value(
+                        *key,
+                        &held,
+                        self.settings.conflict_resolution(*key),
+                    );
                 }
             }
         }
@@ -223,15 +233,33 @@ impl Simulation {
 
     pub(super) fn initial_version(&mut self, key: KeyId, value: &Value) -> Arc<Version> {
         let (id, value, context) = (self.next_write, value.clone(), VersionVector::EMPTY);
-        let (mut dot, mut revisions) = (Dot { node: NodeId(0), counter: 0 }, RevisionPath::NONE);
+        let (mut dot, mut revisions) = (
+            Dot {
+                node: NodeId(0),
+                counter: 0,
+            },
+            RevisionPath::NONE,
+        );
         if self.settings.conflict_resolution(key).keeps_revisions() && !self.settings.is_crdt(key) {
             // A first revision like any other: a write on an empty replica does not come after it.
-            dot = Dot { node: self.owners(key).next().unwrap_or(dot.node), counter: 1 };
+            dot = Dot {
+                node: self.owners(key).next().unwrap_or(dot.node),
+                counter: 1,
+            };
             revisions = revisions.child(&value);
         }
         let stamp = Timestamp::at(i64::MIN + 1);
         self.next_write.0 += 1;
-        Arc::new(Version { id, key, value, stamp, dot, context, revisions, dependencies: None })
+        Arc::new(Version {
+            id,
+            key,
+            value,
+            stamp,
+            dot,
+            context,
+            revisions,
+            dependencies: None,
+        })
     }
 
     /// Every replica sets its first timers.
@@ -244,14 +272,19 @@ impl Simulation {
 
     /// Sets every replica's gossip timer, each at its own phase.
     pub(super) fn start_gossip(&mut self) {
-        let Some(settings) = self.settings.anti_entropy else { return };
+        let Some(settings) = self.settings.anti_entropy else {
+            return;
+        };
         for index in 0..self.nodes.len() {
             if mem::replace(&mut self.nodes[index].has_gossip_timer, true) {
                 continue;
             }
-            let mut stream = self.seed.stream(RandomPurpose::GossipPhase, [index as u64, 0]);
+            let mut stream = self
+                .seed
+                .stream(RandomPurpose::GossipPhase, [index as u64, 0]);
             let phase = SimDuration(stream.below(settings.every.0.max(1)));
-            self.queue.push(self.now + phase, ScheduledEvent::Gossip(NodeId::at(index)));
+            self.queue
+                .push(self.now + phase, ScheduledEvent::Gossip(NodeId::at(index)));
         }
     }
 
@@ -266,7 +299,10 @@ impl Simulation {
     }
 
     pub fn position(&self) -> RunPosition {
-        RunPosition { step: self.step, at: self.now }
+        RunPosition {
+            step: self.step,
+            at: self.now,
+        }
     }
 
     /// The time of the next event.
@@ -289,17 +325,26 @@ impl Simulation {
         let mut records = mem::take(&mut self.records);
         let result = act(self, &mut records);
         for record in records.drain(..) {
-            if let StepRecord::Fact(fact) = record { facts.push(fact) } else { record.push_facts(facts) }
+            if let StepRecord::Fact(fact) = record {
+                facts.push(fact);
+            } else {
+                record.push_facts(facts);
+            }
         }
         self.records = records;
         result
     }
 
     /// As [`Self::step`], but quicker: it appends records.
-    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[expect(
+        clippy::inline_always,
+        reason = "most steps are hardly longer than a call"
+    )]
     #[inline(always)]
     pub fn record_step(&mut self, records: &mut Vec<StepRecord>) -> bool {
-        let Some((at, slot)) = self.queue.pop_slot() else { return false };
+        let Some((at, slot)) = self.queue.pop_slot() else {
+            return false;
+        };
         (self.now, self.step) = (at, self.step + 1);
         if !self.take_shortcut(slot, records) {
             self.recording(records, |simulation| simulation.perform_event(slot));
@@ -338,7 +383,10 @@ impl Simulation {
 
     /// Moves the clock without performing events: `time` must not lie beyond the next one.
     pub fn advance_clock(&mut self, time: SimTime) {
-        debug_assert!(self.next_at().is_none_or(|at| at >= time), "an event would be skipped");
+        debug_assert!(
+            self.next_at().is_none_or(|at| at >= time),
+            "an event would be skipped"
+        );
         self.now = self.now.max(time);
     }
 
@@ -348,9 +396,15 @@ impl Simulation {
             self.nodes[node.index()].has_gossip_timer = false;
             return;
         };
-        self.queue.push(self.now + settings.every, ScheduledEvent::Gossip(node));
-        if self.nodes[node.index()].status == NodeStatus::Up && !self.gossip_at_once(node, settings) {
-            self.run_replica(node, 0, ReplicaEvent::Admin(AdminCommand::Exchange(settings)));
+        self.queue
+            .push(self.now + settings.every, ScheduledEvent::Gossip(node));
+        if self.nodes[node.index()].status == NodeStatus::Up && !self.gossip_at_once(node, settings)
+        {
+            self.run_replica(
+                node,
+                0,
+                ReplicaEvent::Admin(AdminCommand::Exchange(settings)),
+            );
         }
     }
 
@@ -386,15 +440,24 @@ impl Simulation {
 
     /// The nanoseconds by which a replica's own clock is ahead.
     pub fn skew(&self, node: NodeId) -> i64 {
-        self.clock(node).0.saturating_sub(i64::try_from(self.now.0).unwrap_or(i64::MAX))
+        self.clock(node)
+            .0
+            .saturating_sub(i64::try_from(self.now.0).unwrap_or(i64::MAX))
     }
 
     /// The reading of a replica's own clock: the true time, its drift and its skew.
     pub(crate) fn clock(&self, node: NodeId) -> LocalTime {
         let node = &self.nodes[node.index()];
         let now = i64::try_from(self.now.0).unwrap_or(i64::MAX / 4);
-        let drifted = if node.drift == 0 { 0 } else { i128::from(now) * i128::from(node.drift) / 1_000_000 };
-        LocalTime(now.saturating_add(i64::try_from(drifted).unwrap_or(0)).saturating_add(node.skew))
+        let drifted = if node.drift == 0 {
+            0
+        } else {
+            i128::from(now) * i128::from(node.drift) / 1_000_000
+        };
+        LocalTime(
+            now.saturating_add(i64::try_from(drifted).unwrap_or(0))
+                .saturating_add(node.skew),
+        )
     }
 
     /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
@@ -402,7 +465,9 @@ impl Simulation {
     pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
         let mut outputs = mem::take(&mut self.scratch);
         let (clock, monotonic) = (self.clock(node), self.monotonic());
-        let SimulatedNode { replica, liveness, .. } = &mut self.nodes[node.index()];
+        let SimulatedNode {
+            replica, liveness, ..
+        } = &mut self.nodes[node.index()];
         let liveness = liveness.as_deref().unwrap_or(&self.shared_liveness);
         let placement = Placement::new(&self.topology, &self.settings);
         let mut inputs = ReplicaInputs {
@@ -433,15 +498,22 @@ impl Simulation {
 
     pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
         #[cfg(test)]
-        let Some(output) = self.corrupt_output(output) else { return };
+        let Some(output) = self.corrupt_output(output) else {
+            return;
+        };
         match output {
             ReplicaOutput::Send { to, body } => self.send((node, to), body, cause),
             ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
             ReplicaOutput::SetTimer { timer, after } => {
                 let life = self.nodes[node.index()].life;
-                self.queue.push(self.now + after, ScheduledEvent::Timer { node, life, timer });
+                self.queue.push(
+                    self.now + after,
+                    ScheduledEvent::Timer { node, life, timer },
+                );
             }
-            ReplicaOutput::LivenessChanged { about, belief } => self.set_liveness(node, about, belief),
+            ReplicaOutput::LivenessChanged { about, belief } => {
+                self.set_liveness(node, about, belief);
+            }
             ReplicaOutput::Accepted { op, version } => {
                 if let Some(open) = self.open.get_mut(op) {
                     open.version = Some(Arc::clone(&version));
@@ -461,6 +533,7 @@ impl Simulation {
     #[inline(always)]
     pub(super) fn record_with(&mut self, kind: impl FnOnce() -> EventKind) {
         let at = self.position();
-        self.records.push_with(|| StepRecord::Fact(Fact { at, kind: kind() }));
+        self.records
+            .push_with(|| StepRecord::Fact(Fact { at, kind: kind() }));
     }
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::{
     action::{ClientPolicy, ClusterSettings, NodeStatus},
     base::{
-        ClientId, KeyId, MessageId, NodeId, OperationId, Probability, RunPosition, SimDuration, SimTime,
-        WriteId, ZoneId,
+        ClientId, KeyId, MessageId, NodeId, OperationId, Probability, RunPosition, SimDuration,
+        SimTime, WriteId, ZoneId,
     },
     data::{KeyState, Timestamp},
     net::{DeliveryOrder, LinkProfile, MessageSeedKey, Partition},
@@ -41,7 +41,11 @@ pub struct ClusterView {
 
 impl ClusterView {
     pub fn active_clients(&self) -> impl Iterator<Item = (ClientId, &ClientView)> {
-        let all = self.clients.iter().enumerate().map(|(index, client)| (ClientId::at(index), client));
+        let all = self
+            .clients
+            .iter()
+            .enumerate()
+            .map(|(index, client)| (ClientId::at(index), client));
         all.filter(|(_, client)| !client.has_left)
     }
 }
@@ -148,12 +152,19 @@ impl MessageView {
     }
 
     pub fn is_blocked(&self) -> bool {
-        matches!(self.blocked_by, Some(BlockedBy::Partition | BlockedBy::AwaitingRetry))
+        matches!(
+            self.blocked_by,
+            Some(BlockedBy::Partition | BlockedBy::AwaitingRetry)
+        )
     }
 
     /// The time since which the user holds it back.
     pub fn held_since(&self) -> Option<SimTime> {
-        if let Some(BlockedBy::Held(since)) = self.blocked_by { Some(since) } else { None }
+        if let Some(BlockedBy::Held(since)) = self.blocked_by {
+            Some(since)
+        } else {
+            None
+        }
     }
 }
 
@@ -165,8 +176,14 @@ impl Simulation {
         // A replica that is down promises no further attempt.
         let again = self.stalled_connections.will_retry(message, arrives)
             && self.status(message.from) != NodeStatus::Crashed;
-        let blocked_by = if again { BlockedBy::AwaitingRetry } else { BlockedBy::Partition };
-        self.partitions.blocks(message.from, message.to).then_some(blocked_by)
+        let blocked_by = if again {
+            BlockedBy::AwaitingRetry
+        } else {
+            BlockedBy::Partition
+        };
+        self.partitions
+            .blocks(message.from, message.to)
+            .then_some(blocked_by)
     }
 
     pub fn view(&self) -> ClusterView {
@@ -176,23 +193,35 @@ impl Simulation {
             position: self.position(),
             names: self.names(),
             keys: self.keys.to_vec(),
-            replicas: self.node_ids().map(|node| self.replica_view(node)).collect(),
+            replicas: self
+                .node_ids()
+                .map(|node| self.replica_view(node))
+                .collect(),
             messages,
             partitions: self.partitions.active().to_vec(),
             sides: self.partitions.sides(),
-            zones: self.node_ids().map(|node| self.topology.zone_of(node)).collect(),
+            zones: self
+                .node_ids()
+                .map(|node| self.topology.zone_of(node))
+                .collect(),
             settings: self.settings.clone(),
             latency_percent: self.network.latency_percent,
             links: self.links_view(),
             open: self.open.iter().map(|(op, open)| (op, open.node)).collect(),
             next_write: self.next_write,
-            clients: self.clients.iter().zip(self.clients()).map(client_view).collect(),
+            clients: self
+                .clients
+                .iter()
+                .zip(self.clients())
+                .map(client_view)
+                .collect(),
         }
     }
 
     fn links_view(&self) -> LinksView {
         let profiles = self.network.profiles();
-        let delay = |profile: &LinkProfile| profile.delay.typical().scaled(self.network.latency_percent);
+        let delay =
+            |profile: &LinkProfile| profile.delay.typical().scaled(self.network.latency_percent);
         LinksView {
             delay: common(&profiles, delay),
             loss: common(&profiles, |profile| profile.loss),
@@ -209,15 +238,24 @@ impl Simulation {
             name: Arc::clone(&spec.name),
             zone: spec.zone.clone(),
             status: node.status,
-            held: self.key_ids().map(|key| node.replica.held(key).clone()).collect(),
-            owns: self.key_ids().map(|key| self.placement().is_owner(id, key)).collect(),
+            held: self
+                .key_ids()
+                .map(|key| node.replica.held(key).clone())
+                .collect(),
+            owns: self
+                .key_ids()
+                .map(|key| self.placement().is_owner(id, key))
+                .collect(),
             inbox: node.inbox.len(),
             dropped: node.dropped,
             skew: self.skew(id),
             last_timestamp: node.replica.last_timestamp(),
             held_back: self.held_back(id).collect(),
             hints: self.hints(id).collect(),
-            believes_down: self.node_ids().filter(|about| !self.believes_up(id, *about)).collect(),
+            believes_down: self
+                .node_ids()
+                .filter(|about| !self.believes_up(id, *about))
+                .collect(),
             role_label: if node.status == NodeStatus::Crashed {
                 role.map(RoleLabel::while_down)
             } else {
@@ -231,48 +269,68 @@ impl Simulation {
     /// The writes that `node` keeps for others.
     pub fn hints(&self, node: NodeId) -> impl Iterator<Item = HintView> {
         let hints = self.replica_at(node).leaderless().hints();
-        hints.filter_map(|(target, _, held)| Some(HintView { target, write: held.newest()? }))
+        hints.filter_map(|(target, _, held)| {
+            Some(HintView {
+                target,
+                write: held.newest()?,
+            })
+        })
     }
 
     /// Versions at `node` that wait for their dependencies.
     pub fn held_back(&self, node: NodeId) -> impl Iterator<Item = HeldBackView> {
-        self.replica_at(node).leaderless().held_back().filter_map(move |(_, held)| {
-            let blocked = self.dependency_check(node).blocked_by(held);
-            let waits_for = blocked.map(|dependency| (dependency.key, dependency.id)).collect();
-            Some(HeldBackView { write: held.newest()?, waits_for })
-        })
+        self.replica_at(node)
+            .leaderless()
+            .held_back()
+            .filter_map(move |(_, held)| {
+                let blocked = self.dependency_check(node).blocked_by(held);
+                let waits_for = blocked
+                    .map(|dependency| (dependency.key, dependency.id))
+                    .collect();
+                Some(HeldBackView {
+                    write: held.newest()?,
+                    waits_for,
+                })
+            })
     }
 
     /// The identity of each message on its way for its random draws, apart from its link. A duplicate has its
     /// original's.
     pub fn message_seed_keys(&self) -> impl Iterator<Item = (MessageId, MessageSeedKey)> {
-        let all = self.arrivals().map(|(_, message)| message).chain(self.held_messages());
+        let all = self
+            .arrivals()
+            .map(|(_, message)| message)
+            .chain(self.held_messages());
         all.map(|message| (message.id, message.seed_key()))
     }
 
     /// Messages on their way, in no order. Gossip without news is left out, unless the user holds it back.
     pub fn messages(&self) -> impl Iterator<Item = MessageView> {
-        let moving = self.arrivals().map(|(at, message)| (at, message, self.blocked_by(message, at)));
+        let moving = self
+            .arrivals()
+            .map(|(at, message)| (at, message, self.blocked_by(message, at)));
         let held = self.held_messages.iter();
         let held = held.map(|it| (it.due, &it.message, Some(BlockedBy::Held(it.since))));
-        moving.chain(held).filter_map(|(arrives, message, blocked_by)| {
-            let kind = message.label.kind;
-            let idle = kind.is_gossip()
-                && !matches!(blocked_by, Some(BlockedBy::Held(_)))
-                && !self.carries_new_data(message)
-                && !self.is_awaited(message)
-                && !self.confirms_commit(message);
-            (!idle).then_some(MessageView {
-                id: message.id,
-                from: message.from,
-                to: message.to,
-                kind,
-                carries: message.label.carries,
-                sent: message.sent,
-                arrives,
-                blocked_by,
+        moving
+            .chain(held)
+            .filter_map(|(arrives, message, blocked_by)| {
+                let kind = message.label.kind;
+                let idle = kind.is_gossip()
+                    && !matches!(blocked_by, Some(BlockedBy::Held(_)))
+                    && !self.carries_new_data(message)
+                    && !self.is_awaited(message)
+                    && !self.confirms_commit(message);
+                (!idle).then_some(MessageView {
+                    id: message.id,
+                    from: message.from,
+                    to: message.to,
+                    kind,
+                    carries: message.label.carries,
+                    sent: message.sent,
+                    arrives,
+                    blocked_by,
+                })
             })
-        })
     }
 }
 
@@ -284,12 +342,17 @@ fn client_view((client, spec): (&ClientState, &crate::scenario::ClientSpec)) -> 
         node: client.node,
         bound_to: client.bound_to,
         policy: client.policy.clone(),
-        required_versions: required.map(|(key, it)| (key, it.map(|v| v.id).collect())).collect(),
+        required_versions: required
+            .map(|(key, it)| (key, it.map(|v| v.id).collect()))
+            .collect(),
     }
 }
 
 /// The value that all profiles share; `None` without links.
 fn common<T: PartialEq>(profiles: &[&LinkProfile], of: impl Fn(&LinkProfile) -> T) -> Option<T> {
     let first = of(profiles.first()?);
-    profiles.iter().all(|profile| of(profile) == first).then_some(first)
+    profiles
+        .iter()
+        .all(|profile| of(profile) == first)
+        .then_some(first)
 }

@@ -23,7 +23,13 @@ pub(super) struct WorkloadGenerator {
 impl WorkloadGenerator {
     pub(super) fn new(seed: Seed) -> Self {
         let stream = seed.stream(RandomPurpose::Workload, [0, 0]);
-        Self { seed, stream, running: false, submitted: 0, era: 0 }
+        Self {
+            seed,
+            stream,
+            running: false,
+            submitted: 0,
+            era: 0,
+        }
     }
 
     pub(super) fn start(&mut self) {
@@ -34,7 +40,9 @@ impl WorkloadGenerator {
     /// The time of the next operation; `None` if the workload ends before it.
     #[inline]
     pub(super) fn next_time(&mut self, spec: &WorkloadSpec, now: SimTime) -> Option<SimTime> {
-        self.stream = self.seed.stream(RandomPurpose::Workload, [self.submitted, 0]);
+        self.stream = self
+            .seed
+            .stream(RandomPurpose::Workload, [self.submitted, 0]);
         let at = now + self.stream.exponential(spec.mean_interval);
         let is_done = spec.max_operations.is_some_and(|max| self.submitted >= max);
         self.running = !is_done && spec.stop_at.is_none_or(|stop| at <= stop);
@@ -48,20 +56,36 @@ impl WorkloadGenerator {
         scenario: &Scenario,
         clients: &[ClientState],
     ) -> Option<DrawnOperation> {
-        let (spec, count, stream) = (scenario.workload.as_ref()?, scenario.clients.len(), &mut self.stream);
+        let (spec, count, stream) = (
+            scenario.workload.as_ref()?,
+            scenario.clients.len(),
+            &mut self.stream,
+        );
         self.submitted += 1;
-        let kind = if stream.hits(spec.reads) { OperationKind::Read } else { OperationKind::Write };
+        let kind = if stream.hits(spec.reads) {
+            OperationKind::Read
+        } else {
+            OperationKind::Write
+        };
         let drawn = stream.index(count);
         let node = NodeId::at(stream.index(scenario.replicas.len()));
         // The next client replaces one that has left.
         let client = if clients[drawn].has_left {
-            (drawn..count).chain(0..drawn).find(|index| !clients[*index].has_left)?
+            (drawn..count)
+                .chain(0..drawn)
+                .find(|index| !clients[*index].has_left)?
         } else {
             drawn
         };
         // A client with a load balancer goes where that sends it.
-        let node = (clients[client].policy.effective_route() == RoutingPolicy::Fixed).then_some(node);
-        Some(DrawnOperation { client: ClientId::at(client), node, key: pick_key(spec, stream), kind })
+        let node =
+            (clients[client].policy.effective_route() == RoutingPolicy::Fixed).then_some(node);
+        Some(DrawnOperation {
+            client: ClientId::at(client),
+            node,
+            key: pick_key(spec, stream),
+            kind,
+        })
     }
 }
 
@@ -77,17 +101,31 @@ pub(super) struct DrawnOperation {
 impl DrawnOperation {
     /// Operation number `count` writes that number, increments a counter, or adds or removes one of a few numbers in a set.
     pub(super) fn request(self, value: ValueKind, count: u64) -> ClientOperation {
-        let Self { client, node, key, kind } = self;
+        let Self {
+            client,
+            node,
+            key,
+            kind,
+        } = self;
         let action = match value {
             _ if kind == OperationKind::Read => KeyOperation::Read,
             ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(number(count)),
-            ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
+            ValueKind::GrowCounter | ValueKind::Counter => {
+                KeyOperation::Update(CrdtUpdate::Increment(1))
+            }
             ValueKind::Set if count.is_multiple_of(3) => {
                 KeyOperation::Update(CrdtUpdate::Remove(number(count % 8)))
             }
             ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(number(count % 8))),
         };
-        ClientOperation { client, node, key, action, level: None, wait: None }
+        ClientOperation {
+            client,
+            node,
+            key,
+            action,
+            level: None,
+            wait: None,
+        }
     }
 }
 
@@ -98,7 +136,11 @@ pub(super) fn number(count: u64) -> Value {
 /// Uniform, or by Zipf's law for a skewed workload.
 #[inline]
 fn pick_key(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
-    if spec.skew == 0.0 { spec.keys[stream.index(spec.keys.len())] } else { pick_key_by_zipf(spec, stream) }
+    if spec.skew == 0.0 {
+        spec.keys[stream.index(spec.keys.len())]
+    } else {
+        pick_key_by_zipf(spec, stream)
+    }
 }
 
 #[inline(never)]
@@ -115,7 +157,10 @@ fn pick_key_by_zipf(spec: &WorkloadSpec, stream: &mut RandomStream) -> KeyId {
     spec.keys[spec.keys.len() - 1]
 }
 
-#[expect(clippy::cast_precision_loss, reason = "there are far fewer than 2^53 keys")]
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "there are far fewer than 2^53 keys"
+)]
 fn rank_as_f64(rank: usize) -> f64 {
     (rank + 1) as f64
 }

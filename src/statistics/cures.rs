@@ -45,7 +45,10 @@ impl CureEffect {
         let has_fewer_anomalies = after.anomalies.is_clearly_below(before.anomalies);
         let has_fewer_errors = after.errors.is_clearly_below(before.errors);
         let rises = |figure: &Figure| {
-            before.get(*figure).zip(after.get(*figure)).is_some_and(|(a, b)| a.is_clearly_below(b))
+            before
+                .get(*figure)
+                .zip(after.get(*figure))
+                .is_some_and(|(a, b)| a.is_clearly_below(b))
         };
         // A cluster that answers nothing has no anomalies.
         if !has_fewer_anomalies && !has_fewer_errors || after.successes == 0 {
@@ -72,35 +75,53 @@ impl CureRanking {
         as_it_is: FigureEstimates,
         played: impl Iterator<Item = (PresetChange, FigureEstimates)>,
     ) -> Self {
-        let rank =
-            |(change, figures)| RankedCure { effect: CureEffect::of(&as_it_is, &figures), change, figures };
+        let rank = |(change, figures)| RankedCure {
+            effect: CureEffect::of(&as_it_is, &figures),
+            change,
+            figures,
+        };
         let mut cures: Vec<RankedCure> = played.map(rank).collect();
         let harm = |cure: &RankedCure| match cure.effect {
             CureEffect::Cures => 0.0,
             _ => cure.figures.anomalies.value + cure.figures.errors.value,
         };
-        let messages = |cure: &RankedCure| cure.figures.get(Figure::MESSAGES).map_or(0.0, |it| it.value);
+        let messages = |cure: &RankedCure| {
+            cure.figures
+                .get(Figure::MESSAGES)
+                .map_or(0.0, |it| it.value)
+        };
         cures.sort_by(|a, b| {
             let by_gain = a.effect.cmp(&b.effect).then(harm(a).total_cmp(&harm(b)));
             let by_time = a.figures.mean_latency.cmp(&b.figures.mean_latency);
-            by_gain.then(by_time).then(messages(a).total_cmp(&messages(b)))
+            by_gain
+                .then(by_time)
+                .then(messages(a).total_cmp(&messages(b)))
         });
-        Self { runs, as_it_is, cures }
+        Self {
+            runs,
+            as_it_is,
+            cures,
+        }
     }
 
     /// The line "as it is", then each cure.
     pub fn rows(&self) -> Vec<&FigureEstimates> {
-        std::iter::once(&self.as_it_is).chain(self.cures.iter().map(|cure| &cure.figures)).collect()
+        std::iter::once(&self.as_it_is)
+            .chain(self.cures.iter().map(|cure| &cure.figures))
+            .collect()
     }
 }
 
 /// The changes of the protocol, the clocks and the clients. Under a `system`, only those that it has settings for.
 pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     let commands = || {
-        scenario.script.iter().filter_map(|step| match &step.action {
-            StepAction::Do(command) => Some(command),
-            _ => None,
-        })
+        scenario
+            .script
+            .iter()
+            .filter_map(|step| match &step.action {
+                StepAction::Do(command) => Some(command),
+                _ => None,
+            })
     };
     let mut changes = PresetChange::of_protocol(&scenario.settings, scenario.replicas.len());
     if scenario.settings.leaderless().is_some() {
@@ -113,13 +134,23 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
     changes.extend(for_clients(scenario, is_spread, &["route=sticky"], sticky));
     // A SQL database has its own cure for that: `wait_for_own_write`.
     if scenario.settings.sql().is_none() {
-        let guarantees = [SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads];
-        let lacks_one = |client: &ClientSpec| guarantees.iter().any(|it| !client.policy.promises(*it));
-        let settings = ["guarantees=[read_your_writes, monotonic_reads]", "when_unable=wait"];
+        let guarantees = [
+            SessionGuarantee::ReadYourWrites,
+            SessionGuarantee::MonotonicReads,
+        ];
+        let lacks_one =
+            |client: &ClientSpec| guarantees.iter().any(|it| !client.policy.promises(*it));
+        let settings = [
+            "guarantees=[read_your_writes, monotonic_reads]",
+            "when_unable=wait",
+        ];
         let token = "reads wait for what the client has seen (a token)";
         changes.extend(for_clients(scenario, lacks_one, &settings, token));
     }
-    changes.into_iter().map(|change| change.overriding(commands())).collect()
+    changes
+        .into_iter()
+        .map(|change| change.overriding(commands()))
+        .collect()
 }
 
 /// `None` if neither the preset nor one of the commands makes a clock wrong.
@@ -127,14 +158,20 @@ pub fn right_clocks<'a>(
     scenario: &Scenario,
     mut commands: impl Iterator<Item = &'a Command>,
 ) -> Option<PresetChange> {
-    let is_wrong = scenario.replicas.iter().any(|replica| replica.skew != 0 || replica.drift != 0)
+    let is_wrong = scenario
+        .replicas
+        .iter()
+        .any(|replica| replica.skew != 0 || replica.drift != 0)
         || commands.any(|command| matches!(command, Command::Skew { .. }));
     is_wrong.then(|| PresetChange::new("clocks=right", "clocks that are right"))
 }
 
 /// True if the requests of the client go to changing replicas.
 pub fn is_spread(client: &ClientSpec) -> bool {
-    matches!(client.policy.route, RoutingPolicy::RoundRobin | RoutingPolicy::Random)
+    matches!(
+        client.policy.route,
+        RoutingPolicy::RoundRobin | RoutingPolicy::Random
+    )
 }
 
 /// The same settings for each client that `needs` them; `None` if no client does.
@@ -145,9 +182,16 @@ fn for_clients(
     description: &str,
 ) -> Option<PresetChange> {
     let clients = scenario.clients.iter().filter(|client| needs(client));
-    let paths = clients.flat_map(|client| settings.iter().map(|it| format!("clients.{}.{it}", client.name)));
+    let paths = clients.flat_map(|client| {
+        settings
+            .iter()
+            .map(|it| format!("clients.{}.{it}", client.name))
+    });
     let set: Vec<String> = paths.collect();
-    (!set.is_empty()).then(|| PresetChange { set, description: description.into() })
+    (!set.is_empty()).then(|| PresetChange {
+        set,
+        description: description.into(),
+    })
 }
 
 /// `in redis: min-replicas-to-write 1`; `None` if the preset names no system, or the change is none of its settings.
@@ -156,6 +200,10 @@ pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String
     if change.set.iter().all(|set| set.starts_with("clients.")) {
         return Some("in your application or its driver".into());
     }
-    let settings: Vec<String> = change.set.iter().filter_map(|set| profile.own_setting(set)).collect();
+    let settings: Vec<String> = change
+        .set
+        .iter()
+        .filter_map(|set| profile.own_setting(set))
+        .collect();
     (!settings.is_empty()).then(|| format!("in {}: {}", profile.name, settings.join("; ")))
 }

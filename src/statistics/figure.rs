@@ -1,8 +1,8 @@
 //! The columns of a table over many runs: how each is computed, named and printed.
 
 use super::run_figures::RunCount::{
-    self, BrokenGuarantees, CutOff, Diverged, FailedSteps, LostWrites, Messages, PrimaryReads, Reads,
-    Refused, SplitBrain, StaleReads, StrandedWrites, TimedOut, Writes,
+    self, BrokenGuarantees, CutOff, Diverged, FailedSteps, LostWrites, Messages, PrimaryReads,
+    Reads, Refused, SplitBrain, StaleReads, StrandedWrites, TimedOut, Writes,
 };
 use crate::{action::OperationKind, base::SimDuration};
 use FigureFormula::{Latency, Ratio, Share, ShareOfRuns};
@@ -40,16 +40,36 @@ pub(super) enum FigureFormula {
 const OPERATIONS: &[RunCount] = &[Reads, Writes, Refused, TimedOut];
 
 const fn figure(name: &'static str, heading: [&'static str; 2], formula: FigureFormula) -> Figure {
-    Figure { name, heading, formula }
+    Figure {
+        name,
+        heading,
+        formula,
+    }
 }
 
 impl Figure {
     /// What goes wrong with data.
     pub const ANOMALIES: [Self; 6] = [
-        figure("stale_reads", ["stale", "reads"], Share(StaleReads, &[Reads])),
-        figure("broken_guarantees", ["broken", "guarantees"], Share(BrokenGuarantees, OPERATIONS)),
-        figure("lost_writes", ["lost", "writes"], Share(LostWrites, &[Writes])),
-        figure("stranded_writes", ["stranded", "writes"], Share(StrandedWrites, &[Writes])),
+        figure(
+            "stale_reads",
+            ["stale", "reads"],
+            Share(StaleReads, &[Reads]),
+        ),
+        figure(
+            "broken_guarantees",
+            ["broken", "guarantees"],
+            Share(BrokenGuarantees, OPERATIONS),
+        ),
+        figure(
+            "lost_writes",
+            ["lost", "writes"],
+            Share(LostWrites, &[Writes]),
+        ),
+        figure(
+            "stranded_writes",
+            ["stranded", "writes"],
+            Share(StrandedWrites, &[Writes]),
+        ),
         figure("split_brain", ["split", "brain"], ShareOfRuns(SplitBrain)),
         figure("diverged", ["ends", "diverged"], ShareOfRuns(Diverged)),
     ];
@@ -60,28 +80,61 @@ impl Figure {
         figure("timed_out", ["timed", "out"], Share(TimedOut, OPERATIONS)),
     ];
 
-    pub const MESSAGES: Self = figure("messages", ["messages", "per op"], Ratio(Messages, OPERATIONS));
+    pub const MESSAGES: Self = figure(
+        "messages",
+        ["messages", "per op"],
+        Ratio(Messages, OPERATIONS),
+    );
 
     const LATENCIES: [Self; 4] = [
-        figure("read_median", ["read", "median"], Latency(OperationKind::Read, 50)),
-        figure("read_p99", ["read", "p99"], Latency(OperationKind::Read, 99)),
-        figure("write_median", ["write", "median"], Latency(OperationKind::Write, 50)),
-        figure("write_p99", ["write", "p99"], Latency(OperationKind::Write, 99)),
+        figure(
+            "read_median",
+            ["read", "median"],
+            Latency(OperationKind::Read, 50),
+        ),
+        figure(
+            "read_p99",
+            ["read", "p99"],
+            Latency(OperationKind::Read, 99),
+        ),
+        figure(
+            "write_median",
+            ["write", "median"],
+            Latency(OperationKind::Write, 50),
+        ),
+        figure(
+            "write_p99",
+            ["write", "p99"],
+            Latency(OperationKind::Write, 99),
+        ),
     ];
 
     /// The run did not follow its script.
     pub(super) const DEVIATIONS: [Self; 2] = [
-        figure("failed_steps", ["a step", "fails"], ShareOfRuns(FailedSteps)),
+        figure(
+            "failed_steps",
+            ["a step", "fails"],
+            ShareOfRuns(FailedSteps),
+        ),
         figure("cut_off", ["run is", "cut off"], ShareOfRuns(CutOff)),
     ];
 
-    const PRIMARY_READS: Self =
-        figure("primary_reads", ["reads at", "primary"], Share(PrimaryReads, &[Reads]));
+    const PRIMARY_READS: Self = figure(
+        "primary_reads",
+        ["reads at", "primary"],
+        Share(PrimaryReads, &[Reads]),
+    );
 
     /// All figures, in the order of a table.
     pub fn all() -> impl Iterator<Item = Self> {
-        let prices = Self::LATENCIES.into_iter().chain([Self::PRIMARY_READS, Self::MESSAGES]);
-        Self::ANOMALIES.into_iter().chain(Self::ERRORS).chain(Self::DEVIATIONS).chain(prices)
+        let prices = Self::LATENCIES
+            .into_iter()
+            .chain([Self::PRIMARY_READS, Self::MESSAGES]);
+        Self::ANOMALIES
+            .into_iter()
+            .chain(Self::ERRORS)
+            .chain(Self::DEVIATIONS)
+            .chain(prices)
     }
 
     /// The counts behind [`Self::ANOMALIES`], and those behind the errors.
@@ -90,7 +143,8 @@ impl Figure {
             Share(count, _) | ShareOfRuns(count) => Some(count),
             Ratio(..) | Latency(..) => None,
         };
-        [&Self::ANOMALIES[..], &Self::ERRORS].map(|figures| figures.iter().filter_map(count).collect())
+        [&Self::ANOMALIES[..], &Self::ERRORS]
+            .map(|figures| figures.iter().filter_map(count).collect())
     }
 
     /// The heading in one line.
@@ -133,7 +187,11 @@ impl IntervalEstimate {
     }
 
     pub(super) fn without_interval(self) -> Self {
-        Self { low: self.value, high: self.value, ..self }
+        Self {
+            low: self.value,
+            high: self.value,
+            ..self
+        }
     }
 }
 
@@ -141,7 +199,14 @@ impl IntervalEstimate {
 fn number_text(value: f64, margin: f64, unit: &str) -> String {
     let decimals_for = |number: f64| {
         let thresholds = [0.95, 0.095, 0.009_5, 0.000_95, 0.000_095, 0.000_009_5];
-        if number == 0.0 { 0 } else { thresholds.iter().take_while(|least| number < **least).count() }
+        if number == 0.0 {
+            0
+        } else {
+            thresholds
+                .iter()
+                .take_while(|least| number < **least)
+                .count()
+        }
     };
     let decimals = decimals_for(value).max(decimals_for((100.0 - value).abs()));
     if margin > 0.0 {
@@ -149,7 +214,10 @@ fn number_text(value: f64, margin: f64, unit: &str) -> String {
         return format!("{value:.decimals$}{unit} ± {margin:.decimals$}");
     }
     let digits = format!("{value:.0$}", decimals.max(1));
-    format!("{}{unit}", digits.trim_end_matches('0').trim_end_matches('.'))
+    format!(
+        "{}{unit}",
+        digits.trim_end_matches('0').trim_end_matches('.')
+    )
 }
 
 #[cfg(test)]
@@ -168,7 +236,11 @@ mod tests {
             (0.5, 0.0, "50 %"),
             (0.0, 0.0, "0"),
         ] {
-            let estimate = IntervalEstimate { value, low: value - margin, high: value + margin };
+            let estimate = IntervalEstimate {
+                value,
+                low: value - margin,
+                high: value + margin,
+            };
             assert_eq!(Figure::ANOMALIES[0].text(estimate), text);
         }
     }

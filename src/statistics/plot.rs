@@ -24,12 +24,24 @@ const BAR_WIDTH: usize = 400;
 impl<'a> BarPlot<'a> {
     /// Without a `figure`: the first one that differs between the rows, else the first one that is not zero.
     pub fn new(rows: &'a [(String, FigureEstimates)], figure: Option<Figure>) -> Self {
-        let values = |figure: Figure| rows.iter().filter_map(move |(_, row)| Some(row.get(figure)?.value));
-        let differs = |figure: &Figure| values(*figure).any(|value| Some(value) != values(*figure).next());
+        let values = |figure: Figure| {
+            rows.iter()
+                .filter_map(move |(_, row)| Some(row.get(figure)?.value))
+        };
+        let differs =
+            |figure: &Figure| values(*figure).any(|value| Some(value) != values(*figure).next());
         let occurs = |figure: &Figure| values(*figure).any(|value| value > 0.0);
-        let figure = figure.or_else(|| Figure::all().find(differs)).or_else(|| Figure::all().find(occurs));
+        let figure = figure
+            .or_else(|| Figure::all().find(differs))
+            .or_else(|| Figure::all().find(occurs));
         let figure = figure.unwrap_or(Figure::MESSAGES);
-        Self { figure, bars: rows.iter().map(|(name, row)| (name.as_str(), row.get(figure))).collect() }
+        Self {
+            figure,
+            bars: rows
+                .iter()
+                .map(|(name, row)| (name.as_str(), row.get(figure)))
+                .collect(),
+        }
     }
 
     /// The length of a bar in parts of `full`, which the highest interval fills. It is 0 only for the value 0.
@@ -40,8 +52,16 @@ impl<'a> BarPlot<'a> {
         reason = "0 to `full`"
     )]
     fn length(&self, value: f64, full: usize) -> usize {
-        let highest = self.bars.iter().filter_map(|(_, bar)| Some(bar.as_ref()?.high)).fold(0.0, f64::max);
-        if value > 0.0 { ((value / highest * full as f64).round() as usize).max(1) } else { 0 }
+        let highest = self
+            .bars
+            .iter()
+            .filter_map(|(_, bar)| Some(bar.as_ref()?.high))
+            .fold(0.0, f64::max);
+        if value > 0.0 {
+            ((value / highest * full as f64).round() as usize).max(1)
+        } else {
+            0
+        }
     }
 
     fn label(&self, bar: Option<IntervalEstimate>) -> String {
@@ -49,7 +69,11 @@ impl<'a> BarPlot<'a> {
     }
 
     fn name_width(&self) -> usize {
-        self.bars.iter().map(|(name, _)| name.width()).max().unwrap_or(0)
+        self.bars
+            .iter()
+            .map(|(name, _)| name.width())
+            .max()
+            .unwrap_or(0)
     }
 
     /// Lines of about `width` columns.
@@ -60,7 +84,12 @@ impl<'a> BarPlot<'a> {
         for (name, bar) in &self.bars {
             let eighths = bar.map_or(0, |bar| self.length(bar.value, 8 * full));
             let (gap, blocks) = (" ".repeat(names - name.width()), "█".repeat(eighths / 8));
-            let _ = writeln!(text, "{name}{gap} │{blocks}{} {}", EIGHTHS[eighths % 8], self.label(*bar));
+            let _ = writeln!(
+                text,
+                "{name}{gap} │{blocks}{} {}",
+                EIGHTHS[eighths % 8],
+                self.label(*bar)
+            );
         }
         text
     }

@@ -20,8 +20,8 @@ const BATCHES: usize = 16;
 
 /// The 97.5th percentile of Student's t distribution, by the number of batches. One batch has no spread.
 const STUDENT_T: [f64; BATCHES + 1] = [
-    0.0, 0.0, 12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228, 2.201, 2.179, 2.160,
-    2.145, 2.131,
+    0.0, 0.0, 12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262, 2.228, 2.201, 2.179,
+    2.160, 2.145, 2.131,
 ];
 
 /// A sum for each batch.
@@ -62,7 +62,10 @@ pub struct FigureEstimates {
 
 impl FigureEstimates {
     pub fn get(&self, figure: Figure) -> Option<IntervalEstimate> {
-        self.estimates.iter().find(|(known, _)| *known == figure).map(|(_, estimate)| *estimate)
+        self.estimates
+            .iter()
+            .find(|(known, _)| *known == figure)
+            .map(|(_, estimate)| *estimate)
     }
 }
 
@@ -70,7 +73,8 @@ impl PooledFigures {
     /// Runs take turns in the batches, so their order matters for the intervals. Add them by rising seed.
     pub fn add(&mut self, seed: Seed, run: &RunFigures) {
         let batch = usize::try_from(self.runs() % BATCHES as u64).unwrap_or(0);
-        let add = |sums: &mut BatchSums, count: u64| sums[batch] = sums[batch].saturating_add(count);
+        let add =
+            |sums: &mut BatchSums, count: u64| sums[batch] = sums[batch].saturating_add(count);
         add(&mut self.runs, 1);
         for count in RunCount::ALL.into_iter().filter(|count| run[*count] > 0) {
             add(&mut self.counts[count as usize], run[count]);
@@ -78,7 +82,10 @@ impl PooledFigures {
             add(runs, 1);
             first.get_or_insert(seed);
         }
-        for (pooled, latencies) in [(&mut self.reads, &run.reads), (&mut self.writes, &run.writes)] {
+        for (pooled, latencies) in [
+            (&mut self.reads, &run.reads),
+            (&mut self.writes, &run.writes),
+        ] {
             for (took, count) in latencies.buckets() {
                 add(pooled.entry(*took).or_default(), *count);
             }
@@ -91,19 +98,34 @@ impl PooledFigures {
 
     pub fn affected(&self, count: RunCount) -> Option<AffectedRuns> {
         let (runs, first) = &self.affected[count as usize];
-        Some(AffectedRuns { runs: total(runs), first: (*first)? })
+        Some(AffectedRuns {
+            runs: total(runs),
+            first: (*first)?,
+        })
     }
 
     pub fn estimates(&self) -> FigureEstimates {
-        let estimates = Figure::all().filter_map(|figure| Some((figure, self.estimate(figure)?))).collect();
+        let estimates = Figure::all()
+            .filter_map(|figure| Some((figure, self.estimate(figure)?)))
+            .collect();
         let latencies = || self.reads.iter().chain(&self.writes);
-        let time: f64 = latencies().map(|(took, counts)| took.as_nanos_f64() * real(total(counts))).sum();
+        let time: f64 = latencies()
+            .map(|(took, counts)| took.as_nanos_f64() * real(total(counts)))
+            .sum();
         let operations = total(&sum_by_batch(latencies().map(|(_, counts)| counts)));
         let mean_latency = SimDuration::from_nanos_f64(time / real(operations.max(1)));
-        let per_run =
-            |counts: Vec<RunCount>| self.ratio(&self.sum_of(&counts), &self.runs).unwrap_or_default();
+        let per_run = |counts: Vec<RunCount>| {
+            self.ratio(&self.sum_of(&counts), &self.runs)
+                .unwrap_or_default()
+        };
         let [anomalies, errors] = Figure::harmful_counts().map(per_run);
-        FigureEstimates { estimates, successes: operations, mean_latency, anomalies, errors }
+        FigureEstimates {
+            estimates,
+            successes: operations,
+            mean_latency,
+            anomalies,
+            errors,
+        }
     }
 
     fn sum_of(&self, counts: &[RunCount]) -> BatchSums {
@@ -115,9 +137,15 @@ impl PooledFigures {
             FigureFormula::Share(part, whole) | FigureFormula::Ratio(part, whole) => {
                 self.ratio(&self.counts[part as usize], &self.sum_of(whole))
             }
-            FigureFormula::ShareOfRuns(count) => self.ratio(&self.affected[count as usize].0, &self.runs),
-            FigureFormula::Latency(OperationKind::Read, percent) => self.percentile(&self.reads, percent),
-            FigureFormula::Latency(OperationKind::Write, percent) => self.percentile(&self.writes, percent),
+            FigureFormula::ShareOfRuns(count) => {
+                self.ratio(&self.affected[count as usize].0, &self.runs)
+            }
+            FigureFormula::Latency(OperationKind::Read, percent) => {
+                self.percentile(&self.reads, percent)
+            }
+            FigureFormula::Latency(OperationKind::Write, percent) => {
+                self.percentile(&self.writes, percent)
+            }
         }
     }
 
@@ -131,11 +159,20 @@ impl PooledFigures {
                 [(*part, wholes), (*whole, parts)].map(|(a, b)| u128::from(a) * u128::from(b));
             real(own.abs_diff(expected)) / real(wholes)
         };
-        let squares: f64 = part.iter().zip(whole).map(residual).map(|residual| residual * residual).sum();
+        let squares: f64 = part
+            .iter()
+            .zip(whole)
+            .map(residual)
+            .map(|residual| residual * residual)
+            .sum();
         let correction = real(batches as u64) / real(batches.max(2) as u64 - 1);
         let margin = STUDENT_T[batches] * (correction * squares).sqrt() / real(wholes);
         let value = real(parts) / real(wholes);
-        Some(IntervalEstimate { value, low: (value - margin).max(0.0), high: value + margin })
+        Some(IntervalEstimate {
+            value,
+            low: (value - margin).max(0.0),
+            high: value + margin,
+        })
     }
 
     fn percentile(&self, latencies: &PooledLatencies, percent: u64) -> Option<IntervalEstimate> {
@@ -146,16 +183,23 @@ impl PooledFigures {
                 below = below.saturating_add(total(counts));
                 real(below) >= rank
             });
-            reached.or(latencies.last_key_value()).map(|(took, _)| *took)
+            reached
+                .or(latencies.last_key_value())
+                .map(|(took, _)| *took)
         };
         let rank = real(u128::from(total(&all)) * u128::from(percent)) / 100.0;
         let took = at_rank(rank)?;
         // Many operations may take exactly this long. Then the shares below it and up to it vary each in its own way.
         let margin = |faster: BatchSums| {
-            self.ratio(&faster, &all).map(|share| (share.high - share.value) * real(total(&all)))
+            self.ratio(&faster, &all)
+                .map(|share| (share.high - share.value) * real(total(&all)))
         };
-        let below = margin(sum_by_batch(latencies.range(..took).map(|(_, counts)| counts)))?;
-        let up_to = margin(sum_by_batch(latencies.range(..=took).map(|(_, counts)| counts)))?;
+        let below = margin(sum_by_batch(
+            latencies.range(..took).map(|(_, counts)| counts),
+        ))?;
+        let up_to = margin(sum_by_batch(
+            latencies.range(..=took).map(|(_, counts)| counts),
+        ))?;
         let [value, low, high] =
             [took, at_rank(rank - below)?, at_rank(rank + up_to)?].map(SimDuration::as_nanos_f64);
         Some(IntervalEstimate { value, low, high })
@@ -167,7 +211,9 @@ fn total(sums: &BatchSums) -> u64 {
 }
 
 fn sum_by_batch<'a>(all: impl Iterator<Item = &'a BatchSums>) -> BatchSums {
-    all.fold([0; BATCHES], |sums, more| std::array::from_fn(|batch| sums[batch].saturating_add(more[batch])))
+    all.fold([0; BATCHES], |sums, more| {
+        std::array::from_fn(|batch| sums[batch].saturating_add(more[batch]))
+    })
 }
 
 #[expect(clippy::cast_precision_loss, reason = "estimates have three digits")]
@@ -181,7 +227,9 @@ mod tests {
     use crate::base::{Probability, RandomPurpose};
 
     fn named(name: &str) -> Figure {
-        Figure::all().find(|figure| figure.name == name).expect("a figure")
+        Figure::all()
+            .find(|figure| figure.name == name)
+            .expect("a figure")
     }
 
     /// Each run has ten reads. With a chance of 20 % all are stale. They share one latency: exponential, with a mean of 10 ms.
@@ -192,18 +240,29 @@ mod tests {
             let mut run = RunFigures::default();
             run[RunCount::Reads] = 10;
             run[RunCount::StaleReads] = 10 * u64::from(stream.hits(Probability::percent(20)));
-            run.reads.add(stream.exponential(SimDuration::millis(10)), 10);
+            run.reads
+                .add(stream.exponential(SimDuration::millis(10)), 10);
             pooled.add(Seed(seed), &run);
         }
         pooled.estimates()
     }
 
     #[test]
-    fn intervals_hold_the_true_value_in_19_of_20_experiments_though_operations_depend_on_each_other() {
+    fn intervals_hold_the_true_value_in_19_of_20_experiments_though_operations_depend_on_each_other()
+     {
         let experiments: Vec<FigureEstimates> = (0..300).map(experiment).collect();
-        for (name, truth) in [("stale_reads", 0.2), ("read_median", 6.931e6), ("read_p99", 46.05e6)] {
-            let holds = |estimate: &IntervalEstimate| (estimate.low..=estimate.high).contains(&truth);
-            let count = experiments.iter().filter_map(|it| it.get(named(name))).filter(holds).count();
+        for (name, truth) in [
+            ("stale_reads", 0.2),
+            ("read_median", 6.931e6),
+            ("read_p99", 46.05e6),
+        ] {
+            let holds =
+                |estimate: &IntervalEstimate| (estimate.low..=estimate.high).contains(&truth);
+            let count = experiments
+                .iter()
+                .filter_map(|it| it.get(named(name)))
+                .filter(holds)
+                .count();
             assert!((270..=297).contains(&count), "{name}: {count} of 300");
         }
     }
@@ -216,10 +275,22 @@ mod tests {
         run.reads.add(SimDuration(402_400_000), 1);
         let mut pooled = PooledFigures::default();
         (5..1_005).for_each(|seed| pooled.add(Seed(seed), &run));
-        let text = |name| pooled.estimates().get(named(name)).map(|estimate| named(name).text(estimate));
-        let texts = ["stale_reads", "read_median", "read_p99"].map(|name| text(name).expect("a figure"));
+        let text = |name| {
+            pooled
+                .estimates()
+                .get(named(name))
+                .map(|estimate| named(name).text(estimate))
+        };
+        let texts =
+            ["stale_reads", "read_median", "read_p99"].map(|name| text(name).expect("a figure"));
         assert_eq!(texts, ["33.3 %", "0s", "402ms"]);
         assert_eq!(text("write_median"), None);
-        assert_eq!(pooled.affected(RunCount::StaleReads), Some(AffectedRuns { runs: 1_000, first: Seed(5) }));
+        assert_eq!(
+            pooled.affected(RunCount::StaleReads),
+            Some(AffectedRuns {
+                runs: 1_000,
+                first: Seed(5)
+            })
+        );
     }
 }

@@ -96,7 +96,10 @@ impl LatencyHistogram {
 
     /// The sum of all durations.
     pub fn total(&self) -> SimDuration {
-        let times = self.0.iter().map(|(took, count)| took.0.saturating_mul(*count));
+        let times = self
+            .0
+            .iter()
+            .map(|(took, count)| took.0.saturating_mul(*count));
         SimDuration(times.fold(0, u64::saturating_add))
     }
 
@@ -111,11 +114,17 @@ impl LatencyRecorder {
     pub fn observe(&mut self, fact: &Fact) {
         match &fact.kind {
             EventKind::Asked { op, action, .. } => {
-                let kind = if action.is_read() { OperationKind::Read } else { OperationKind::Write };
+                let kind = if action.is_read() {
+                    OperationKind::Read
+                } else {
+                    OperationKind::Write
+                };
                 self.open.push((*op, kind, fact.at.at));
             }
             EventKind::Answered { op, outcome } => {
-                let Some(index) = self.open.iter().rposition(|(open, ..)| open == op) else { return };
+                let Some(index) = self.open.iter().rposition(|(open, ..)| open == op) else {
+                    return;
+                };
                 let (_, kind, began) = self.open.swap_remove(index);
                 let latencies = match kind {
                     OperationKind::Read => &mut self.figures.reads,
@@ -132,8 +141,14 @@ impl LatencyRecorder {
     /// The figures of the run at its playhead. The counts about the script are left to the caller.
     pub fn finish(self, run: &Timeline) -> RunFigures {
         let (ledger, simulation, mut figures) = (run.ledger(), run.simulation(), self.figures);
-        let anomalies = |kind| ledger.anomalies().of(kind).map_or(0, |anomalies| anomalies.count);
-        let broken = SessionGuarantee::ALL.map(|guarantee| anomalies(AnomalyKind::Broken(guarantee)));
+        let anomalies = |kind| {
+            ledger
+                .anomalies()
+                .of(kind)
+                .map_or(0, |anomalies| anomalies.count)
+        };
+        let broken =
+            SessionGuarantee::ALL.map(|guarantee| anomalies(AnomalyKind::Broken(guarantee)));
         figures[RunCount::Reads] = ledger.tally.reads;
         figures[RunCount::StaleReads] = ledger.tally.stale_reads;
         figures[RunCount::PrimaryReads] = ledger.tally.primary_reads;

@@ -34,7 +34,9 @@ impl FigureTable {
     pub fn new(rows: &[&FigureEstimates], width: usize) -> Self {
         use Abridgement::{AllIntervals, EqualColumns, LatencyIntervals, Medians, Nothing};
         let tables = [Nothing, EqualColumns, LatencyIntervals, AllIntervals].into_iter();
-        let fitting = tables.map(|level| Self::abridged(rows, level)).find(|table| table.width() <= width);
+        let fitting = tables
+            .map(|level| Self::abridged(rows, level))
+            .find(|table| table.width() <= width);
         fitting.unwrap_or_else(|| Self::abridged(rows, Medians))
     }
 
@@ -45,33 +47,47 @@ impl FigureTable {
     /// Sentences that say what the percentages count, where their heading does not.
     pub fn legend(&self) -> impl Iterator<Item = String> {
         ["operations", "runs"].into_iter().filter_map(|base| {
-            let columns = self.columns.iter().filter(|figure| figure.base() == Some(base));
-            list(&format!("In % of all {base}"), &columns.map(|figure| figure.title()).collect::<Vec<_>>())
+            let columns = self
+                .columns
+                .iter()
+                .filter(|figure| figure.base() == Some(base));
+            list(
+                &format!("In % of all {base}"),
+                &columns.map(|figure| figure.title()).collect::<Vec<_>>(),
+            )
         })
     }
 
     fn abridged(rows: &[&FigureEstimates], level: Abridgement) -> Self {
         let mut lines = vec![String::new(); rows.len() + 2];
-        let (mut zero, mut equal, mut columns, mut is_cut) = (Vec::new(), Vec::new(), Vec::new(), false);
+        let (mut zero, mut equal, mut columns, mut is_cut) =
+            (Vec::new(), Vec::new(), Vec::new(), false);
         for figure in Figure::all() {
             let full = cells(figure, rows, Abridgement::Nothing);
             if full.iter().all(|cell| cell == "-") {
                 continue;
             }
             if figure.base().is_some() && full.iter().all(|cell| cell == "0" || cell == "-") {
-                let is_harm = Figure::ANOMALIES.contains(&figure) || Figure::ERRORS.contains(&figure);
+                let is_harm =
+                    Figure::ANOMALIES.contains(&figure) || Figure::ERRORS.contains(&figure);
                 zero.extend(is_harm.then(|| figure.title()));
             } else if level >= Abridgement::EqualColumns
                 && rows.len() > 1
                 && full.iter().all(|it| *it == full[0])
             {
                 equal.push(format!("{} {}", figure.title(), full[0]));
-            } else if level < Abridgement::Medians || !matches!(figure.formula, FigureFormula::Latency(_, 50))
+            } else if level < Abridgement::Medians
+                || !matches!(figure.formula, FigureFormula::Latency(_, 50))
             {
                 let shown = cells(figure, rows, level);
                 is_cut |= shown != full;
                 columns.push(figure);
-                let column = || figure.heading.into_iter().chain(shown.iter().map(String::as_str));
+                let column = || {
+                    figure
+                        .heading
+                        .into_iter()
+                        .chain(shown.iter().map(String::as_str))
+                };
                 let width = column().map(str::width).max().unwrap_or(0);
                 for (line, cell) in lines.iter_mut().zip(column()) {
                     line.extend(["  ", cell, &" ".repeat(width - cell.width())]);
@@ -82,11 +98,19 @@ impl FigureTable {
             Abridgement::Medians => Some("With more width: medians and intervals."),
             _ => is_cut.then_some("With more width: all intervals."),
         };
-        let notes =
-            [list("0 in every run", &zero), list("The same in every line", &equal), cut.map(String::from)];
+        let notes = [
+            list("0 in every run", &zero),
+            list("The same in every line", &equal),
+            cut.map(String::from),
+        ];
         let rows = lines.split_off(2);
         let heading = [lines[0].clone(), lines[1].clone()];
-        Self { heading, rows, columns, notes: notes.into_iter().flatten().collect() }
+        Self {
+            heading,
+            rows,
+            columns,
+            notes: notes.into_iter().flatten().collect(),
+        }
     }
 }
 
@@ -96,9 +120,14 @@ fn list(words: &str, items: &[String]) -> Option<String> {
 
 fn cells(figure: Figure, rows: &[&FigureEstimates], level: Abridgement) -> Vec<String> {
     let is_latency = matches!(figure.formula, FigureFormula::Latency(..));
-    let is_bare = level >= Abridgement::AllIntervals || level >= Abridgement::LatencyIntervals && is_latency;
+    let is_bare =
+        level >= Abridgement::AllIntervals || level >= Abridgement::LatencyIntervals && is_latency;
     let cell = |row: &&FigureEstimates| match row.get(figure) {
-        Some(estimate) => figure.text(if is_bare { estimate.without_interval() } else { estimate }),
+        Some(estimate) => figure.text(if is_bare {
+            estimate.without_interval()
+        } else {
+            estimate
+        }),
         None => "-".into(),
     };
     rows.iter().map(cell).collect()

@@ -25,12 +25,16 @@ pub enum MergeError {
     Unreadable(PathBuf, io::Error),
     #[error("{} is no shard of a sweep\nhelp: name the folder of `laggard sweep --out`, or files in it under their own names", .0.display())]
     NoShard(PathBuf),
-    #[error("no complete shard is there\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` writes one")]
+    #[error(
+        "no complete shard is there\nhelp: `laggard sweep PRESET --shard 0/2 --out FOLDER` writes one"
+    )]
     Empty,
     #[error("these are shards of different sweeps\nhelp: name the files of one:\n  {}", .0.join("\n  "))]
     SeveralSweeps(Vec<String>),
     /// The list is in the form of `sbatch --array`.
-    #[error("of {count} shards these are missing: {list}\nhelp: start them again with the same command")]
+    #[error(
+        "of {count} shards these are missing: {list}\nhelp: start them again with the same command"
+    )]
     Missing { count: u64, list: String },
     #[error("{}, line {}: a row is missing or damaged\nhelp: remove the file, and play its shard again", .0.display(), .1)]
     Damaged(PathBuf, u64),
@@ -64,33 +68,68 @@ impl ShardSet {
     pub fn find(paths: &[PathBuf]) -> Result<Self, MergeError> {
         let mut sweeps: BTreeMap<_, BTreeMap<u64, PathBuf>> = BTreeMap::new();
         for path in paths {
-            for (ShardName { digest, seeds, shard }, path) in shards_at(path)? {
-                sweeps.entry((digest, seeds, shard.count)).or_default().insert(shard.index, path);
+            for (
+                ShardName {
+                    digest,
+                    seeds,
+                    shard,
+                },
+                path,
+            ) in shards_at(path)?
+            {
+                sweeps
+                    .entry((digest, seeds, shard.count))
+                    .or_default()
+                    .insert(shard.index, path);
             }
         }
         if sweeps.len() > 1 {
             let pattern = |(digest, _, count): &(u64, SeedRange, u64)| {
                 format!("sweep-{digest:016x}-*-of-{count}.jsonl")
             };
-            return Err(MergeError::SeveralSweeps(sweeps.keys().map(pattern).collect()));
+            return Err(MergeError::SeveralSweeps(
+                sweeps.keys().map(pattern).collect(),
+            ));
         }
         let ((_, seeds, count), files) = sweeps.pop_first().ok_or(MergeError::Empty)?;
-        let missing: Vec<u64> = (0..count).filter(|index| !files.contains_key(index)).collect();
+        let missing: Vec<u64> = (0..count)
+            .filter(|index| !files.contains_key(index))
+            .collect();
         if !missing.is_empty() {
-            return Err(MergeError::Missing { count, list: list_ranges(&missing) });
+            return Err(MergeError::Missing {
+                count,
+                list: list_ranges(&missing),
+            });
         }
         let chunk = (ALL_BUFFERS / count).max(MIN_BUFFER);
-        let reader = |path| ShardReader { path, chunk, offset: 0, buffer: Vec::new(), consumed: 0, line: 0 };
-        let mut set =
-            Self { seeds, variants: Vec::new(), readers: files.into_values().map(reader).collect() };
+        let reader = |path| ShardReader {
+            path,
+            chunk,
+            offset: 0,
+            buffer: Vec::new(),
+            consumed: 0,
+            line: 0,
+        };
+        let mut set = Self {
+            seeds,
+            variants: Vec::new(),
+            readers: files.into_values().map(reader).collect(),
+        };
         let mut first = set.reader_of(seeds.first).clone();
-        while let Some((_, settings)) = first.next_row()?.filter(|(row, _)| row.seed.0 == seeds.first) {
+        while let Some((_, settings)) = first
+            .next_row()?
+            .filter(|(row, _)| row.seed.0 == seeds.first)
+        {
             if set.variants.contains(&settings) || set.variants.len() == SweepPlan::MAX_VARIANTS {
                 return Err(first.damaged());
             }
             set.variants.push(settings);
         }
-        if set.variants.is_empty() { Err(first.damaged()) } else { Ok(set) }
+        if set.variants.is_empty() {
+            Err(first.damaged())
+        } else {
+            Ok(set)
+        }
     }
 
     fn reader_of(&mut self, seed: u64) -> &mut ShardReader {
@@ -133,9 +172,15 @@ impl ShardReader {
                 return Ok(Some(row));
             }
             let unread = rest.len() as u64;
-            let added = self.fill().map_err(|error| MergeError::Unreadable(self.path.clone(), error))?;
+            let added = self
+                .fill()
+                .map_err(|error| MergeError::Unreadable(self.path.clone(), error))?;
             if added == 0 || unread > MAX_LINE {
-                return if unread == 0 { Ok(None) } else { Err(self.damaged()) };
+                return if unread == 0 {
+                    Ok(None)
+                } else {
+                    Err(self.damaged())
+                };
             }
         }
     }
@@ -159,9 +204,14 @@ fn shards_at(path: &Path) -> Result<Vec<(ShardName, PathBuf)>, MergeError> {
         Ok(Vec::new())
     } else if fs::metadata(path).map_err(unreadable)?.is_dir() {
         let entries = fs::read_dir(path).map_err(unreadable)?;
-        Ok(entries.flatten().filter_map(|entry| named(entry.path())).collect())
+        Ok(entries
+            .flatten()
+            .filter_map(|entry| named(entry.path()))
+            .collect())
     } else {
-        Ok(vec![named(path.into()).ok_or_else(|| MergeError::NoShard(path.into()))?])
+        Ok(vec![
+            named(path.into()).ok_or_else(|| MergeError::NoShard(path.into()))?,
+        ])
     }
 }
 
@@ -171,5 +221,9 @@ fn list_ranges(numbers: &[u64]) -> String {
         [first, .., last] => format!("{first}-{last}"),
         _ => run[0].to_string(),
     };
-    numbers.chunk_by(|a, b| a + 1 == *b).map(range).collect::<Vec<_>>().join(",")
+    numbers
+        .chunk_by(|a, b| a + 1 == *b)
+        .map(range)
+        .collect::<Vec<_>>()
+        .join(",")
 }

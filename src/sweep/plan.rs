@@ -66,13 +66,17 @@ impl FromStr for SeedRange {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let number = |digits: &str| digits.replace('_', "").parse::<u64>().ok();
-        let ends = text.split_once("..").and_then(|(a, b)| number(a).zip(number(b.trim_start_matches('='))));
+        let ends = text
+            .split_once("..")
+            .and_then(|(a, b)| number(a).zip(number(b.trim_start_matches('='))));
         match ends {
             None => Err("seeds are FIRST..LAST, such as 1..1000".into()),
             Some((first, last)) if first > last => {
                 Err(format!("the first seed comes first: {last}..{first}"))
             }
-            Some((_, last)) if last > MAX_SEED => Err("a seed of a sweep has at most 15 digits".into()),
+            Some((_, last)) if last > MAX_SEED => {
+                Err("a seed of a sweep has at most 15 digits".into())
+            }
             Some((first, last)) => Ok(Self { first, last }),
         }
     }
@@ -93,9 +97,14 @@ impl FromStr for ShardIndex {
 
     /// The index counts modulo the number of shards, so engines may count from 0 or from 1.
     fn from_str(text: &str) -> Result<Self, String> {
-        let numbers = text.split_once('/').and_then(|(a, b)| a.parse::<u64>().ok().zip(b.parse().ok()));
+        let numbers = text
+            .split_once('/')
+            .and_then(|(a, b)| a.parse::<u64>().ok().zip(b.parse().ok()));
         match numbers {
-            Some((index, count @ 1..=MAX_SHARDS)) => Ok(Self { index: index % count, count }),
+            Some((index, count @ 1..=MAX_SHARDS)) => Ok(Self {
+                index: index % count,
+                count,
+            }),
             Some(_) => Err(format!("a sweep has 1 to {MAX_SHARDS} shards")),
             None => Err("a shard is INDEX/COUNT, such as 3/100".into()),
         }
@@ -107,8 +116,9 @@ impl FromStr for SweepAxis {
 
     /// Commas inside brackets, braces and double quotes belong to a value.
     fn from_str(text: &str) -> Result<Self, String> {
-        let (path, list) =
-            text.split_once('=').ok_or("write SETTING=a,b,c, such as network.loss=0%,1%,5%")?;
+        let (path, list) = text
+            .split_once('=')
+            .ok_or("write SETTING=a,b,c, such as network.loss=0%,1%,5%")?;
         if path == "seed" {
             return Err("seeds have an option of their own: --seeds 1..1000".into());
         }
@@ -127,9 +137,16 @@ impl FromStr for SweepAxis {
         if values.iter().any(String::is_empty) {
             return Err("a value is empty; write ~ for the default".into());
         }
-        match values.iter().enumerate().find(|(index, value)| values[..*index].contains(value)) {
+        match values
+            .iter()
+            .enumerate()
+            .find(|(index, value)| values[..*index].contains(value))
+        {
             Some((_, value)) => Err(format!("`{value}` is given twice")),
-            None => Ok(Self { path: path.into(), values }),
+            None => Ok(Self {
+                path: path.into(),
+                values,
+            }),
         }
     }
 }
@@ -159,19 +176,36 @@ impl SweepPlan {
     pub(super) fn digest(&self) -> u64 {
         let mix = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01B3);
         let add = |digest: u64, text: &str| text.bytes().chain([0]).fold(digest, mix);
-        let start = add(0xCBF2_9CE4_8422_2325, &format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds));
-        self.variants.iter().fold(start, |digest, SweepVariant { settings, scenario }| {
-            // The commands of a journal are no part of its text.
-            let commands =
-                if scenario.is_saved_session() { format!("{:?}", scenario.script) } else { String::new() };
-            [&settings.label(), &*scenario.text, &commands].into_iter().fold(digest, add)
-        })
+        let start = add(
+            0xCBF2_9CE4_8422_2325,
+            &format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds),
+        );
+        self.variants
+            .iter()
+            .fold(start, |digest, SweepVariant { settings, scenario }| {
+                // The commands of a journal are no part of its text.
+                let commands = if scenario.is_saved_session() {
+                    format!("{:?}", scenario.script)
+                } else {
+                    String::new()
+                };
+                [&settings.label(), &*scenario.text, &commands]
+                    .into_iter()
+                    .fold(digest, add)
+            })
     }
 
     fn play_one(&self, number: u64) -> (SweepRow, u64) {
         let (seed, variant) = self.run_at(number);
         let (figures, steps) = lab::measure(&self.variants[variant].scenario, seed);
-        (SweepRow { seed, variant, figures }, steps)
+        (
+            SweepRow {
+                seed,
+                variant,
+                figures,
+            },
+            steps,
+        )
     }
 
     /// A copy that shares no reference counts with this plan. Cores would take turns with their cache lines.

@@ -30,9 +30,18 @@ pub enum RowFormat {
 /// The columns for reads, then for writes.
 const LATENCY_COLUMNS: [[(&str, &str); 3]; 2] = [
     [
-        ("total_read_ms", "The time that all successful reads took together"),
-        ("slowest_read_ms", "The time of the slowest one; 0.0 without one"),
-        ("read_latencies", "All their times with three digits, as text: `2*0ms 1*402ms`"),
+        (
+            "total_read_ms",
+            "The time that all successful reads took together",
+        ),
+        (
+            "slowest_read_ms",
+            "The time of the slowest one; 0.0 without one",
+        ),
+        (
+            "read_latencies",
+            "All their times with three digits, as text: `2*0ms 1*402ms`",
+        ),
     ],
     [
         ("total_write_ms", "The same for writes"),
@@ -43,13 +52,19 @@ const LATENCY_COLUMNS: [[(&str, &str); 3]; 2] = [
 
 /// The columns after the seed and the settings, each with its meaning.
 pub fn columns() -> impl Iterator<Item = (&'static str, &'static str)> {
-    RunCount::ALL.into_iter().map(RunCount::column).chain(LATENCY_COLUMNS.into_iter().flatten())
+    RunCount::ALL
+        .into_iter()
+        .map(RunCount::column)
+        .chain(LATENCY_COLUMNS.into_iter().flatten())
 }
 
 impl VariantSettings {
     /// Each as `PATH=VALUE`.
     pub fn changes(&self) -> Vec<String> {
-        self.0.iter().map(|(path, value)| format!("{path}={value}")).collect()
+        self.0
+            .iter()
+            .map(|(path, value)| format!("{path}={value}"))
+            .collect()
     }
 
     pub(super) fn label(&self) -> String {
@@ -63,16 +78,29 @@ impl RowFormat {
         let paths = settings.0.iter().map(|(path, _)| path.as_str());
         let mut names: Vec<String> = ["seed"].into_iter().chain(paths).map(csv_field).collect();
         names.extend(columns().map(|(name, _)| name.to_owned()));
-        if self == Self::Csv { names.join(",") + "\r\n" } else { String::new() }
+        if self == Self::Csv {
+            names.join(",") + "\r\n"
+        } else {
+            String::new()
+        }
     }
 
     /// Appends a whole line to `text`.
     pub fn write(self, text: &mut String, row: &SweepRow, settings: &VariantSettings) {
         let is_json = self == Self::JsonLines;
         let begin = |text: &mut String, name: &str| {
-            if is_json { text.extend([",\"", name, "\":"]) } else { text.push(',') }
+            if is_json {
+                text.extend([",\"", name, "\":"]);
+            } else {
+                text.push(',');
+            }
         };
-        let _ = write!(text, "{}{}", if is_json { "{\"seed\":" } else { "" }, row.seed.0);
+        let _ = write!(
+            text,
+            "{}{}",
+            if is_json { "{\"seed\":" } else { "" },
+            row.seed.0
+        );
         for (path, value) in &settings.0 {
             let json = |text: &str| serde_json::Value::from(text);
             let _ = if is_json {
@@ -87,7 +115,10 @@ impl RowFormat {
         }
         let histograms = [&row.figures.reads, &row.figures.writes];
         for (latencies, [total, slowest, all]) in histograms.into_iter().zip(LATENCY_COLUMNS) {
-            for (name, time) in [(total.0, latencies.total()), (slowest.0, latencies.slowest())] {
+            for (name, time) in [
+                (total.0, latencies.total()),
+                (slowest.0, latencies.slowest()),
+            ] {
                 begin(text, name);
                 write_millis(text, time, ".0");
             }
@@ -109,7 +140,11 @@ fn write_millis(text: &mut String, time: SimDuration, whole_ending: &str) {
     let (whole, nanos) = (time.0 / 1_000_000, time.0 % 1_000_000);
     let _ = match nanos {
         0 => write!(text, "{whole}{whole_ending}"),
-        _ => write!(text, "{whole}.{}", format!("{nanos:06}").trim_end_matches('0')),
+        _ => write!(
+            text,
+            "{whole}.{}",
+            format!("{nanos:06}").trim_end_matches('0')
+        ),
     };
 }
 
@@ -121,16 +156,25 @@ pub(super) fn parse_row(line: &[u8]) -> Option<(SweepRow, VariantSettings)> {
     let (seed, mut rest) = head.split_at(head.find(',').unwrap_or(head.len()));
     let mut settings = VariantSettings::default();
     while !rest.is_empty() {
-        settings.0.push((take_string(&mut rest)?, take_string(&mut rest)?));
+        settings
+            .0
+            .push((take_string(&mut rest)?, take_string(&mut rest)?));
     }
-    let mut values = tail.strip_suffix("}\n")?.split(',').filter_map(|field| Some(field.split_once(':')?.1));
+    let mut values = tail
+        .strip_suffix("}\n")?
+        .split(',')
+        .filter_map(|field| Some(field.split_once(':')?.1));
     let mut figures = RunFigures::default();
     for count in RunCount::ALL {
         figures[count] = values.next()?.parse().ok()?;
     }
     figures.reads = parse_latencies(values.nth(2)?)?;
     figures.writes = parse_latencies(values.nth(2)?)?;
-    let row = SweepRow { seed: Seed(seed.parse().ok()?), variant: 0, figures };
+    let row = SweepRow {
+        seed: Seed(seed.parse().ok()?),
+        variant: 0,
+        figures,
+    };
     let mut written = String::with_capacity(line.len());
     RowFormat::JsonLines.write(&mut written, &row, &settings);
     (written == line).then_some((row, settings))

@@ -39,19 +39,41 @@ pub struct ShardWriter<'a> {
 
 impl fmt::Display for ShardName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { digest, seeds: SeedRange { first, last }, shard: ShardIndex { index, count } } = self;
-        write!(f, "sweep-{digest:016x}-seeds-{first}-{last}-shard-{index}-of-{count}.jsonl")
+        let Self {
+            digest,
+            seeds: SeedRange { first, last },
+            shard: ShardIndex { index, count },
+        } = self;
+        write!(
+            f,
+            "sweep-{digest:016x}-seeds-{first}-{last}-shard-{index}-of-{count}.jsonl"
+        )
     }
 }
 
 impl ShardName {
     pub fn of(plan: &SweepPlan) -> Self {
-        Self { digest: plan.digest(), seeds: plan.seeds, shard: plan.shard }
+        Self {
+            digest: plan.digest(),
+            seeds: plan.seeds,
+            shard: plan.shard,
+        }
     }
 
     pub(super) fn parse(name: &str) -> Option<Self> {
         let words: Vec<&str> = name.strip_suffix(".jsonl")?.split('-').collect();
-        let ["sweep", digest, "seeds", first, last, "shard", index, "of", count] = words[..] else {
+        let [
+            "sweep",
+            digest,
+            "seeds",
+            first,
+            last,
+            "shard",
+            index,
+            "of",
+            count,
+        ] = words[..]
+        else {
             return None;
         };
         let parsed = Self {
@@ -72,18 +94,31 @@ impl<'a> ShardWriter<'a> {
             return Ok(None);
         }
         // Host name and process id would not do: two pods of one Kubernetes index share both.
-        let path = complete.with_extension(format!("jsonl.{:016x}.part", RandomState::new().hash_one(0)));
+        let path = complete.with_extension(format!(
+            "jsonl.{:016x}.part",
+            RandomState::new().hash_one(0)
+        ));
         let longest = longest_part(plan, complete)?;
         let mut file = File::create_new(&path)?;
         let mut resumed = 0;
-        if let Some(ValidPart { file: mut earlier, runs, bytes }) = longest {
+        if let Some(ValidPart {
+            file: mut earlier,
+            runs,
+            bytes,
+        }) = longest
+        {
             earlier.rewind()?;
             if io::copy(&mut earlier.take(bytes), &mut file)? != bytes {
                 return Err(ErrorKind::UnexpectedEof.into());
             }
             resumed = runs;
         }
-        Ok(Some(Self { plan, complete: complete.into(), part: (path, file), resumed }))
+        Ok(Some(Self {
+            plan,
+            complete: complete.into(),
+            part: (path, file),
+            resumed,
+        }))
     }
 
     /// Hands the next rows to the operating system.
@@ -123,10 +158,16 @@ fn parts(complete: &Path) -> io::Result<Vec<PathBuf>> {
     let name = complete.file_name().unwrap_or_default().to_string_lossy();
     let is_part = |path: &PathBuf| {
         path.extension().is_some_and(|ending| ending == "part")
-            && path.file_name().is_some_and(|own| own.to_string_lossy().starts_with(&*name))
+            && path
+                .file_name()
+                .is_some_and(|own| own.to_string_lossy().starts_with(&*name))
     };
     let entries = fs::read_dir(complete.with_file_name("."))?;
-    Ok(entries.flatten().map(|entry| entry.path()).filter(is_part).collect())
+    Ok(entries
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(is_part)
+        .collect())
 }
 
 fn remove_parts(complete: &Path) {
@@ -146,7 +187,9 @@ fn longest_part(plan: &SweepPlan, complete: &Path) -> io::Result<Option<ValidPar
         if size > known
             && let Ok(file) = File::open(path)
         {
-            longest = Some(valid_part(plan, file)).filter(|part| part.bytes > known).or(longest);
+            longest = Some(valid_part(plan, file))
+                .filter(|part| part.bytes > known)
+                .or(longest);
         }
     }
     Ok(longest)
@@ -154,14 +197,26 @@ fn longest_part(plan: &SweepPlan, complete: &Path) -> io::Result<Option<ValidPar
 
 fn valid_part(plan: &SweepPlan, file: File) -> ValidPart {
     let (mut reader, mut line, mut runs, mut bytes) = (BufReader::new(file), Vec::new(), 0, 0);
-    while runs < plan.runs() && reader.by_ref().take(MAX_LINE).read_until(b'\n', &mut line).is_ok() {
+    while runs < plan.runs()
+        && reader
+            .by_ref()
+            .take(MAX_LINE)
+            .read_until(b'\n', &mut line)
+            .is_ok()
+    {
         let (seed, variant) = plan.run_at(runs);
         let expected = &plan.variants[variant].settings;
-        if !parse_row(&line).is_some_and(|(row, settings)| row.seed == seed && settings == *expected) {
+        if !parse_row(&line)
+            .is_some_and(|(row, settings)| row.seed == seed && settings == *expected)
+        {
             break;
         }
         (runs, bytes) = (runs + 1, bytes + line.len() as u64);
         line.clear();
     }
-    ValidPart { file: reader.into_inner(), runs, bytes }
+    ValidPart {
+        file: reader.into_inner(),
+        runs,
+        bytes,
+    }
 }

@@ -27,16 +27,24 @@ pub(crate) fn forward_input(
             && sender.blocking_send(bytes).is_ok()
         {}
     };
-    thread::Builder::new().name("keys".into()).spawn(forward).map(drop)
+    thread::Builder::new()
+        .name("keys".into())
+        .spawn(forward)
+        .map(drop)
 }
 
 /// Runs a screen, and returns its exit status.
 pub(crate) fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Result<u8> {
-    Ok(tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(screen))
+    Ok(tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?
+        .block_on(screen))
 }
 
 /// Passes each line of standard input to `on_line`, until that breaks or the input ends.
-pub(crate) fn for_each_line(mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static) -> io::Result<()> {
+pub(crate) fn for_each_line(
+    mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
+) -> io::Result<()> {
     for line in io::stdin().lock().split(b'\n') {
         if on_line(&line?).is_break() {
             break;

@@ -5,5 +5,9 @@ mod signals;
 mod terminal;
 
 pub(crate) use machine::{has_exited, raise_file_limit, set_tcp_user_timeout};
-pub(crate) use signals::{can_suspend, exit_on_termination, survive_file_size_limit, suspend, watch_signals};
-pub(crate) use terminal::{TerminalReader, is_writable, plain_output_reason, set_mouse, write_to_terminal};
+pub(crate) use signals::{
+    can_suspend, exit_on_termination, survive_file_size_limit, suspend, watch_signals,
+};
+pub(crate) use terminal::{
+    TerminalReader, is_writable, plain_output_reason, set_mouse, write_to_terminal,
+};

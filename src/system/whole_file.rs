@@ -29,7 +29,9 @@ pub(crate) fn write_whole_file(path: &Path, text: &str, mode: WriteMode) -> io::
         WriteMode::Replace => replace(path, text),
         WriteMode::Private => {
             path.parent().map_or(Ok(()), fs::create_dir_all)?;
-            move_into_place(path, |draft| create_private(draft)?.write_all(text.as_bytes()))
+            move_into_place(path, |draft| {
+                create_private(draft)?.write_all(text.as_bytes())
+            })
         }
     }
 }
@@ -61,7 +63,11 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
     }
     // A rename would also replace a read-only file.
     OpenOptions::new().write(true).open(path)?;
-    let target = if path.is_symlink() { fs::canonicalize(path)? } else { path.to_owned() };
+    let target = if path.is_symlink() {
+        fs::canonicalize(path)?
+    } else {
+        path.to_owned()
+    };
     move_into_place(&target, |draft| {
         write_new(draft, text)?;
         // Some file systems have no permissions.
@@ -75,5 +81,7 @@ fn move_into_place(path: &Path, write: impl FnOnce(&Path) -> io::Result<()>) -> 
     let draft = path.with_file_name(format!(".laggard-draft-{}", process_id()));
     // A killed process may have had the same number.
     drop(fs::remove_file(&draft));
-    write(&draft).and_then(|()| fs::rename(&draft, path)).inspect_err(|_| drop(fs::remove_file(&draft)))
+    write(&draft)
+        .and_then(|()| fs::rename(&draft, path))
+        .inspect_err(|_| drop(fs::remove_file(&draft)))
 }

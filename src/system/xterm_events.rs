@@ -17,7 +17,11 @@ pub(crate) fn encode_event(event: &Event) -> Vec<u8> {
     encoded.unwrap_or_default().into_bytes()
 }
 
-fn encode_key(KeyEvent { code, modifiers, .. }: KeyEvent) -> Option<String> {
+fn encode_key(
+    KeyEvent {
+        code, modifiers, ..
+    }: KeyEvent,
+) -> Option<String> {
     let held = 1 + bits(modifiers, [1, 2, 4]);
     let lettered = |letter: char| Some(format!("\x1b[1;{held}{letter}"));
     let numbered = |number: u8| Some(format!("\x1b[{number};{held}~"));
@@ -25,7 +29,9 @@ fn encode_key(KeyEvent { code, modifiers, .. }: KeyEvent) -> Option<String> {
     let alt_gr = KeyModifiers::ALT | KeyModifiers::CONTROL;
     match code {
         // Consoles report AltGr as both, and the character already includes it.
-        KeyCode::Char(c) if modifiers.contains(alt_gr) || !modifiers.intersects(alt_gr) => Some(c.into()),
+        KeyCode::Char(c) if modifiers.contains(alt_gr) || !modifiers.intersects(alt_gr) => {
+            Some(c.into())
+        }
         KeyCode::Char(c) => character(c),
         KeyCode::Enter => character('\r'),
         KeyCode::Tab => character('\t'),
@@ -51,7 +57,14 @@ fn encode_key(KeyEvent { code, modifiers, .. }: KeyEvent) -> Option<String> {
     }
 }
 
-fn encode_mouse(MouseEvent { kind, column, row, modifiers }: MouseEvent) -> Option<String> {
+fn encode_mouse(
+    MouseEvent {
+        kind,
+        column,
+        row,
+        modifiers,
+    }: MouseEvent,
+) -> Option<String> {
     let button = |button| match button {
         MouseButton::Left => 0,
         MouseButton::Middle => 1,
@@ -69,11 +82,23 @@ fn encode_mouse(MouseEvent { kind, column, row, modifiers }: MouseEvent) -> Opti
         MouseEventKind::Moved => return None,
     };
     let code = code + bits(modifiers, [4, 8, 16]);
-    Some(format!("\x1b[<{code};{};{}{end}", u32::from(column) + 1, u32::from(row) + 1))
+    Some(format!(
+        "\x1b[<{code};{};{}{end}",
+        u32::from(column) + 1,
+        u32::from(row) + 1
+    ))
 }
 
 /// The sum of the bits for Shift, Alt and Control, if they are held.
 fn bits(modifiers: KeyModifiers, bits: [u8; 3]) -> u8 {
-    let all = [KeyModifiers::SHIFT, KeyModifiers::ALT, KeyModifiers::CONTROL];
-    all.into_iter().zip(bits).filter(|(modifier, _)| modifiers.contains(*modifier)).map(|(_, bit)| bit).sum()
+    let all = [
+        KeyModifiers::SHIFT,
+        KeyModifiers::ALT,
+        KeyModifiers::CONTROL,
+    ];
+    all.into_iter()
+        .zip(bits)
+        .filter(|(modifier, _)| modifiers.contains(*modifier))
+        .map(|(_, bit)| bit)
+        .sum()
 }

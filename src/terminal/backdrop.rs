@@ -20,7 +20,8 @@ impl BackgroundQuery {
     /// Consoles print the question, so they are not asked.
     pub fn of_terminal(variable: impl Fn(&str) -> Option<String>) -> Self {
         let terminal = variable("TERM").unwrap_or_default();
-        let bare = ["", "dumb", "linux", "cons25"].contains(&&*terminal) || terminal.starts_with("vt");
+        let bare =
+            ["", "dumb", "linux", "cons25"].contains(&&*terminal) || terminal.starts_with("vt");
         if bare { Self::Known } else { Self::Unasked }
     }
 
@@ -70,7 +71,13 @@ mod tests {
     #[test]
     fn terminals_that_would_print_the_question_are_not_asked() {
         let of = |name: &'static str| BackgroundQuery::of_terminal(move |_| Some(name.to_owned()));
-        assert_eq!([of("linux"), of("dumb"), of("vt220"), of("")], [BackgroundQuery::Known; 4]);
-        assert_eq!([of("xterm-256color"), of("tmux"), of("foot")], [BackgroundQuery::Unasked; 3]);
+        assert_eq!(
+            [of("linux"), of("dumb"), of("vt220"), of("")],
+            [BackgroundQuery::Known; 4]
+        );
+        assert_eq!(
+            [of("xterm-256color"), of("tmux"), of("foot")],
+            [BackgroundQuery::Unasked; 3]
+        );
     }
 }

@@ -36,7 +36,10 @@ pub struct AsciicastWriter {
 
 impl AsciicastWriter {
     pub fn new(version: AsciicastVersion) -> Self {
-        Self { version, last: Duration::ZERO }
+        Self {
+            version,
+            last: Duration::ZERO,
+        }
     }
 
     /// The first line. The recorded terminal has one row more than the picture, for the cursor at the end.
@@ -56,7 +59,10 @@ impl AsciicastWriter {
 
     /// The last line. It shows the cursor below the picture, where a shell would go on.
     pub fn end(&mut self, at: Duration, size: Size) -> String {
-        self.output(at, format!("\x1b[m\x1b[{};1H\r\n\x1b[?25h", size.height).as_bytes())
+        self.output(
+            at,
+            format!("\x1b[m\x1b[{};1H\r\n\x1b[?25h", size.height).as_bytes(),
+        )
     }
 
     /// Bytes written to the terminal, `at` after the start.
@@ -65,7 +71,11 @@ impl AsciicastWriter {
     }
 
     pub fn resized(&mut self, at: Duration, size: Size) -> String {
-        self.line(at, "r", &format!("{}x{}", size.width, size.height.saturating_add(1)))
+        self.line(
+            at,
+            "r",
+            &format!("{}x{}", size.width, size.height.saturating_add(1)),
+        )
     }
 
     /// A position to which a player can jump. It lies a millisecond after the output, so that rounding cannot put it before.
@@ -82,7 +92,10 @@ impl AsciicastWriter {
         };
         self.last = at;
         let (seconds, micros) = (timestamp.as_secs(), timestamp.subsec_micros());
-        format!("[{seconds}.{micros:06},\"{code}\",{}]\n", serde_json::Value::from(data))
+        format!(
+            "[{seconds}.{micros:06},\"{code}\",{}]\n",
+            serde_json::Value::from(data)
+        )
     }
 }
 
@@ -96,7 +109,9 @@ mod tests {
         text += &cast.output(Duration::from_millis(1_500), b"\x1b[2Jhello \xe2\x96\xb2");
         text += &cast.marker(Duration::from_secs(2), "What now?");
         text += &cast.resized(Duration::from_secs(1), Size::new(100, 30));
-        text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect()
+        text.lines()
+            .map(|line| serde_json::from_str(line).expect("JSON"))
+            .collect()
     }
 
     #[test]
@@ -108,14 +123,24 @@ mod tests {
         );
         assert_eq!(lines[1], serde_json::json!([1.5, "o", "\u{1b}[2Jhello ▲"]));
         assert_eq!(lines[2], serde_json::json!([2.0, "m", "What now?"]));
-        assert_eq!(lines[3], serde_json::json!([2.0, "r", "100x31"]), "time does not go back");
+        assert_eq!(
+            lines[3],
+            serde_json::json!([2.0, "r", "100x31"]),
+            "time does not go back"
+        );
     }
 
     #[test]
     fn version_three_counts_from_the_line_before() {
         let lines = lines(AsciicastVersion::Three);
-        assert_eq!((&lines[0]["version"], &lines[0]["term"]["cols"]), (&3.into(), &80.into()));
-        let times: Vec<f64> = lines[1..].iter().map(|line| line[0].as_f64().expect("a number")).collect();
+        assert_eq!(
+            (&lines[0]["version"], &lines[0]["term"]["cols"]),
+            (&3.into(), &80.into())
+        );
+        let times: Vec<f64> = lines[1..]
+            .iter()
+            .map(|line| line[0].as_f64().expect("a number"))
+            .collect();
         assert_eq!(times, [1.5, 0.5, 0.0]);
     }
 
@@ -124,6 +149,9 @@ mod tests {
         let mut cast = AsciicastWriter::new(AsciicastVersion::Two);
         let picture = cast.output(Duration::from_secs(1), b"a question");
         let marker = cast.marker(Duration::from_secs(1), "a question");
-        assert!(picture.starts_with("[1.000000,") && marker.starts_with("[1.001000,"), "{picture}{marker}");
+        assert!(
+            picture.starts_with("[1.000000,") && marker.starts_with("[1.001000,"),
+            "{picture}{marker}"
+        );
     }
 }

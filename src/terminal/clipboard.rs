@@ -16,7 +16,10 @@ pub(crate) fn copy_sequence(text: &str) -> Result<Vec<u8>, String> {
         return Err("there is nothing to copy".into());
     }
     if text.len() > MAX_BYTES {
-        return Err(format!("too long for a clipboard: {} bytes, at most {MAX_BYTES}", text.len()));
+        return Err(format!(
+            "too long for a clipboard: {} bytes, at most {MAX_BYTES}",
+            text.len()
+        ));
     }
     Ok([b"\x1b]52;c;", STANDARD.encode(text).as_bytes(), b"\x07"].concat())
 }
@@ -27,11 +30,20 @@ mod tests {
 
     #[test]
     fn only_what_a_terminal_takes_is_sent() {
-        assert_eq!(copy_sequence("foo").as_deref(), Ok(&b"\x1b]52;c;Zm9v\x07"[..]));
+        assert_eq!(
+            copy_sequence("foo").as_deref(),
+            Ok(&b"\x1b]52;c;Zm9v\x07"[..])
+        );
         assert!(copy_sequence("").is_err());
         assert!(copy_sequence(&"x".repeat(MAX_BYTES)).is_ok());
         assert!(copy_sequence(&"x".repeat(MAX_BYTES + 1)).is_err());
         // Nothing of a text reaches the terminal as it is.
-        assert!(!copy_sequence("\x1b[2J").expect("short").windows(2).skip(2).any(|two| two == b"\x1b["));
+        assert!(
+            !copy_sequence("\x1b[2J")
+                .expect("short")
+                .windows(2)
+                .skip(2)
+                .any(|two| two == b"\x1b[")
+        );
     }
 }

@@ -34,7 +34,9 @@ impl TerminalGuard {
             return Err(EnterError::Unsupported(why));
         }
         ownership::PANIC_HOOK.call_once(ownership::restore_before_panics_are_printed);
-        let guard = Self { signals: Some(watch_signals(ownership::TERMINAL_HOOKS)?) };
+        let guard = Self {
+            signals: Some(watch_signals(ownership::TERMINAL_HOOKS)?),
+        };
         ownership::acquire(&mut ownership::lock(), mouse)?;
         Ok(guard)
     }

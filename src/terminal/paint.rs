@@ -42,7 +42,10 @@ impl Painter<'_> {
 
     /// A line of several texts, each in its role.
     pub(crate) fn mixed_line(&self, parts: &[(&str, ColourRole)]) -> Line<'static> {
-        parts.iter().map(|(text, role)| self.span(*text, *role)).collect()
+        parts
+            .iter()
+            .map(|(text, role)| self.span(*text, *role))
+            .collect()
     }
 
     /// The glyph of a role between blanks, as it stands before a sentence.
@@ -58,12 +61,18 @@ impl Painter<'_> {
     /// A value as shape and word, in its colour.
     pub(crate) fn value(&self, text: &str) -> Vec<Span<'static>> {
         let style = self.theme.value(text);
-        vec![Span::styled(format!("{} ", self.shape(text)), style), Span::styled(text.to_owned(), style)]
+        vec![
+            Span::styled(format!("{} ", self.shape(text)), style),
+            Span::styled(text.to_owned(), style),
+        ]
     }
 
     /// A value as shape and word, the word in at most `width` columns.
     pub(crate) fn short_value(&self, text: &str, width: usize) -> Span<'static> {
-        Span::styled(format!("{} {}", self.shape(text), self.clip(text, width)), self.theme.value(text))
+        Span::styled(
+            format!("{} {}", self.shape(text), self.clip(text, width)),
+            self.theme.value(text),
+        )
     }
 
     pub(crate) fn shape(&self, text: &str) -> &'static str {
@@ -90,7 +99,14 @@ impl Painter<'_> {
     }
 
     /// Draws text from row `row` on, over as many rows as it takes, behind `indent` blanks.
-    pub(crate) fn paragraph(&mut self, area: Rect, row: u16, indent: usize, text: &str, role: ColourRole) {
+    pub(crate) fn paragraph(
+        &mut self,
+        area: Rect,
+        row: u16,
+        indent: usize,
+        text: &str,
+        role: ColourRole,
+    ) {
         let width = area.width.saturating_sub(cells(indent + 1));
         for (row, text) in (row..area.height).zip(wrap(text, width)) {
             self.text(area, row, format!("{:indent$}{text}", ""), role);
@@ -105,7 +121,11 @@ impl Painter<'_> {
     }
 
     /// Wrapped sentences, each behind a dot.
-    pub(crate) fn bullet_lines(&self, width: u16, sentences: &[(String, ColourRole)]) -> Vec<Line<'static>> {
+    pub(crate) fn bullet_lines(
+        &self,
+        width: u16,
+        sentences: &[(String, ColourRole)],
+    ) -> Vec<Line<'static>> {
         let lead = Span::raw(format!(" {} ", self.glyphs.dot));
         let lines = |(sentence, role): &(String, ColourRole)| {
             self.hanging_lines(&lead, wrap(sentence, width.saturating_sub(4)), *role)
@@ -122,12 +142,17 @@ impl Painter<'_> {
     ) -> Vec<Line<'static>> {
         let blanks = Span::styled(" ".repeat(lead.width()), lead.style);
         let leads = std::iter::once(lead.clone()).chain(std::iter::repeat(blanks));
-        leads.zip(lines).map(|(lead, text)| lead + self.span(text, role)).collect()
+        leads
+            .zip(lines)
+            .map(|(lead, text)| lead + self.span(text, role))
+            .collect()
     }
 
     /// A wide character left of `x` would cover the new character at `x`.
     fn erase_wide_char_before(&mut self, x: u16, y: u16) {
-        if let Some(cell) = x.checked_sub(1).and_then(|left| self.buffer.cell_mut((left, y)))
+        if let Some(cell) = x
+            .checked_sub(1)
+            .and_then(|left| self.buffer.cell_mut((left, y)))
             && cell.symbol().width() > 1
         {
             cell.set_symbol(" ");
@@ -149,7 +174,8 @@ impl Painter<'_> {
     pub(crate) fn line_right(&mut self, area: Rect, row: u16, line: &Line<'_>) -> u16 {
         let width = cells(line.width()).min(area.width);
         if row < area.height && width > 0 {
-            self.buffer.set_line(area.x + area.width - width, area.y + row, line, width);
+            self.buffer
+                .set_line(area.x + area.width - width, area.y + row, line, width);
         }
         area.width - width
     }
@@ -167,7 +193,13 @@ impl Painter<'_> {
     }
 
     /// Draws the same symbol in these columns of row `y`.
-    pub(crate) fn fill_row(&mut self, columns: RangeInclusive<u16>, y: u16, symbol: &str, style: Style) {
+    pub(crate) fn fill_row(
+        &mut self,
+        columns: RangeInclusive<u16>,
+        y: u16,
+        symbol: &str,
+        style: Style,
+    ) {
         columns.for_each(|x| self.cell(Position::new(x, y), symbol, style));
     }
 
@@ -187,13 +219,23 @@ impl Painter<'_> {
 
     /// Draws a horizontal line with a title in it.
     pub(crate) fn rule(&mut self, area: Rect, title: &str) {
-        let line = self.glyphs.frame.horizontal_top.repeat(usize::from(area.width));
+        let line = self
+            .glyphs
+            .frame
+            .horizontal_top
+            .repeat(usize::from(area.width));
         self.text(area, 0, line, ColourRole::Border);
         self.title(area, 1, title);
     }
 
     /// Covers the last rows of an area with a rule and, below it, the lines. Returns the area of the lines.
-    pub(crate) fn bottom_panel(&mut self, area: Rect, rows: u16, title: &str, lines: &[Line<'_>]) -> Rect {
+    pub(crate) fn bottom_panel(
+        &mut self,
+        area: Rect,
+        rows: u16,
+        title: &str,
+        lines: &[Line<'_>],
+    ) -> Rect {
         let panel = RemainingArea(area).take_bottom(rows);
         self.clear(panel);
         let mut below = RemainingArea(panel);
@@ -213,8 +255,20 @@ impl Painter<'_> {
     /// On the upper edge of an area, `margin` columns from both its ends.
     fn title(&mut self, area: Rect, margin: u16, title: &str) {
         if area.width > 4 {
-            let title = Line::from(vec![Span::raw(" "), self.span(title, ColourRole::Title), Span::raw(" ")]);
-            self.line(Rect { x: area.x + margin, width: area.width - 2 * margin, ..area }, 0, &title);
+            let title = Line::from(vec![
+                Span::raw(" "),
+                self.span(title, ColourRole::Title),
+                Span::raw(" "),
+            ]);
+            self.line(
+                Rect {
+                    x: area.x + margin,
+                    width: area.width - 2 * margin,
+                    ..area
+                },
+                0,
+                &title,
+            );
         }
     }
 
@@ -222,7 +276,8 @@ impl Painter<'_> {
         if area.width < 2 || area.height < 2 {
             return;
         }
-        let (left, right, top, bottom) = (area.left(), area.right() - 1, area.top(), area.bottom() - 1);
+        let (left, right, top, bottom) =
+            (area.left(), area.right() - 1, area.top(), area.bottom() - 1);
         self.fill_row(left..=right, top, set.horizontal_top, style);
         self.fill_row(left..=right, bottom, set.horizontal_bottom, style);
         for y in top..=bottom {
@@ -243,18 +298,31 @@ pub(crate) fn cells(count: usize) -> u16 {
 
 /// The area inside a frame.
 pub(crate) fn inside(area: Rect) -> Rect {
-    Rect { y: area.y + area.height.min(1), height: area.height.saturating_sub(2), ..narrowed(area) }
+    Rect {
+        y: area.y + area.height.min(1),
+        height: area.height.saturating_sub(2),
+        ..narrowed(area)
+    }
 }
 
 /// An area without its first and its last column.
 pub(crate) fn narrowed(area: Rect) -> Rect {
-    Rect { x: area.x + area.width.min(1), width: area.width.saturating_sub(2), ..area }
+    Rect {
+        x: area.x + area.width.min(1),
+        width: area.width.saturating_sub(2),
+        ..area
+    }
 }
 
 /// An area of at most this size in the middle of another.
 pub(crate) fn centred(area: Rect, width: u16, height: u16) -> Rect {
     let (width, height) = (width.min(area.width), height.min(area.height));
-    Rect::new(area.x + (area.width - width) / 2, area.y + (area.height - height) / 2, width, height)
+    Rect::new(
+        area.x + (area.width - width) / 2,
+        area.y + (area.height - height) / 2,
+        width,
+        height,
+    )
 }
 
 pub(crate) fn spans_width(spans: &[Span<'_>]) -> usize {
@@ -262,7 +330,11 @@ pub(crate) fn spans_width(spans: &[Span<'_>]) -> usize {
 }
 
 pub(crate) fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
-    parts.into_iter().map(|part| part.to_string()).collect::<Vec<_>>().join(separator)
+    parts
+        .into_iter()
+        .map(|part| part.to_string())
+        .collect::<Vec<_>>()
+        .join(separator)
 }
 
 /// Splits text at blanks into lines of at most `width` columns. A longer word is not split.
@@ -275,12 +347,20 @@ pub(crate) fn wrap(text: &str, width: u16) -> Vec<String> {
             _ => lines.push(word.to_owned()),
         }
     }
-    if lines.is_empty() { vec![String::new()] } else { lines }
+    if lines.is_empty() {
+        vec![String::new()]
+    } else {
+        lines
+    }
 }
 
 /// Shortens text to `width` columns: a JSON object to its values first, then with an ellipsis at the end.
 pub(crate) fn clip(text: &str, width: usize, ellipsis: &str) -> String {
-    let text = if text.width() <= width { text.into() } else { compact_value(text) };
+    let text = if text.width() <= width {
+        text.into()
+    } else {
+        compact_value(text)
+    };
     if text.width() <= width {
         return text.into_owned();
     }
@@ -302,7 +382,12 @@ fn fitting_bytes(text: &str, width: usize) -> usize {
 
 /// Splits text into at most `rows` lines, the first of `first` columns and the others of `rest`. An ellipsis replaces
 /// the words that do not fit. Only a word longer than a line is split.
-pub(crate) fn wrap_words(text: &str, (first, rest): (u16, u16), rows: usize, ellipsis: &str) -> Vec<String> {
+pub(crate) fn wrap_words(
+    text: &str,
+    (first, rest): (u16, u16),
+    rows: usize,
+    ellipsis: &str,
+) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut left = text;
     while !left.is_empty() && lines.len() < rows {
@@ -315,7 +400,11 @@ pub(crate) fn wrap_words(text: &str, (first, rest): (u16, u16), rows: usize, ell
         let room = if last { width.saturating_sub(1) } else { width };
         let end = break_index(left, room);
         let (line, more) = left.split_at(end);
-        lines.push(if last { format!("{}{ellipsis}", line.trim_end()) } else { line.trim_end().to_owned() });
+        lines.push(if last {
+            format!("{}{ellipsis}", line.trim_end())
+        } else {
+            line.trim_end().to_owned()
+        });
         left = more.trim_start();
     }
     lines
@@ -327,7 +416,10 @@ fn break_index(text: &str, width: usize) -> usize {
     if text[end..].starts_with(char::is_whitespace) || end == text.len() {
         return end;
     }
-    match text[..end].rfind(char::is_whitespace).filter(|at| !text[..*at].trim().is_empty()) {
+    match text[..end]
+        .rfind(char::is_whitespace)
+        .filter(|at| !text[..*at].trim().is_empty())
+    {
         Some(space) => space,
         // One long word. At least one character, so that the caller's loop ends.
         None => end.max(text.chars().next().map_or(0, char::len_utf8)),
@@ -345,14 +437,25 @@ pub(crate) struct RemainingArea(pub(crate) Rect);
 impl RemainingArea {
     pub(crate) fn take_top(&mut self, rows: u16) -> Rect {
         let rows = rows.min(self.0.height);
-        let taken = Rect { height: rows, ..self.0 };
-        self.0 = Rect { y: self.0.y + rows, height: self.0.height - rows, ..self.0 };
+        let taken = Rect {
+            height: rows,
+            ..self.0
+        };
+        self.0 = Rect {
+            y: self.0.y + rows,
+            height: self.0.height - rows,
+            ..self.0
+        };
         taken
     }
 
     pub(crate) fn take_bottom(&mut self, rows: u16) -> Rect {
         let rows = rows.min(self.0.height);
         self.0.height -= rows;
-        Rect { y: self.0.bottom(), height: rows, ..self.0 }
+        Rect {
+            y: self.0.bottom(),
+            height: rows,
+            ..self.0
+        }
     }
 }

@@ -36,7 +36,13 @@ impl Screen {
     pub fn new(size: Size) -> Self {
         let area = Rect::from((Position::ORIGIN, size));
         let (shown, next) = (Buffer::empty(area), Buffer::empty(area));
-        Self { shown, next, cursor: None, is_intact: false, bytes: Vec::new() }
+        Self {
+            shown,
+            next,
+            cursor: None,
+            is_intact: false,
+            bytes: Vec::new(),
+        }
     }
 
     pub fn area(&self) -> Rect {
@@ -79,7 +85,11 @@ impl Screen {
         paint: impl FnOnce(&mut Buffer) -> Option<Position>,
     ) -> Result<&[u8], TerminalGone> {
         let bytes = self.draw(paint);
-        if bytes.is_empty() { Ok(bytes) } else { guard::write(bytes).map(|()| bytes) }
+        if bytes.is_empty() {
+            Ok(bytes)
+        } else {
+            guard::write(bytes).map(|()| bytes)
+        }
     }
 
     fn compose(&mut self, cursor: Option<Position>) {
@@ -102,7 +112,13 @@ impl Screen {
         }
         match cursor {
             Some(at) => {
-                out.extend([format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes(), SHOW_CURSOR].concat());
+                out.extend(
+                    [
+                        format!("\x1b[{};{}H", at.y + 1, at.x + 1).as_bytes(),
+                        SHOW_CURSOR,
+                    ]
+                    .concat(),
+                );
             }
             None if self.cursor.is_some() => out.extend(HIDE_CURSOR),
             None => {}
@@ -125,7 +141,10 @@ mod tests {
 
     impl RecordedScreen {
         fn new(width: u16, height: u16) -> Self {
-            Self { screen: Screen::new(Size::new(width, height)), sent: Vec::new() }
+            Self {
+                screen: Screen::new(Size::new(width, height)),
+                sent: Vec::new(),
+            }
         }
 
         fn draw(&mut self, paint: impl FnOnce(&mut Buffer) -> Option<Position>) -> usize {
@@ -166,7 +185,10 @@ mod tests {
         let bytes = screen.draw(write("glue"));
         let sent = &screen.sent[before..];
         assert_eq!(sent.len(), bytes);
-        assert!(sent.starts_with(b"\x1b[?2026h") && sent.ends_with(b"\x1b[?2026l"), "{sent:?}");
+        assert!(
+            sent.starts_with(b"\x1b[?2026h") && sent.ends_with(b"\x1b[?2026l"),
+            "{sent:?}"
+        );
         assert!(bytes <= 46, "{bytes} bytes for one cell");
     }
 
@@ -178,7 +200,10 @@ mod tests {
         screen.screen.repaint();
         screen.draw(write("blue"));
         let sent = String::from_utf8_lossy(&screen.sent[before..]).into_owned();
-        assert!(sent.contains("\x1b[2J") && sent.contains("blue"), "{sent:?}");
+        assert!(
+            sent.contains("\x1b[2J") && sent.contains("blue"),
+            "{sent:?}"
+        );
         assert!(!sent.contains("\x1b[6n"), "{sent:?}");
     }
 
@@ -217,7 +242,9 @@ mod tests {
     #[test]
     fn bold_and_colour_reach_the_terminal() {
         let mut screen = RecordedScreen::new(20, 3);
-        let style = Style::new().fg(Color::Indexed(74)).add_modifier(Modifier::BOLD);
+        let style = Style::new()
+            .fg(Color::Indexed(74))
+            .add_modifier(Modifier::BOLD);
         screen.draw(|buffer| {
             buffer.set_string(0, 0, "x", style);
             None
@@ -251,7 +278,9 @@ mod tests {
                     let style = Style::reset()
                         .fg(COLOURS[stream.index(6)])
                         .bg(COLOURS[stream.index(6)])
-                        .add_modifier(Modifier::from_bits_truncate(u16::try_from(bits).expect("few")));
+                        .add_modifier(Modifier::from_bits_truncate(
+                            u16::try_from(bits).expect("few"),
+                        ));
                     let (x, y) = (stream.index(24), stream.index(6));
                     let at = |place: usize| u16::try_from(place).expect("inside");
                     buffer.set_string(at(x), at(y), SYMBOLS[stream.index(6)], style);
@@ -262,13 +291,26 @@ mod tests {
             for (index, cell) in screen.screen.shown.content.iter().enumerate() {
                 let (x, y) = screen.screen.shown.pos_of(index);
                 let there = parser.screen().cell(y, x).expect("inside");
-                let symbol = if there.has_contents() { there.contents() } else { " " };
+                let symbol = if there.has_contents() {
+                    there.contents()
+                } else {
+                    " "
+                };
                 assert_eq!(symbol, cell.symbol(), "at {x},{y} in round {round}");
                 let shown = (there.fgcolor(), there.bgcolor());
-                assert_eq!(shown, (known(cell.fg), known(cell.bg)), "at {x},{y} in round {round}");
+                assert_eq!(
+                    shown,
+                    (known(cell.fg), known(cell.bg)),
+                    "at {x},{y} in round {round}"
+                );
                 let of = |modifier| cell.modifier.contains(modifier);
-                let modifiers =
-                    (there.bold(), there.dim(), there.italic(), there.underline(), there.inverse());
+                let modifiers = (
+                    there.bold(),
+                    there.dim(),
+                    there.italic(),
+                    there.underline(),
+                    there.inverse(),
+                );
                 let expected = (
                     of(Modifier::BOLD),
                     of(Modifier::DIM),

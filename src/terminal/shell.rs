@@ -12,7 +12,11 @@ pub fn shell_quote(word: &str) -> String {
 
 /// Changes of a preset, each `PATH=VALUE`, as options: `--set levels=all --set 'a=b c'`.
 pub fn set_options(changes: &[String]) -> String {
-    changes.iter().map(|change| format!("--set {}", shell_quote(change))).collect::<Vec<_>>().join(" ")
+    changes
+        .iter()
+        .map(|change| format!("--set {}", shell_quote(change)))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[cfg(test)]

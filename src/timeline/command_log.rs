@@ -39,7 +39,10 @@ impl LoggedCommand {
     pub(super) fn repeat(&self, simulation: &mut Simulation, records: &mut Vec<StepRecord>) {
         simulation.advance_clock(self.at.at);
         let repeated = simulation.record_command(&self.command, records);
-        debug_assert!(repeated.is_ok(), "a logged command is accepted again: {self:?}");
+        debug_assert!(
+            repeated.is_ok(),
+            "a logged command is accepted again: {self:?}"
+        );
     }
 }
 
@@ -270,7 +273,10 @@ impl Timeline {
     /// The log changes from this index on.
     pub(super) fn note_change(&mut self, index: usize) {
         let index = self.pruned_commands + index;
-        self.first_change = Some(self.first_change.map_or(index, |earlier| earlier.min(index)));
+        self.first_change = Some(
+            self.first_change
+                .map_or(index, |earlier| earlier.min(index)),
+        );
     }
 
     /// The command that submitted `op`; `None` for one of the workload.
@@ -282,7 +288,10 @@ impl Timeline {
 
     /// The command that was performed as step `step`.
     pub fn logged_at(&self, step: u64) -> Option<&LoggedCommand> {
-        let index = self.log.binary_search_by_key(&step, |logged| logged.at.step + 1).ok()?;
+        let index = self
+            .log
+            .binary_search_by_key(&step, |logged| logged.at.step + 1)
+            .ok()?;
         self.log.get(index)
     }
 
@@ -291,7 +300,8 @@ impl Timeline {
         // Each partition command created one partition.
         let before = self.keyframes.get(0).created_partitions();
         let made = self.log.iter().map(|logged| &logged.command);
-        made.filter(|it| matches!(it, Command::Partition { .. })).nth(id.0.checked_sub(before)? as usize)
+        made.filter(|it| matches!(it, Command::Partition { .. }))
+            .nth(id.0.checked_sub(before)? as usize)
     }
 
     pub fn can_redo(&self) -> bool {
@@ -305,7 +315,9 @@ impl Timeline {
     /// True if the next step repeats a command of the log.
     #[inline]
     pub fn next_is_command(&self) -> bool {
-        self.log.get(self.cursor).is_some_and(|logged| logged.at.step == self.position().step)
+        self.log
+            .get(self.cursor)
+            .is_some_and(|logged| logged.at.step == self.position().step)
     }
 
     /// The time of the next step: an event, or a logged command if the playhead is in the past.
@@ -321,14 +333,23 @@ impl Timeline {
     /// Performs a command at the playhead. In the past this starts a branch.
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
         let (at, op) = (self.position(), self.live.simulation.next_op());
-        let overlaps = matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
+        let overlaps =
+            matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
         let start = self.journal.page().len();
-        self.live.simulation.record_command(&command, self.journal.page())?;
+        self.live
+            .simulation
+            .record_command(&command, self.journal.page())?;
         if self.cursor < self.log.len() || self.end.step > at.step {
             self.branch_off(at);
         }
         self.undone.clear();
-        self.log.push(LoggedCommand { at, op, command, cause, overlaps });
+        self.log.push(LoggedCommand {
+            at,
+            op,
+            command,
+            cause,
+            overlaps,
+        });
         self.cursor = self.log.len();
         self.record_step(start);
         if self.log.len() > self.max_commands {
@@ -346,7 +367,10 @@ impl Timeline {
         let start = self.beginning().step;
         let shared = &self.log[..gone];
         self.branches.retain_mut(|branch| {
-            let next = branch.log.get(gone).map_or(branch.end.step, |logged| logged.at.step);
+            let next = branch
+                .log
+                .get(gone)
+                .map_or(branch.end.step, |logged| logged.at.step);
             let keeps = branch.log.starts_with(shared) && next >= start;
             if keeps {
                 branch.log.drain(..gone);
@@ -367,8 +391,17 @@ impl Timeline {
 
     /// Turns the future after `at` into a branch.
     pub fn branch_off(&mut self, at: RunPosition) {
-        self.branches.push(Branch { log: self.log.clone(), end: self.end, fork_point: at });
-        let commands = |branches: &[Branch]| branches.iter().map(|branch| branch.log.len()).sum::<usize>();
+        self.branches.push(Branch {
+            log: self.log.clone(),
+            end: self.end,
+            fork_point: at,
+        });
+        let commands = |branches: &[Branch]| {
+            branches
+                .iter()
+                .map(|branch| branch.log.len())
+                .sum::<usize>()
+        };
         while self.branches.len() > MAX_BRANCHES
             || (self.branches.len() > 1 && commands(&self.branches) > MAX_BRANCHED)
         {
@@ -389,11 +422,15 @@ impl Timeline {
     }
 
     /// Follows the last step; its records begin at `start` in the journal's page.
-    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[expect(
+        clippy::inline_always,
+        reason = "most steps are hardly longer than a call"
+    )]
     #[inline(always)]
     fn record_step(&mut self, start: usize) {
         let live = &mut *self.live;
-        self.journal.end_step(start, |records| live.observe_step(records));
+        self.journal
+            .end_step(start, |records| live.observe_step(records));
         let here = live.simulation.position();
         // No time runs backwards from one step to the next.
         if here.step > self.end.step {

@@ -13,7 +13,8 @@ impl Timeline {
     pub fn copy(&self, earlier: Option<Self>) -> Self {
         let is_same_line = |it: &Self| {
             let shared = self.log.get(..it.log.len());
-            it.generation == self.generation && shared.is_some_and(|log| log.last() == it.log.last())
+            it.generation == self.generation
+                && shared.is_some_and(|log| log.last() == it.log.last())
         };
         let (mut log, branches) = match earlier.filter(is_same_line) {
             Some(earlier) => (earlier.log, earlier.branches),

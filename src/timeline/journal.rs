@@ -43,7 +43,9 @@ impl JournalPage {
     fn facts(&self) -> &[Fact] {
         self.facts.get_or_init(|| {
             let mut facts = Vec::with_capacity(self.fact_count);
-            self.records.iter().for_each(|record| record.push_facts(&mut facts));
+            self.records
+                .iter()
+                .for_each(|record| record.push_facts(&mut facts));
             facts
         })
     }
@@ -57,11 +59,15 @@ impl JournalPage {
 
     /// True if none of its records comes after `step`.
     fn ends_by(&self, step: u64) -> bool {
-        self.records.last().is_none_or(|last| last.at().step <= step)
+        self.records
+            .last()
+            .is_none_or(|last| last.at().step <= step)
     }
 
     fn begins_by(&self, step: u64) -> bool {
-        self.records.first().is_some_and(|first| first.at().step <= step)
+        self.records
+            .first()
+            .is_some_and(|first| first.at().step <= step)
     }
 }
 
@@ -85,11 +91,17 @@ impl FactJournal {
     #[inline(never)]
     fn start_page(&mut self) {
         let length = self.newest.records.len();
-        self.pages.push_back(Arc::new(std::mem::take(&mut self.newest)));
+        self.pages
+            .push_back(Arc::new(std::mem::take(&mut self.newest)));
         if self.pages.len() == MAX_PAGES {
-            self.newest = self.pages.pop_front().and_then(Arc::into_inner).unwrap_or_default();
+            self.newest = self
+                .pages
+                .pop_front()
+                .and_then(Arc::into_inner)
+                .unwrap_or_default();
             for record in &self.newest.records {
-                if let StepRecord::Read(_, KeyState::One(version)) | StepRecord::Write(_, version, _) = record
+                if let StepRecord::Read(_, KeyState::One(version))
+                | StepRecord::Write(_, version, _) = record
                 {
                     version.prefetch();
                 }
@@ -97,17 +109,28 @@ impl FactJournal {
             self.newest.truncate(0);
             self.complete_since = self.pages[0].records[0].at();
         }
-        self.newest.records.reserve_exact(length.next_multiple_of(32));
+        self.newest
+            .records
+            .reserve_exact(length.next_multiple_of(32));
     }
 
     /// A step has appended its records from the index `start` on. `observe` follows them, and returns the number of facts.
-    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[expect(
+        clippy::inline_always,
+        reason = "most steps are hardly longer than a call"
+    )]
     #[inline(always)]
     pub(super) fn end_step(&mut self, start: usize, observe: impl FnOnce(&[StepRecord]) -> usize) {
-        let JournalPage { records, fact_count, facts } = &mut self.newest;
+        let JournalPage {
+            records,
+            fact_count,
+            facts,
+        } = &mut self.newest;
         *fact_count += observe(&records[start..]);
         if let Some(facts) = facts.get_mut() {
-            records[start..].iter().for_each(|record| record.push_facts(facts));
+            records[start..]
+                .iter()
+                .for_each(|record| record.push_facts(facts));
         }
     }
 
@@ -116,9 +139,12 @@ impl FactJournal {
     pub fn visit_after(&self, step: u64, mut visit: impl FnMut(&Fact)) {
         let is_new = |record: &&StepRecord| record.at().step > step;
         let records = &self.newest.records;
-        let (old, new) = records.split_at(records.len() - records.iter().rev().take_while(is_new).count());
+        let (old, new) =
+            records.split_at(records.len() - records.iter().rev().take_while(is_new).count());
         if old.is_empty() {
-            let pages = self.pages.range(self.pages.partition_point(|page| page.ends_by(step))..);
+            let pages = self
+                .pages
+                .range(self.pages.partition_point(|page| page.ends_by(step))..);
             pages
                 .flat_map(|page| &page.records)
                 .filter(is_new)
@@ -150,7 +176,13 @@ impl FactJournal {
     /// As [`Self::facts`], but quicker. It may leave out the facts of operations and messages that met no obstacle.
     pub fn unusual_facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
         let records = self.all_pages().flat_map(|page| &page.records);
-        records.filter_map(|record| if let StepRecord::Fact(fact) = record { Some(fact) } else { None })
+        records.filter_map(|record| {
+            if let StepRecord::Fact(fact) = record {
+                Some(fact)
+            } else {
+                None
+            }
+        })
     }
 
     /// The position from which on no fact is missing.
@@ -162,21 +194,43 @@ impl FactJournal {
     pub(super) fn truncate_after(&mut self, step: u64) {
         if !self.newest.begins_by(step) {
             self.pages.retain(|page| page.begins_by(step));
-            self.newest = self.pages.pop_back().map(Arc::unwrap_or_clone).unwrap_or_default();
+            self.newest = self
+                .pages
+                .pop_back()
+                .map(Arc::unwrap_or_clone)
+                .unwrap_or_default();
         }
-        self.newest.truncate(self.newest.records.partition_point(|record| record.at().step <= step));
+        self.newest.truncate(
+            self.newest
+                .records
+                .partition_point(|record| record.at().step <= step),
+        );
     }
 
     /// An empty journal whose facts come after `from`.
     pub(super) fn starting_at(from: RunPosition) -> Self {
-        let newest = JournalPage { records: Vec::with_capacity(PAGE_SIZE), ..JournalPage::default() };
-        Self { pages: VecDeque::new(), newest, complete_since: from }
+        let newest = JournalPage {
+            records: Vec::with_capacity(PAGE_SIZE),
+            ..JournalPage::default()
+        };
+        Self {
+            pages: VecDeque::new(),
+            newest,
+            complete_since: from,
+        }
     }
 
     /// A copy without the pages that end before `step`.
     pub(super) fn since_step(&self, step: u64) -> Self {
-        let first = self.pages.partition_point(|page| page.begins_by(step)).saturating_sub(1);
-        let complete_since = if first == 0 { self.complete_since } else { self.pages[first].records[0].at() };
+        let first = self
+            .pages
+            .partition_point(|page| page.begins_by(step))
+            .saturating_sub(1);
+        let complete_since = if first == 0 {
+            self.complete_since
+        } else {
+            self.pages[first].records[0].at()
+        };
         Self {
             pages: self.pages.range(first..).cloned().collect(),
             newest: self.newest.clone(),

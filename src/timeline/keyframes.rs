@@ -53,12 +53,22 @@ impl Keyframe {
     pub(super) fn new(state: RunState, journal: &FactJournal, cursor: usize) -> Self {
         let (at, weight) = (state.simulation.position(), state.weight());
         let journal = journal.since_step(at.step.saturating_sub(LOOKBACK));
-        Self { state: KeptState::Copy(Arc::new((state, journal))), at, cursor, weight }
+        Self {
+            state: KeptState::Copy(Arc::new((state, journal))),
+            at,
+            cursor,
+            weight,
+        }
     }
 
     pub(super) fn start(scenario: Arc<Scenario>, seed: Seed, luck: Seed) -> Self {
         let state = KeptState::Start(scenario, seed, luck);
-        Self { state, at: RunPosition::default(), cursor: 0, weight: 0 }
+        Self {
+            state,
+            at: RunPosition::default(),
+            cursor: 0,
+            weight: 0,
+        }
     }
 
     pub(super) fn restore(&self) -> RunState {
@@ -72,7 +82,11 @@ impl Keyframe {
 
     /// The records that led to it.
     pub(super) fn journal(&self) -> Option<&FactJournal> {
-        if let KeptState::Copy(copy) = &self.state { Some(&copy.1) } else { None }
+        if let KeptState::Copy(copy) = &self.state {
+            Some(&copy.1)
+        } else {
+            None
+        }
     }
 
     /// The number of partitions before it, healed ones included.
@@ -90,7 +104,10 @@ impl Keyframe {
 
 impl Keyframes {
     pub(super) fn new(beginning: Keyframe) -> Self {
-        Self { next: 0, frames: vec![beginning] }
+        Self {
+            next: 0,
+            frames: vec![beginning],
+        }
     }
 
     /// True if this state should become a keyframe. `end` is the last step of the line.
@@ -103,11 +120,17 @@ impl Keyframes {
     #[inline(never)]
     fn is_due(&mut self, state: &RunState, end: u64) -> bool {
         let (step, weight) = (state.simulation.position().step, state.weight());
-        let sparse = if step < end { weight / 8 } else { MAX_INTERVAL.min(4 * weight).max(weight / 2) };
+        let sparse = if step < end {
+            weight / 8
+        } else {
+            MAX_INTERVAL.min(4 * weight).max(weight / 2)
+        };
         let (interval, before) = (sparse.max(INTERVAL), self.index_at_step(step));
         self.next = self.frames[before].step() + interval;
-        if let Some(after) =
-            self.frames.get(before + 1).filter(|after| after.step() < self.next.max(step) + interval / 2)
+        if let Some(after) = self
+            .frames
+            .get(before + 1)
+            .filter(|after| after.step() < self.next.max(step) + interval / 2)
         {
             self.next = after.step() + INTERVAL;
         }
@@ -133,8 +156,14 @@ impl Keyframes {
         if self.frames[before].step() < playhead {
             self.frames.insert(before + 1, frame);
         }
-        let limit = if playhead < end { 3 * MAX_WEIGHT } else { MAX_WEIGHT };
-        while self.frames.len() > MAX_FRAMES || (self.frames.len() > MIN_FRAMES && self.weight() > limit) {
+        let limit = if playhead < end {
+            3 * MAX_WEIGHT
+        } else {
+            MAX_WEIGHT
+        };
+        while self.frames.len() > MAX_FRAMES
+            || (self.frames.len() > MIN_FRAMES && self.weight() > limit)
+        {
             self.thin(playhead);
         }
     }
@@ -147,10 +176,13 @@ impl Keyframes {
     fn thin(&mut self, playhead: u64) {
         let cost = |i: &usize| {
             let gap = self.frames[i + 1].step() - self.frames[i - 1].step();
-            let distance =
-                playhead.abs_diff(self.frames[*i].step()) + INTERVAL.max(4 * self.frames[*i].weight);
+            let distance = playhead.abs_diff(self.frames[*i].step())
+                + INTERVAL.max(4 * self.frames[*i].weight);
             // Gap over distance, as a fraction that orders exactly. The new frame stays.
-            (self.frames[*i].step() == playhead, u128::from(gap) * 1_000_000_000 / u128::from(distance))
+            (
+                self.frames[*i].step() == playhead,
+                u128::from(gap) * 1_000_000_000 / u128::from(distance),
+            )
         };
         if let Some(least) = (1..self.frames.len() - 1).min_by_key(cost) {
             self.frames.remove(least);
@@ -160,22 +192,33 @@ impl Keyframes {
     /// Forgets the oldest frames, so that the new first one is about `commands` commands into the log, and at least one.
     /// Returns how many commands lie before it; the cursors count from there. Does nothing if no frame follows a command.
     pub(super) fn prune(&mut self, commands: usize) -> usize {
-        let enough = self.frames.partition_point(|frame| frame.cursor <= commands).saturating_sub(1);
+        let enough = self
+            .frames
+            .partition_point(|frame| frame.cursor <= commands)
+            .saturating_sub(1);
         let any = self.frames.partition_point(|frame| frame.cursor == 0);
-        let Some(gone) = self.frames.get(enough.max(any)).map(|frame| frame.cursor) else { return 0 };
+        let Some(gone) = self.frames.get(enough.max(any)).map(|frame| frame.cursor) else {
+            return 0;
+        };
         self.frames.drain(..enough.max(any));
-        self.frames.iter_mut().for_each(|frame| frame.cursor -= gone);
+        self.frames
+            .iter_mut()
+            .for_each(|frame| frame.cursor -= gone);
         gone
     }
 
     /// The index of the newest frame that is not after `step`.
     pub(super) fn index_at_step(&self, step: u64) -> usize {
-        self.frames.partition_point(|frame| frame.step() <= step).saturating_sub(1)
+        self.frames
+            .partition_point(|frame| frame.step() <= step)
+            .saturating_sub(1)
     }
 
     /// The same for a time.
     pub(super) fn index_at_time(&self, time: SimTime) -> usize {
-        self.frames.partition_point(|frame| frame.at.at <= time).saturating_sub(1)
+        self.frames
+            .partition_point(|frame| frame.at.at <= time)
+            .saturating_sub(1)
     }
 
     pub(super) fn get(&self, index: usize) -> &Keyframe {
@@ -184,7 +227,10 @@ impl Keyframes {
 
     /// Forgets every frame after `step`: that future has changed.
     pub(super) fn truncate_after(&mut self, step: u64) {
-        let kept = self.frames.partition_point(|frame| frame.step() <= step).max(1);
+        let kept = self
+            .frames
+            .partition_point(|frame| frame.step() <= step)
+            .max(1);
         self.frames.truncate(kept);
         self.next = 0;
     }
@@ -199,9 +245,21 @@ mod tests {
     fn gaps_stay_small_for_their_age() {
         let mut simulation = Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
         let journal = FactJournal::default();
-        let mut frames = Keyframes::new(Keyframe::new(RunState::new(simulation.clone()), &journal, 0));
+        let mut frames = Keyframes::new(Keyframe::new(
+            RunState::new(simulation.clone()),
+            &journal,
+            0,
+        ));
         for offset in 0..200_000 {
-            simulation.apply(&Command::Skew { node: NodeId(0), offset }, &mut Vec::new()).unwrap();
+            simulation
+                .apply(
+                    &Command::Skew {
+                        node: NodeId(0),
+                        offset,
+                    },
+                    &mut Vec::new(),
+                )
+                .unwrap();
             let state = RunState::new(simulation.clone());
             if frames.should_keep(&state, 0) {
                 frames.insert(Keyframe::new(state, &journal, 0), 0);
@@ -210,7 +268,10 @@ mod tests {
         assert!(frames.frames.len() <= MAX_FRAMES);
         for pair in frames.frames.windows(2) {
             let (gap, age) = (pair[1].step() - pair[0].step(), 200_000 - pair[0].step());
-            assert!(gap <= INTERVAL.max(age / 3), "a gap of {gap} at an age of {age}");
+            assert!(
+                gap <= INTERVAL.max(age / 3),
+                "a gap of {gap} at an age of {age}"
+            );
         }
     }
 }

@@ -25,22 +25,34 @@ impl KnowledgeReplay {
     /// The simulation at the playhead, with [`Simulation::peer_knowledge`]. True if it knows all messages since the run began.
     pub fn follow(&mut self, line: &Timeline) -> (&Simulation, bool) {
         let playhead = line.position().step;
-        let frame =
-            line.keyframes.get(line.keyframes.index_at_step(playhead.saturating_sub(REMEMBERED_STEPS)));
+        let frame = line.keyframes.get(
+            line.keyframes
+                .index_at_step(playhead.saturating_sub(REMEMBERED_STEPS)),
+        );
         let origin = (line.generation, frame.step());
         self.0.take_if(|it| {
             it.origin != origin
                 || it.simulation.position().step > playhead
                 || !Arc::ptr_eq(it.simulation.scenario(), line.simulation().scenario())
         });
-        let ReplayProgress { simulation, cursor, .. } = self.0.get_or_insert_with(|| {
+        let ReplayProgress {
+            simulation, cursor, ..
+        } = self.0.get_or_insert_with(|| {
             let mut simulation = frame.restore().simulation;
             simulation.track_knowledge();
-            ReplayProgress { simulation, origin, cursor: frame.cursor }
+            ReplayProgress {
+                simulation,
+                origin,
+                cursor: frame.cursor,
+            }
         });
         let mut records = Vec::new();
         for step in simulation.position().step..playhead {
-            if let Some(logged) = line.log.get(*cursor).filter(|logged| logged.at.step == step) {
+            if let Some(logged) = line
+                .log
+                .get(*cursor)
+                .filter(|logged| logged.at.step == step)
+            {
                 logged.repeat(simulation, &mut records);
                 *cursor += 1;
             } else {

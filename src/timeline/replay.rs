@@ -30,8 +30,11 @@ impl Timeline {
             self.rest_until(stop.at);
         }
         let has_moved = self.position() != here;
-        let Some(next) = next.filter(|_| !has_moved) else { return Ok(has_moved) };
-        let is_given = here == next.at && self.apply(next.command.clone(), next.cause.clone()).is_ok();
+        let Some(next) = next.filter(|_| !has_moved) else {
+            return Ok(has_moved);
+        };
+        let is_given =
+            here == next.at && self.apply(next.command.clone(), next.cause.clone()).is_ok();
         if is_given { Ok(true) } else { Err(next) }
     }
 

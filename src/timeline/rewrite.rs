@@ -38,8 +38,13 @@ impl TimelineRewrite {
 
     /// In percent of the simulated time.
     pub fn progress(&self) -> u64 {
-        let (done, all) = (self.line.position().at.since(self.began), self.to.at.since(self.began));
-        (u128::from(done.0) * 100 / u128::from(all.0.max(1))).try_into().unwrap_or(100)
+        let (done, all) = (
+            self.line.position().at.since(self.began),
+            self.to.at.since(self.began),
+        );
+        (u128::from(done.0) * 100 / u128::from(all.0.max(1)))
+            .try_into()
+            .unwrap_or(100)
     }
 
     pub fn kind(&self) -> &RewriteKind {
@@ -50,17 +55,20 @@ impl TimelineRewrite {
 impl Timeline {
     /// Removes the last command before the playhead and replays the run up to the present instant.
     pub fn undo(&mut self) -> Result<(), CannotTravel> {
-        self.prepare_undo().map(|rewrite| self.complete_rewrite(rewrite))
+        self.prepare_undo()
+            .map(|rewrite| self.complete_rewrite(rewrite))
     }
 
     /// Restores the command that was undone last and replays the run up to the present instant.
     pub fn redo(&mut self) -> Result<(), CannotTravel> {
-        self.prepare_redo().map(|rewrite| self.complete_rewrite(rewrite))
+        self.prepare_redo()
+            .map(|rewrite| self.complete_rewrite(rewrite))
     }
 
     /// Makes a branch the line; the present line becomes a branch in its place.
     pub fn switch(&mut self, index: usize) -> Result<(), CannotTravel> {
-        self.prepare_switch(index).map(|rewrite| self.complete_rewrite(rewrite))
+        self.prepare_switch(index)
+            .map(|rewrite| self.complete_rewrite(rewrite))
     }
 
     fn complete_rewrite(&mut self, mut rewrite: TimelineRewrite) {
@@ -69,25 +77,42 @@ impl Timeline {
     }
 
     pub fn prepare_undo(&self) -> Result<TimelineRewrite, CannotTravel> {
-        let Some(taken) = self.cursor.checked_sub(1).map(|last| self.log[last].clone()) else {
+        let Some(taken) = self
+            .cursor
+            .checked_sub(1)
+            .map(|last| self.log[last].clone())
+        else {
             return Err(self.pruned().unwrap_or(CannotTravel::NothingToUndo));
         };
         // Later events of the same instant are not replayed: they are still due.
         let present = self.position().at;
-        let to = if present > taken.at.at { RunPosition::end_of_instant(present) } else { taken.at };
+        let to = if present > taken.at.at {
+            RunPosition::end_of_instant(present)
+        } else {
+            taken.at
+        };
         let log = self.log[..self.cursor - 1].to_vec();
         Ok(self.rewrite_from(taken.at.step, log, to, RewriteKind::Undone(taken)))
     }
 
     pub fn prepare_redo(&self) -> Result<TimelineRewrite, CannotTravel> {
-        let back = self.undone.last().cloned().ok_or(CannotTravel::NothingToRedo)?;
+        let back = self
+            .undone
+            .last()
+            .cloned()
+            .ok_or(CannotTravel::NothingToRedo)?;
         let present = self.position().at;
         let to = if present > back.at.at {
             RunPosition::end_of_instant(present)
         } else {
-            RunPosition { step: back.at.step + 1, ..back.at }
+            RunPosition {
+                step: back.at.step + 1,
+                ..back.at
+            }
         };
-        let before = self.log.partition_point(|logged| logged.at.step < back.at.step);
+        let before = self
+            .log
+            .partition_point(|logged| logged.at.step < back.at.step);
         let log = self.log[..before].iter().chain([&back]).cloned().collect();
         Ok(self.rewrite_from(back.at.step, log, to, RewriteKind::Redone(back)))
     }
@@ -95,7 +120,12 @@ impl Timeline {
     pub fn prepare_switch(&self, index: usize) -> Result<TimelineRewrite, CannotTravel> {
         let branch = self.branches.get(index).ok_or(CannotTravel::NoSuchBranch)?;
         let parted = self.fork_point(&branch.log, branch.end).step;
-        Ok(self.rewrite_from(parted, branch.log.clone(), branch.end, RewriteKind::Switched { index, parted }))
+        Ok(self.rewrite_from(
+            parted,
+            branch.log.clone(),
+            branch.end,
+            RewriteKind::Switched { index, parted },
+        ))
     }
 
     /// The last position that this line shares with another line of the same run, which has this log and this end.
@@ -112,7 +142,9 @@ impl Timeline {
 
     /// A branch as a separate line, at a position before the two separate.
     pub fn branch(&self, index: usize) -> Option<Self> {
-        let TimelineRewrite { line, log, to: end, .. } = self.prepare_switch(index).ok()?;
+        let TimelineRewrite {
+            line, log, to: end, ..
+        } = self.prepare_switch(index).ok()?;
         Some(Self { log, end, ..line })
     }
 
@@ -127,10 +159,20 @@ impl Timeline {
         let mut keyframes = self.keyframes.clone();
         keyframes.truncate_after(parted);
         let beginning = Self::from_keyframe(self.seed, keyframes.get(0).clone());
-        let mut line = Self { journal: self.journal.clone(), keyframes, ..beginning };
+        let mut line = Self {
+            journal: self.journal.clone(),
+            keyframes,
+            ..beginning
+        };
         line.load(line.keyframes.index_at_step(parted), self.position().step);
         (line.log, line.end) = (log[..line.cursor].to_vec(), line.position());
-        TimelineRewrite { began: line.position().at, line, log, to, kind }
+        TimelineRewrite {
+            began: line.position().at,
+            line,
+            log,
+            to,
+            kind,
+        }
     }
 
     /// Replaces this line by a completed rewrite.
@@ -153,14 +195,37 @@ impl Timeline {
             RewriteKind::Switched { index, parted } => {
                 undone.clear();
                 let branch = &mut self.branches[*index];
-                let fork_point = RunPosition { step: *parted, ..branch.fork_point };
-                *branch = Branch { log: std::mem::take(&mut self.log), end: self.end, fork_point };
+                let fork_point = RunPosition {
+                    step: *parted,
+                    ..branch.fork_point
+                };
+                *branch = Branch {
+                    log: std::mem::take(&mut self.log),
+                    end: self.end,
+                    fork_point,
+                };
             }
         }
         let (branches, generation) = (std::mem::take(&mut self.branches), self.generation + 1);
-        let Self { max_commands, pruned_commands, first_change, .. } = *self;
-        let line = Self { anomalies_at_end: None, max_commands, pruned_commands, first_change, ..line };
-        *self = Self { undone, branches, generation, ..line };
+        let Self {
+            max_commands,
+            pruned_commands,
+            first_change,
+            ..
+        } = *self;
+        let line = Self {
+            anomalies_at_end: None,
+            max_commands,
+            pruned_commands,
+            first_change,
+            ..line
+        };
+        *self = Self {
+            undone,
+            branches,
+            generation,
+            ..line
+        };
         kind
     }
 }

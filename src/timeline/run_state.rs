@@ -30,7 +30,10 @@ pub(super) struct LiveState {
 
 impl LiveState {
     pub(super) fn new(state: RunState) -> Self {
-        Self { own: Some(Box::new(state)), shared: None }
+        Self {
+            own: Some(Box::new(state)),
+            shared: None,
+        }
     }
 
     pub(super) fn share(&mut self) {
@@ -43,7 +46,9 @@ impl Deref for LiveState {
 
     #[inline]
     fn deref(&self) -> &RunState {
-        self.own.as_deref().unwrap_or_else(|| self.shared.as_deref().expect("one of the two"))
+        self.own
+            .as_deref()
+            .unwrap_or_else(|| self.shared.as_deref().expect("one of the two"))
     }
 }
 
@@ -62,14 +67,27 @@ fn unshare(shared: Option<Arc<RunState>>) -> Box<RunState> {
 impl RunState {
     pub(super) fn new(simulation: Simulation) -> Self {
         let (meters, recorder) = (Meters::default(), Recorder::of_newest());
-        Self { ledger: Ledger::new(&simulation), simulation, meters, recorder }
+        Self {
+            ledger: Ledger::new(&simulation),
+            simulation,
+            meters,
+            recorder,
+        }
     }
 
     /// Follows the records of the last step, and returns the number of its facts.
-    #[expect(clippy::inline_always, reason = "most steps are hardly longer than a call")]
+    #[expect(
+        clippy::inline_always,
+        reason = "most steps are hardly longer than a call"
+    )]
     #[inline(always)]
     pub(super) fn observe_step(&mut self, records: &[StepRecord]) -> usize {
-        let Self { simulation, ledger, meters, recorder } = self;
+        let Self {
+            simulation,
+            ledger,
+            meters,
+            recorder,
+        } = self;
         let facts = match records {
             [StepRecord::Ack(ack)] => {
                 ledger.observe_late_ack(simulation);
@@ -92,13 +110,19 @@ impl RunState {
     pub(super) fn end_step(&mut self, facts: usize) {
         self.ledger.end_step(facts, &self.simulation);
         if facts > 0 {
-            self.meters.end_step(self.simulation.position().at, &self.ledger);
+            self.meters
+                .end_step(self.simulation.position().at, &self.ledger);
         }
     }
 
     #[inline(never)]
     fn observe_operation(&mut self, records: &[StepRecord]) -> usize {
-        let Self { simulation, ledger, meters, recorder } = self;
+        let Self {
+            simulation,
+            ledger,
+            meters,
+            recorder,
+        } = self;
         match records {
             [StepRecord::Read(read, found)] => {
                 let staleness = ledger.observe_instant_read(read, found, simulation);
@@ -107,7 +131,11 @@ impl RunState {
                 2
             }
             [StepRecord::Write(write, version, over), sent @ ..] => {
-                ledger.observe_instant_write(write, (version, *over, sent.len() as u64), simulation);
+                ledger.observe_instant_write(
+                    write,
+                    (version, *over, sent.len() as u64),
+                    simulation,
+                );
                 meters.count_written(write.at.at);
                 meters.count_sent(MessageKind::Write, sent.len() as u64);
                 recorder.observe_instant_write(write, version, sent);

@@ -18,7 +18,9 @@ fn at(second: usize) -> SimTime {
 }
 
 fn give(timeline: &mut Timeline, command: Command) {
-    timeline.apply(command, CommandSource::Program).expect("it can be done");
+    timeline
+        .apply(command, CommandSource::Program)
+        .expect("it can be done");
 }
 
 fn write(timeline: &mut Timeline, value: usize) {
@@ -57,7 +59,11 @@ fn played(writes: usize, most: usize) -> Timeline {
 
 fn picture(timeline: &Timeline) -> String {
     let (view, history) = (timeline.simulation().view(), timeline.history());
-    format!("{view:?} {:?} {history:?} {:?}", timeline.ledger(), timeline.end())
+    format!(
+        "{view:?} {:?} {history:?} {:?}",
+        timeline.ledger(),
+        timeline.end()
+    )
 }
 
 #[test]
@@ -65,19 +71,36 @@ fn a_very_long_log_forgets_its_beginning_and_nothing_else() {
     const WRITES: usize = 700;
     let (mut long, mut whole) = (played(WRITES, 300), played(WRITES, usize::MAX));
     assert_eq!(picture(&long), picture(&whole));
-    assert!(long.log().len() <= 300 + 1 && long.log().len() >= 100, "{} are kept", long.log().len());
-    assert_eq!(long.log(), &whole.log()[whole.log().len() - long.log().len()..]);
+    assert!(
+        long.log().len() <= 300 + 1 && long.log().len() >= 100,
+        "{} are kept",
+        long.log().len()
+    );
+    assert_eq!(
+        long.log(),
+        &whole.log()[whole.log().len() - long.log().len()..]
+    );
     let beginning = long.beginning();
     assert!(beginning.step > 0 && whole.pruned().is_none());
 
-    assert!(long.logged_partition(PartitionId(0)).is_none(), "it is forgotten");
-    assert_eq!(long.logged_partition(PartitionId(1)), whole.logged_partition(PartitionId(1)));
     assert!(
-        long.logged_partition(PartitionId(1)).is_some() && long.logged_partition(PartitionId(2)).is_none()
+        long.logged_partition(PartitionId(0)).is_none(),
+        "it is forgotten"
+    );
+    assert_eq!(
+        long.logged_partition(PartitionId(1)),
+        whole.logged_partition(PartitionId(1))
+    );
+    assert!(
+        long.logged_partition(PartitionId(1)).is_some()
+            && long.logged_partition(PartitionId(2)).is_none()
     );
 
     let early = RunPosition { step: 3, at: at(0) };
-    assert_eq!(long.check_reachable(early), Err(CannotTravel::Pruned(beginning.at)));
+    assert_eq!(
+        long.check_reachable(early),
+        Err(CannotTravel::Pruned(beginning.at))
+    );
     for timeline in [&mut long, &mut whole] {
         timeline.seek(beginning);
     }
@@ -101,14 +124,23 @@ fn branches_stay_where_they_part_from_what_is_kept() {
         write(&mut timeline, 7_000 + second);
         timeline.advance_to(at(second + 2));
         there = picture(&timeline);
-        timeline.switch(timeline.branches().len() - 1).expect("the old future");
+        timeline
+            .switch(timeline.branches().len() - 1)
+            .expect("the old future");
     }
     let branch = timeline.branches()[1].clone();
     timeline.max_commands = 300;
     timeline.advance_to(at(701));
     write(&mut timeline, 0);
-    assert_eq!(timeline.branches().len(), 1, "one parts before all that is kept");
-    assert!(branch.log.ends_with(&timeline.branches()[0].log) && timeline.branches()[0].end == branch.end);
+    assert_eq!(
+        timeline.branches().len(),
+        1,
+        "one parts before all that is kept"
+    );
+    assert!(
+        branch.log.ends_with(&timeline.branches()[0].log)
+            && timeline.branches()[0].end == branch.end
+    );
     timeline.switch(0).expect("a branch");
     assert_eq!(picture(&timeline), there);
 }
@@ -119,7 +151,11 @@ fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
     let (there, head) = (picture(&timeline), timeline.end());
     timeline.seek(timeline.beginning());
     let mut steps = usize::try_from(head.step / 2).expect("few");
-    assert!(timeline.seek_time_within(head.at, &mut steps), "more than half of {} steps", head.step);
+    assert!(
+        timeline.seek_time_within(head.at, &mut steps),
+        "more than half of {} steps",
+        head.step
+    );
     assert_eq!(picture(&timeline), there);
 }
 
@@ -127,7 +163,11 @@ fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
 fn a_revision_in_slices_is_the_same_as_one_at_once() {
     let (mut slices, mut once) = (played(40, usize::MAX), played(40, usize::MAX));
     let before = picture(&slices);
-    for revision in [Timeline::prepare_undo, Timeline::prepare_undo, Timeline::prepare_redo] {
+    for revision in [
+        Timeline::prepare_undo,
+        Timeline::prepare_undo,
+        Timeline::prepare_redo,
+    ] {
         let mut revision = revision(&slices).expect("a command");
         let mut rounds = 0;
         while revision.advance(3) {
@@ -137,7 +177,10 @@ fn a_revision_in_slices_is_the_same_as_one_at_once() {
         slices.replace_with(revision);
     }
     assert_ne!(picture(&slices), before);
-    once.undo().and_then(|()| once.undo()).and_then(|()| once.redo()).expect("commands");
+    once.undo()
+        .and_then(|()| once.undo())
+        .and_then(|()| once.redo())
+        .expect("commands");
     assert_eq!(picture(&slices), picture(&once));
     assert_eq!((slices.log(), slices.can_redo()), (once.log(), true));
 }
@@ -155,12 +198,25 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
             let (client, key, action) = (ClientId(0), KeyId(0), KeyOperation::Read);
             give(
                 timeline,
-                Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None }),
+                Command::Submit(ClientOperation {
+                    client,
+                    node,
+                    key,
+                    action,
+                    level: None,
+                    wait: None,
+                }),
             );
         }
     };
     let before = COMPARISONS.get();
-    give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) });
+    give(
+        &mut timeline,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(0)),
+        },
+    );
     (0..writes).for_each(|value| write(&mut timeline, value));
     read_everywhere(&mut timeline);
     give(&mut timeline, Command::Heal(HealTarget::All));
@@ -168,7 +224,14 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
         timeline.step_within(SimTime(u64::MAX));
     }
     read_everywhere(&mut timeline);
-    assert_eq!(timeline.simulation().held(NodeId(1), KeyId(0)).versions().len(), writes);
+    assert_eq!(
+        timeline
+            .simulation()
+            .held(NodeId(1), KeyId(0))
+            .versions()
+            .len(),
+        writes
+    );
     COMPARISONS.get() - before
 }
 
@@ -177,6 +240,9 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
 fn siblings_cost_no_more_than_their_square() {
     for versions in ["dotted", "vector"] {
         let [few, many] = [100, 400].map(|writes| comparisons_for_siblings(versions, writes));
-        assert!(many < 20 * few, "{versions}: {few} comparisons, then {many}");
+        assert!(
+            many < 20 * few,
+            "{versions}: {few} comparisons, then {many}"
+        );
     }
 }

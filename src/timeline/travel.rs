@@ -29,7 +29,11 @@ impl Timeline {
     fn step_and_look(&mut self) -> Option<bool> {
         let before = self.position().step;
         self.step_within(SimTime(u64::MAX)).then(|| {
-            let new = self.journal.facts().rev().take_while(|fact| fact.at.step > before);
+            let new = self
+                .journal
+                .facts()
+                .rev()
+                .take_while(|fact| fact.at.step > before);
             new.map(|fact| &fact.kind).any(is_visible)
         })
     }
@@ -37,8 +41,15 @@ impl Timeline {
     /// Moves the playhead to just before the last visible step.
     pub fn step_back(&mut self) -> Result<(), CannotTravel> {
         let here = self.position();
-        let kept = self.journal.facts().rev().take_while(|fact| fact.at.step > self.beginning().step);
-        let mut last = kept.into_iter().find(|fact| is_visible(&fact.kind)).map(|fact| fact.at);
+        let kept = self
+            .journal
+            .facts()
+            .rev()
+            .take_while(|fact| fact.at.step > self.beginning().step);
+        let mut last = kept
+            .into_iter()
+            .find(|fact| is_visible(&fact.kind))
+            .map(|fact| fact.at);
         let mut end = here;
         let mut frames = (0..=self.keyframes.index_at_step(here.step)).rev();
         while last.is_none()
@@ -51,7 +62,10 @@ impl Timeline {
             end = start;
         }
         if let Some(last) = last {
-            self.seek(RunPosition { step: last.step - 1, at: last.at });
+            self.seek(RunPosition {
+                step: last.step - 1,
+                at: last.at,
+            });
             return Ok(());
         }
         if here == self.beginning() {
@@ -77,7 +91,9 @@ impl Timeline {
 
     /// The error if the timeline has forgotten the position `to`.
     pub fn check_reachable(&self, to: RunPosition) -> Result<(), CannotTravel> {
-        self.pruned().filter(|_| to < self.beginning()).map_or(Ok(()), Err)
+        self.pruned()
+            .filter(|_| to < self.beginning())
+            .map_or(Ok(()), Err)
     }
 
     /// Moves the playhead; log and end of the line stay. A position after the end is reached by running on.
@@ -92,8 +108,8 @@ impl Timeline {
         if to < self.position() || self.is_far(frame) {
             self.load(frame, self.position().step);
         }
-        let near =
-            Some(to.step.saturating_sub(NEAR_STEPS)).filter(|near| *near > self.position().step + NEAR_STEPS);
+        let near = Some(to.step.saturating_sub(NEAR_STEPS))
+            .filter(|near| *near > self.position().step + NEAR_STEPS);
         while self.position().step < to.step {
             if *steps == 0 {
                 return false;
@@ -177,7 +193,9 @@ impl Timeline {
         self.cursor = frame.cursor;
         let (own, step) = (self.journal.complete_since(), frame.step());
         match frame.journal() {
-            Some(kept) if journal_end < step || kept.complete_since() < own => self.journal = kept.clone(),
+            Some(kept) if journal_end < step || kept.complete_since() < own => {
+                self.journal = kept.clone();
+            }
             Some(_) => self.journal.truncate_after(step),
             None => self.journal = FactJournal::starting_at(frame.at),
         }

@@ -21,9 +21,9 @@ mod typing;
 use super::{
     registry::{self, Action, ActionGroup},
     ui::{
-        ActionResult, CommandPlan, Effect, FogMode, ListKind, Overlay, PromptKind, SidePanel, Ui, View,
-        WatchNotice, next_removal, next_write, palette_entries, preset_entries, session_entries,
-        track_entries,
+        ActionResult, CommandPlan, Effect, FogMode, ListKind, Overlay, PromptKind, SidePanel, Ui,
+        View, WatchNotice, next_removal, next_write, palette_entries, preset_entries,
+        session_entries, track_entries,
     },
     views::definition,
 };
@@ -37,7 +37,10 @@ impl Ui {
             return Vec::new();
         }
         let closes = action == Action::Close && !self.overlay.is_typing();
-        if self.watch_notice.take_if(|notice| closes && matches!(notice, WatchNotice::Problems(_))).is_some()
+        if self
+            .watch_notice
+            .take_if(|notice| closes && matches!(notice, WatchNotice::Problems(_)))
+            .is_some()
         {
             return Vec::new();
         }
@@ -52,13 +55,17 @@ impl Ui {
         }
         let view = self.view;
         self.close_finished_explanation(action, snapshot);
-        let mut effects = self.dispatch(action, snapshot).unwrap_or_else(|why| self.refuse_action(why));
+        let mut effects = self
+            .dispatch(action, snapshot)
+            .unwrap_or_else(|why| self.refuse_action(why));
         // The fog hides every other view, and an explanation knows everything.
         let explains = matches!(action, Action::Explain | Action::Inspect);
         if explains || (self.view != view && action != Action::Fog) {
             self.fog = FogMode::Off;
         }
-        if let Some(Effect::Action(next)) = effects.pop_if(|effect| matches!(effect, Effect::Action(_))) {
+        if let Some(Effect::Action(next)) =
+            effects.pop_if(|effect| matches!(effect, Effect::Action(_)))
+        {
             effects.extend(self.on_action(next, snapshot));
         }
         effects
@@ -76,7 +83,10 @@ impl Ui {
         }
     }
 
-    #[cfg_attr(not(test), expect(clippy::enum_glob_use, reason = "its arms name every action"))]
+    #[cfg_attr(
+        not(test),
+        expect(clippy::enum_glob_use, reason = "its arms name every action")
+    )]
     #[expect(clippy::too_many_lines, reason = "one arm for each action")]
     fn dispatch(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
         use Action::*;
@@ -94,18 +104,24 @@ impl Ui {
             Delete => self.submit(action, next_removal(snapshot, selection.replica)?, snapshot),
             Isolate => self.execute(action, CommandPlan::isolate(selection, snapshot)?, snapshot),
             Heal => self.execute(action, CommandPlan::heal(snapshot)?, snapshot),
-            Crash | Stop | Restart | Destroy | Freeze | Thaw => {
-                self.execute(action, CommandPlan::node_fault(action, selection, snapshot)?, snapshot)
+            Crash | Stop | Restart | Destroy | Freeze | Thaw => self.execute(
+                action,
+                CommandPlan::node_fault(action, selection, snapshot)?,
+                snapshot,
+            ),
+            RepairNow if snapshot.view.settings.sql().is_some() => {
+                self.open_admin_tasks(snapshot)?
             }
-            RepairNow if snapshot.view.settings.sql().is_some() => self.open_admin_tasks(snapshot)?,
             RepairNow => self.execute(action, CommandPlan::repair(selection, snapshot)?, snapshot),
             Promote => self.promote(snapshot)?,
             LessLatency | MoreLatency => {
                 self.execute(action, CommandPlan::latency(action, snapshot)?, snapshot)
             }
-            WriteLevel | ReadLevel => {
-                self.execute(action, CommandPlan::level(action, selection, snapshot)?, snapshot)
-            }
+            WriteLevel | ReadLevel => self.execute(
+                action,
+                CommandPlan::level(action, selection, snapshot)?,
+                snapshot,
+            ),
             PartitionLink | RestoreLink => self.choose_second_replica(action, snapshot)?,
             Messages => self.open_messages(snapshot)?,
             Groups => self.open_partition_editor(snapshot)?,
@@ -116,10 +132,9 @@ impl Ui {
             Pick(_) | Left | Right | Up | Down | Client | NextKey | PreviousKey => {
                 self.navigate(action, snapshot)?
             }
-            PauseOrRun | StepForward | StepBack | Slower | Faster | ToStart | ToLatest | Undo | Redo
-            | NextStep | TellOn | TellBack | NextAnomaly | PreviousAnomaly | RunUntilConverged => {
-                self.control_time(action, snapshot)?
-            }
+            PauseOrRun | StepForward | StepBack | Slower | Faster | ToStart | ToLatest | Undo
+            | Redo | NextStep | TellOn | TellBack | NextAnomaly | PreviousAnomaly
+            | RunUntilConverged => self.control_time(action, snapshot)?,
             Forward => self.forward(snapshot)?,
             Backward if snapshot.script.next > 0 => self.control_time(TellBack, snapshot)?,
             Backward => self.control_time(StepBack, snapshot)?,
@@ -156,14 +171,16 @@ impl Ui {
             Big => self.toggle_big(),
             Help => self.open_help(snapshot),
             Verdicts => self.open_list(ListKind::Verdicts, self.verdict_entries(snapshot)),
-            Session => self.open_list(ListKind::Session, session_entries(selection, self.glyphs, snapshot)),
+            Session => self.open_list(
+                ListKind::Session,
+                session_entries(selection, self.glyphs, snapshot),
+            ),
             Palette => self.open_list(ListKind::Palette, palette_entries(&self.options)),
             OpenPreset => self.open_list(ListKind::Preset, preset_entries()),
             Close => self.close(),
             Accept => self.accept(snapshot)?,
-            Complete | EraseBack | EraseForward | EraseAll | ToFirst | ToLast | PageUp | PageDown => {
-                self.edit(action, snapshot)?
-            }
+            Complete | EraseBack | EraseForward | EraseAll | ToFirst | ToLast | PageUp
+            | PageDown => self.edit(action, snapshot)?,
             Copy => self.copy(snapshot)?,
             CopyCommand => self.copy_run(snapshot)?,
             Record => vec![Effect::ToggleRecording],

@@ -51,7 +51,10 @@ pub async fn run(
         return Ok(signal.exit_status());
     }
     // A recording also plays without its end, so a full disk is no error here.
-    drop(app.recording.map(|recording| recording.finish(app.screen.area().as_size())));
+    drop(
+        app.recording
+            .map(|recording| recording.finish(app.screen.area().as_size())),
+    );
     input.await_answer().await;
     Ok(0)
 }
@@ -77,7 +80,16 @@ impl App {
         let screen = Screen::new(input::size());
         let bookmark = BookmarkWriter::new();
         let watcher = watcher.map(|watcher| (watcher, now()));
-        Self { ui, actor, screen, recording: None, resumer, bookmark, next_frame: None, watcher }
+        Self {
+            ui,
+            actor,
+            screen,
+            recording: None,
+            resumer,
+            bookmark,
+            next_frame: None,
+            watcher,
+        }
     }
 
     /// Gives the signal that ended the program; `None` if the user quit.
@@ -96,7 +108,9 @@ impl App {
                 return Ok(Some(TerminationSignal::HANGUP));
             }
             backdrop.ask(input);
-            let Some(event) = self.next_event(input, &mut class).await? else { continue };
+            let Some(event) = self.next_event(input, &mut class).await? else {
+                continue;
+            };
             // A key acts on the present state, which may be newer than the last picture.
             if self.ui.options.motion == Motion::Reduced {
                 snapshot = self.take_snapshot().await;
@@ -128,7 +142,9 @@ impl App {
     /// The newest snapshot, with the explanation that the side panel is open on.
     async fn take_snapshot(&mut self) -> Snapshot {
         let snapshot = self.follow_actor();
-        let Some(request) = self.ui.explanation_request(&snapshot) else { return snapshot };
+        let Some(request) = self.ui.explanation_request(&snapshot) else {
+            return snapshot;
+        };
         send(&self.actor, request);
         self.actor.fresh_snapshot().await;
         self.follow_actor()
@@ -140,20 +156,33 @@ impl App {
             watcher.on_snapshot(&mut self.ui, &published);
         }
         let snapshot = self.ui.shown(&published);
-        self.resumer.on_snapshot(&mut self.ui, &snapshot, &self.actor);
+        self.resumer
+            .on_snapshot(&mut self.ui, &snapshot, &self.actor);
         snapshot
     }
 
     /// Draws and records a picture.
     fn draw(&mut self, snapshot: &Snapshot) -> Result<(), TerminalGone> {
-        let Self { ui, screen, recording, .. } = self;
+        let Self {
+            ui,
+            screen,
+            recording,
+            ..
+        } = self;
         let bytes = screen.show(|buffer| draw(ui, snapshot, buffer))?;
         if !bytes.is_empty() {
-            record(recording, ui, |recording| recording.write_frame(bytes, snapshot));
+            record(recording, ui, |recording| {
+                recording.write_frame(bytes, snapshot)
+            });
         }
-        let judges = self.ui.history().is_some_and(|history| history.history_verdict().is_none());
+        let judges = self
+            .ui
+            .history()
+            .is_some_and(|history| history.history_verdict().is_none());
         let moves = judges || is_animated(snapshot);
-        let next_frame = self.next_frame.or_else(|| Some(now() + self.ui.options.motion.frame_interval()?));
+        let next_frame = self
+            .next_frame
+            .or_else(|| Some(now() + self.ui.options.motion.frame_interval()?));
         self.next_frame = next_frame.filter(|_| moves);
         Ok(())
     }
@@ -164,7 +193,13 @@ impl App {
         input: &mut InputStream,
         class: &mut watch::Receiver<Arc<ClassState>>,
     ) -> io::Result<Option<InputEvent>> {
-        let Self { ui, actor, next_frame, watcher, .. } = self;
+        let Self {
+            ui,
+            actor,
+            next_frame,
+            watcher,
+            ..
+        } = self;
         loop {
             let next_poll = watcher.as_ref().map(|(_, at)| *at);
             tokio::select! {
@@ -205,7 +240,11 @@ impl App {
     /// # Errors
     ///
     /// The signal that ends the program.
-    fn on_input(&mut self, event: InputEvent, snapshot: &Snapshot) -> Result<Vec<Effect>, TerminationSignal> {
+    fn on_input(
+        &mut self,
+        event: InputEvent,
+        snapshot: &Snapshot,
+    ) -> Result<Vec<Effect>, TerminationSignal> {
         let is_resumed = matches!(event, InputEvent::Resumed(_));
         match event {
             InputEvent::Key(key) => return Ok(on_key(&mut self.ui, key, snapshot)),
@@ -213,7 +252,9 @@ impl App {
             InputEvent::Mouse(mouse) => return Ok(self.ui.on_mouse(mouse, snapshot)),
             InputEvent::Resize(size) | InputEvent::Resumed(size) => {
                 if self.screen.resize(size) {
-                    record(&mut self.recording, &mut self.ui, |it| it.write_resize(size));
+                    record(&mut self.recording, &mut self.ui, |it| {
+                        it.write_resize(size)
+                    });
                 }
                 if is_resumed {
                     self.screen.repaint();
@@ -230,8 +271,12 @@ impl App {
         match effect {
             Effect::Request(request) => send(&self.actor, request),
             Effect::OpenPreset(name) => {
-                let scenario = Arc::new(find_preset(&name).map_err(|problems| problems.to_string())?);
-                send(&self.actor, LaboratoryRequest::Load(Arc::clone(&scenario), scenario.seed));
+                let scenario =
+                    Arc::new(find_preset(&name).map_err(|problems| problems.to_string())?);
+                send(
+                    &self.actor,
+                    LaboratoryRequest::Load(Arc::clone(&scenario), scenario.seed),
+                );
                 self.ui.reset();
                 self.ui.preset = Some(name);
             }
@@ -246,9 +291,12 @@ impl App {
                 self.ui.status.show_file_result(result);
             }
             Effect::Copy { what, text } => {
-                guard::write(&clipboard::copy_sequence(&text)?).map_err(|error| error.to_string())?;
+                guard::write(&clipboard::copy_sequence(&text)?)
+                    .map_err(|error| error.to_string())?;
                 let owner = if IS_WEB_PAGE { "browser" } else { "terminal" };
-                self.ui.status.show(format!("copied {what}, if the {owner} allows it"));
+                self.ui
+                    .status
+                    .show(format!("copied {what}, if the {owner} allows it"));
             }
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
             Effect::Suspend => guard::suspend()?,
@@ -266,17 +314,28 @@ impl App {
         let recording = ScreenRecording::start(size, self.ui.options.cast, snapshot)?;
         // The first picture must be the whole screen.
         self.screen.repaint();
-        Ok(format!("recording {}; the same key stops", self.recording.insert(recording).name))
+        Ok(format!(
+            "recording {}; the same key stops",
+            self.recording.insert(recording).name
+        ))
     }
 }
 
 /// Returns true if there is something new to draw.
-async fn poll_file(watcher: &mut Option<(PresetWatcher, Instant)>, ui: &mut Ui, actor: &ActorHandle) -> bool {
-    let Some((watcher, next_poll)) = watcher.as_mut().filter(|_| !IS_WEB_PAGE) else { return false };
+async fn poll_file(
+    watcher: &mut Option<(PresetWatcher, Instant)>,
+    ui: &mut Ui,
+    actor: &ActorHandle,
+) -> bool {
+    let Some((watcher, next_poll)) = watcher.as_mut().filter(|_| !IS_WEB_PAGE) else {
+        return false;
+    };
     let snapshot = Arc::clone(&actor.snapshots.borrow());
     let event = watcher.poll(ui, &snapshot);
     *next_poll = now() + POLL_INTERVAL;
-    let Some(WatchEvent::Reload(request)) = event else { return event.is_some() };
+    let Some(WatchEvent::Reload(request)) = event else {
+        return event.is_some();
+    };
     send(actor, request);
     // The next key acts on the new run.
     actor.fresh_snapshot().await;
@@ -316,7 +375,10 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
         return vec![Effect::Request(LaboratoryRequest::CancelReplay)];
     }
     if let Some(action) = action {
-        if ui.question.is_late_vote(lookup(KeymapLayer::Question, key), action) {
+        if ui
+            .question
+            .is_late_vote(lookup(KeymapLayer::Question, key), action)
+        {
             let name = registry::entry(action).map_or("that", |entry| entry.name);
             return ui.refuse_action(Refusal::VoteOver(name));
         }
@@ -327,7 +389,9 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
     {
         return ui.refuse_action(Refusal::NeedsRun(entry.name));
     }
-    let Some(typed) = registry::typed_char(key) else { return Vec::new() };
+    let Some(typed) = registry::typed_char(key) else {
+        return Vec::new();
+    };
     if ui.overlay.is_typing() {
         return ui.type_text(&typed.to_string(), snapshot);
     }
@@ -338,6 +402,11 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
 /// True if something on the screen moves between two events.
 fn is_animated(snapshot: &Snapshot) -> bool {
     let moves = |run: &Snapshot| !run.view.messages.is_empty() || !run.dropped_messages.is_empty();
-    let other = || snapshot.comparison.as_ref().is_some_and(|comparison| moves(&comparison.other));
+    let other = || {
+        snapshot
+            .comparison
+            .as_ref()
+            .is_some_and(|comparison| moves(&comparison.other))
+    };
     snapshot.is_running() && (moves(snapshot) || other())
 }

@@ -30,19 +30,39 @@ use card_layout::{CardSize, LayoutGeometry, ZoneBox};
 pub(super) use motion::{by_priority, has_arrived, index_on_path, label as message_label};
 
 /// Draws the cluster. Returns its layout.
-pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> CardLayout {
+pub(super) fn draw(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> CardLayout {
     // Ring and zones have a line that explains them.
     let note_height = u16::from(ui.options.layout != ClusterLayout::Grid && area.height > 4);
-    let room = Rect { height: area.height - note_height, ..area };
+    let room = Rect {
+        height: area.height - note_height,
+        ..area
+    };
     let (mut layout, mut fallback) = choose_layout(ui.options.layout, snapshot, room);
     // Tiles and cells have no room for words: a line below them describes the selected replica.
     if !layout.size.has_frame() && room.height > 2 {
         let row = room.height - 1;
-        (layout, fallback) = choose_layout(ui.options.layout, snapshot, Rect { height: row, ..room });
+        (layout, fallback) = choose_layout(
+            ui.options.layout,
+            snapshot,
+            Rect {
+                height: row,
+                ..room
+            },
+        );
         let line = summary_line(paint, CardContext::selected(ui, snapshot), area.width);
         paint.line(area, row, &line);
-        let [fresh, stale] = [ColourRole::Fresh, ColourRole::Stale].map(|role| paint.glyphs.mark(role));
-        let keys = if ui.export.is_none() { "  arrows pick " } else { " " };
+        let [fresh, stale] =
+            [ColourRole::Fresh, ColourRole::Stale].map(|role| paint.glyphs.mark(role));
+        let keys = if ui.export.is_none() {
+            "  arrows pick "
+        } else {
+            " "
+        };
         let legend = format!("{fresh} fresh  {stale} stale{keys}");
         if line.width() + legend.width() + 4 <= usize::from(area.width) {
             paint.text_right(area, row, &legend, ColourRole::Dim);
@@ -54,14 +74,27 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snap
             None if ui.options.layout == ClusterLayout::Ring => describe_preference_lists(snapshot),
             None => describe_traffic(snapshot),
         };
-        paint.text(area, area.height - 1, paint.clip(&note, area.width.into()), ColourRole::Dim);
+        paint.text(
+            area,
+            area.height - 1,
+            paint.clip(&note, area.width.into()),
+            ColourRole::Dim,
+        );
     }
     draw_background(paint, &layout, snapshot);
     if layout.shows_messages() {
         motion::draw(paint, &layout, snapshot);
     }
     for index in 0..layout.cards.len() {
-        card::draw(paint, &layout, CardContext { ui, snapshot, node: NodeId::at(index) });
+        card::draw(
+            paint,
+            &layout,
+            CardContext {
+                ui,
+                snapshot,
+                node: NodeId::at(index),
+            },
+        );
     }
     layout.note_hidden(paint, snapshot.view.replicas.len());
     layout
@@ -78,12 +111,16 @@ fn choose_layout(
     let (layout, why) = match chosen {
         ClusterLayout::Grid => return (CardLayout::new(count, area), None),
         ClusterLayout::Ring => (ring::layout(count, area), "too little room for a ring"),
-        ClusterLayout::Zones if has_zones => {
-            (zones::layout(&snapshot.view.zones, area), "too little room for boxes of zones")
-        }
+        ClusterLayout::Zones if has_zones => (
+            zones::layout(&snapshot.view.zones, area),
+            "too little room for boxes of zones",
+        ),
         ClusterLayout::Zones => (None, "no replica stands in a zone"),
     };
-    layout.map_or_else(|| (CardLayout::new(count, area), Some(why)), |layout| (layout, None))
+    layout.map_or_else(
+        || (CardLayout::new(count, area), Some(why)),
+        |layout| (layout, None),
+    )
 }
 
 /// The line of the ring, or the frames of the zones.
@@ -93,7 +130,12 @@ fn draw_background(paint: &mut Painter<'_>, layout: &CardLayout, snapshot: &Snap
         LayoutGeometry::Ring(ellipse) => {
             let style = paint.style(ColourRole::Border);
             // Thinner than the trail of a message.
-            for cell in ellipse.line().into_iter().step_by(4).filter(|cell| layout.area.contains(*cell)) {
+            for cell in ellipse
+                .line()
+                .into_iter()
+                .step_by(4)
+                .filter(|cell| layout.area.contains(*cell))
+            {
                 paint.cell(cell, paint.glyphs.dot, style);
             }
         }
@@ -109,11 +151,17 @@ fn draw_zone_frame(paint: &mut Painter<'_>, zone: &ZoneBox, snapshot: &Snapshot)
     let (frame, style) = (paint.glyphs.frame, paint.style(ColourRole::Border));
     paint.outline(zone.area, &frame, style);
     let edge = narrowed(zone.area);
-    let title = format!(" {} ", paint.clip(zone_name(snapshot, zone.zone), usize::from(edge.width / 2)));
+    let title = format!(
+        " {} ",
+        paint.clip(zone_name(snapshot, zone.zone), usize::from(edge.width / 2))
+    );
     let free = usize::from(edge.width).saturating_sub(title.width() + 1);
     paint.text(edge, 0, title, ColourRole::Title);
     let replicas = zone.members.len();
-    let counts = [format!(" {} ", pluralize(replicas as u64, "replica")), format!(" {replicas} ")];
+    let counts = [
+        format!(" {} ", pluralize(replicas as u64, "replica")),
+        format!(" {replicas} "),
+    ];
     if let Some(count) = counts.into_iter().find(|count| count.len() <= free) {
         paint.text_right(edge, 0, &count, ColourRole::Dim);
     }
@@ -122,7 +170,9 @@ fn draw_zone_frame(paint: &mut Painter<'_>, zone: &ZoneBox, snapshot: &Snapshot)
 fn zone_name(snapshot: &Snapshot, zone: Option<ZoneId>) -> &str {
     let Some(zone) = zone else { return "no zone" };
     let first = snapshot.view.zones.iter().position(|of| *of == Some(zone));
-    first.and_then(|first| snapshot.view.replicas[first].zone.as_deref()).unwrap_or_default()
+    first
+        .and_then(|first| snapshot.view.replicas[first].zone.as_deref())
+        .unwrap_or_default()
 }
 
 fn describe_fallback(why: &str, size: CardSize, snapshot: &Snapshot) -> String {
@@ -131,7 +181,10 @@ fn describe_fallback(why: &str, size: CardSize, snapshot: &Snapshot) -> String {
         CardSize::Tile => "rows of tiles",
         CardSize::Cell => "a heat map",
     };
-    format!(" {why}: {} replicas as {shown}", snapshot.view.replicas.len())
+    format!(
+        " {why}: {} replicas as {shown}",
+        snapshot.view.replicas.len()
+    )
 }
 
 /// `preference list of cart: fra, par, sfo; then ams, lon`. Several rings are separated by bars.
@@ -139,7 +192,12 @@ fn describe_preference_lists(snapshot: &Snapshot) -> String {
     if snapshot.preference.is_empty() {
         return " clockwise as listed; no ring places keys here: replicas follow a leader".into();
     }
-    if snapshot.preference.iter().flatten().all(|(_, holds)| *holds) {
+    if snapshot
+        .preference
+        .iter()
+        .flatten()
+        .all(|(_, holds)| *holds)
+    {
         let replicas = snapshot.view.replicas.len();
         return format!(" clockwise in ring order; N is {replicas}: every replica holds every key");
     }
@@ -153,7 +211,10 @@ fn describe_preference_lists(snapshot: &Snapshot) -> String {
         (holding, others) => format!("{holding}; then {others}"),
     };
     let lists = join(snapshot.preference.iter().map(list), "  |  ");
-    format!(" preference list of {}: {lists}", snapshot.key_name(snapshot.focus))
+    format!(
+        " preference list of {}: {lists}",
+        snapshot.key_name(snapshot.focus)
+    )
 }
 
 /// `on their way: eu → us 3, us → eu 1, within eu 2`.
@@ -167,9 +228,11 @@ fn describe_traffic(snapshot: &Snapshot) -> String {
         return " nothing is on its way".into();
     }
     let name = |zone: &Option<ZoneId>| zone_name(snapshot, *zone);
-    let parts = counts.iter().map(|((is_within, from, to), count)| match is_within {
-        true => format!("within {} {count}", name(from)),
-        false => format!("{} → {} {count}", name(from), name(to)),
-    });
+    let parts = counts
+        .iter()
+        .map(|((is_within, from, to), count)| match is_within {
+            true => format!("within {} {count}", name(from)),
+            false => format!("{} → {} {count}", name(from), name(to)),
+        });
     format!(" on their way: {}", join(parts, ", "))
 }

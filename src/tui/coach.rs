@@ -16,13 +16,15 @@ use crate::{
     base::{NodeId, WriteId},
     check::Loss,
     data::KeyState,
-    lab::{EventCategory, GoalAttempt, GoalProgress, LessonPrompt, Snapshot, diagnosis::RepairPlan},
+    lab::{
+        EventCategory, GoalAttempt, GoalProgress, LessonPrompt, Snapshot, diagnosis::RepairPlan,
+    },
     sentences::{
         self, Advice,
         Tip::{
-            self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite, InspectFalseBelief,
-            Isolate, IsolateForTwoClients, ReadBeforeCatchUp, ReadRouted, Run, RunUntilAgreed, SwitchBranch,
-            TryFaults, WriteAgain, WriteAlone, WriteInPast,
+            self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite,
+            InspectFalseBelief, Isolate, IsolateForTwoClients, ReadBeforeCatchUp, ReadRouted, Run,
+            RunUntilAgreed, SwitchBranch, TryFaults, WriteAgain, WriteAlone, WriteInPast,
         },
         lost_write_text,
     },
@@ -43,17 +45,26 @@ pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
     let script = &snapshot.script;
     let not_started = script.next == 0 && script.steps > 0 && snapshot.events.is_empty();
     if not_started && let Some(lesson) = &snapshot.scenario.lesson {
-        return advise(BeginLesson { minutes: lesson.minutes }).to_string();
+        return advise(BeginLesson {
+            minutes: lesson.minutes,
+        })
+        .to_string();
     }
     let mut text = choose_advice(ui, snapshot).to_string();
-    let is_paused = !snapshot.is_running() && (!snapshot.view.messages.is_empty() || is_applying(snapshot));
+    let is_paused =
+        !snapshot.is_running() && (!snapshot.view.messages.is_empty() || is_applying(snapshot));
     let hints: &[&str] = match (is_paused, not_started) {
         (true, _) if text.contains("space") => &[],
         (true, _) => &sentences::PAUSED_HINTS,
         (false, true) => &[sentences::SCRIPT_HINT],
         (false, false) => &[],
     };
-    text.push_str(hints.iter().find(|hint| text.width() + hint.width() <= MAX_WIDTH).unwrap_or(&""));
+    text.push_str(
+        hints
+            .iter()
+            .find(|hint| text.width() + hint.width() <= MAX_WIDTH)
+            .unwrap_or(&""),
+    );
     text
 }
 
@@ -71,7 +82,11 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
         .is_in_past()
         .then(|| advise(WriteInPast))
         .or_else(|| about_stale_read(ui, snapshot))
-        .or_else(|| Some(advise(script_progress(snapshot).map(|(said, all)| ContinueScript(said, all))?)))
+        .or_else(|| {
+            Some(advise(
+                script_progress(snapshot).map(|(said, all)| ContinueScript(said, all))?,
+            ))
+        })
         .or_else(|| about_outage(ui, snapshot))
         .or_else(|| about_route(ui, snapshot))
         .or_else(|| sql::about_sql(ui, snapshot))
@@ -82,16 +97,27 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
         .or_else(|| about_divergence(ui, snapshot))
         .unwrap_or_else(|| advise(about_agreement(ui, snapshot)));
     // The selected replica need not be selected again.
-    Advice { select: advice.select.filter(|(index, _)| *index != ui.selection.replica.index()), ..advice }
+    Advice {
+        select: advice
+            .select
+            .filter(|(index, _)| *index != ui.selection.replica.index()),
+        ..advice
+    }
 }
 
 /// Only while the stale read is the newest event.
 fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    let is_newest = snapshot.events.first().is_some_and(|event| event.category == EventCategory::StaleRead);
+    let is_newest = snapshot
+        .events
+        .first()
+        .is_some_and(|event| event.category == EventCategory::StaleRead);
     let is_stale = snapshot.is_stale(ui.selection.replica);
     let is_open = ui.side_panel == SidePanel::Explanation;
-    (!snapshot.is_running() && is_newest && is_stale && !is_open)
-        .then(|| advise(ExplainStaleRead { script: script_progress(snapshot) }))
+    (!snapshot.is_running() && is_newest && is_stale && !is_open).then(|| {
+        advise(ExplainStaleRead {
+            script: script_progress(snapshot),
+        })
+    })
 }
 
 /// Sentences said and all of them, in the middle of a script.
@@ -108,7 +134,9 @@ fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 /// While the keys leave the choice of the replica to the client's route.
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
-    ui.selection.is_routed.then(|| advise(ReadRouted(clip_name(&client.name))))
+    ui.selection
+        .is_routed
+        .then(|| advise(ReadRouted(clip_name(&client.name))))
 }
 
 /// A replica believes another one down that is up, and no partition explains it.
@@ -117,10 +145,20 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     let up = |node: &NodeId| snapshot.is_up(*node);
-    let wrong =
-        |by: NodeId| snapshot.replica(by).believes_down.iter().copied().find(up).map(|about| (by, about));
+    let wrong = |by: NodeId| {
+        snapshot
+            .replica(by)
+            .believes_down
+            .iter()
+            .copied()
+            .find(up)
+            .map(|about| (by, about))
+    };
     let (by, about) = snapshot.node_ids().filter(up).find_map(wrong)?;
-    let tip = InspectFalseBelief { by: name(snapshot, by), about: name(snapshot, about) };
+    let tip = InspectFalseBelief {
+        by: name(snapshot, by),
+        about: name(snapshot, about),
+    };
     Some(advise_at(by, tip, snapshot))
 }
 
@@ -130,17 +168,33 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         return None;
     }
     if let Some(RepairPlan::Commands(commands, _)) = &snapshot.convergence_plan {
-        return commands.first().map(|command| about_repair(command, snapshot));
+        return commands
+            .first()
+            .map(|command| about_repair(command, snapshot));
     }
     let is_stale = |node: &NodeId| snapshot.is_stale(*node);
-    let is_moving =
-        snapshot.view.messages.iter().any(|message| message.held_since().is_none()) || is_applying(snapshot);
-    let stale = std::iter::once(ui.selection.replica).chain(snapshot.node_ids()).find(is_stale);
+    let is_moving = snapshot
+        .view
+        .messages
+        .iter()
+        .any(|message| message.held_since().is_none())
+        || is_applying(snapshot);
+    let stale = std::iter::once(ui.selection.replica)
+        .chain(snapshot.node_ids())
+        .find(is_stale);
     if let Some(node) = stale.filter(|_| is_moving && snapshot.tally.reads == 0) {
-        return Some(advise_at(node, ReadBeforeCatchUp(name(snapshot, node)), snapshot));
+        return Some(advise_at(
+            node,
+            ReadBeforeCatchUp(name(snapshot, node)),
+            snapshot,
+        ));
     }
     let is_hopeless = matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing));
-    Some(advise(if is_hopeless { WriteAgain } else { RunUntilAgreed }))
+    Some(advise(if is_hopeless {
+        WriteAgain
+    } else {
+        RunUntilAgreed
+    }))
 }
 
 /// All replicas hold the same and there is no partition.
@@ -184,10 +238,23 @@ fn lost_value(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
 /// A silently lost write in one sentence, if possible of at most `width` columns.
 pub(super) fn describe_lost_write(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
     let value_of = |write: WriteId| {
-        let held = snapshot.view.replicas.iter().flat_map(|replica| &replica.held);
-        let known = snapshot.operations.operations.iter().rev().filter_map(|it| it.accepted.as_ref());
-        let mut versions = held.flat_map(KeyState::versions).chain(known.map(|accepted| &accepted.version));
-        versions.find(|version| version.id == write).map(|version| clip(&version.value.to_string(), 12, "~"))
+        let held = snapshot
+            .view
+            .replicas
+            .iter()
+            .flat_map(|replica| &replica.held);
+        let known = snapshot
+            .operations
+            .operations
+            .iter()
+            .rev()
+            .filter_map(|it| it.accepted.as_ref());
+        let mut versions = held
+            .flat_map(KeyState::versions)
+            .chain(known.map(|accepted| &accepted.version));
+        versions
+            .find(|version| version.id == write)
+            .map(|version| clip(&version.value.to_string(), 12, "~"))
     };
     let winner = loss.dropped_for.map(|(winner, ..)| match value_of(winner) {
         Some(value) => format!("{value} ({winner})"),
@@ -199,9 +266,17 @@ pub(super) fn describe_lost_write(snapshot: &Snapshot, loss: &Loss, width: usize
 
 /// What the preset says to the class, a question with its answers.
 pub(super) fn prompt_text(said: &LessonPrompt) -> String {
-    let LessonPrompt::Question { question, choices } = said else { return said.text().to_owned() };
-    let choices = choices.iter().map(|choice| format!("{}) {}", choice.letter, choice.text));
-    [question.to_string()].into_iter().chain(choices).collect::<Vec<_>>().join("   ")
+    let LessonPrompt::Question { question, choices } = said else {
+        return said.text().to_owned();
+    };
+    let choices = choices
+        .iter()
+        .map(|choice| format!("{}) {}", choice.letter, choice.text));
+    [question.to_string()]
+        .into_iter()
+        .chain(choices)
+        .collect::<Vec<_>>()
+        .join("   ")
 }
 
 /// What the preset's script said last, with the key that goes on.
@@ -215,14 +290,23 @@ pub(super) struct Narration {
 /// The goal that the class tries to reach, and the commands left for it.
 fn attempt_narration(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Narration {
     let (goal, allowed) = (&attempt.goal, snapshot.scenario.allowed_actions.as_deref());
-    let task = allowed
-        .map_or_else(|| goal.text.to_string(), |allowed| sentences::challenge_text(&goal.text, allowed));
+    let task = allowed.map_or_else(
+        || goal.text.to_string(),
+        |allowed| sentences::challenge_text(&goal.text, allowed),
+    );
     let (left, text) = match attempt.progress() {
         GoalProgress::Reached(needed) => {
             let text = sentences::goal_reached_text(needed, goal.actions);
-            let (progress, short) =
-                if allowed.is_some() { sentences::SAVE_ANSWER } else { (ui.next_lesson_label(), "n") };
-            return Narration { text, progress: progress.into(), short: short.into() };
+            let (progress, short) = if allowed.is_some() {
+                sentences::SAVE_ANSWER
+            } else {
+                (ui.next_lesson_label(), "n")
+            };
+            return Narration {
+                text,
+                progress: progress.into(),
+                short: short.into(),
+            };
         }
         GoalProgress::ActionsLeft(left) => (left, &*task),
         GoalProgress::NeedsTime => (0, sentences::GOAL_NEEDS_TIME),
@@ -231,7 +315,11 @@ fn attempt_narration(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Nar
     let (progress, short) = sentences::actions_left_text(left);
     let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
     let text = hint.map_or_else(|| text.to_owned(), |hint| format!("A hint: {hint}"));
-    Narration { text, progress, short }
+    Narration {
+        text,
+        progress,
+        short,
+    }
 }
 
 pub(super) fn narration(ui: &Ui, snapshot: &Snapshot) -> Option<Narration> {
@@ -241,7 +329,9 @@ pub(super) fn narration(ui: &Ui, snapshot: &Snapshot) -> Option<Narration> {
     let script = &snapshot.script;
     let text = match (script.said.as_ref()?, &script.claim_result) {
         // It stands below the picture.
-        (LessonPrompt::Question { .. }, _) if matches!(ui.overlay, Overlay::Question) && !ui.is_big() => {
+        (LessonPrompt::Question { .. }, _)
+            if matches!(ui.overlay, Overlay::Question) && !ui.is_big() =>
+        {
             "What do you expect?".into()
         }
         (LessonPrompt::Text(text), _) if script.changed_by_user => {
@@ -254,9 +344,16 @@ pub(super) fn narration(ui: &Ui, snapshot: &Snapshot) -> Option<Narration> {
     };
     let (said, all) = script.prompt_counts;
     let (progress, short) = match &script.upcoming {
-        Some(_) => (format!("n: go on ({said}/{all})"), format!("n ({said}/{all})")),
+        Some(_) => (
+            format!("n: go on ({said}/{all})"),
+            format!("n ({said}/{all})"),
+        ),
         None if snapshot.scenario.lesson.is_some() => ("n: what to remember".into(), "n".into()),
         None => ("the end of the script".into(), "the end".into()),
     };
-    Some(Narration { text, progress, short })
+    Some(Narration {
+        text,
+        progress,
+        short,
+    })
 }

@@ -37,9 +37,21 @@ const NEXT_VIEW: &str = "Tab: next view";
 pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
     let area = buffer.area;
     let (theme, shapes) = (ui.theme, ui.assign_shapes(snapshot));
-    let paint = &mut Painter { buffer, theme: &theme, glyphs: ui.glyphs, shapes: &shapes };
-    ui.frame = LastFrame { size: area.as_size(), columns: ui.frame.columns, ..LastFrame::default() };
-    if MIN_SIZES.iter().all(|(width, height)| area.width < *width || area.height < *height) {
+    let paint = &mut Painter {
+        buffer,
+        theme: &theme,
+        glyphs: ui.glyphs,
+        shapes: &shapes,
+    };
+    ui.frame = LastFrame {
+        size: area.as_size(),
+        columns: ui.frame.columns,
+        ..LastFrame::default()
+    };
+    if MIN_SIZES
+        .iter()
+        .all(|(width, height)| area.width < *width || area.height < *height)
+    {
         let [wide, tall, own] = [MIN_SIZES[0], MIN_SIZES[1], (area.width, area.height)]
             .map(|(width, height)| format!("{width}x{height}"));
         let text = format!("laggard needs {wide} or {tall}; this is {own}");
@@ -80,7 +92,8 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
         // A question covers no operation: the newest are at the bottom.
         rest.take_bottom(panels::question_rows(ui, area.width));
     }
-    if !draw_lanes(paint, &mut rest, ui, snapshot) && timebar::is_shown(area, rest.0, ui, snapshot) {
+    if !draw_lanes(paint, &mut rest, ui, snapshot) && timebar::is_shown(area, rest.0, ui, snapshot)
+    {
         ui.frame.timebar = timebar::draw(paint, rest.take_bottom(1), ui, snapshot);
     }
     let is_wide = area.width >= 110 && area.height >= 34;
@@ -95,7 +108,12 @@ fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
 }
 
 /// The user has asked for the lanes, so they and their bar are shown at every size. Returns false if there are none.
-fn draw_lanes(paint: &mut Painter<'_>, rest: &mut RemainingArea, ui: &mut Ui, snapshot: &Snapshot) -> bool {
+fn draw_lanes(
+    paint: &mut Painter<'_>,
+    rest: &mut RemainingArea,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) -> bool {
     let height = timeline_lanes::height(paint.buffer.area, snapshot);
     if height == 0 {
         return false;
@@ -109,15 +127,32 @@ fn draw_lanes(paint: &mut Painter<'_>, rest: &mut RemainingArea, ui: &mut Ui, sn
 }
 
 /// One view, and a line that ends in the only key hint.
-fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, snapshot: &Snapshot) {
+fn draw_big_mode(
+    paint: &mut Painter<'_>,
+    mut rest: RemainingArea,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) {
     let foot = rest.take_bottom(1);
     if ui.export.is_none() {
         panels::draw_help_hint(paint, foot, ui);
     }
     // A question covers no replica.
     rest.take_bottom(panels::question_rows(ui, foot.width));
-    let hint = ui.frame.hints.first().map_or(0, |(place, _)| place.width + 2);
-    panels::draw_status_line(paint, Rect { width: foot.width.saturating_sub(hint), ..foot }, ui, snapshot);
+    let hint = ui
+        .frame
+        .hints
+        .first()
+        .map_or(0, |(place, _)| place.width + 2);
+    panels::draw_status_line(
+        paint,
+        Rect {
+            width: foot.width.saturating_sub(hint),
+            ..foot
+        },
+        ui,
+        snapshot,
+    );
     draw_lanes(paint, &mut rest, ui, snapshot);
     if ui.view != View::Cluster {
         let below = big::draw_caption(paint, rest.0, ui, snapshot);
@@ -135,15 +170,44 @@ fn draw_big_mode(paint: &mut Painter<'_>, mut rest: RemainingArea, ui: &mut Ui, 
 
 fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> Option<Position> {
     let area = paint.buffer.area;
-    panels::draw_summary_page(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
+    panels::draw_summary_page(
+        paint,
+        Rect {
+            height: area.height - 1,
+            ..area
+        },
+        ui,
+        snapshot,
+    );
     // The status line stays visible.
     let below = if ui.is_big() { 1 } else { 2 };
-    ui.frame.choices = panels::draw_question(paint, Rect { height: area.height - below, ..area }, ui);
-    if let Some(notice) = ui.watch_notice.as_ref().filter(|_| !IS_WEB_PAGE && ui.export.is_none()) {
-        let height = area.height.saturating_sub(below + panels::question_rows(ui, area.width));
+    ui.frame.choices = panels::draw_question(
+        paint,
+        Rect {
+            height: area.height - below,
+            ..area
+        },
+        ui,
+    );
+    if let Some(notice) = ui
+        .watch_notice
+        .as_ref()
+        .filter(|_| !IS_WEB_PAGE && ui.export.is_none())
+    {
+        let height = area
+            .height
+            .saturating_sub(below + panels::question_rows(ui, area.width));
         panels::draw_watch_notice(paint, Rect { height, ..area }, notice);
     }
-    let cursor = panels::draw_overlay(paint, Rect { height: area.height - 1, ..area }, ui, snapshot);
+    let cursor = panels::draw_overlay(
+        paint,
+        Rect {
+            height: area.height - 1,
+            ..area
+        },
+        ui,
+        snapshot,
+    );
     if ui.export.is_none() {
         panels::draw_warning(paint, RemainingArea(area).take_bottom(1), ui);
     }
@@ -170,12 +234,17 @@ fn hide_names(buffer: &mut Buffer, class: &ClassState, cover: &str) {
             }
             let from = column;
             let mut name = String::from(NAME_PREFIX);
-            while let Some(cell) = line.get(column).filter(|cell| cell.symbol().starts_with(is_name_char)) {
+            while let Some(cell) = line
+                .get(column)
+                .filter(|cell| cell.symbol().starts_with(is_name_char))
+            {
                 name += cell.symbol();
                 // A wide letter covers two cells.
                 column += cell.symbol().width().max(1);
             }
-            let participant = class.present().find(|participant| *participant.name == *name);
+            let participant = class
+                .present()
+                .find(|participant| *participant.name == *name);
             let number = participant.map(|participant| participant.number.to_string());
             let number_width = number.as_ref().map_or(0, String::len);
             let (from, to) = widen_name(line, (from, column.min(line.len())), number_width);
@@ -204,10 +273,17 @@ fn widen_name(line: &mut [Cell], (from, to): (usize, usize), number: usize) -> (
     }
     let letter = line[from].clone();
     let end = to + sentence_end(&line[to..]);
-    let blank = line[end..].iter().take_while(|cell| cell.symbol() == " ").count();
+    let blank = line[end..]
+        .iter()
+        .take_while(|cell| cell.symbol() == " ")
+        .count();
     // Before the name are its prefix and a blank.
     let before = from.saturating_sub(2);
-    let rule = line[..before].iter().rev().take_while(|cell| is_frame(cell)).count();
+    let rule = line[..before]
+        .iter()
+        .rev()
+        .take_while(|cell| is_frame(cell))
+        .count();
     if more < blank {
         line[to..end + more].rotate_right(more);
         line[to..to + more].fill(letter);
@@ -228,13 +304,22 @@ fn sentence_end(line: &[Cell]) -> usize {
 }
 
 fn is_frame(cell: &Cell) -> bool {
-    cell.symbol().starts_with(|c| ('\u{2500}'..='\u{257f}').contains(&c))
+    cell.symbol()
+        .starts_with(|c| ('\u{2500}'..='\u{257f}').contains(&c))
 }
 
 /// Replaces the signs that the program uses in sentences. Text of the user stays as it is.
 pub(super) fn replace_with_ascii(buffer: &mut Buffer) {
-    const SIGNS: [(&str, &str); 8] =
-        [("×", "x"), ("–", "-"), ("−", "-"), ("→", ">"), ("…", "~"), ("·", "."), ("│", "|"), ("µ", "u")];
+    const SIGNS: [(&str, &str); 8] = [
+        ("×", "x"),
+        ("–", "-"),
+        ("−", "-"),
+        ("→", ">"),
+        ("…", "~"),
+        ("·", "."),
+        ("│", "|"),
+        ("µ", "u"),
+    ];
     for cell in &mut buffer.content {
         if let Some((_, ascii)) = SIGNS.iter().find(|(sign, _)| *sign == cell.symbol()) {
             cell.set_symbol(ascii);
@@ -249,8 +334,15 @@ fn draw_wide(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapsh
     let is_tall = matches!(dock, Dock::Below | Dock::Across);
     let below = rows.take_bottom(area.height / if is_tall { 2 } else { 3 });
     let side = (area.width / 3).clamp(40, 72);
-    let left = Rect { width: area.width - side, ..rows.0 };
-    let right = Rect { x: area.x + left.width, width: side, ..rows.0 };
+    let left = Rect {
+        width: area.width - side,
+        ..rows.0
+    };
+    let right = Rect {
+        x: area.x + left.width,
+        width: side,
+        ..rows.0
+    };
     let title = format!("Cluster  {} replicas", snapshot.view.replicas.len());
     let inner = paint.frame(left, &title);
     panels::draw_next_on_rule(paint, left, &title, ui, snapshot);
@@ -258,18 +350,36 @@ fn draw_wide(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapsh
     if dock == Dock::Beside {
         draw_framed_view(paint, right, ui.view, ui, snapshot);
     } else {
-        let title = if ui.side_panel == SidePanel::Explanation { "Why?" } else { "Inspector" };
-        let inner = paint.frame(right, &format!("{title}  {}", snapshot.replica_name(ui.selection.replica)));
+        let title = if ui.side_panel == SidePanel::Explanation {
+            "Why?"
+        } else {
+            "Inspector"
+        };
+        let inner = paint.frame(
+            right,
+            &format!("{title}  {}", snapshot.replica_name(ui.selection.replica)),
+        );
         panels::draw_details(paint, inner, ui, snapshot);
     }
     if dock == Dock::Across {
         return draw_framed_view(paint, below, ui.view, ui, snapshot);
     }
     let events = (below.width / 3).max(44);
-    let docked = Rect { width: below.width - events, ..below };
-    let view = if dock == Dock::Below { ui.view } else { View::SpaceTime };
+    let docked = Rect {
+        width: below.width - events,
+        ..below
+    };
+    let view = if dock == Dock::Below {
+        ui.view
+    } else {
+        View::SpaceTime
+    };
     draw_framed_view(paint, docked, view, ui, snapshot);
-    let events = Rect { x: docked.right(), width: events, ..below };
+    let events = Rect {
+        x: docked.right(),
+        width: events,
+        ..below
+    };
     let inner = paint.frame(events, &panels::events_title("Events", ui));
     panels::draw_events(paint, inner, ui, snapshot);
 }
@@ -285,10 +395,19 @@ fn draw_narrow(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snap
     }
 }
 
-fn draw_framed_view(paint: &mut Painter<'_>, area: Rect, view: View, ui: &mut Ui, snapshot: &Snapshot) {
+fn draw_framed_view(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    view: View,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) {
     draw_view(paint, inside(area), view, ui, snapshot);
-    let heading =
-        definition(view).heading.map_or_else(String::new, |heading| heading(ui, snapshot, (area.width, "")));
+    let heading = definition(view)
+        .heading
+        .map_or_else(String::new, |heading| {
+            heading(ui, snapshot, (area.width, ""))
+        });
     paint.frame(area, &heading);
 }
 

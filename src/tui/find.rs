@@ -26,14 +26,19 @@ pub enum MatchRank {
 /// `None` if a word is missing. Parts of words match. Capitals make no difference, and `partition-link` is `partition link`.
 pub fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
     let (name, text) = (normalize(name), normalize(text));
-    let words: Vec<String> =
-        wanted.split_whitespace().map(|word| normalize(word).trim_end().to_owned()).collect();
+    let words: Vec<String> = wanted
+        .split_whitespace()
+        .map(|word| normalize(word).trim_end().to_owned())
+        .collect();
     if words.iter().all(|word| name.contains(word)) {
         Some(MatchRank::Name)
     } else if text.contains(&words.join(" ")) {
         Some(MatchRank::Phrase)
     } else {
-        words.iter().all(|word| name.contains(word) || text.contains(word)).then_some(MatchRank::Words)
+        words
+            .iter()
+            .all(|word| name.contains(word) || text.contains(word))
+            .then_some(MatchRank::Words)
     }
 }
 
@@ -42,14 +47,23 @@ fn normalize(text: &str) -> String {
     let mut before = ' ';
     let joint = |c: char| {
         let follows_word = std::mem::replace(&mut before, c).is_alphanumeric();
-        if matches!(c, '-' | '_') && follows_word { ' ' } else { c }
+        if matches!(c, '-' | '_') && follows_word {
+            ' '
+        } else {
+            c
+        }
     };
     text.to_lowercase().chars().map(joint).collect()
 }
 
 /// The things with a rank, the best first. Things of one rank keep their order.
-pub fn ranked_matches<T>(things: impl Iterator<Item = T>, rank: impl Fn(&T) -> Option<MatchRank>) -> Vec<T> {
-    let mut found: Vec<(MatchRank, T)> = things.filter_map(|thing| Some((rank(&thing)?, thing))).collect();
+pub fn ranked_matches<T>(
+    things: impl Iterator<Item = T>,
+    rank: impl Fn(&T) -> Option<MatchRank>,
+) -> Vec<T> {
+    let mut found: Vec<(MatchRank, T)> = things
+        .filter_map(|thing| Some((rank(&thing)?, thing)))
+        .collect();
     found.sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, thing)| thing).collect()
 }
@@ -75,18 +89,29 @@ impl SearchablePreset {
                 sentences.extend(step.prompt().map(str::to_owned));
                 if let StepAction::Do(command) = &step.action {
                     let entry = action_for(command).and_then(registry::entry);
-                    let names = entry.into_iter().flat_map(|it| it.also.split(' ').chain([it.name]));
+                    let names = entry
+                        .into_iter()
+                        .flat_map(|it| it.also.split(' ').chain([it.name]));
                     words.extend(names.map(str::to_owned));
                 }
             }
         }
         let search_text = normalize(&words.into_iter().collect::<Vec<_>>().join("\n"));
-        Self { name, title, search_text, sentences: normalize(&sentences.join("\n")) }
+        Self {
+            name,
+            title,
+            search_text,
+            sentences: normalize(&sentences.join("\n")),
+        }
     }
 
     pub fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
-        match_rank(wanted, &format!("{} {}", self.name, self.title), &self.search_text)
-            .or_else(|| match_rank(wanted, "", &self.sentences).map(|_| MatchRank::Sentences))
+        match_rank(
+            wanted,
+            &format!("{} {}", self.name, self.title),
+            &self.search_text,
+        )
+        .or_else(|| match_rank(wanted, "", &self.sentences).map(|_| MatchRank::Sentences))
     }
 }
 
@@ -97,8 +122,14 @@ pub static PRESETS: LazyLock<Vec<SearchablePreset>> =
 /// The action that gives a command, if a user may know the command by another name.
 fn action_for(command: &Command) -> Option<Action> {
     match command {
-        Command::Partition { shape: PartitionShape::Isolate(_), .. } => Some(Action::Isolate),
-        Command::Partition { shape: PartitionShape::Link(..), .. } => Some(Action::PartitionLink),
+        Command::Partition {
+            shape: PartitionShape::Isolate(_),
+            ..
+        } => Some(Action::Isolate),
+        Command::Partition {
+            shape: PartitionShape::Link(..),
+            ..
+        } => Some(Action::PartitionLink),
         Command::Partition { .. } => Some(Action::Groups),
         // A recovery is found by its fault.
         Command::Fault(fault, _) if fault.info().status_after != NodeStatus::Up => {
@@ -118,8 +149,10 @@ mod tests {
 
     #[test]
     fn every_word_counts_in_any_order_and_names_come_first() {
-        let (name, text) =
-            ("partition-link", "x Partition the link from the selected replica to a second one.");
+        let (name, text) = (
+            "partition-link",
+            "x Partition the link from the selected replica to a second one.",
+        );
         for (wanted, how) in [
             ("", Some(MatchRank::Name)),
             ("link part", Some(MatchRank::Name)),
@@ -132,7 +165,13 @@ mod tests {
         ] {
             assert_eq!(match_rank(wanted, name, text), how, "{wanted:?}");
         }
-        assert_eq!(match_rank("-", "less latency", "- Less latency on every link."), Some(MatchRank::Phrase));
-        assert_eq!(match_rank("ctrl-p", "palette", ": Ctrl-P"), Some(MatchRank::Phrase));
+        assert_eq!(
+            match_rank("-", "less latency", "- Less latency on every link."),
+            Some(MatchRank::Phrase)
+        );
+        assert_eq!(
+            match_rank("ctrl-p", "palette", ": Ctrl-P"),
+            Some(MatchRank::Phrase)
+        );
     }
 }

@@ -8,7 +8,9 @@ mod requests;
 mod sql;
 
 use crate::{
-    action::{CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit},
+    action::{
+        CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
+    },
     lab::Snapshot,
     sentences::{
         NO_LEADER, NOT_IN_SYSTEM,
@@ -87,7 +89,10 @@ knobs! {
 impl Knob {
     /// Those of this cluster, then those that it lacks, with how each stands.
     pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, KnobResult)> {
-        let mut knobs: Vec<_> = Self::ALL.iter().map(|knob| (*knob, knob.state(snapshot))).collect();
+        let mut knobs: Vec<_> = Self::ALL
+            .iter()
+            .map(|knob| (*knob, knob.state(snapshot)))
+            .collect();
         knobs.retain(|(_, state)| !matches!(state, Err(NOT_IN_SYSTEM)));
         knobs.sort_by_key(|(_, state)| state.is_err());
         knobs

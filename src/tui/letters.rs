@@ -23,7 +23,10 @@ impl PixelSize {
     /// The same, and then narrow letters if the glyphs can draw them.
     pub(super) fn with_narrow(glyphs: &'static Glyphs) -> &'static [Self] {
         const fn size(half_columns: u16, half_rows: u16) -> PixelSize {
-            PixelSize { half_columns, half_rows }
+            PixelSize {
+                half_columns,
+                half_rows,
+            }
         }
         const BLOCKS: [PixelSize; 5] = [size(8, 4), size(6, 3), size(4, 2), size(2, 1), size(1, 1)];
         const WHOLE: [PixelSize; 3] = [size(8, 4), size(4, 2), size(2, 2)];
@@ -32,7 +35,10 @@ impl PixelSize {
 
     /// This size and all smaller ones, narrow letters included.
     pub(super) fn and_smaller(self, glyphs: &'static Glyphs) -> impl Iterator<Item = Self> + Clone {
-        Self::with_narrow(glyphs).iter().copied().skip_while(move |size| *size != self)
+        Self::with_narrow(glyphs)
+            .iter()
+            .copied()
+            .skip_while(move |size| *size != self)
     }
 
     /// The height of a line of letters.
@@ -47,9 +53,17 @@ impl PixelSize {
 
     /// `None` if a character has no large letter.
     pub(super) fn width(self, text: &str) -> Option<u16> {
-        let pixels: Option<usize> =
-            text.chars().map(|letter| Some(letter_pixels(letter)?[0].len() + 1)).sum();
-        Some(u16::try_from(pixels?).ok()?.saturating_sub(1).checked_mul(self.half_columns)?.div_ceil(2))
+        let pixels: Option<usize> = text
+            .chars()
+            .map(|letter| Some(letter_pixels(letter)?[0].len() + 1))
+            .sum();
+        Some(
+            u16::try_from(pixels?)
+                .ok()?
+                .saturating_sub(1)
+                .checked_mul(self.half_columns)?
+                .div_ceil(2),
+        )
     }
 
     pub(super) fn fits(self, text: &str, columns: u16) -> bool {
@@ -66,7 +80,9 @@ impl PixelSize {
         let mut lines: Vec<String> = Vec::new();
         for word in words {
             match lines.last_mut() {
-                Some(line) if self.fits(&format!("{line}{gap}{word}"), columns) => line.extend([gap, word]),
+                Some(line) if self.fits(&format!("{line}{gap}{word}"), columns) => {
+                    line.extend([gap, word]);
+                }
                 _ if self.fits(word, columns) => lines.push(word.to_owned()),
                 _ => return None,
             }
@@ -90,15 +106,18 @@ pub(super) fn draw_large_text(
         std::array::from_fn(|line| join(letters.iter().map(|letter| letter[line]), "."));
     let lit = |half_column: u16, half_row: u16| {
         let line = pixels.get(usize::from(half_row / pixel_size.half_rows));
-        let pixel =
-            line.and_then(|line| line.as_bytes().get(usize::from(half_column / pixel_size.half_columns)));
+        let pixel = line.and_then(|line| {
+            line.as_bytes()
+                .get(usize::from(half_column / pixel_size.half_columns))
+        });
         usize::from(pixel == Some(&b'#'))
     };
     // The cells between two letters have their style, too: a theme may draw a background.
     for column in 0..pixel_size.width(text).unwrap_or(0).min(area.width) {
         for row in 0..pixel_size.rows().min(area.height) {
             let (x, y) = (2 * column, 2 * row);
-            let quarters = lit(x, y) + 2 * lit(x + 1, y) + 4 * lit(x, y + 1) + 8 * lit(x + 1, y + 1);
+            let quarters =
+                lit(x, y) + 2 * lit(x + 1, y) + 4 * lit(x, y + 1) + 8 * lit(x + 1, y + 1);
             let symbol = paint.glyphs.quadrants[quarters];
             paint.cell(Position::new(area.x + column, area.y + row), symbol, style);
         }
@@ -193,7 +212,10 @@ mod tests {
         let mut seen = BTreeSet::new();
         for letter in KNOWN.chars() {
             let rows = letter_pixels(letter).expect("a letter");
-            assert!(rows.iter().all(|row| row.len() == rows[0].len()), "{letter}");
+            assert!(
+                rows.iter().all(|row| row.len() == rows[0].len()),
+                "{letter}"
+            );
             assert!(seen.insert(rows), "{letter} looks like another");
         }
         assert_eq!(letter_pixels('é'), None);
@@ -204,7 +226,10 @@ mod tests {
     fn a_text_is_as_wide_as_it_says() {
         for glyphs in [&UNICODE, &ASCII] {
             for grain in PixelSize::with_narrow(glyphs) {
-                assert_eq!(grain.width("IT"), Some((7 * grain.half_columns).div_ceil(2)));
+                assert_eq!(
+                    grain.width("IT"),
+                    Some((7 * grain.half_columns).div_ceil(2))
+                );
                 assert_eq!(grain.width("千"), None);
                 assert_eq!(grain.width(""), Some(0));
                 assert_eq!(grain.width(&"M".repeat(20_000)), None);

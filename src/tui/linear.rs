@@ -38,7 +38,12 @@ const MAX_LINE_LENGTH: usize = 4_096;
 impl Repl {
     pub fn greeting(&mut self) -> String {
         let snapshot = self.snapshot();
-        let clients: Vec<&str> = snapshot.view.clients.iter().map(|client| &*client.name).collect();
+        let clients: Vec<&str> = snapshot
+            .view
+            .clients
+            .iter()
+            .map(|client| &*client.name)
+            .collect();
         let mut lines = vec![format!(
             "{}. {}. Clients: {}. Seed {}.",
             snapshot.scenario.title.trim_end_matches('.'),
@@ -48,7 +53,9 @@ impl Repl {
         )];
         lines.extend(words::describe_name_conflicts(&snapshot));
         if snapshot.end.at > snapshot.view.position.at {
-            lines.push("A saved session: wait lets it happen again, to-latest goes to its end.".into());
+            lines.push(
+                "A saved session: wait lets it happen again, to-latest goes to its end.".into(),
+            );
         } else if snapshot.script.steps > 0 {
             let steps = pluralize(snapshot.script.steps as u64, "step");
             lines.push(format!("It has a script of {steps}: n does the next."));
@@ -56,7 +63,10 @@ impl Repl {
         lines.extend(state::describe_challenge(&snapshot));
         lines.extend(state::describe_attempt(&snapshot));
         lines.push("help tells what can be said, status how things stand, quit ends.".into());
-        lines.iter().map(|line| to_plain_text(line) + "\n").collect()
+        lines
+            .iter()
+            .map(|line| to_plain_text(line) + "\n")
+            .collect()
     }
 
     /// Executes a line. `say` gets the answer, one sentence a line. Breaks if the user quits.
@@ -92,14 +102,19 @@ impl Repl {
                 }
                 self.run_action(Action::Explain, "", &snapshot, say);
             }
-            ReplCommand::Act(Action::Track, words) if words.contains("holds") || words.contains("lacks") => {
+            ReplCommand::Act(Action::Track, words)
+                if words.contains("holds") || words.contains("lacks") =>
+            {
                 self.accept(PromptKind::Track, words, &snapshot, say);
             }
-            ReplCommand::Act(action, arguments) => self.run_action(action, arguments, &snapshot, say),
+            ReplCommand::Act(action, arguments) => {
+                self.run_action(action, arguments, &snapshot, say);
+            }
             ReplCommand::Unknown(help) => say(&help),
         }
         if let Some(before) = state::describe_attempt(&snapshot)
-            && let Some(now) = state::describe_attempt(&self.snapshot()).filter(|now| *now != before)
+            && let Some(now) =
+                state::describe_attempt(&self.snapshot()).filter(|now| *now != before)
         {
             say(&now);
         }
@@ -112,7 +127,13 @@ impl Repl {
         self.ui.select_replica(node.index());
     }
 
-    fn run_action(&mut self, action: Action, arguments: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+    fn run_action(
+        &mut self,
+        action: Action,
+        arguments: &str,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) {
         if let Some(why) = words::why_unavailable(action, self.ui.layer()) {
             return say(&why);
         }
@@ -136,7 +157,10 @@ impl Repl {
             Overlay::Choice(..) => effects.extend(self.choose(name, arguments, snapshot, say)),
             Overlay::None | Overlay::Question if arguments.is_empty() => {}
             Overlay::None | Overlay::Question => {
-                say(&format!("{name} takes no words: {} was not heeded", quoted(arguments)));
+                say(&format!(
+                    "{name} takes no words: {} was not heeded",
+                    quoted(arguments)
+                ));
             }
         }
         // Only a question stays open after its line.
@@ -154,14 +178,28 @@ impl Repl {
         if let (Action::Answer(_) | Action::MoreHands | Action::FewerHands, Some(marked)) =
             (action, self.ui.question.marked)
         {
-            let hands = self.ui.question.hands.get(usize::from(marked)).copied().unwrap_or(0);
+            let hands = self
+                .ui
+                .question
+                .hands
+                .get(usize::from(marked))
+                .copied()
+                .unwrap_or(0);
             let letter = char::from(b'a' + marked.min(4));
-            say(&format!("{letter} is marked: {}", pluralize(hands.into(), "hand")));
+            say(&format!(
+                "{letter} is marked: {}",
+                pluralize(hands.into(), "hand")
+            ));
         }
-        let selects =
-            matches!(action, Action::Pick(_) | Action::Left | Action::Right | Action::Up | Action::Down);
+        let selects = matches!(
+            action,
+            Action::Pick(_) | Action::Left | Action::Right | Action::Up | Action::Down
+        );
         if selects || self.ui.selection.replica != before {
-            say(&format!("{} is selected", self.snapshot().replica_name(self.ui.selection.replica)));
+            say(&format!(
+                "{} is selected",
+                self.snapshot().replica_name(self.ui.selection.replica)
+            ));
         }
         if let Some(status) = self.ui.status.line.take() {
             say(&status.to_string());

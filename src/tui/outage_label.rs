@@ -22,7 +22,11 @@ impl OutageLabel {
     /// `None` for a replica that is up.
     pub(super) fn of(status: NodeStatus) -> Option<Self> {
         let (word, large) = status.labels();
-        let role = if status.queues_messages() { ColourRole::Halted } else { ColourRole::Crashed };
+        let role = if status.queues_messages() {
+            ColourRole::Halted
+        } else {
+            ColourRole::Crashed
+        };
         (status != NodeStatus::Up).then_some(Self { role, word, large })
     }
 
@@ -35,7 +39,11 @@ impl OutageLabel {
                 ProcessState::Stopping(_) => ("stopping", "STOPPING"),
                 ProcessState::Stopped | ProcessState::Killed => ("database down", "DB DOWN"),
             };
-            Some(Self { role: ColourRole::Crashed, word, large })
+            Some(Self {
+                role: ColourRole::Crashed,
+                word,
+                large,
+            })
         })
     }
 
@@ -55,10 +63,16 @@ pub(super) fn role(status: NodeStatus) -> ColourRole {
 /// What happened to the messages to a replica that is not up: in short, and in full.
 pub(super) fn describe_messages(replica: &ReplicaView) -> (String, String) {
     if replica.status.queues_messages() {
-        (format!(" {} wait", replica.inbox), format!("{} messages wait", replica.inbox))
+        (
+            format!(" {} wait", replica.inbox),
+            format!("{} messages wait", replica.inbox),
+        )
     } else if replica.status == NodeStatus::Up {
         (String::new(), "its host is up".to_owned())
     } else {
-        (String::new(), format!("{} messages died here", replica.dropped))
+        (
+            String::new(),
+            format!("{} messages died here", replica.dropped),
+        )
     }
 }

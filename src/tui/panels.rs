@@ -11,17 +11,19 @@ mod summary_page;
 mod watch_notice;
 
 pub(super) use details::{
-    detail_lines, draw_details, draw_details_panel, selected_replica_details, selected_replica_summary,
+    detail_lines, draw_details, draw_details_panel, selected_replica_details,
+    selected_replica_summary,
 };
 pub(super) use footer::{
-    draw_events, draw_help_hint, draw_key_hints, draw_status_line, draw_warning, event_glyph, events_title,
-    status_text,
+    draw_events, draw_help_hint, draw_key_hints, draw_status_line, draw_warning, event_glyph,
+    events_title, status_text,
 };
 pub(super) use header::{advice_rows, draw_advice, draw_header, sentence_rows};
 pub(super) use overlay::draw_overlay;
 pub(super) use question::{draw_question, question_rows};
 pub(super) use situation::{
-    draw_headline, draw_lost_writes, draw_next_on_rule, draw_partitions, draw_situation, headline_lines,
+    draw_headline, draw_lost_writes, draw_next_on_rule, draw_partitions, draw_situation,
+    headline_lines,
 };
 pub(super) use summary_page::draw_summary_page;
 pub(super) use watch_notice::draw_watch_notice;

@@ -46,11 +46,21 @@ pub fn render_picture(
 ) -> Buffer {
     let mut ui = Ui::new(options.theme, options.glyphs);
     (ui.view, ui.options.layout, ui.options.big) = (options.view, options.layout, options.big);
-    render_for_export(&mut ui, &paused_snapshot(timeline, focus, said.cloned()), options.size, rows)
+    render_for_export(
+        &mut ui,
+        &paused_snapshot(timeline, focus, said.cloned()),
+        options.size,
+        rows,
+    )
 }
 
 /// Draws the screen without keys and advice.
-pub(super) fn render_for_export(ui: &mut Ui, snapshot: &Snapshot, size: Size, sentence: u16) -> Buffer {
+pub(super) fn render_for_export(
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+    size: Size,
+    sentence: u16,
+) -> Buffer {
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
     ui.export = Some(ExportLayout { sentence });
     draw(ui, snapshot, &mut buffer);
@@ -66,12 +76,16 @@ pub(super) fn visible_text(ui: &mut Ui, snapshot: &Snapshot) -> String {
 
 fn buffer_text(buffer: &Buffer) -> String {
     let rows = buffer.content.chunks(usize::from(buffer.area.width).max(1));
-    rows.map(|row| row.iter().map(Cell::symbol).collect::<String>() + "\n").collect()
+    rows.map(|row| row.iter().map(Cell::symbol).collect::<String>() + "\n")
+        .collect()
 }
 
 /// Pauses before a text, for each of its letters, and at the end.
-const READING_TIMES: (Duration, Duration, Duration) =
-    (Duration::from_secs(1), Duration::from_millis(45), Duration::from_secs(3));
+const READING_TIMES: (Duration, Duration, Duration) = (
+    Duration::from_secs(1),
+    Duration::from_millis(45),
+    Duration::from_secs(3),
+);
 
 #[derive(Debug)]
 pub struct AnimationFrame<'a> {
@@ -99,14 +113,30 @@ impl<'a> Animation<'a> {
     pub fn play(self, mut on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
         let moments = self.moments();
         // For the longest text of the preset: the cluster never moves.
-        let rows = moments.iter().filter_map(|(_, said)| Some(self.options.prompt_rows((*said)?))).max();
+        let rows = moments
+            .iter()
+            .filter_map(|(_, said)| Some(self.options.prompt_rows((*said)?)))
+            .max();
         let run_time = |at: SimTime| Duration::from_nanos(at.since(self.range.0).0);
         let (mut playback, mut pauses) = (self.report.timeline.restarted(), Duration::ZERO);
         for (moment, said) in moments {
             playback.replay_to(&self.report.timeline, moment);
-            let picture = render_picture(&playback, self.focus, self.options, (said, rows.unwrap_or(0)));
-            let (caption, converged) = (said.map(LessonPrompt::text), playback.simulation().converged());
-            on_frame(AnimationFrame { at: run_time(moment.at) + pauses, picture, caption, converged });
+            let picture = render_picture(
+                &playback,
+                self.focus,
+                self.options,
+                (said, rows.unwrap_or(0)),
+            );
+            let (caption, converged) = (
+                said.map(LessonPrompt::text),
+                playback.simulation().converged(),
+            );
+            on_frame(AnimationFrame {
+                at: run_time(moment.at) + pauses,
+                picture,
+                caption,
+                converged,
+            });
             if let Some(text) = caption {
                 let letters = u32::try_from(text.chars().count()).unwrap_or(u32::MAX);
                 pauses += READING_TIMES.0 + READING_TIMES.1.saturating_mul(letters);
@@ -119,9 +149,17 @@ impl<'a> Animation<'a> {
     fn moments(self) -> Vec<(RunPosition, Option<&'a LessonPrompt>)> {
         let (from, to) = self.range;
         let silent = |at| (RunPosition::end_of_instant(at), None);
-        let texts = self.report.said.iter().filter(|(at, _)| (from..=to).contains(&at.at));
+        let texts = self
+            .report
+            .said
+            .iter()
+            .filter(|(at, _)| (from..=to).contains(&at.at));
         let mut texts = texts.map(|(at, said)| (*at, Some(said))).peekable();
-        let mut moments = vec![texts.next_if(|(at, _)| at.at == from).unwrap_or(silent(from))];
+        let mut moments = vec![
+            texts
+                .next_if(|(at, _)| at.at == from)
+                .unwrap_or(silent(from)),
+        ];
         for next in texts.chain([silent(to)]) {
             while let Some((last, _)) = moments.last()
                 && last.at + self.frame_interval < next.0.at
@@ -165,7 +203,10 @@ mod tests {
                 .filter(|view| !matches!(view, View::Events | View::Knobs | View::Compare))
             {
                 let look = RenderOptions {
-                    size: Size { width: 80, height: 24 },
+                    size: Size {
+                        width: 80,
+                        height: 24,
+                    },
                     theme: Theme::new(ThemeKind::Dark, ColourDepth::True),
                     glyphs: &UNICODE,
                     view,
@@ -174,8 +215,14 @@ mod tests {
                 };
                 let picture = render_picture(&then, scenario.focus, look, (None, 0));
                 let text = buffer_text(&picture);
-                for key in ["PAST", "PAUSED", "Tab", "Esc", "Enter", "heals", "next: ", "›"] {
-                    assert!(!text.contains(key), "{name}, {}: {key}\n{text}", view.name());
+                for key in [
+                    "PAST", "PAUSED", "Tab", "Esc", "Enter", "heals", "next: ", "›",
+                ] {
+                    assert!(
+                        !text.contains(key),
+                        "{name}, {}: {key}\n{text}",
+                        view.name()
+                    );
                 }
                 // As the key `S` takes it, in the past of a run that has gone on.
                 let mut ui = Ui::new(look.theme, look.glyphs);

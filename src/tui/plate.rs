@@ -35,17 +35,29 @@ pub fn size(replicas: usize) -> Size {
         // Tiles, and a row about the selected one.
         _ => (80, rows(4).min(60) + 1),
     };
-    Size { width, height: cards + 1 + 2 * RESERVED_ROWS }
+    Size {
+        width,
+        height: cards + 1 + 2 * RESERVED_ROWS,
+    }
 }
 
 /// `endpoints` are the client and the replica of the request at that moment, by the script of the preset.
-pub fn render_cluster(snapshot: &Snapshot, endpoints: Option<(ClientId, NodeId)>, theme: Theme) -> Buffer {
+pub fn render_cluster(
+    snapshot: &Snapshot,
+    endpoints: Option<(ClientId, NodeId)>,
+    theme: Theme,
+) -> Buffer {
     let mut ui = static_ui(endpoints, theme);
     let shapes = ui.assign_shapes(snapshot);
     let size = size(snapshot.view.replicas.len());
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
     let mut rows = RemainingArea(buffer.area);
-    let paint = &mut Painter { buffer: &mut buffer, theme: &theme, glyphs: &UNICODE, shapes: &shapes };
+    let paint = &mut Painter {
+        buffer: &mut buffer,
+        theme: &theme,
+        glyphs: &UNICODE,
+        shapes: &shapes,
+    };
     panels::draw_headline(paint, rows.take_top(1), snapshot);
     panels::draw_partitions(paint, rows.take_bottom(RESERVED_ROWS), &ui, snapshot);
     panels::draw_lost_writes(paint, rows.take_bottom(RESERVED_ROWS), snapshot);
@@ -58,7 +70,12 @@ pub fn render_comparison(snapshot: &Snapshot, theme: Theme) -> Buffer {
     let mut ui = static_ui(None, theme);
     let shapes = ui.assign_shapes(snapshot);
     let mut buffer = Buffer::empty(COMPARISON_AREA);
-    let paint = &mut Painter { buffer: &mut buffer, theme: &theme, glyphs: &UNICODE, shapes: &shapes };
+    let paint = &mut Painter {
+        buffer: &mut buffer,
+        theme: &theme,
+        glyphs: &UNICODE,
+        shapes: &shapes,
+    };
     (definition(View::Compare).draw)(paint, COMPARISON_AREA, &mut ui, snapshot);
     buffer
 }

@@ -23,10 +23,14 @@ pub(crate) struct QrCodeWidget {
 /// codes of one size the one that forgives most.
 fn encode(link: &str) -> Option<QrCode> {
     let place = link.find("://").map_or(0, |scheme| scheme + 3);
-    let place = link[place..].find('/').map_or(link.len(), |path| place + path);
+    let place = link[place..]
+        .find('/')
+        .map_or(link.len(), |path| place + path);
     let link = link[..place].to_uppercase() + &link[place..];
     let levels = [EcLevel::H, EcLevel::Q, EcLevel::M, EcLevel::L];
-    let codes = levels.into_iter().filter_map(|level| QrCode::with_error_correction_level(&link, level).ok());
+    let codes = levels
+        .into_iter()
+        .filter_map(|level| QrCode::with_error_correction_level(&link, level).ok());
     codes.min_by_key(QrCode::width)
 }
 
@@ -40,17 +44,34 @@ pub(crate) fn fit_qr_code(
     let code = encode(link)?;
     let width = u16::try_from(code.width()).ok()?;
     let fits = |module: (u16, u16), quiet: u16| {
-        let (columns, halves) = ((width + 2 * quiet) * module.0, (width + 2 * quiet) * module.1);
+        let (columns, halves) = (
+            (width + 2 * quiet) * module.0,
+            (width + 2 * quiet) * module.1,
+        );
         let rows = halves.div_ceil(2);
         let has_room = columns + reserved_columns <= area.width && rows <= area.height;
-        has_room.then_some(Rect { width: columns, height: rows, ..area })
+        has_room.then_some(Rect {
+            width: columns,
+            height: rows,
+            ..area
+        })
     };
-    let modules =
-        if paint.glyphs.is_ascii() { [(4, 4), (2, 2)].as_slice() } else { &[(3, 3), (2, 2), (1, 1)] };
-    let mut sizes = modules.iter().flat_map(|module| QUIET_ZONES.map(|quiet| (*module, quiet)));
+    let modules = if paint.glyphs.is_ascii() {
+        [(4, 4), (2, 2)].as_slice()
+    } else {
+        &[(3, 3), (2, 2), (1, 1)]
+    };
+    let mut sizes = modules
+        .iter()
+        .flat_map(|module| QUIET_ZONES.map(|quiet| (*module, quiet)));
     let (module, quiet, area) =
         sizes.find_map(|(module, quiet)| Some((module, quiet, fits(module, quiet)?)))?;
-    Some(QrCodeWidget { code, module, quiet, area })
+    Some(QrCodeWidget {
+        code,
+        module,
+        quiet,
+        area,
+    })
 }
 
 impl QrCodeWidget {
@@ -59,7 +80,9 @@ impl QrCodeWidget {
         let width = self.code.width();
         let at = |x: u16, half: u16| {
             let place = |module: u16| {
-                usize::from(module).checked_sub(usize::from(self.quiet)).filter(|it| *it < width)
+                usize::from(module)
+                    .checked_sub(usize::from(self.quiet))
+                    .filter(|it| *it < width)
             };
             match (place(x / columns), place(half / halves)) {
                 (Some(x), Some(y)) if self.code[(x, y)] == Color::Dark => ColourByDepth::BLACK,
@@ -69,7 +92,11 @@ impl QrCodeWidget {
         for y in 0..self.area.height {
             for x in 0..self.area.width {
                 let (symbol, style) = paint.theme.half_block(at(x, 2 * y), at(x, 2 * y + 1));
-                paint.cell(Position::new(self.area.x + x, self.area.y + y), symbol, style);
+                paint.cell(
+                    Position::new(self.area.x + x, self.area.y + y),
+                    symbol,
+                    style,
+                );
             }
         }
     }

@@ -17,8 +17,13 @@ pub use table::{Action, ActionEntry, TABLE};
 pub fn lookup(layer: KeymapLayer, event: KeyEvent) -> Option<Action> {
     let press = KeyPress::of(event)?;
     let bound = TABLE.iter().find_map(|entry| {
-        let bound = entry.keys.iter().filter(|(bound, _)| bound.contains(&layer));
-        let offset = bound.flat_map(|(_, chords)| *chords).find_map(|chord| chord.offset_of(press))?;
+        let bound = entry
+            .keys
+            .iter()
+            .filter(|(bound, _)| bound.contains(&layer));
+        let offset = bound
+            .flat_map(|(_, chords)| *chords)
+            .find_map(|chord| chord.offset_of(press))?;
         Some(entry.action.with_number(offset))
     });
     bound.or_else(|| lookup(layer.fallback()?, event))
@@ -33,7 +38,11 @@ pub fn typed_char(event: KeyEvent) -> Option<char> {
 pub fn is_relevant(entry: &ActionEntry, layer: KeymapLayer) -> bool {
     match layer {
         KeymapLayer::History => entry.is_bound_in(layer) || entry.group == ActionGroup::Typing,
-        _ => entry.keys.iter().flat_map(|(bound, _)| *bound).any(|bound| *bound != KeymapLayer::History),
+        _ => entry
+            .keys
+            .iter()
+            .flat_map(|(bound, _)| *bound)
+            .any(|bound| *bound != KeymapLayer::History),
     }
 }
 
@@ -43,8 +52,15 @@ pub fn entry(action: Action) -> Option<&'static ActionEntry> {
 
 /// The action with a command name, also with an old one.
 pub fn named(name: &str) -> Option<Action> {
-    let name = if name == "cut-link" { "partition-link" } else { name };
-    TABLE.iter().find(|entry| entry.name == name).map(|entry| entry.action)
+    let name = if name == "cut-link" {
+        "partition-link"
+    } else {
+        name
+    };
+    TABLE
+        .iter()
+        .find(|entry| entry.name == name)
+        .map(|entry| entry.action)
 }
 
 /// The action of a key in a layer. The key is written as in the table: `w`, `Enter`, `Ctrl-R`, or `3` of a range.
@@ -53,23 +69,42 @@ pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
         KeyChord::Range(..) => chord.offset_in_range(key.parse().ok()?),
         KeyChord::Key(_) | KeyChord::Control(_) => (chord.to_string() == key).then_some(0),
     };
-    TABLE.iter().find_map(|it| Some(it.action.with_number(it.keys_in(layer).iter().find_map(offset)?)))
+    TABLE.iter().find_map(|it| {
+        Some(
+            it.action
+                .with_number(it.keys_in(layer).iter().find_map(offset)?),
+        )
+    })
 }
 
 /// An action's keys as text, in the first layers that bind it: `w`, `? F1`, `Ctrl-R`.
 pub fn keys_of(action: Action) -> String {
     let chords = entry(action).map_or(&[][..], |entry| entry.keys[0].1);
-    chords.iter().map(KeyChord::to_string).collect::<Vec<_>>().join(" ")
+    chords
+        .iter()
+        .map(KeyChord::to_string)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// The key that a hint shows for an action in a layer, if it has one there.
 pub fn key_in(layer: KeymapLayer, action: Action) -> Option<String> {
     let is_hidden = |chord: &KeyChord| {
-        TABLE.iter().filter(|other| !other.action.is_kind_of(action)).any(|other| {
-            other.keys.iter().any(|(bound, chords)| bound.contains(&layer) && chords.contains(chord))
-        })
+        TABLE
+            .iter()
+            .filter(|other| !other.action.is_kind_of(action))
+            .any(|other| {
+                other
+                    .keys
+                    .iter()
+                    .any(|(bound, chords)| bound.contains(&layer) && chords.contains(chord))
+            })
     };
-    entry(action)?.keys_in(layer).iter().find(|chord| !is_hidden(chord)).map(KeyChord::to_string)
+    entry(action)?
+        .keys_in(layer)
+        .iter()
+        .find(|chord| !is_hidden(chord))
+        .map(KeyChord::to_string)
 }
 
 /// The key of an action while nothing lies over the view, for a sentence that names it.
@@ -79,7 +114,10 @@ pub(crate) fn main_key(action: Action) -> String {
 
 /// The actions for the line of key hints, the most useful first. Those that only this layer has come before all others.
 pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
-    let is_main = matches!(layer, KeymapLayer::Main | KeymapLayer::Operations | KeymapLayer::Remote);
+    let is_main = matches!(
+        layer,
+        KeymapLayer::Main | KeymapLayer::Operations | KeymapLayer::Remote
+    );
     let is_shown = move |entry: &&ActionEntry| {
         let is_visible = match entry.hint {
             HintVisibility::Shown => true,
@@ -89,10 +127,15 @@ pub fn hints(layer: KeymapLayer) -> impl Iterator<Item = &'static ActionEntry> {
         is_visible && entry.is_bound_in(layer)
     };
     let is_own = |entry: &&ActionEntry| {
-        matches!(entry.group, ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote)
+        matches!(
+            entry.group,
+            ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
+        )
     };
     let shown = move || TABLE.iter().filter(is_shown);
-    shown().filter(is_own).chain(shown().filter(move |entry| !is_own(entry)))
+    shown()
+        .filter(is_own)
+        .chain(shown().filter(move |entry| !is_own(entry)))
 }
 
 pub fn group(group: ActionGroup) -> impl Iterator<Item = &'static ActionEntry> {
@@ -106,8 +149,18 @@ pub fn markdown_table() -> String {
         // Writing to a String cannot fail.
         let _ = writeln!(table, "| **{}** | | |", heading.name());
         for entry in group(heading) {
-            let keys: Vec<String> = entry.keys[0].1.iter().map(|chord| format!("`{chord}`")).collect();
-            let _ = writeln!(table, "| {} | {} | {} |", keys.join(" "), entry.name, entry.doc);
+            let keys: Vec<String> = entry.keys[0]
+                .1
+                .iter()
+                .map(|chord| format!("`{chord}`"))
+                .collect();
+            let _ = writeln!(
+                table,
+                "| {} | {} | {} |",
+                keys.join(" "),
+                entry.name,
+                entry.doc
+            );
         }
     }
     table

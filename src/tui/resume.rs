@@ -43,12 +43,17 @@ impl SessionResumer {
                 None => format!("{offer} ({title})"),
             });
         }
-        Self { last_session, ..Self::default() }
+        Self {
+            last_session,
+            ..Self::default()
+        }
     }
 
     pub(super) fn resume(&mut self, actor: &ActorHandle) -> Result<(), Refusal> {
         let session = self.last_session.as_ref().ok_or(Refusal::NothingToResume)?;
-        let (run, file) = session.open().map_err(|why| format!("the session cannot be resumed: {why}"))?;
+        let (run, file) = session
+            .open()
+            .map_err(|why| format!("the session cannot be resumed: {why}"))?;
         actor.resume(Arc::clone(self.resuming.insert(Arc::new(run))), file);
         Ok(())
     }
@@ -58,18 +63,29 @@ impl SessionResumer {
         if self.resuming.is_some() && snapshot.replay_status.is_some() {
             return;
         }
-        if let Some(run) = self.resuming.take().filter(|run| Arc::ptr_eq(&run.scenario, &snapshot.scenario)) {
+        if let Some(run) = self
+            .resuming
+            .take()
+            .filter(|run| Arc::ptr_eq(&run.scenario, &snapshot.scenario))
+        {
             (self.last_session, self.kept) = (None, None);
             restore(ui, &run);
         }
         ui.on_snapshot(snapshot);
-        if let Some(failure) = snapshot.journal_failure.as_ref().filter(|it| self.warned.as_ref() != Some(it))
+        if let Some(failure) = snapshot
+            .journal_failure
+            .as_ref()
+            .filter(|it| self.warned.as_ref() != Some(it))
         {
             ui.status.warn(failure.to_string());
         }
         self.warned.clone_from(&snapshot.journal_failure);
         let (preset, course) = (ui.preset.clone(), Arc::clone(&ui.options.course));
-        let state = ScreenState { preset, course, question: ui.question.clone() };
+        let state = ScreenState {
+            preset,
+            course,
+            question: ui.question.clone(),
+        };
         if self.kept.as_ref() != Some(&state) {
             actor.keep_state(StatePart::Screen, self.kept.insert(state));
         }
@@ -78,11 +94,18 @@ impl SessionResumer {
 
 fn restore(ui: &mut Ui, run: &SavedRun) {
     ui.reset_screen();
-    if let Some(ScreenState { preset, course, question }) = run.state(StatePart::Screen) {
+    if let Some(ScreenState {
+        preset,
+        course,
+        question,
+    }) = run.state(StatePart::Screen)
+    {
         (ui.preset, ui.options.course, ui.question) = (preset, course, question);
     }
     if ui.question.is_open() {
         ui.overlay = Overlay::Question;
     }
-    run.damage_warning().into_iter().for_each(|warning| ui.status.warn(warning));
+    run.damage_warning()
+        .into_iter()
+        .for_each(|warning| ui.status.warn(warning));
 }

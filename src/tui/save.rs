@@ -36,13 +36,22 @@ pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result
 
 /// Saves the session up to the playhead as a preset, or as a journal if no preset can hold it. Gives the confirmation.
 pub(super) fn session(snapshot: &Snapshot) -> Result<String, String> {
-    let log = snapshot.commands_so_far().map_err(|why| format!("nothing is saved: {why}"))?;
+    let log = snapshot
+        .commands_so_far()
+        .map_err(|why| format!("nothing is saved: {why}"))?;
     let (scenario, end) = (&snapshot.scenario, snapshot.view.position);
     let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
         Ok(preset) => ("yaml", preset),
-        Err(_) => (JOURNAL_ENDING, encode_journal(scenario, snapshot.seed, log, end)),
+        Err(_) => (
+            JOURNAL_ENDING,
+            encode_journal(scenario, snapshot.seed, log, end),
+        ),
     };
-    let (name, _) = write_new(&format!("laggard-{}", file_stem(&scenario.title)), ending, text.as_bytes())?;
+    let (name, _) = write_new(
+        &format!("laggard-{}", file_stem(&scenario.title)),
+        ending,
+        text.as_bytes(),
+    )?;
     Ok(format!("saved {name}; `laggard {name}` does it all again"))
 }
 
@@ -62,20 +71,40 @@ pub(super) struct ScreenRecording {
 
 impl ScreenRecording {
     /// The next picture must be the whole screen.
-    pub(super) fn start(size: Size, version: AsciicastVersion, snapshot: &Snapshot) -> Result<Self, String> {
+    pub(super) fn start(
+        size: Size,
+        version: AsciicastVersion,
+        snapshot: &Snapshot,
+    ) -> Result<Self, String> {
         let title = &snapshot.scenario.title;
         let cast = AsciicastWriter::new(version);
         let header = cast.header(size, title);
-        let (name, file) = write_new(&format!("laggard-{}", file_stem(title)), "cast", header.as_bytes())?;
+        let (name, file) = write_new(
+            &format!("laggard-{}", file_stem(title)),
+            "cast",
+            header.as_bytes(),
+        )?;
         let length = header.len() as u64;
         let (complete_length, header_length) = (length, length);
-        Ok(Self { name, file, complete_length, header_length, cast, began: now(), last_marker: None })
+        Ok(Self {
+            name,
+            file,
+            complete_length,
+            header_length,
+            cast,
+            began: now(),
+            last_marker: None,
+        })
     }
 
     /// Records the bytes that the terminal got, and a marker if the preset says something new.
     pub(super) fn write_frame(&mut self, bytes: &[u8], snapshot: &Snapshot) -> Result<(), String> {
         let at = now() - self.began;
-        let text = snapshot.script.said.as_ref().map(|said| said.text().to_owned());
+        let text = snapshot
+            .script
+            .said
+            .as_ref()
+            .map(|said| said.text().to_owned());
         let mut lines = self.cast.output(at, bytes);
         if let Some(text) = text.as_ref().filter(|_| self.last_marker != text) {
             lines += &self.cast.marker(at, text);
@@ -115,17 +144,29 @@ impl ScreenRecording {
 
 /// `Seat 12A is sold twice!` becomes `seat-12a-is-sold-twice`.
 fn file_stem(title: &str) -> String {
-    let words = title.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let words = title
+        .split(|c: char| !c.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty());
     let name = words.collect::<Vec<_>>().join("-").to_ascii_lowercase();
-    if name.is_empty() { "run".into() } else { name.chars().take(40).collect() }
+    if name.is_empty() {
+        "run".into()
+    } else {
+        name.chars().take(40).collect()
+    }
 }
 
 /// Writes a new file `stem.ending`, or `stem-2.ending` and so on. After an error no part of the file stays.
 fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), String> {
     for number in 1..1_000_u32 {
-        let name = if number == 1 { format!("{stem}.{ending}") } else { format!("{stem}-{number}.{ending}") };
+        let name = if number == 1 {
+            format!("{stem}.{ending}")
+        } else {
+            format!("{stem}-{number}.{ending}")
+        };
         let write = |mut file: File| {
-            file.write_all(bytes).map(|()| file).inspect_err(|_| drop(fs::remove_file(&name)))
+            file.write_all(bytes)
+                .map(|()| file)
+                .inspect_err(|_| drop(fs::remove_file(&name)))
         };
         match File::create_new(&name).and_then(write) {
             Ok(file) => return Ok((name, file)),
@@ -133,7 +174,9 @@ fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), S
             Err(error) => return Err(format!("not saved: {} ({name})", describe_io_error(&error))),
         }
     }
-    Err(format!("there are too many files named {stem} here already"))
+    Err(format!(
+        "there are too many files named {stem} here already"
+    ))
 }
 
 #[cfg(test)]
@@ -142,7 +185,10 @@ mod tests {
 
     #[test]
     fn titles_become_names_of_files() {
-        assert_eq!(file_stem("Seat 12A is sold twice!"), "seat-12a-is-sold-twice");
+        assert_eq!(
+            file_stem("Seat 12A is sold twice!"),
+            "seat-12a-is-sold-twice"
+        );
         assert_eq!(file_stem("../../etc/passwd"), "etc-passwd");
         assert_eq!(file_stem("千代田"), "run");
     }

@@ -12,12 +12,17 @@ fn round_numbers() -> impl DoubleEndedIterator<Item = u64> {
 
 /// The first round number that is not below `nanos`.
 pub(super) fn round_up(nanos: u64) -> u64 {
-    round_numbers().find(|round| *round >= nanos).unwrap_or(u64::MAX)
+    round_numbers()
+        .find(|round| *round >= nanos)
+        .unwrap_or(u64::MAX)
 }
 
 /// The last round number below `round`; 1 for 1.
 pub(super) fn round_down(round: u64) -> u64 {
-    round_numbers().rev().find(|lower| *lower < round).unwrap_or(1)
+    round_numbers()
+        .rev()
+        .find(|lower| *lower < round)
+        .unwrap_or(1)
 }
 
 /// `67 %`, `0.3 %`.
@@ -44,8 +49,19 @@ impl TimeScale {
     pub(crate) fn new(area: Rect, head: SimTime) -> Option<Self> {
         let end = round_up(head.0.max(MIN_SPAN.0));
         let right = u16::try_from(SimDuration(end).to_string().width()).ok()? + 2;
-        let width = area.width.checked_sub(3 + right).filter(|width| *width >= 8)?;
-        Some(Self { area: Rect { x: area.x + 3, width, height: 1, ..area }, end })
+        let width = area
+            .width
+            .checked_sub(3 + right)
+            .filter(|width| *width >= 8)?;
+        Some(Self {
+            area: Rect {
+                x: area.x + 3,
+                width,
+                height: 1,
+                ..area
+            },
+            end,
+        })
     }
 
     pub(crate) fn column(&self, at: SimTime) -> u16 {
@@ -70,7 +86,10 @@ mod tests {
     fn the_series_goes_up_and_down_by_one() {
         let series = [1, 2, 5, 10, 20, 50, 100];
         for pair in series.windows(2) {
-            assert_eq!((round_up(pair[0] + 1), round_down(pair[1])), (pair[1], pair[0]));
+            assert_eq!(
+                (round_up(pair[0] + 1), round_down(pair[1])),
+                (pair[1], pair[0])
+            );
             assert_eq!(round_up(pair[1]), pair[1]);
         }
         assert_eq!((round_up(0), round_down(1)), (1, 1));

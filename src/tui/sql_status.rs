@@ -6,7 +6,8 @@ use crate::{
     check::pluralize,
     lab::Snapshot,
     protocol::sql::{
-        ApplyState, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlRole, policy::SqlPolicy,
+        ApplyState, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlRole,
+        policy::SqlPolicy,
     },
     sentences::fault_text,
     sim::{MonitoredLag, NodeStatus, PatroniStatus, SqlServerView},
@@ -28,7 +29,12 @@ impl<'a> SqlStatus<'a> {
     /// `None` under another protocol.
     pub(super) fn of(node: NodeId, snapshot: &'a Snapshot) -> Option<Self> {
         let view = snapshot.view.replicas.get(node.index())?.sql.as_ref()?;
-        Some(Self { node, view, policy: snapshot.view.settings.sql()?, snapshot })
+        Some(Self {
+            node,
+            view,
+            policy: snapshot.view.settings.sql()?,
+            snapshot,
+        })
     }
 
     /// Empty under another protocol.
@@ -58,18 +64,33 @@ impl<'a> SqlStatus<'a> {
 
     /// The state of its log, the longest form first. Empty for a primary without a waiting commit.
     pub(super) fn progress_forms(self) -> Vec<String> {
-        let SqlServerView { received, applied, waiting_commits, .. } = *self.view;
+        let SqlServerView {
+            received,
+            applied,
+            waiting_commits,
+            ..
+        } = *self.view;
         match self.view.role {
             SqlRole::Standby => vec![
-                format!("{}: received {received}, applied {applied}", self.policy.follower_name()),
+                format!(
+                    "{}: received {received}, applied {applied}",
+                    self.policy.follower_name()
+                ),
                 format!("received {received}, applied {applied}"),
                 format!("applied {applied} of {received}"),
                 format!("applied {applied}/{received}"),
             ],
             SqlRole::Primary if waiting_commits > 0 && self.host() != NodeStatus::Crashed => {
-                let verb = if waiting_commits == 1 { "waits" } else { "wait" };
+                let verb = if waiting_commits == 1 {
+                    "waits"
+                } else {
+                    "wait"
+                };
                 let commits = pluralize(waiting_commits as u64, "commit");
-                vec![format!("PRIMARY {commits} {verb}"), format!("PRIMARY, {waiting_commits} {verb}")]
+                vec![
+                    format!("PRIMARY {commits} {verb}"),
+                    format!("PRIMARY, {waiting_commits} {verb}"),
+                ]
             }
             SqlRole::Primary | SqlRole::Promoting(_) => Vec::new(),
         }
@@ -79,7 +100,10 @@ impl<'a> SqlStatus<'a> {
     pub(super) fn lag_forms(self) -> Vec<String> {
         let mut forms = self.monitored_lag_forms();
         let is_visible = self.is_running() && self.snapshot.hidden_replica() != Some(self.node);
-        if let Some((lag, age)) = forms.first().zip(self.view.last_commit_age.filter(|_| is_visible)) {
+        if let Some((lag, age)) = forms
+            .first()
+            .zip(self.view.last_commit_age.filter(|_| is_visible))
+        {
             forms.insert(0, format!("{lag}, last commit {}s ago", whole_seconds(age)));
         }
         forms
@@ -88,53 +112,80 @@ impl<'a> SqlStatus<'a> {
     /// PostgreSQL's primary reports the lag. MariaDB's replica does so itself, and only while it runs.
     fn monitored_lag_forms(self) -> Vec<String> {
         let is_postgres = self.policy.is_postgres();
-        let Some(lag) = self.view.monitored_lag.filter(|_| is_postgres || self.is_running()) else {
+        let Some(lag) = self
+            .view
+            .monitored_lag
+            .filter(|_| is_postgres || self.is_running())
+        else {
             return Vec::new();
         };
         let figure = match lag {
             MonitoredLag::Unknown if is_postgres => {
-                return ["not in pg_stat_replication", "replay_lag ?", "lag ?"].map(String::from).into();
+                return ["not in pg_stat_replication", "replay_lag ?", "lag ?"]
+                    .map(String::from)
+                    .into();
             }
             MonitoredLag::Of(lag) if is_postgres => rounded(lag),
             MonitoredLag::Of(lag) => whole_seconds(lag).to_string(),
             MonitoredLag::Idle | MonitoredLag::Unknown => "NULL".to_owned(),
         };
-        let names = if is_postgres { ["replay_lag", "lag"] } else { ["Seconds_Behind_Master:", "SBM"] };
+        let names = if is_postgres {
+            ["replay_lag", "lag"]
+        } else {
+            ["Seconds_Behind_Master:", "SBM"]
+        };
         names.map(|name| format!("{name} {figure}")).into()
     }
 
     /// Whom the commits of a running primary wait for.
     pub(super) fn commit_rule(self) -> Option<String> {
-        let standbys = join(self.view.synchronous.iter().map(|node| self.snapshot.replica_name(*node)), " ");
-        self.is_running_as(SqlRole::Primary).then(|| match self.policy.synchronous_standbys() {
-            0 => "asynchronous".to_owned(),
-            _ if self.view.is_semi_sync_suspended => "fell back to asynchronous".to_owned(),
-            _ if !self.policy.is_postgres() => "semi-synchronous".to_owned(),
-            _ if standbys.is_empty() => "no synchronous standby".to_owned(),
-            _ => format!("synchronous: {standbys}"),
-        })
+        let standbys = join(
+            self.view
+                .synchronous
+                .iter()
+                .map(|node| self.snapshot.replica_name(*node)),
+            " ",
+        );
+        self.is_running_as(SqlRole::Primary)
+            .then(|| match self.policy.synchronous_standbys() {
+                0 => "asynchronous".to_owned(),
+                _ if self.view.is_semi_sync_suspended => "fell back to asynchronous".to_owned(),
+                _ if !self.policy.is_postgres() => "semi-synchronous".to_owned(),
+                _ if standbys.is_empty() => "no synchronous standby".to_owned(),
+                _ => format!("synchronous: {standbys}"),
+            })
     }
 
     /// What is unusual about it, each in a long and a short form; the most important first.
     pub(super) fn warnings(self) -> Vec<[String; 2]> {
         let forms = |long: &str, short: &str| [long.to_owned(), short.to_owned()];
-        let patroni = self.view.patroni.filter(|_| self.host() == NodeStatus::Up).and_then(|it| match it {
-            PatroniStatus::Down => Some(forms("Patroni is down", "no Patroni")),
-            PatroniStatus::WithoutEtcd => Some(forms("no etcd", "no etcd")),
-            PatroniStatus::Leader => Some(forms("leader lock", "lock")),
-            PatroniStatus::Member => None,
-        });
+        let patroni = self
+            .view
+            .patroni
+            .filter(|_| self.host() == NodeStatus::Up)
+            .and_then(|it| match it {
+                PatroniStatus::Down => Some(forms("Patroni is down", "no Patroni")),
+                PatroniStatus::WithoutEtcd => Some(forms("no etcd", "no etcd")),
+                PatroniStatus::Leader => Some(forms("leader lock", "lock")),
+                PatroniStatus::Member => None,
+            });
         let is_suspended = self.is_running_as(SqlRole::Primary) && self.view.is_semi_sync_suspended;
         let semi_sync = is_suspended.then(|| forms("semi-sync gave up", "async"));
-        [self.obstacle(), semi_sync, patroni].into_iter().flatten().collect()
+        [self.obstacle(), semi_sync, patroni]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     /// What keeps a running standby from getting the writes of the only primary.
     fn obstacle(self) -> Option<[String; 2]> {
         let forms = |long: &str, short: &str| Some([long.to_owned(), short.to_owned()]);
         let view = self.is_running_as(SqlRole::Standby).then_some(self.view)?;
-        let Some(upstream) = view.follows else { return forms("follows nobody", "follows nobody") };
-        let is_rival = |other: Self| other.node != upstream && other.is_running_as(SqlRole::Primary);
+        let Some(upstream) = view.follows else {
+            return forms("follows nobody", "follows nobody");
+        };
+        let is_rival =
+            |other: Self| other.node != upstream && other.is_running_as(SqlRole::Primary);
         match (view.fault, view.apply, view.receiver) {
             (Some(fault), ..) if !self.policy.is_postgres() => {
                 let code = fault.mariadb_code();
@@ -162,34 +213,59 @@ impl<'a> SqlStatus<'a> {
             ("role", Some(self.role())),
             ("log", (!is_covered).then(|| self.log())),
             ("link", self.link()),
-            ("error", self.view.fault.map(|fault| fault_text(fault, &names))),
+            (
+                "error",
+                self.view.fault.map(|fault| fault_text(fault, &names)),
+            ),
             ("reported", self.lag_forms().into_iter().next()),
             ("commits", self.commits()),
             ("Patroni", self.patroni().map(str::to_owned)),
             ("balancer", Some(self.pools().to_owned())),
         ];
-        fields.into_iter().filter_map(|(name, text)| Some((name, text?))).collect()
+        fields
+            .into_iter()
+            .filter_map(|(name, text)| Some((name, text?)))
+            .collect()
     }
 
     fn role(self) -> String {
-        let is_alive = self.host() != NodeStatus::Crashed && self.view.process == ProcessState::Running;
+        let is_alive =
+            self.host() != NodeStatus::Crashed && self.view.process == ProcessState::Running;
         match self.view.role {
             SqlRole::Primary if is_alive => "primary".to_owned(),
             SqlRole::Primary => "was primary".to_owned(),
             SqlRole::Promoting(_) => "becomes a primary".to_owned(),
             SqlRole::Standby => {
-                let upstream = self.view.follows.map_or("nobody", |node| self.snapshot.replica_name(node));
+                let upstream = self
+                    .view
+                    .follows
+                    .map_or("nobody", |node| self.snapshot.replica_name(node));
                 format!("{}, follows {upstream}", self.policy.follower_name())
             }
         }
     }
 
     fn log(self) -> String {
-        let SqlServerView { received, applied, ref hidden, .. } = *self.view;
-        let more = if hidden.len() > MAX_NAMED_WRITES { " and more" } else { "" };
-        let writes = join(hidden.iter().take(MAX_NAMED_WRITES).map(|(_, write)| write), " ");
-        let hidden =
-            if hidden.is_empty() { String::new() } else { format!("; readers do not see {writes}{more}") };
+        let SqlServerView {
+            received,
+            applied,
+            ref hidden,
+            ..
+        } = *self.view;
+        let more = if hidden.len() > MAX_NAMED_WRITES {
+            " and more"
+        } else {
+            ""
+        };
+        let writes = join(
+            hidden.iter().take(MAX_NAMED_WRITES).map(|(_, write)| write),
+            " ",
+        );
+        let hidden = if hidden.is_empty() {
+            String::new()
+        } else {
+            format!("; readers do not see {writes}{more}")
+        };
         let state = match self.view.apply {
             ApplyState::Paused => "; applying is paused",
             ApplyState::BlockedByQuery => "; a long query blocks applying",
@@ -212,7 +288,8 @@ impl<'a> SqlStatus<'a> {
             ReceiverState::Paused => "the user has stopped its receiver",
             ReceiverState::Idle => "not connected; it does not try",
         };
-        self.is_running_as(SqlRole::Standby).then(|| state.to_owned())
+        self.is_running_as(SqlRole::Standby)
+            .then(|| state.to_owned())
     }
 
     fn commits(self) -> Option<String> {
@@ -235,7 +312,13 @@ impl<'a> SqlStatus<'a> {
     }
 
     fn pools(self) -> &'static str {
-        let is_in = |pool| self.snapshot.run.simulation().offered(pool).contains(&self.node);
+        let is_in = |pool| {
+            self.snapshot
+                .run
+                .simulation()
+                .offered(pool)
+                .contains(&self.node)
+        };
         match (is_in(ServerPool::Primary), is_in(ServerPool::Replica)) {
             (true, true) => "in the pools for writes and for reads",
             (true, false) => "in the pool for writes",

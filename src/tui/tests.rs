@@ -49,5 +49,8 @@ use stages;
 
 /// Each so manieth, or with `RUNS` each.
 fn some(states: Vec<State>, nth: usize) -> impl Iterator<Item = (&'static str, stage::Stage)> {
-    states.into_iter().step_by(every(nth)).map(|(name, come)| (name, come()))
+    states
+        .into_iter()
+        .step_by(every(nth))
+        .map(|(name, come)| (name, come()))
 }

@@ -40,38 +40,84 @@ enum TimelineSymbol<'a> {
 /// On a small screen the bar is shown only while the clock is paused, and not beside an explanation.
 pub(super) fn is_shown(screen: Rect, body: Rect, ui: &Ui, snapshot: &Snapshot) -> bool {
     let fits = |(width, height)| screen.width >= width && screen.height >= height;
-    let is_useful = snapshot.is_in_past() || (!snapshot.is_running() && ui.side_panel == SidePanel::Closed);
-    let has_room = fits(ALWAYS_SHOWN_SIZE) || (fits(MIN_SIZE) && body.height >= MIN_BODY_HEIGHT && is_useful);
+    let is_useful =
+        snapshot.is_in_past() || (!snapshot.is_running() && ui.side_panel == SidePanel::Closed);
+    let has_room =
+        fits(ALWAYS_SHOWN_SIZE) || (fits(MIN_SIZE) && body.height >= MIN_BODY_HEIGHT && is_useful);
     ui.export.is_none() && snapshot.end.at > SimTime::ZERO && has_room
 }
 
 /// The time to which a click goes: that of the shown symbol, or else the start of the column.
-pub(super) fn time_at(scale: TimeScale, at: Position, ui: &Ui, snapshot: &Snapshot) -> Option<SimTime> {
+pub(super) fn time_at(
+    scale: TimeScale,
+    at: Position,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Option<SimTime> {
     let in_column = symbols(ui, snapshot).filter(|(time, _)| scale.column(*time) == at.x);
-    let shown = in_column.min_by_key(|(_, symbol)| Reverse(*symbol)).map(|(time, _)| time);
-    scale.area.contains(at).then(|| shown.unwrap_or_else(|| scale.time(at.x)))
+    let shown = in_column
+        .min_by_key(|(_, symbol)| Reverse(*symbol))
+        .map(|(time, _)| time);
+    scale
+        .area
+        .contains(at)
+        .then(|| shown.unwrap_or_else(|| scale.time(at.x)))
 }
 
-fn symbols<'a>(ui: &'a Ui, snapshot: &'a Snapshot) -> impl Iterator<Item = (SimTime, TimelineSymbol<'a>)> {
+fn symbols<'a>(
+    ui: &'a Ui,
+    snapshot: &'a Snapshot,
+) -> impl Iterator<Item = (SimTime, TimelineSymbol<'a>)> {
     let command = |logged: &'a LoggedCommand| match &logged.cause {
         CommandSource::Key(key) => (logged.at.at, TimelineSymbol::Command(Some(key))),
-        CommandSource::Script(_) | CommandSource::Program => (logged.at.at, TimelineSymbol::Command(None)),
+        CommandSource::Script(_) | CommandSource::Program => {
+            (logged.at.at, TimelineSymbol::Command(None))
+        }
     };
-    let branches = snapshot.fork_points().into_iter().map(|at| (at, TimelineSymbol::Branch));
+    let branches = snapshot
+        .fork_points()
+        .into_iter()
+        .map(|at| (at, TimelineSymbol::Branch));
     let commands = snapshot.run.log().iter().map(command);
-    let anomalies = snapshot.run.known_anomalies().positions().map(|at| (at.at, TimelineSymbol::Anomaly));
-    let marks = ui.marks.iter().map(|mark| (mark.at.at, TimelineSymbol::Mark(mark.number)));
+    let anomalies = snapshot
+        .run
+        .known_anomalies()
+        .positions()
+        .map(|at| (at.at, TimelineSymbol::Anomaly));
+    let marks = ui
+        .marks
+        .iter()
+        .map(|mark| (mark.at.at, TimelineSymbol::Mark(mark.number)));
     let end = snapshot.end.at;
-    branches.chain(commands).chain(anomalies).chain(marks).filter(move |(at, _)| *at <= end)
+    branches
+        .chain(commands)
+        .chain(anomalies)
+        .chain(marks)
+        .filter(move |(at, _)| *at <= end)
 }
 
 /// `None` if the row is too narrow.
-pub(super) fn draw(paint: &mut Painter<'_>, row: Rect, ui: &Ui, snapshot: &Snapshot) -> Option<TimeScale> {
+pub(super) fn draw(
+    paint: &mut Painter<'_>,
+    row: Rect,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Option<TimeScale> {
     let scale = TimeScale::new(row, snapshot.end.at)?;
     paint.text(row, 0, " 0", ColourRole::Dim);
-    paint.text_right(row, 0, &format!("{} ", SimDuration(scale.end)), ColourRole::Dim);
+    paint.text_right(
+        row,
+        0,
+        &format!("{} ", SimDuration(scale.end)),
+        ColourRole::Dim,
+    );
     let (track, border) = (paint.glyphs.line.0, paint.style(ColourRole::Border));
-    paint.fill_row(scale.area.x..=scale.column(snapshot.end.at), row.y, track, border);
+    paint.fill_row(
+        scale.area.x..=scale.column(snapshot.end.at),
+        row.y,
+        track,
+        border,
+    );
     let mut shown: Vec<Option<TimelineSymbol<'_>>> = vec![None; usize::from(scale.area.width)];
     for (time, symbol) in symbols(ui, snapshot) {
         let column = &mut shown[usize::from(scale.column(time) - scale.area.x)];
@@ -81,9 +127,14 @@ pub(super) fn draw(paint: &mut Painter<'_>, row: Rect, ui: &Ui, snapshot: &Snaps
     for (column, symbol) in (scale.area.x..).zip(shown) {
         let (glyph, style) = match symbol.map(|symbol| symbol_style(paint, symbol)) {
             // The playhead reverses a symbol.
-            Some((glyph, style)) if column == playhead => (glyph, style.add_modifier(Modifier::REVERSED)),
+            Some((glyph, style)) if column == playhead => {
+                (glyph, style.add_modifier(Modifier::REVERSED))
+            }
             Some(shown) => shown,
-            None if column == playhead => (paint.glyphs.bars[0][3].into(), paint.style(ColourRole::Selected)),
+            None if column == playhead => (
+                paint.glyphs.bars[0][3].into(),
+                paint.style(ColourRole::Selected),
+            ),
             None => continue,
         };
         paint.cell(Position::new(column, row.y), &glyph, style);

@@ -29,20 +29,36 @@ const TALL_SCREEN: u16 = 44;
 
 /// The rows that the lanes need. A question hides them, because they could answer it.
 pub(super) fn height(screen: Rect, snapshot: &Snapshot) -> u16 {
-    let lane = if snapshot.condition_lane.is_some() { CONDITION_ROWS } else { 0 };
-    let curve =
-        snapshot.luck_curve.as_ref().map(|it| curve_height(screen) + cells(caption(it, screen).len()));
-    if snapshot.has_question() { 0 } else { lane + curve.unwrap_or(0) }
+    let lane = if snapshot.condition_lane.is_some() {
+        CONDITION_ROWS
+    } else {
+        0
+    };
+    let curve = snapshot
+        .luck_curve
+        .as_ref()
+        .map(|it| curve_height(screen) + cells(caption(it, screen).len()));
+    if snapshot.has_question() {
+        0
+    } else {
+        lane + curve.unwrap_or(0)
+    }
 }
 
 pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapshot: &Snapshot) {
     let (mut rows, screen) = (RemainingArea(area), paint.buffer.area);
-    let indented = |row: Rect| Rect { x: row.x + INDENT, width: row.width.saturating_sub(INDENT), ..row };
+    let indented = |row: Rect| Rect {
+        x: row.x + INDENT,
+        width: row.width.saturating_sub(INDENT),
+        ..row
+    };
     if let Some(lane) = &snapshot.condition_lane {
         draw_lane(paint, rows.take_top(1), scale, (lane, snapshot.end.at));
         let (whole, part) = (paint.glyphs.block, paint.glyphs.levels[3]);
-        let legend =
-            format!("  {whole} true  {part} for part of the time  {} for another", main_key(Action::Track));
+        let legend = format!(
+            "  {whole} true  {part} for part of the time  {} for another",
+            main_key(Action::Track)
+        );
         let line = paint.mixed_line(&[(&lane.label, ColourRole::Text), (&legend, ColourRole::Dim)]);
         paint.line(indented(rows.take_top(1)), 0, &line);
     }
@@ -65,23 +81,44 @@ fn caption(curve: &LuckCurve, screen: Rect) -> Vec<(String, ColourRole)> {
         finding = format!("{finding} {} goes there.", main_key(Action::TurningPoint));
     }
     let with_key = format!("{heading} ({} hides)", main_key(Action::LuckCurve));
-    let heading = if cells(with_key.len()) + INDENT <= screen.width { with_key } else { heading };
-    let rows = |(text, role): (String, _)| {
-        wrap(&text, screen.width.saturating_sub(INDENT)).into_iter().map(move |row| (row, role))
+    let heading = if cells(with_key.len()) + INDENT <= screen.width {
+        with_key
+    } else {
+        heading
     };
-    [(heading, ColourRole::Dim), (finding, ColourRole::Text)].into_iter().flat_map(rows).collect()
+    let rows = |(text, role): (String, _)| {
+        wrap(&text, screen.width.saturating_sub(INDENT))
+            .into_iter()
+            .map(move |row| (row, role))
+    };
+    [(heading, ColourRole::Dim), (finding, ColourRole::Text)]
+        .into_iter()
+        .flat_map(rows)
+        .collect()
 }
 
 /// Dots stand for the time that the tracker has not reached yet.
-fn draw_lane(paint: &mut Painter<'_>, row: Rect, scale: TimeScale, (lane, end): (&ConditionLane, SimTime)) {
+fn draw_lane(
+    paint: &mut Painter<'_>,
+    row: Rect,
+    scale: TimeScale,
+    (lane, end): (&ConditionLane, SimTime),
+) {
     let mut values: Vec<Option<LaneValue>> = vec![None; usize::from(scale.area.width)];
     for (from, to, value) in lane.periods().filter(|(from, ..)| *from <= end) {
         for column in scale.column(from)..=scale.column(to.min(end)) {
             let known = &mut values[usize::from(column - scale.area.x)];
-            *known = Some(if known.is_none_or(|known| known == value) { value } else { LaneValue::Mixed });
+            *known = Some(if known.is_none_or(|known| known == value) {
+                value
+            } else {
+                LaneValue::Mixed
+            });
         }
     }
-    for (column, value) in (scale.area.x..=scale.column(end)).zip(values).filter(|_| row.height > 0) {
+    for (column, value) in (scale.area.x..=scale.column(end))
+        .zip(values)
+        .filter(|_| row.height > 0)
+    {
         let (glyph, role) = match value {
             Some(LaneValue::True) => (paint.glyphs.block, ColourRole::Advice),
             Some(LaneValue::Mixed) => (paint.glyphs.levels[3], ColourRole::Advice),
@@ -94,14 +131,27 @@ fn draw_lane(paint: &mut Painter<'_>, row: Rect, scale: TimeScale, (lane, end): 
 
 /// A column shows the lowest share of its time, so that a rise at the very start is visible. Only all runs fill it.
 fn draw_curve(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, curve: &LuckCurve) {
-    let columns: Vec<u16> =
-        curve.moments.iter().map(|it| scale.column(it.at.unwrap_or_default().at)).collect();
-    let (Some(&first), Some(&last), 1..) = (columns.first(), columns.last(), area.height) else { return };
+    let columns: Vec<u16> = curve
+        .moments
+        .iter()
+        .map(|it| scale.column(it.at.unwrap_or_default().at))
+        .collect();
+    let (Some(&first), Some(&last), 1..) = (columns.first(), columns.last(), area.height) else {
+        return;
+    };
     for column in first..=last {
         let from = columns.partition_point(|it| *it < column).saturating_sub(1);
         let moments = &curve.moments[from..columns.partition_point(|it| *it <= column)];
-        let lowest = moments.iter().map(|moment| moment.returns()).min().unwrap_or(0);
-        let returns = if column == last && first < last { curve.runs } else { lowest };
+        let lowest = moments
+            .iter()
+            .map(|moment| moment.returns())
+            .min()
+            .unwrap_or(0);
+        let returns = if column == last && first < last {
+            curve.runs
+        } else {
+            lowest
+        };
         let eighths = (returns * 8 * u32::from(area.height) / curve.runs).max(returns.min(1));
         for (row, y) in (0..).zip((area.y..area.bottom()).rev()) {
             let (glyph, role) = match eighths.saturating_sub(8 * row).min(8) {
@@ -114,7 +164,11 @@ fn draw_curve(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, curve: &Luc
     }
     if let Some(at) = curve.turning_point() {
         let place = Position::new(scale.column(at.at), area.y);
-        paint.cell(place, &main_key(Action::TurningPoint), paint.style(ColourRole::HintKey));
+        paint.cell(
+            place,
+            &main_key(Action::TurningPoint),
+            paint.style(ColourRole::HintKey),
+        );
     }
     for (row, label) in [(0, "100%"), (area.height - 1, "0%")] {
         paint.text_right(area, row, label, ColourRole::Dim);

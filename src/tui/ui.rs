@@ -64,8 +64,8 @@ pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
 pub(super) use last_frame::LastFrame;
 pub(super) use list_contents::{
-    action_entries, branch_entries, glossary_entries, link_entries, palette_entries, preset_entries,
-    with_heading,
+    action_entries, branch_entries, glossary_entries, link_entries, palette_entries,
+    preset_entries, with_heading,
 };
 pub(super) use list_entry::{ListChoice, ListEntry};
 pub(super) use message_list::{message_entries, message_fault_entries};
@@ -149,7 +149,11 @@ pub(crate) enum SidePanel {
 
 impl Ui {
     pub fn new(theme: Theme, glyphs: &'static Glyphs) -> Self {
-        Self { theme, glyphs, ..Self::default() }
+        Self {
+            theme,
+            glyphs,
+            ..Self::default()
+        }
     }
 
     #[must_use]
@@ -160,7 +164,10 @@ impl Ui {
     #[must_use]
     pub fn with_preset(self, name: &str) -> Self {
         // `-` was read from a pipe and cannot be read again. A link is too long for a name.
-        Self { preset: Some(name.to_owned()).filter(|name| name != "-" && !RunLink::is_link(name)), ..self }
+        Self {
+            preset: Some(name.to_owned()).filter(|name| name != "-" && !RunLink::is_link(name)),
+            ..self
+        }
     }
 
     /// Shows an imported history in place of a run.
@@ -213,7 +220,11 @@ impl Ui {
 
     /// A title with its keys, except in an exported picture.
     pub(crate) fn title_with_keys(&self, title: &str, keys: &str) -> String {
-        if keys.is_empty() || self.export.is_some() { title.to_owned() } else { format!("{title} ({keys})") }
+        if keys.is_empty() || self.export.is_some() {
+            title.to_owned()
+        } else {
+            format!("{title} ({keys})")
+        }
     }
 
     /// The layer of the registry that has the keyboard.
@@ -245,8 +256,8 @@ impl Ui {
 
     /// The request that makes the laboratory explain what the side panel is open on, unless it does already.
     pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
-        let wanted =
-            (self.side_panel == SidePanel::Explanation).then_some((self.selection.replica, snapshot.focus));
+        let wanted = (self.side_panel == SidePanel::Explanation)
+            .then_some((self.selection.replica, snapshot.focus));
         (wanted != snapshot.explained).then_some(LaboratoryRequest::Explain(wanted))
     }
 
@@ -265,7 +276,12 @@ impl Ui {
     /// Returns false if the last picture showed no explanation, or all of it.
     pub(crate) fn scroll_explanation(&mut self, by: isize) -> bool {
         let hidden = self.frame.hidden_explanation_lines;
-        self.explanation.scroll = self.explanation.scroll.min(hidden).saturating_add_signed(by).min(hidden);
+        self.explanation.scroll = self
+            .explanation
+            .scroll
+            .min(hidden)
+            .saturating_add_signed(by)
+            .min(hidden);
         hidden > 0 && self.side_panel == SidePanel::Explanation
     }
 

@@ -60,29 +60,57 @@ pub(super) enum WatchEvent {
 impl FileVersion {
     /// `None` if the path is no regular file: a pipe could block the screen.
     fn read(path: &str) -> Option<Self> {
-        let Ok(metadata) = fs::metadata(path) else { return Some(Self::default()) };
+        let Ok(metadata) = fs::metadata(path) else {
+            return Some(Self::default());
+        };
         let bytes = metadata.is_file().then(|| read_bytes(Path::new(path)))?;
-        Some(bytes.map(|bytes| Self { bytes, modified: metadata.modified().ok() }).unwrap_or_default())
+        Some(
+            bytes
+                .map(|bytes| Self {
+                    bytes,
+                    modified: metadata.modified().ok(),
+                })
+                .unwrap_or_default(),
+        )
     }
 
     /// True if it is shorter than `before` and has another last line. The first half of a preset is often valid.
     fn may_be_cut(&self, before: &[u8]) -> bool {
-        let last_line = |bytes| <[u8]>::trim_ascii_end(bytes).rsplit(|byte| *byte == b'\n').next();
+        let last_line = |bytes| {
+            <[u8]>::trim_ascii_end(bytes)
+                .rsplit(|byte| *byte == b'\n')
+                .next()
+        };
         self.bytes.len() < before.len() && last_line(&self.bytes) != last_line(before)
     }
 }
 
 impl PresetWatcher {
     pub fn new(files: Vec<String>, seed: Option<Seed>) -> Self {
-        Self { files, seed, seen: None, judged: None, good: Vec::new(), shown: None, report: None, key: None }
+        Self {
+            files,
+            seed,
+            seen: None,
+            judged: None,
+            good: Vec::new(),
+            shown: None,
+            report: None,
+            key: None,
+        }
     }
 
     /// Call it every [`POLL_INTERVAL`].
     pub(super) fn poll(&mut self, ui: &mut Ui, snapshot: &Snapshot) -> Option<WatchEvent> {
-        let path =
-            ui.preset.clone().filter(|open| self.files.contains(open) && snapshot.replay_status.is_none())?;
+        let path = ui
+            .preset
+            .clone()
+            .filter(|open| self.files.contains(open) && snapshot.replay_status.is_none())?;
         let version = FileVersion::read(&path)?;
-        let polls = self.seen.take().filter(|(seen, _)| *seen == version).map_or(0, |(_, polls)| polls + 1);
+        let polls = self
+            .seen
+            .take()
+            .filter(|(seen, _)| *seen == version)
+            .map_or(0, |(_, polls)| polls + 1);
         self.seen = Some((version.clone(), polls.min(PATIENT_POLLS)));
         let is_final = polls >= PATIENT_POLLS;
         let is_due = is_final || (polls == 1 && !version.may_be_cut(&self.good));
@@ -103,7 +131,9 @@ impl PresetWatcher {
             }
         };
         self.good = version.bytes;
-        let mistake = ui.watch_notice.take_if(|notice| matches!(notice, WatchNotice::Mistake(_)));
+        let mistake = ui
+            .watch_notice
+            .take_if(|notice| matches!(notice, WatchNotice::Mistake(_)));
         if scenario.text == snapshot.scenario.text {
             // The problems of this run count again.
             return mistake.map(|_| {
@@ -111,9 +141,16 @@ impl PresetWatcher {
                 WatchEvent::Redraw
             });
         }
-        self.key = snapshot.view.keys.get(ui.selection.key(snapshot).index()).cloned();
+        self.key = snapshot
+            .view
+            .keys
+            .get(ui.selection.key(snapshot).index())
+            .cloned();
         let seed = self.seed.unwrap_or(scenario.seed);
-        Some(WatchEvent::Reload(LaboratoryRequest::Reload(Arc::new(scenario), seed)))
+        Some(WatchEvent::Reload(LaboratoryRequest::Reload(
+            Arc::new(scenario),
+            seed,
+        )))
     }
 
     /// Adapts the screen to a reloaded run. After any other new run, the file is judged again.
@@ -131,7 +168,12 @@ impl PresetWatcher {
         ui.watch_notice = WatchNotice::of_report(report);
         // A sentence shows the key that it is about.
         let key = self.key.take().filter(|_| snapshot.script.said.is_none());
-        if let Some(key) = snapshot.view.keys.iter().position(|name| Some(name) == key.as_ref()) {
+        if let Some(key) = snapshot
+            .view
+            .keys
+            .iter()
+            .position(|name| Some(name) == key.as_ref())
+        {
             ui.selection.choose_key(KeyId::at(key), snapshot);
         }
     }

@@ -33,7 +33,10 @@ async fn stepping_goes_from_one_thing_to_see_to_the_next_and_stops_the_clock() {
     stage.give(write(0, "jam")).await;
     for expected in ["jam jam tea", "jam jam jam"] {
         let stepped = stage.ask(LaboratoryRequest::Step).await;
-        assert_eq!((all_held(&stepped), place(&stepped).2), (expected.into(), ms(80)));
+        assert_eq!(
+            (all_held(&stepped), place(&stepped).2),
+            (expected.into(), ms(80))
+        );
         assert_eq!(stepped.clock, ClockState::Stopped);
     }
     let step = stage.ask(LaboratoryRequest::Step).await.view.position.step;
@@ -52,10 +55,19 @@ async fn stepping_back_ends_at_the_beginning_and_says_so() {
     assert_eq!(all_held(&back), "tea tea tea");
     assert_eq!(back.notification.message, None);
     let again = stage.ask(LaboratoryRequest::StepBack).await;
-    assert_says!(again, StatusMessage::CannotTravel(CannotTravel::AtBeginning));
+    assert_says!(
+        again,
+        StatusMessage::CannotTravel(CannotTravel::AtBeginning)
+    );
     stage.ask(LaboratoryRequest::Play).await;
-    let replayed = stage.until(|snapshot| all_held(snapshot) == "jam jam jam").await;
-    assert_eq!(replayed.view.position.at, ms(80), "the same future comes again");
+    let replayed = stage
+        .until(|snapshot| all_held(snapshot) == "jam jam jam")
+        .await;
+    assert_eq!(
+        replayed.view.position.at,
+        ms(80),
+        "the same future comes again"
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -66,7 +78,10 @@ async fn stepping_where_nothing_will_happen_goes_nowhere() {
         let before = stage.latest().view.position;
         let stepped = stage.ask(LaboratoryRequest::Step).await;
         assert_eq!(stepped.view.position, before);
-        assert_says!(stepped, StatusMessage::CannotTravel(CannotTravel::Quiescent));
+        assert_says!(
+            stepped,
+            StatusMessage::CannotTravel(CannotTravel::Quiescent)
+        );
     }
 }
 
@@ -74,13 +89,24 @@ async fn stepping_where_nothing_will_happen_goes_nowhere() {
 async fn seeking_shows_the_moment_and_playing_goes_on_from_it() {
     let mut stage = jammed().await;
     let past = stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
-    assert_eq!(place(&past), (ClockState::Stopped, Playhead::InThePast, ms(50)));
+    assert_eq!(
+        place(&past),
+        (ClockState::Stopped, Playhead::InThePast, ms(50))
+    );
     assert_eq!(all_held(&past), "jam tea tea");
     assert_eq!(past.view.messages.len(), 2);
-    let begin = stage.ask(LaboratoryRequest::Seek(RunPosition::default())).await;
-    assert_eq!((all_held(&begin), begin.commands), ("tea tea tea".into(), (0, 1)));
+    let begin = stage
+        .ask(LaboratoryRequest::Seek(RunPosition::default()))
+        .await;
+    assert_eq!(
+        (all_held(&begin), begin.commands),
+        ("tea tea tea".into(), (0, 1))
+    );
     let head = stage.ask(LaboratoryRequest::ToEnd).await;
-    assert_eq!(place(&head), (ClockState::Stopped, Playhead::AtEnd, ms(1_000)));
+    assert_eq!(
+        place(&head),
+        (ClockState::Stopped, Playhead::AtEnd, ms(1_000))
+    );
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let played_at = stage.wall_millis();
     stage.ask(LaboratoryRequest::Play).await;
@@ -93,22 +119,37 @@ async fn seeking_a_time_to_come_runs_there_at_once() {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;
     let there = stage.ask(LaboratoryRequest::SeekTime(ms(100))).await;
-    assert_eq!(place(&there), (ClockState::Stopped, Playhead::AtEnd, ms(100)));
-    assert_eq!((all_held(&there), stage.wall_millis()), ("jam jam jam".into(), 0));
+    assert_eq!(
+        place(&there),
+        (ClockState::Stopped, Playhead::AtEnd, ms(100))
+    );
+    assert_eq!(
+        (all_held(&there), stage.wall_millis()),
+        ("jam jam jam".into(), 0)
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
     let mut stage = Stage::new(gossiping());
-    let far = stage.ask(LaboratoryRequest::SeekTime(SimTime(u64::MAX))).await;
+    let far = stage
+        .ask(LaboratoryRequest::SeekTime(SimTime(u64::MAX)))
+        .await;
     assert!(far.view.position.step <= 20_000);
-    assert!(stage.next().await.view.position.step > far.view.position.step, "it goes on by itself");
+    assert!(
+        stage.next().await.view.position.step > far.view.position.step,
+        "it goes on by itself"
+    );
     let stopped = stage.ask(LaboratoryRequest::Pause).await;
     assert!(stopped.view.position.step <= 80_000);
     assert_eq!(stage.published_in(wall_ms(1_000)).await, 0);
     let head = stopped.view.position;
-    let beyond =
-        stage.ask(LaboratoryRequest::Seek(RunPosition { step: u64::MAX, at: SimTime(u64::MAX) })).await;
+    let beyond = stage
+        .ask(LaboratoryRequest::Seek(RunPosition {
+            step: u64::MAX,
+            at: SimTime(u64::MAX),
+        }))
+        .await;
     assert_eq!(beyond.view.position, head, "no further than what has been");
 }
 
@@ -116,18 +157,36 @@ async fn a_seek_without_end_is_done_in_slices_and_can_be_stopped() {
 async fn undo_is_as_if_it_had_never_been_asked_and_redo_puts_it_back() {
     let mut stage = jammed().await;
     let undone = stage.ask(LaboratoryRequest::Undo).await;
-    assert_eq!(place(&undone), (ClockState::Running, Playhead::AtEnd, ms(1_000)));
-    assert_eq!((all_held(&undone), lines(&undone)), ("tea tea tea".into(), vec![]));
+    assert_eq!(
+        place(&undone),
+        (ClockState::Running, Playhead::AtEnd, ms(1_000))
+    );
+    assert_eq!(
+        (all_held(&undone), lines(&undone)),
+        ("tea tea tea".into(), vec![])
+    );
     assert_says!(undone, StatusMessage::Undone(_));
     assert!(undone.run.can_redo());
     let redone = stage.ask(LaboratoryRequest::Redo).await;
-    assert_eq!((all_held(&redone), redone.view.position.at), ("jam jam jam".into(), ms(1_000)));
+    assert_eq!(
+        (all_held(&redone), redone.view.position.at),
+        ("jam jam jam".into(), ms(1_000))
+    );
     assert_says!(redone, StatusMessage::DoneAgain(_));
     let number = redone.notification.number;
     for (request, remark) in [
-        (LaboratoryRequest::Redo, StatusMessage::CannotTravel(CannotTravel::NothingToRedo)),
-        (LaboratoryRequest::Undo, StatusMessage::Undone("write".into())),
-        (LaboratoryRequest::Undo, StatusMessage::CannotTravel(CannotTravel::NothingToUndo)),
+        (
+            LaboratoryRequest::Redo,
+            StatusMessage::CannotTravel(CannotTravel::NothingToRedo),
+        ),
+        (
+            LaboratoryRequest::Undo,
+            StatusMessage::Undone("write".into()),
+        ),
+        (
+            LaboratoryRequest::Undo,
+            StatusMessage::CannotTravel(CannotTravel::NothingToUndo),
+        ),
     ] {
         let snapshot = stage.ask(request).await;
         assert_eq!(snapshot.notification.message, Some(remark));
@@ -142,7 +201,10 @@ async fn undo_while_the_message_flies_takes_it_out_of_the_air() {
     let flying = stage.after(40).await;
     assert_eq!(flying.view.messages.len(), 2);
     let undone = stage.ask(LaboratoryRequest::Undo).await;
-    assert_eq!((undone.view.messages.len(), undone.view.position.at), (0, ms(40)));
+    assert_eq!(
+        (undone.view.messages.len(), undone.view.position.at),
+        (0, ms(40))
+    );
     assert_eq!(stage.published_in(wall_ms(5_000)).await, 0);
 }
 
@@ -152,20 +214,34 @@ async fn a_command_in_the_past_starts_a_branch_and_says_so() {
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let branched = stage.give(write(2, "fig")).await;
     assert_says!(branched, StatusMessage::NewBranch);
-    assert_eq!((branched.run.branches().len(), branched.commands), (1, (2, 2)));
+    assert_eq!(
+        (branched.run.branches().len(), branched.commands),
+        (1, (2, 2))
+    );
     assert_eq!(branched.playhead, Playhead::AtEnd);
     assert_eq!(branched.run.branches()[0].end.at, ms(1_000));
     let more = stage.give(write(1, "egg")).await;
-    assert_eq!(more.notification.number, branched.notification.number, "a branch is announced once");
+    assert_eq!(
+        more.notification.number, branched.notification.number,
+        "a branch is announced once"
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn every_branch_is_announced_however_many_there_are() {
     let mut stage = jammed().await;
     for _ in 0..70 {
-        let before =
-            stage.ask(LaboratoryRequest::Seek(RunPosition { step: 1, at: ms(50) })).await.notification.number;
-        let branched = stage.give(Command::Fault(NodeFault::Freeze, NodeId(2))).await;
+        let before = stage
+            .ask(LaboratoryRequest::Seek(RunPosition {
+                step: 1,
+                at: ms(50),
+            }))
+            .await
+            .notification
+            .number;
+        let branched = stage
+            .give(Command::Fault(NodeFault::Freeze, NodeId(2)))
+            .await;
         assert_says!(branched, StatusMessage::NewBranch);
         assert_eq!(branched.notification.number, before + 1);
     }
@@ -177,7 +253,10 @@ async fn an_undo_in_the_past_says_that_the_future_is_kept() {
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let undone = stage.ask(LaboratoryRequest::Undo).await;
     assert_says!(undone, StatusMessage::UndoneInThePast(_));
-    assert_eq!((all_held(&undone), undone.run.branches().len()), ("tea tea tea".into(), 1));
+    assert_eq!(
+        (all_held(&undone), undone.run.branches().len()),
+        ("tea tea tea".into(), 1)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -187,13 +266,19 @@ async fn a_switch_of_branches_brings_the_other_ones_events() {
     let jam = stage.give(write(0, "jam")).await;
     stage.ask(LaboratoryRequest::StepBack).await;
     let fig = stage.give(write(2, "fig")).await;
-    assert_eq!(jam.view.position, fig.view.position, "the same step, after as many commands");
+    assert_eq!(
+        jam.view.position, fig.view.position,
+        "the same step, after as many commands"
+    );
     assert_eq!(lines(&fig), ["0s you wrote x=fig (w1) at n3"]);
     let switched = stage.ask(LaboratoryRequest::Switch(0)).await;
     assert_eq!(lines(&switched), ["0s you wrote x=jam (w1) at n1"]);
     assert_eq!(all_held(&switched), "jam tea tea");
     let gone = stage.ask(LaboratoryRequest::Switch(7)).await;
-    assert_says!(gone, StatusMessage::CannotTravel(CannotTravel::NoSuchBranch));
+    assert_says!(
+        gone,
+        StatusMessage::CannotTravel(CannotTravel::NoSuchBranch)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -211,16 +296,31 @@ async fn a_refused_command_changes_nothing_and_says_why() {
     let mut stage = jammed().await;
     let refusals = [
         (Command::Heal(HealTarget::All), CommandError::NothingToHeal),
-        (Command::Fault(NodeFault::Restart, NodeId(0)), CommandError::NotInStatus(NodeStatus::Crashed)),
-        (Command::Fault(NodeFault::Thaw, NodeId(1)), CommandError::NotInStatus(NodeStatus::Frozen)),
-        (Command::Fault(NodeFault::Crash, NodeId(9)), CommandError::NoSuchReplica(NodeId(9))),
+        (
+            Command::Fault(NodeFault::Restart, NodeId(0)),
+            CommandError::NotInStatus(NodeStatus::Crashed),
+        ),
+        (
+            Command::Fault(NodeFault::Thaw, NodeId(1)),
+            CommandError::NotInStatus(NodeStatus::Frozen),
+        ),
+        (
+            Command::Fault(NodeFault::Crash, NodeId(9)),
+            CommandError::NoSuchReplica(NodeId(9)),
+        ),
         (Command::AddKey("x".into()), CommandError::KeyExists),
-        (Command::Join(ClientSpec::new("you", NodeId(0))), CommandError::NameTaken("you".into())),
+        (
+            Command::Join(ClientSpec::new("you", NodeId(0))),
+            CommandError::NameTaken("you".into()),
+        ),
     ];
     for (command, why) in refusals {
         let before = stage.ask(LaboratoryRequest::Frame).await;
         let after = stage.give(command).await;
-        assert_eq!(after.notification.message, Some(StatusMessage::Refused(why)));
+        assert_eq!(
+            after.notification.message,
+            Some(StatusMessage::Refused(why))
+        );
         assert_eq!(after.notification.number, before.notification.number + 1);
         assert_eq!(after.view.position, before.view.position);
         assert_eq!(after.commands, before.commands);
@@ -228,55 +328,118 @@ async fn a_refused_command_changes_nothing_and_says_why() {
     }
     stage.ask(LaboratoryRequest::SeekTime(ms(50))).await;
     let refused = stage.give(Command::Heal(HealTarget::All)).await;
-    assert_eq!((refused.run.branches().len(), refused.playhead), (0, Playhead::InThePast));
+    assert_eq!(
+        (refused.run.branches().len(), refused.playhead),
+        (0, Playhead::InThePast)
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_key_in_focus_may_be_undone() {
     let mut stage = jammed().await;
-    stage.send(LaboratoryRequest::Execute(vec![Command::AddKey("y".into())], CommandSource::Program));
-    let focused =
-        stage.ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(1))))).await.with_focus(KeyId(1));
+    stage.send(LaboratoryRequest::Execute(
+        vec![Command::AddKey("y".into())],
+        CommandSource::Program,
+    ));
+    let focused = stage
+        .ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(1)))))
+        .await
+        .with_focus(KeyId(1));
     assert_eq!((focused.focus, focused.convergence.copies), (KeyId(1), 3));
     assert!(!focused.explanation.lines.is_empty());
-    let undone = stage.ask(LaboratoryRequest::Undo).await.with_focus(KeyId(1));
+    let undone = stage
+        .ask(LaboratoryRequest::Undo)
+        .await
+        .with_focus(KeyId(1));
     assert_eq!(undone.focus, KeyId(0), "the preset's key in its place");
     assert!(undone.explanation.lines.is_empty());
-    assert_eq!(stage.ask(LaboratoryRequest::Redo).await.with_focus(KeyId(1)).focus, KeyId(1));
-    assert_eq!(stage.ask(LaboratoryRequest::SeekTime(ms(50))).await.with_focus(KeyId(1)).focus, KeyId(0));
-    assert_eq!(focused.with_focus(KeyId(77)).focus, KeyId(0), "what is not there is not shown");
+    assert_eq!(
+        stage
+            .ask(LaboratoryRequest::Redo)
+            .await
+            .with_focus(KeyId(1))
+            .focus,
+        KeyId(1)
+    );
+    assert_eq!(
+        stage
+            .ask(LaboratoryRequest::SeekTime(ms(50)))
+            .await
+            .with_focus(KeyId(1))
+            .focus,
+        KeyId(0)
+    );
+    assert_eq!(
+        focused.with_focus(KeyId(77)).focus,
+        KeyId(0),
+        "what is not there is not shown"
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_story_is_told_of_whoever_was_asked_about() {
     let mut stage = Stage::new(three());
     stage.give(write(0, "jam")).await;
-    let behind = stage.ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0))))).await;
+    let behind = stage
+        .ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0)))))
+        .await;
     assert!(behind.is_stale(NodeId(2)) && !behind.explanation.lines.is_empty());
-    let story =
-        laggard::check::explain(NodeId(2), behind.focus, behind.run.simulation(), behind.run.ledger());
+    let story = laggard::check::explain(
+        NodeId(2),
+        behind.focus,
+        behind.run.simulation(),
+        behind.run.ledger(),
+    );
     assert_eq!((story.node, story.traces.len()), (NodeId(2), 1));
     assert_eq!(story.traces[0].in_flight[0].1, ms(80));
     let fresh = stage.until(|snapshot| held(snapshot, 2) == "jam").await;
-    assert!(!fresh.is_stale(NodeId(2)) && !fresh.explanation.lines.is_empty(), "it is told on");
     assert!(
-        stage.ask(LaboratoryRequest::Explain(Some((NodeId(3), KeyId(0))))).await.explanation.lines.is_empty()
+        !fresh.is_stale(NodeId(2)) && !fresh.explanation.lines.is_empty(),
+        "it is told on"
     );
-    assert!(stage.ask(LaboratoryRequest::Explain(None)).await.explanation.lines.is_empty());
+    assert!(
+        stage
+            .ask(LaboratoryRequest::Explain(Some((NodeId(3), KeyId(0)))))
+            .await
+            .explanation
+            .lines
+            .is_empty()
+    );
+    assert!(
+        stage
+            .ask(LaboratoryRequest::Explain(None))
+            .await
+            .explanation
+            .lines
+            .is_empty()
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn loading_begins_anew() {
     let mut stage = jammed().await;
-    stage.ask(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower())).await;
+    stage
+        .ask(LaboratoryRequest::SetSpeed(Speed::NORMAL.slower()))
+        .await;
     let before = stage.ask(LaboratoryRequest::StepBack).await;
     let mut other = Scenario::with_replicas(2);
     other.title = "Two".into();
-    let loaded = stage.ask(LaboratoryRequest::Load(Arc::new(other), Seed(7))).await;
+    let loaded = stage
+        .ask(LaboratoryRequest::Load(Arc::new(other), Seed(7)))
+        .await;
     assert_eq!((&*loaded.scenario.title, loaded.seed), ("Two", Seed(7)));
-    assert_eq!((loaded.view.position, loaded.commands), (RunPosition::default(), (0, 0)));
-    assert_eq!((loaded.clock, loaded.speed, loaded.events.len()), (ClockState::Running, Speed::NORMAL, 0));
-    assert!(loaded.notification.number >= before.notification.number, "no notice is told twice");
+    assert_eq!(
+        (loaded.view.position, loaded.commands),
+        (RunPosition::default(), (0, 0))
+    );
+    assert_eq!(
+        (loaded.clock, loaded.speed, loaded.events.len()),
+        (ClockState::Running, Speed::NORMAL, 0)
+    );
+    assert!(
+        loaded.notification.number >= before.notification.number,
+        "no notice is told twice"
+    );
     let began = stage.wall_millis();
     stage.give(write(0, "jam")).await;
     stage.until(|snapshot| held(snapshot, 1) == "jam").await;
@@ -286,7 +449,11 @@ async fn loading_begins_anew() {
 #[tokio::test(start_paused = true)]
 async fn the_first_stale_read_stops_the_clock_and_no_later_one_does() {
     let mut stage = Stage::with(three(), StaleReadAction::Pause);
-    assert_eq!(stage.give(read(2)).await.clock, ClockState::Running, "a fresh read does not");
+    assert_eq!(
+        stage.give(read(2)).await.clock,
+        ClockState::Running,
+        "a fresh read does not"
+    );
     stage.give(write(0, "jam")).await;
     let stopped = stage.give(read(2)).await;
     assert_says!(stopped, StatusMessage::StaleRead, Stopped);
@@ -295,7 +462,11 @@ async fn the_first_stale_read_stops_the_clock_and_no_later_one_does() {
     stage.ask(LaboratoryRequest::Play).await;
     let second = stage.give(read(1)).await;
     assert_eq!(
-        (second.clock, second.tally.stale_reads, second.notification.number),
+        (
+            second.clock,
+            second.tally.stale_reads,
+            second.notification.number
+        ),
         (ClockState::Running, 2, number)
     );
     stage.ask(LaboratoryRequest::Undo).await;
@@ -312,29 +483,42 @@ async fn a_stale_read_that_is_answered_later_stops_the_clock_at_its_answer() {
     let mut stage = Stage::with(three(), StaleReadAction::Pause);
     stage.give(write(0, "jam")).await;
     let level = Some(laggard::action::ConsistencyLevel::Two);
-    stage.give(Command::Fault(NodeFault::Freeze, NodeId(0))).await;
-    stage.give(ask(1, laggard::action::KeyOperation::Read, level)).await;
+    stage
+        .give(Command::Fault(NodeFault::Freeze, NodeId(0)))
+        .await;
+    stage
+        .give(ask(1, laggard::action::KeyOperation::Read, level))
+        .await;
     stage
         .give(Command::Partition {
             name: None,
             shape: laggard::net::PartitionShape::Link(NodeId(0), NodeId(2)),
         })
         .await;
-    let stopped = stage.until(|snapshot| snapshot.clock == ClockState::Stopped).await;
-    assert_eq!(stopped.view.position.at, ms(160), "n3 answers with tea, n2 has had jam for 80 ms");
+    let stopped = stage
+        .until(|snapshot| snapshot.clock == ClockState::Stopped)
+        .await;
+    assert_eq!(
+        stopped.view.position.at,
+        ms(160),
+        "n3 answers with tea, n2 has had jam for 80 ms"
+    );
     assert_says!(stopped, StatusMessage::StaleRead);
 }
 
 #[tokio::test(start_paused = true)]
 async fn whether_a_stale_read_stops_the_clock_stays_as_it_was_chosen() {
-    for (choice, clock) in
-        [(StaleReadAction::Pause, ClockState::Stopped), (StaleReadAction::Ignore, ClockState::Running)]
-    {
+    for (choice, clock) in [
+        (StaleReadAction::Pause, ClockState::Stopped),
+        (StaleReadAction::Ignore, ClockState::Running),
+    ] {
         let mut stage = Stage::with(three(), choice);
         for _ in 0..2 {
             stage.give(write(0, "jam")).await;
             assert_eq!(stage.give(read(2)).await.clock, clock, "{choice:?}");
-            stage.ask(LaboratoryRequest::Load(Arc::new(three()), Seed(1))).await;
+            stage
+                .ask(LaboratoryRequest::Load(Arc::new(three()), Seed(1)))
+                .await;
         }
     }
 }

@@ -12,8 +12,8 @@ use laggard::{
     classroom::participants::Classroom,
     data::Value,
     lab::{
-        CallError, CommandSource, ExternalCall, JournalFolder, LaboratoryRequest as Request, LessonPrompt,
-        PausedClockPolicy, Snapshot, StatusMessage, encode_session,
+        CallError, CommandSource, ExternalCall, JournalFolder, LaboratoryRequest as Request,
+        LessonPrompt, PausedClockPolicy, Snapshot, StatusMessage, encode_session,
     },
     scenario::{Scenario, lesson_names},
 };
@@ -23,7 +23,9 @@ use proptest::test_runner::{RngAlgorithm, TestRng};
 use crate::stage::{Stage, latency, read, write};
 
 fn folder(name: &str) -> JournalFolder {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("journals").join(name);
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
+        .join("journals")
+        .join(name);
     let _ = fs::remove_dir_all(&folder);
     JournalFolder(folder)
 }
@@ -33,7 +35,12 @@ fn preset(name: &str) -> Scenario {
 }
 
 fn files(folder: &JournalFolder) -> Vec<PathBuf> {
-    fs::read_dir(&folder.0).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
+    fs::read_dir(&folder.0)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path())
+        .collect()
 }
 
 async fn kill(stage: Stage) {
@@ -44,16 +51,25 @@ async fn kill(stage: Stage) {
 /// Kills the actor, and resumes its journal in another one.
 async fn kill_and_resume(stage: Stage, folder: &JournalFolder, class: &Arc<Classroom>) -> Stage {
     kill(stage).await;
-    let (run, file) = folder.last_session(None).expect("a session").open().expect("a valid journal");
+    let (run, file) = folder
+        .last_session(None)
+        .expect("a session")
+        .open()
+        .expect("a valid journal");
     let mut stage = Stage::with_journal(preset("quorum"), folder, class);
     stage.handle.resume(Arc::new(run), file);
-    stage.until(|it| matches!(it.notification.message, Some(StatusMessage::Resumed(_)))).await;
+    stage
+        .until(|it| matches!(it.notification.message, Some(StatusMessage::Resumed(_))))
+        .await;
     stage
 }
 
 fn run_of(snapshot: &Snapshot) -> String {
     let log: Vec<_> = snapshot.run.log().iter().collect();
-    format!("{log:#?} {:?} {:?} {:?}", snapshot.view, snapshot.tally, snapshot.operations)
+    format!(
+        "{log:#?} {:?} {:?} {:?}",
+        snapshot.view, snapshot.tally, snapshot.operations
+    )
 }
 
 #[tokio::test(start_paused = true)]
@@ -84,7 +100,11 @@ async fn the_run_comes_back_after_commands_undos_and_branches() {
             stage = kill_and_resume(stage, &folder, &class).await;
             assert_eq!(run_of(&stage.latest()), run_of(&before), "seed {seed}");
         }
-        assert_eq!(files(&folder).len(), 1, "a resumed session goes on in its file");
+        assert_eq!(
+            files(&folder).len(),
+            1,
+            "a resumed session goes on in its file"
+        );
     }
 }
 
@@ -104,7 +124,9 @@ fn story_of(snapshot: &Snapshot) -> String {
 
 async fn next_sentence(stage: &mut Stage) -> Arc<Snapshot> {
     stage.ask(Request::NextSentence).await;
-    stage.until(|it| !it.is_running() && it.run_until.is_none() && it.replay_status.is_none()).await
+    stage
+        .until(|it| !it.is_running() && it.run_until.is_none() && it.replay_status.is_none())
+        .await
 }
 
 #[tokio::test(start_paused = true)]
@@ -115,11 +137,15 @@ async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_sa
         let mut killed = Stage::with_journal(preset(&name), &folder, &class);
         loop {
             let expected = next_sentence(&mut calm).await;
-            if killed.ask(Request::NextSentence).await.run_until.is_some() && expected.script.next > 3 {
+            if killed.ask(Request::NextSentence).await.run_until.is_some()
+                && expected.script.next > 3
+            {
                 killed = kill_and_resume(killed, &folder, &class).await;
                 next_sentence(&mut killed).await;
             }
-            killed.until(|it| !it.is_running() && it.run_until.is_none()).await;
+            killed
+                .until(|it| !it.is_running() && it.run_until.is_none())
+                .await;
             killed = kill_and_resume(killed, &folder, &class).await;
             let resumed = killed.until(|it| it.replay_status.is_none()).await;
             assert_eq!(story_of(&resumed), story_of(&expected), "{name}");
@@ -128,8 +154,10 @@ async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_sa
             }
         }
         // The earlier sentences are there to go back to.
-        let (calm, killed) =
-            (calm.ask(Request::PreviousSentence).await, killed.ask(Request::PreviousSentence).await);
+        let (calm, killed) = (
+            calm.ask(Request::PreviousSentence).await,
+            killed.ask(Request::PreviousSentence).await,
+        );
         assert_eq!(
             killed.script.said.as_ref().map(LessonPrompt::text),
             calm.script.said.as_ref().map(LessonPrompt::text)
@@ -142,9 +170,22 @@ async fn an_attempt_at_a_goal_goes_on() {
     let (folder, class) = (folder("attempt"), Arc::default());
     let mut stage = Stage::with_journal(preset("lesson-quorum"), &folder, &class);
     stage.ask(Request::Try).await;
-    let before = stage.give(latency(90)).await.goal_attempt.as_ref().expect("an attempt").progress();
+    let before = stage
+        .give(latency(90))
+        .await
+        .goal_attempt
+        .as_ref()
+        .expect("an attempt")
+        .progress();
     let mut stage = kill_and_resume(stage, &folder, &class).await;
-    assert_eq!(stage.latest().goal_attempt.as_ref().map(laggard::lab::GoalAttempt::progress), Some(before));
+    assert_eq!(
+        stage
+            .latest()
+            .goal_attempt
+            .as_ref()
+            .map(laggard::lab::GoalAttempt::progress),
+        Some(before)
+    );
 }
 
 fn call(client: &str, key: &str, value: Value) -> ExternalCall {
@@ -153,7 +194,11 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
         participant: None,
         at: None,
         key: key.into(),
-        action: KeyOperation::Write { value, context: CausalContext::None, stamp: None },
+        action: KeyOperation::Write {
+            value,
+            context: CausalContext::None,
+            stamp: None,
+        },
         caller: laggard::lab::CallerKind::Presenter,
         level: None,
         when_paused: PausedClockPolicy::Advance,
@@ -164,8 +209,9 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
 #[tokio::test(start_paused = true)]
 async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
     let stage = Stage::new(preset("user-profile"));
-    let characters =
-        ('\0'..='\u{a1}').chain('\u{2000}'..='\u{202f}').chain(['\u{feff}', '\u{fffe}', '\u{ffff}', '😀']);
+    let characters = ('\0'..='\u{a1}')
+        .chain('\u{2000}'..='\u{202f}')
+        .chain(['\u{feff}', '\u{fffe}', '\u{ffff}', '😀']);
     let mut refused = 0;
     for text in characters.flat_map(|c| [c.to_string(), format!("a{c}b")]) {
         let number = Value::Number(1);
@@ -174,13 +220,23 @@ async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
             call("ann", &text, Value::Tombstone),
             call(&text, "x", number),
         ] {
-            refused += usize::from(matches!(stage.handle.call(call).await, Err(CallError::InvalidText)));
+            refused += usize::from(matches!(
+                stage.handle.call(call).await,
+                Err(CallError::InvalidText)
+            ));
         }
     }
     let snapshot = stage.handle.fresh_snapshot().await;
     let log = snapshot.commands_so_far().expect("the whole log");
-    assert_eq!(encode_session(&snapshot.scenario, Seed(42), log, snapshot.end).err(), None);
-    assert!(refused > 100 && log.len() > 1_000, "{refused} refused, {} commands", log.len());
+    assert_eq!(
+        encode_session(&snapshot.scenario, Seed(42), log, snapshot.end).err(),
+        None
+    );
+    assert!(
+        refused > 100 && log.len() > 1_000,
+        "{refused} refused, {} commands",
+        log.len()
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -190,17 +246,25 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
     for value in ["a", "b", "c"] {
         stage.give(write(0, value)).await;
     }
-    assert!(folder.last_session(None).is_none(), "its process still writes it");
+    assert!(
+        folder.last_session(None).is_none(),
+        "its process still writes it"
+    );
     kill(stage).await;
     let session = folder.last_session(None).expect("a session");
     let text = fs::read_to_string(&session.path).expect("a journal");
     let commands_of = |text: &str| {
         fs::write(&session.path, text).expect("a file");
         let (run, _) = session.open().expect("a valid beginning");
-        (run.damage_warning().is_some(), run.into_session().expect("a session").script.len() - 1)
+        (
+            run.damage_warning().is_some(),
+            run.into_session().expect("a session").script.len() - 1,
+        )
     };
     for length in (text.find('\n').expect("a first line") + 1..=text.len()).step_by(7) {
-        let whole = text[..length].split_inclusive('\n').filter(|line| line.ends_with('\n'));
+        let whole = text[..length]
+            .split_inclusive('\n')
+            .filter(|line| line.ends_with('\n'));
         assert_eq!(
             commands_of(&text[..length]),
             (false, whole.filter(|line| line.contains("Submit")).count())
@@ -208,7 +272,10 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
     }
     let damaged = text.replace(r#""Text":"b""#, r#""Text":"B""#);
     assert_eq!(commands_of(&damaged), (true, 1));
-    assert_eq!(fs::read_to_string(session.path.with_extension("damaged")).ok(), Some(damaged));
+    assert_eq!(
+        fs::read_to_string(session.path.with_extension("damaged")).ok(),
+        Some(damaged)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -216,7 +283,11 @@ async fn old_journals_make_room_and_a_running_one_stays() {
     let (folder, class) = (folder("many"), Arc::default());
     let mut running = Stage::with_journal(preset("quorum"), &folder, &class);
     running.after(5_000).await;
-    assert_eq!(files(&folder).len(), 0, "a run without a command is no session");
+    assert_eq!(
+        files(&folder).len(),
+        0,
+        "a run without a command is no session"
+    );
     running.give(latency(90)).await;
     let first = files(&folder);
     for _ in 0..30 {
@@ -224,5 +295,9 @@ async fn old_journals_make_room_and_a_running_one_stays() {
         stage.give(latency(90)).await;
         kill(stage).await;
     }
-    assert!(first[0].exists() && files(&folder).len() <= 22, "{:?}", files(&folder));
+    assert!(
+        first[0].exists() && files(&folder).len() <= 22,
+        "{:?}",
+        files(&folder)
+    );
 }

@@ -19,12 +19,22 @@ async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
     let mut stage = stage(include_str!("../cases/since-a-step.yaml"));
     // A story begins anew at time 0, unless the user has changed only settings.
     let setting = Command::Set(SettingChange::LatencyPercent(100));
-    stage.send(LaboratoryRequest::Execute(vec![setting], CommandSource::Key("+".into())));
+    stage.send(LaboratoryRequest::Execute(
+        vec![setting],
+        CommandSource::Key("+".into()),
+    ));
     stage.after(1_400).await;
     let mut times = Vec::new();
     for sentence in 1..=3 {
         stage.send(LaboratoryRequest::NextSentence);
-        times.push(stage.until(|it| it.script.prompt_counts.0 == sentence).await.view.position.at);
+        times.push(
+            stage
+                .until(|it| it.script.prompt_counts.0 == sentence)
+                .await
+                .view
+                .position
+                .at,
+        );
     }
     assert!(times[0].0 > 0);
     assert_eq!(times[2].since(times[0]), SimDuration::millis(4_300));

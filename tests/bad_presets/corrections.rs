@@ -3,8 +3,7 @@
 use laggard::scenario::{Scenario, problem::DocumentError};
 use serde_yaml::Value;
 
-const WORLD: &str =
-    "{title: T, cluster: {replicas: [oslo, lima, rome]}, clients: [{name: ann}], data: {color: blue}}";
+const WORLD: &str = "{title: T, cluster: {replicas: [oslo, lima, rome]}, clients: [{name: ann}], data: {color: blue}}";
 
 /// Maps in which a setting may stand, at `HERE`.
 const PLACES: [&str; 12] = [
@@ -55,14 +54,18 @@ fn problems(additions: &[&str]) -> Vec<DocumentError> {
         merge(&mut preset, yaml(addition));
     }
     let text = serde_yaml::to_string(&preset).expect("YAML");
-    Scenario::from_text("test.yaml", text.as_bytes()).err().map_or_else(Vec::new, |all| all.list().to_vec())
+    Scenario::from_text("test.yaml", text.as_bytes())
+        .err()
+        .map_or_else(Vec::new, |all| all.list().to_vec())
 }
 
 /// Checks each correction that the help for `setting` offers; returns the help and their number.
 fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
     let with = |setting: &str| place.replace("HERE", setting);
     serde_yaml::from_str::<Value>(&with(setting)).ok()?;
-    let [problem] = &*problems(&[&with(setting)]) else { return None };
+    let [problem] = &*problems(&[&with(setting)]) else {
+        return None;
+    };
     let help = problem.help.clone()?;
     let (key, value) = setting.split_once(": ").expect("a setting");
     let quoted: Vec<&str> = help.split('`').skip(1).step_by(2).collect();
@@ -76,10 +79,20 @@ fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
         // The help names a place below this map, or below the top.
         let places = [place, "{cluster: {HERE}}", "{HERE}"].map(|map| map.replace("HERE", moved));
         let is_yaml = |text: &&String| serde_yaml::from_str::<Value>(text).is_ok();
-        vec![places.iter().filter(is_yaml).any(|moved| problems(&[&with(""), moved]).is_empty())]
+        vec![
+            places
+                .iter()
+                .filter(is_yaml)
+                .any(|moved| problems(&[&with(""), moved]).is_empty()),
+        ]
     } else if !is_key && starts(&["the choices", "the only", "did you", "write it", "for its"]) {
-        let apply =
-            |new: &&str| if new.contains(": ") { is_fine(new) } else { is_fine(&format!("{key}: {new}")) };
+        let apply = |new: &&str| {
+            if new.contains(": ") {
+                is_fine(new)
+            } else {
+                is_fine(&format!("{key}: {new}"))
+            }
+        };
         quoted.iter().map(apply).collect()
     } else {
         Vec::new()
@@ -90,7 +103,9 @@ fn follow_help(place: &str, setting: &str) -> Option<(String, usize)> {
 
 #[test]
 fn every_offered_correction_is_accepted() {
-    let all = PLACES.iter().flat_map(|place| SETTINGS.split("; ").filter_map(|it| follow_help(place, it)));
+    let all = PLACES
+        .iter()
+        .flat_map(|place| SETTINGS.split("; ").filter_map(|it| follow_help(place, it)));
     let offered: usize = all.map(|(_, count)| count).sum();
     assert!(offered > 200, "{offered}");
 }
@@ -100,14 +115,34 @@ fn help_offers_what_the_author_meant() {
     for (place, setting, meant) in [
         (PLACES[3], "lag: 400ms", "`network: {latency: 400ms}`"),
         (PLACES[9], "from: lima", "`at`"),
-        (PLACES[1], "replication: primary", "`replication: {primary: {}}`"),
-        (PLACES[1], "replication: chain", "`replication: {chain: {}}`"),
-        ("{cluster: {replication: {HERE}}}", "primary: null", "`primary: {}`"),
+        (
+            PLACES[1],
+            "replication: primary",
+            "`replication: {primary: {}}`",
+        ),
+        (
+            PLACES[1],
+            "replication: chain",
+            "`replication: {chain: {}}`",
+        ),
+        (
+            "{cluster: {replication: {HERE}}}",
+            "primary: null",
+            "`primary: {}`",
+        ),
         (PLACES[3], "acks: one", "`1`"),
         (PLACES[3], "acks: all", "a whole number"),
-        (PLACES[2], "durability: journal", "`replication: {primary: {durability: journal}}`"),
+        (
+            PLACES[2],
+            "durability: journal",
+            "`replication: {primary: {durability: journal}}`",
+        ),
         ("{script: [{HERE}]}", "text: hi", "`say`"),
-        ("{script: [{write: {key: color, HERE}}]}", "text: hi", "`value`"),
+        (
+            "{script: [{write: {key: color, HERE}}]}",
+            "text: hi",
+            "`value`",
+        ),
         (PLACES[4], "acks: all", "`write`"),
         (PLACES[4], "latency: 80ms", "`network: {latency: 80ms}`"),
         (PLACES[7], "delay: 2s", "`after`"),
@@ -124,7 +159,16 @@ fn help_offers_what_the_author_meant() {
 #[test]
 fn a_word_that_is_not_modelled_says_so_wherever_it_stands() {
     for place in PLACES {
-        for word in ["ttl", "TTL", "index", "list", "transaction", "shards", "scan", "bandwidth"] {
+        for word in [
+            "ttl",
+            "TTL",
+            "index",
+            "list",
+            "transaction",
+            "shards",
+            "scan",
+            "bandwidth",
+        ] {
             let found = problems(&[&place.replace("HERE", &format!("{word}: 1"))]);
             assert!(
                 matches!(&*found, [one] if one.message.ends_with("is not modelled")),

@@ -5,7 +5,13 @@ use super::{Path, command, errors, file, folder, fs, laggard, out};
 /// The findings of a preset that does not hold.
 fn found(folder: &Path, text: &str) -> String {
     let output = laggard(["check", &file(folder, "lesson.yaml", text)]);
-    assert_eq!(output.status.code(), Some(1), "{}{}", out(&output), errors(&output));
+    assert_eq!(
+        output.status.code(),
+        Some(1),
+        "{}{}",
+        out(&output),
+        errors(&output)
+    );
     out(&output)
 }
 
@@ -13,24 +19,52 @@ fn found(folder: &Path, text: &str) -> String {
 fn new_writes_a_lesson_that_is_true_and_never_over_another_file() {
     let folder = folder("new-lesson");
     let new = |arguments: &[&str]| {
-        command().arg("new").args(arguments).current_dir(&folder).output().expect("a program")
+        command()
+            .arg("new")
+            .args(arguments)
+            .current_dir(&folder)
+            .output()
+            .expect("a program")
     };
-    for (arguments, name) in
-        [(&[][..], "my-lesson.yaml"), (&["photo"], "photo.yaml"), (&["a_b.yml"], "a_b.yml")]
-    {
+    for (arguments, name) in [
+        (&[][..], "my-lesson.yaml"),
+        (&["photo"], "photo.yaml"),
+        (&["a_b.yml"], "a_b.yml"),
+    ] {
         let output = new(arguments);
         assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
-        assert!(out(&output).contains(&format!("laggard check {name}")), "{}", out(&output));
+        assert!(
+            out(&output).contains(&format!("laggard check {name}")),
+            "{}",
+            out(&output)
+        );
         let text = fs::read_to_string(folder.join(name)).expect("the lesson");
         assert!(text.contains(&format!("laggard {name}")), "{text}");
-        let checked = command().args(["check", name]).current_dir(&folder).output().expect("a program");
-        assert_eq!(checked.status.code(), Some(0), "{}{}", out(&checked), errors(&checked));
+        let checked = command()
+            .args(["check", name])
+            .current_dir(&folder)
+            .output()
+            .expect("a program");
+        assert_eq!(
+            checked.status.code(),
+            Some(0),
+            "{}{}",
+            out(&checked),
+            errors(&checked)
+        );
     }
     fs::write(folder.join("photo.yaml"), "mine").expect("writable");
     let output = new(&["photo"]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(errors(&output).contains("there is a file `photo.yaml` already"), "{}", errors(&output));
-    assert_eq!(fs::read_to_string(folder.join("photo.yaml")).expect("the file"), "mine");
+    assert!(
+        errors(&output).contains("there is a file `photo.yaml` already"),
+        "{}",
+        errors(&output)
+    );
+    assert_eq!(
+        fs::read_to_string(folder.join("photo.yaml")).expect("the file"),
+        "mine"
+    );
 }
 
 const LESSON: &str =
@@ -43,10 +77,14 @@ fn a_claim_that_is_true_at_every_moment_of_a_lesson_is_refused() {
                  - {say: One., claim: {replica: a, key: size, holds: 1}}\n  \
                  - {write: {key: color, value: green}}\n";
     let told = found(&folder, &format!("{LESSON}{story}"));
-    assert!(told.contains("FAILS    step 2, the claim (line 6): it is true at every moment"), "{told}");
+    assert!(
+        told.contains("FAILS    step 2, the claim (line 6): it is true at every moment"),
+        "{told}"
+    );
     assert!(!told.contains("step 1, the claim"), "{told}");
     // Nobody is taught by what is no lesson.
-    let other = format!("{LESSON}{story}").replace("lesson: {minutes: 1, predict: P, rule: R}\n", "");
+    let other =
+        format!("{LESSON}{story}").replace("lesson: {minutes: 1, predict: P, rule: R}\n", "");
     let output = laggard(["check", &file(&folder, "other.yaml", other)]);
     assert_eq!(output.status.code(), Some(0), "{}", out(&output));
 }
@@ -57,14 +95,20 @@ fn who_waits_for_what_never_comes_is_told_why_and_what_helps() {
     let world = "title: T\ncluster: {replicas: [oslo, rome]}\nscript:\n  - isolate: rome\n  \
                  - write: {key: x, value: 1}\n  - pause: 1s\n  - heal: all\n";
     let told = found(&folder, &format!("{world}  - until: converged\n"));
-    for words in
-        ["this would wait for ever. rome stays behind.", "partition 1 stopped the copy", "`- repair: oslo`"]
-    {
+    for words in [
+        "this would wait for ever. rome stays behind.",
+        "partition 1 stopped the copy",
+        "`- repair: oslo`",
+    ] {
         assert!(told.contains(words), "{told}");
     }
     let output = laggard([
         "check",
-        &file(&folder, "mended.yaml", format!("{world}  - repair: oslo\n  - until: converged\n")),
+        &file(
+            &folder,
+            "mended.yaml",
+            format!("{world}  - repair: oslo\n  - until: converged\n"),
+        ),
     ]);
     assert_eq!(output.status.code(), Some(0), "{}", out(&output));
 }
@@ -81,13 +125,22 @@ fn a_course_uses_no_word_before_the_lesson_that_introduces_it() {
         );
         file(&folder, &format!("{name}.yaml"), format!("{head}{steps}"))
     };
-    let (first, second) = (lesson("first", "replica", "A quorum."), lesson("second", "quorum", "A replica."));
+    let (first, second) = (
+        lesson("first", "replica", "A quorum."),
+        lesson("second", "quorum", "A replica."),
+    );
     let told = |course: [&String; 2]| {
         let output = laggard(["check", course[0], course[1]]);
         (output.status.code(), out(&output))
     };
     let (code, text) = told([&first, &second]);
-    assert!(code == Some(1) && text.contains("first: it speaks of \"quorum\" before second"), "{text}");
+    assert!(
+        code == Some(1) && text.contains("first: it speaks of \"quorum\" before second"),
+        "{text}"
+    );
     let (code, text) = told([&second, &first]);
-    assert!(code == Some(1) && text.contains("second: it speaks of \"replica\" before first"), "{text}");
+    assert!(
+        code == Some(1) && text.contains("second: it speaks of \"replica\" before first"),
+        "{text}"
+    );
 }

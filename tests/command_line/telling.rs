@@ -13,8 +13,14 @@ use super::{command, out, refused, succeeds};
 #[test]
 fn list_names_every_preset_with_its_title() {
     let told = succeeds(&["list"]);
-    let lines: Vec<_> = told.lines().filter_map(|line| line.split_once("  ")).collect();
-    let listed: Vec<_> = lines.iter().map(|(name, title)| (*name, title.trim().to_owned())).collect();
+    let lines: Vec<_> = told
+        .lines()
+        .filter_map(|line| line.split_once("  "))
+        .collect();
+    let listed: Vec<_> = lines
+        .iter()
+        .map(|(name, title)| (*name, title.trim().to_owned()))
+        .collect();
     assert_eq!(listed, builtin_presets().collect::<Vec<_>>());
 }
 
@@ -22,27 +28,54 @@ fn list_names_every_preset_with_its_title() {
 fn list_finds_presets_by_what_they_do_and_by_every_word() {
     let names = |words: &[&str]| -> Vec<String> {
         let told = succeeds(&[&["list"], words].concat());
-        told.lines().filter_map(|line| Some(line.split_once("  ")?.0.to_owned())).collect()
+        told.lines()
+            .filter_map(|line| Some(line.split_once("  ")?.0.to_owned()))
+            .collect()
     };
     let partitions = |name: &str| {
         let script = Scenario::find(name).expect("a preset").script;
-        script.iter().any(|step| matches!(step.action, StepAction::Do(Command::Partition { .. })))
+        script
+            .iter()
+            .any(|step| matches!(step.action, StepAction::Do(Command::Partition { .. })))
     };
     let mut found = names(&["partition"]);
     found.sort_unstable();
-    let mut partition: Vec<_> =
-        builtin_presets().map(|(name, _)| name).filter(|name| partitions(name)).collect();
+    let mut partition: Vec<_> = builtin_presets()
+        .map(|(name, _)| name)
+        .filter(|name| partitions(name))
+        .collect();
     partition.sort_unstable();
     assert_eq!(found, partition);
-    assert_eq!(names(&["reader", "Far"]), ["cosmos-levels", "lesson-lag"], "settings before sentences");
-    for (happens, preset) in [("save", "sessions"), ("stale", "favorite-color"), ("seat", "split-brain")] {
-        assert!(names(&[happens]).iter().any(|name| name == preset), "{happens}");
+    assert_eq!(
+        names(&["reader", "Far"]),
+        ["cosmos-levels", "lesson-lag"],
+        "settings before sentences"
+    );
+    for (happens, preset) in [
+        ("save", "sessions"),
+        ("stale", "favorite-color"),
+        ("seat", "split-brain"),
+    ] {
+        assert!(
+            names(&[happens]).iter().any(|name| name == preset),
+            "{happens}"
+        );
     }
-    assert_eq!(names(&["siblings"])[0], "siblings", "what is called so comes first");
+    assert_eq!(
+        names(&["siblings"])[0],
+        "siblings",
+        "what is called so comes first"
+    );
     for (words, told) in [
-        (&["partiton"][..], "did you mean `partition`? `laggard list` shows every preset"),
+        (
+            &["partiton"][..],
+            "did you mean `partition`? `laggard list` shows every preset",
+        ),
         (&["xyzzy", "cart"], "no preset has to do with `xyzzy`"),
-        (&["cassandra", "redis"], "no preset has all of `cassandra`, `redis`\ntry fewer words"),
+        (
+            &["cassandra", "redis"],
+            "no preset has all of `cassandra`, `redis`\ntry fewer words",
+        ),
     ] {
         let message = refused([&["list"], words].concat());
         assert!(message.contains(told), "{message}");
@@ -56,8 +89,12 @@ fn schema_is_json_and_the_one_that_is_shipped() {
     assert!(schema["properties"]["cluster"].is_object(), "{told}");
     let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/preset.schema.json");
     if shipped.exists() {
-        let shipped: Value = serde_json::from_slice(&fs::read(shipped).expect("a file")).expect("JSON");
-        assert_eq!(schema, shipped, "laggard schema > assets/preset.schema.json");
+        let shipped: Value =
+            serde_json::from_slice(&fs::read(shipped).expect("a file")).expect("JSON");
+        assert_eq!(
+            schema, shipped,
+            "laggard schema > assets/preset.schema.json"
+        );
     }
 }
 
@@ -65,7 +102,16 @@ fn schema_is_json_and_the_one_that_is_shipped() {
 fn completions_know_every_verb_in_every_shell() {
     for shell in ["bash", "zsh", "fish"] {
         let script = succeeds(&["completions", shell]);
-        for word in ["run", "check", "list", "schema", "completions", "man", "no-mouse", "glyphs"] {
+        for word in [
+            "run",
+            "check",
+            "list",
+            "schema",
+            "completions",
+            "man",
+            "no-mouse",
+            "glyphs",
+        ] {
             assert!(script.contains(word), "{shell}: no {word}");
         }
     }
@@ -75,14 +121,29 @@ fn completions_know_every_verb_in_every_shell() {
 #[test]
 fn the_manual_and_the_help_name_every_verb_and_every_exit_status() {
     let (manual, help) = (succeeds(&["man"]), succeeds(&["--help"]));
-    assert!(manual.starts_with(".ie") && manual.contains(".SH KEYS"), "{manual}");
+    assert!(
+        manual.starts_with(".ie") && manual.contains(".SH KEYS"),
+        "{manual}"
+    );
     for text in [&manual.replace('\\', ""), &help] {
-        for word in ["run", "check", "list", "schema", "completions", "man", "--seed", "Exit status: 0"] {
+        for word in [
+            "run",
+            "check",
+            "list",
+            "schema",
+            "completions",
+            "man",
+            "--seed",
+            "Exit status: 0",
+        ] {
             assert!(text.contains(word), "no {word} in {text}");
         }
     }
     assert_eq!(succeeds(&["-h"]).lines().next(), help.lines().next());
-    assert_eq!(succeeds(&["--version"]), format!("laggard {}\n", env!("CARGO_PKG_VERSION")));
+    assert_eq!(
+        succeeds(&["--version"]),
+        format!("laggard {}\n", env!("CARGO_PKG_VERSION"))
+    );
 }
 
 #[test]
@@ -93,21 +154,34 @@ fn systems_are_printed_side_by_side_or_one_under_the_other() {
         assert!(head.contains(name), "{head}");
         assert!(succeeds(&["systems", name]).starts_with(name));
     }
-    let narrow = command().arg("systems").env("COLUMNS", "60").output().expect("a program");
+    let narrow = command()
+        .arg("systems")
+        .env("COLUMNS", "60")
+        .output()
+        .expect("a program");
     let narrow = out(&narrow);
     assert!(narrow.starts_with("dynamo ("), "{narrow}");
-    assert!(narrow.lines().all(|line| line.chars().count() <= 60 || line.starts_with('*')), "{narrow}");
+    assert!(
+        narrow
+            .lines()
+            .all(|line| line.chars().count() <= 60 || line.starts_with('*')),
+        "{narrow}"
+    );
 }
 
 #[test]
 fn systems_as_json_have_a_source_for_every_default() {
     let all: Value = serde_json::from_str(&succeeds(&["systems", "--json"])).expect("JSON");
-    let one: Value = serde_json::from_str(&succeeds(&["systems", "cassandra", "--json"])).expect("JSON");
+    let one: Value =
+        serde_json::from_str(&succeeds(&["systems", "cassandra", "--json"])).expect("JSON");
     let all = all.as_array().expect("a list");
     assert!(all.contains(&one[0]), "{one}");
     for system in all {
         for default in system["defaults"].as_array().expect("a list") {
-            assert!(!default["source"].as_str().expect("text").is_empty(), "{default}");
+            assert!(
+                !default["source"].as_str().expect("text").is_empty(),
+                "{default}"
+            );
         }
     }
 }

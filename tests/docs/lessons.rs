@@ -14,7 +14,8 @@ const PAGE: &str = "docs/writing-lessons.md";
 
 fn judged(name: &str, text: &str) -> laggard::lab::RunReport {
     let scenario = Scenario::from_text(name, text.as_bytes());
-    let scenario = scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
+    let scenario =
+        scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
     let seed = scenario.seed;
     run(&Arc::new(scenario), seed, |_, _| {})
 }
@@ -22,8 +23,13 @@ fn judged(name: &str, text: &str) -> laggard::lab::RunReport {
 #[test]
 fn the_pieces_of_the_page_are_one_lesson_and_all_of_it_is_true() {
     let text = fs::read_to_string(root().join(PAGE)).expect("the document");
-    let (text, _) = text.split_once("\n## In class").expect("the end of the lesson");
-    let pieces = text.split("```yaml\n").skip(1).map(|piece| piece.split("```").next().unwrap_or_default());
+    let (text, _) = text
+        .split_once("\n## In class")
+        .expect("the end of the lesson");
+    let pieces = text
+        .split("```yaml\n")
+        .skip(1)
+        .map(|piece| piece.split("```").next().unwrap_or_default());
     let lesson: String = pieces.collect();
     let report = judged(PAGE, &lesson);
     assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
@@ -40,7 +46,8 @@ fn the_first_lesson_is_true() {
 const CUT_OFF: &str =
     "script:\n  - isolate: b\n  - write: {key: seat, value: ida}\n  - pause: 1s\n  - heal: b\n  - ";
 const LESSON: &str = "lesson: {minutes: 1, predict: P, rule: R}\ndata: {seat: free}\nscript:\n  - ";
-const ZONES: &str = "cluster: {replicas: [{name: a, zone: eu}, {name: b, zone: us}]}\nscript:\n  - ";
+const ZONES: &str =
+    "cluster: {replicas: [{name: a, zone: eu}, {name: b, zone: us}]}\nscript:\n  - ";
 
 /// A world, and what people write in it; the table shows the first line of that.
 const MISTAKES: [(&str, &str); 13] = [
@@ -49,13 +56,22 @@ const MISTAKES: [(&str, &str); 13] = [
     ("", "clients: [ida, tom]"),
     (ZONES, "partition: [eu, us]"),
     ("script:\n  - ", "ask: Whose is it?"),
-    ("script:\n  - predict: Whose is it?\n    ", "choices: [ida, tom]"),
+    (
+        "script:\n  - predict: Whose is it?\n    ",
+        "choices: [ida, tom]",
+    ),
     ("script:\n  - ", "write: seat = ida"),
     ("data: {seat: free}\nscript:\n  - ", "read: {key: seet}"),
     ("script:\n  - ", "pause: 2"),
     ("script:\n  - ", "say: Ida: it is mine"),
-    (LESSON, "predict: Whose is it?\n    choices: {a: ida, b: tom}"),
-    (LESSON, "say: Nobody has booked.\n    claim: {replica: a, key: seat, holds: free}"),
+    (
+        LESSON,
+        "predict: Whose is it?\n    choices: {a: ida, b: tom}",
+    ),
+    (
+        LESSON,
+        "say: Nobody has booked.\n    claim: {replica: a, key: seat, holds: free}",
+    ),
     (CUT_OFF, "until: converged"),
 ];
 
@@ -64,7 +80,11 @@ fn the_mistakes_of_the_page_are_told_as_it_says() {
     let mut table = String::from("\n| who writes | is told |\n|-|-|\n");
     for (world, written) in MISTAKES {
         let told = told(&format!("title: T\n{world}{written}\n")).replace('|', "\\|");
-        let _ = writeln!(table, "| `{}` | {told} |", written.lines().next().unwrap_or_default());
+        let _ = writeln!(
+            table,
+            "| `{}` | {told} |",
+            written.lines().next().unwrap_or_default()
+        );
     }
     table.push('\n');
     check_part(PAGE, "mistakes", &table);
@@ -74,15 +94,24 @@ fn the_mistakes_of_the_page_are_told_as_it_says() {
 fn told(text: &str) -> String {
     if let Err(problems) = Scenario::from_text("mistake", text.as_bytes()) {
         let problem = &problems.list()[0];
-        let help = problem.help.as_ref().map_or_else(String::new, |help| format!("; {help}"));
+        let help = problem
+            .help
+            .as_ref()
+            .map_or_else(String::new, |help| format!("; {help}"));
         return format!("{}{help}", problem.message);
     }
     let report = judged("mistake", text);
-    let found = report.findings.iter().find_map(|finding| match &finding.verdict {
-        Verdict::Violated(evidence) => evidence.first().map(|evidence| evidence.text.clone()),
-        _ => None,
-    });
+    let found = report
+        .findings
+        .iter()
+        .find_map(|finding| match &finding.verdict {
+            Verdict::Violated(evidence) => evidence.first().map(|evidence| evidence.text.clone()),
+            _ => None,
+        });
     // What follows there is the time.
     let found = found.expect("a mistake");
-    found.trim_end_matches(" Given up").trim_end_matches("; still true").to_owned()
+    found
+        .trim_end_matches(" Given up")
+        .trim_end_matches("; still true")
+        .to_owned()
 }

@@ -4,15 +4,20 @@
 use std::{env, fs, process::Command};
 
 /// Which file, by which `laggard export … --format svg`.
-const PICTURES: [(&str, &str); 1] =
-    [("assets/pictures/space-time.svg", "favorite-color --at 4s --size 80x24 --view space-time")];
+const PICTURES: [(&str, &str); 1] = [(
+    "assets/pictures/space-time.svg",
+    "favorite-color --at 4s --size 80x24 --view space-time",
+)];
 
 #[test]
 fn the_pictures_are_those_that_the_program_draws() {
     let readme = fs::read_to_string(super::root().join("README.md")).expect("the document");
     for (file, how) in PICTURES {
         let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
-        let output = command.args(["export", "--format", "svg"]).args(how.split(' ')).output();
+        let output = command
+            .args(["export", "--format", "svg"])
+            .args(how.split(' '))
+            .output();
         let drawn = output.expect("a program").stdout;
         let path = super::root().join(file);
         if env::var_os("UPDATE_DOCS").is_some() {
@@ -20,7 +25,10 @@ fn the_pictures_are_those_that_the_program_draws() {
             fs::write(&path, &drawn).expect("writable");
         }
         let known = fs::read(&path).unwrap_or_default();
-        assert!(known == drawn && !drawn.is_empty(), "{file} is old: UPDATE_DOCS=1 cargo test --test docs");
+        assert!(
+            known == drawn && !drawn.is_empty(),
+            "{file} is old: UPDATE_DOCS=1 cargo test --test docs"
+        );
         assert!(readme.contains(file), "the README shows {file}");
     }
 }

@@ -76,7 +76,11 @@ const SECTIONS: &[&str] = &[
 ];
 
 fn one_line(text: &Value) -> String {
-    text.as_str().unwrap_or_default().replace("\n\n", " ").replace('\n', " ").replace('|', "\\|")
+    text.as_str()
+        .unwrap_or_default()
+        .replace("\n\n", " ")
+        .replace('\n', " ")
+        .replace('|', "\\|")
 }
 
 fn section(text: &mut String, title: &str, definition: &Value) {
@@ -85,12 +89,24 @@ fn section(text: &mut String, title: &str, definition: &Value) {
         "### {title}\n\n{}\n\n| setting | meaning |\n|---|---|",
         one_line(&definition["description"])
     );
-    let required: Vec<&str> =
-        definition["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    let required: Vec<&str> = definition["required"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(Value::as_str)
+        .collect();
     for (name, setting) in definition["properties"].as_object().expect("settings") {
-        let needed = if required.contains(&name.as_str()) { " **Required.**" } else { "" };
-        let _ =
-            writeln!(text, "| `{name}` | {}{needed}{} |", one_line(&setting["description"]), words(setting));
+        let needed = if required.contains(&name.as_str()) {
+            " **Required.**"
+        } else {
+            ""
+        };
+        let _ = writeln!(
+            text,
+            "| `{name}` | {}{needed}{} |",
+            one_line(&setting["description"]),
+            words(setting)
+        );
     }
     text.push('\n');
 }
@@ -98,7 +114,10 @@ fn section(text: &mut String, title: &str, definition: &Value) {
 /// The words that a setting may be, where it is one of a few.
 fn words(setting: &Value) -> String {
     let schema = schema();
-    let Some(name) = setting["$ref"].as_str().and_then(|name| name.rsplit('/').next()) else {
+    let Some(name) = setting["$ref"]
+        .as_str()
+        .and_then(|name| name.rsplit('/').next())
+    else {
         return String::new();
     };
     let choices: Vec<&str> = schema["$defs"][name]["oneOf"]
@@ -107,7 +126,11 @@ fn words(setting: &Value) -> String {
         .flatten()
         .filter_map(|choice| choice["const"].as_str())
         .collect();
-    if choices.is_empty() { String::new() } else { format!(" One of `{}`.", choices.join("`, `")) }
+    if choices.is_empty() {
+        String::new()
+    } else {
+        format!(" One of `{}`.", choices.join("`, `"))
+    }
 }
 
 fn reference() -> String {
@@ -162,8 +185,16 @@ fn the_reference_of_presets_is_that_of_the_schema() {
 #[test]
 fn the_tasks_of_an_administrator_are_those_of_the_schema() {
     let mut table = String::from("| `do` | |\n|-|-|\n");
-    for task in schema()["$defs"]["AdminTask"]["oneOf"].as_array().expect("tasks") {
-        let _ = writeln!(table, "| `{}` | {} |", one_line(&task["const"]), one_line(&task["description"]));
+    for task in schema()["$defs"]["AdminTask"]["oneOf"]
+        .as_array()
+        .expect("tasks")
+    {
+        let _ = writeln!(
+            table,
+            "| `{}` | {} |",
+            one_line(&task["const"]),
+            one_line(&task["description"])
+        );
     }
     check_part("docs/read-replicas.md", "tasks", &table);
 }
@@ -172,7 +203,9 @@ fn the_tasks_of_an_administrator_are_those_of_the_schema() {
 fn no_map_of_the_schema_is_left_out_of_the_reference() {
     let schema = schema();
     let definitions = schema["$defs"].as_object().expect("definitions");
-    let maps = definitions.iter().filter(|(_, definition)| definition.get("properties").is_some());
+    let maps = definitions
+        .iter()
+        .filter(|(_, definition)| definition.get("properties").is_some());
     for (name, _) in maps {
         assert!(SECTIONS.contains(&name.as_str()), "{name} has no section");
     }
@@ -187,20 +220,56 @@ fn the_limits_of_presets_are_those_of_the_program() {
         ("steps of a script", limits::MAX_STEPS.to_string()),
         ("expectations", limits::MAX_EXPECTATIONS.to_string()),
         ("entries of `network.links`", limits::MAX_LINKS.to_string()),
-        ("links that one `set` turns", limits::MAX_SET_LINKS.to_string()),
-        ("samples, quantiles or parts of a distribution", limits::MAX_POINTS.to_string()),
+        (
+            "links that one `set` turns",
+            limits::MAX_SET_LINKS.to_string(),
+        ),
+        (
+            "samples, quantiles or parts of a distribution",
+            limits::MAX_POINTS.to_string(),
+        ),
         ("letters of a name, a key, a value", {
-            format!("{}, {}, {}", limits::MAX_NAME_LENGTH, limits::MAX_KEY_LENGTH, limits::MAX_VALUE_LENGTH)
+            format!(
+                "{}, {}, {}",
+                limits::MAX_NAME_LENGTH,
+                limits::MAX_KEY_LENGTH,
+                limits::MAX_VALUE_LENGTH
+            )
         }),
-        ("elements that a set starts with", limits::MAX_ELEMENTS.to_string()),
-        ("what a counter counts at once", limits::MAX_AMOUNT.to_string()),
-        ("any span of time", format!("{}d", limits::MAX_SPAN.0 / 86_400_000_000_000)),
-        ("the period of anti-entropy", format!("{} or more", limits::MIN_PERIOD)),
-        ("the rate of a workload", format!("{}/s", 1_000_000_000 / limits::MIN_INTERVAL.0)),
-        ("the `skew` of a workload", format!("0 to {}", limits::MAX_ZIPF_EXPONENT)),
-        ("the `sigma` of a lognormal distribution", format!("0 to {}", limits::MAX_SIGMA)),
+        (
+            "elements that a set starts with",
+            limits::MAX_ELEMENTS.to_string(),
+        ),
+        (
+            "what a counter counts at once",
+            limits::MAX_AMOUNT.to_string(),
+        ),
+        (
+            "any span of time",
+            format!("{}d", limits::MAX_SPAN.0 / 86_400_000_000_000),
+        ),
+        (
+            "the period of anti-entropy",
+            format!("{} or more", limits::MIN_PERIOD),
+        ),
+        (
+            "the rate of a workload",
+            format!("{}/s", 1_000_000_000 / limits::MIN_INTERVAL.0),
+        ),
+        (
+            "the `skew` of a workload",
+            format!("0 to {}", limits::MAX_ZIPF_EXPONENT),
+        ),
+        (
+            "the `sigma` of a lognormal distribution",
+            format!("0 to {}", limits::MAX_SIGMA),
+        ),
         ("the `shape` of a Pareto distribution", {
-            format!("{} to {}", limits::PARETO_SHAPES.start(), limits::PARETO_SHAPES.end())
+            format!(
+                "{} to {}",
+                limits::PARETO_SHAPES.start(),
+                limits::PARETO_SHAPES.end()
+            )
         }),
     ];
     let mut table = String::from("\n| | at most |\n|---|---|\n");
@@ -218,7 +287,8 @@ fn the_preset_that_is_explained_can_be_run() {
     for block in text.split("```yaml\n").skip(1) {
         let yaml = block.split("```").next().unwrap_or_default();
         let scenario = Scenario::from_text("docs/presets.md", yaml.as_bytes());
-        let scenario = scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
+        let scenario =
+            scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
         let seed = scenario.seed;
         let report = laggard::lab::run(&std::sync::Arc::new(scenario), seed, |_, _| {});
         assert_eq!(report.exit_code(), 0, "{:?}", report.findings);

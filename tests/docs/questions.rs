@@ -16,15 +16,23 @@ fn told(lesson: &str) -> String {
 #[test]
 fn each_question_is_answered_by_a_sentence_of_the_course() {
     let text = fs::read_to_string(root().join("docs/questions.md")).expect("the document");
-    let quotes: Vec<&str> = text.lines().filter_map(|line| line.trim().strip_prefix("> ")).collect();
+    let quotes: Vec<&str> = text
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("> "))
+        .collect();
     let mut lessons = BTreeSet::new();
     for quote in &quotes {
         let (sentence, lesson) = quote.rsplit_once(" (lesson ").expect("a lesson");
         let lesson = lesson.trim_end_matches(')');
-        assert!(told(lesson).contains(sentence), "lesson {lesson} does not say: {sentence}");
+        assert!(
+            told(lesson).contains(sentence),
+            "lesson {lesson} does not say: {sentence}"
+        );
         lessons.insert(lesson);
     }
-    let asked = (1..100).take_while(|number| text.contains(&format!("\n{number}. "))).count();
+    let asked = (1..100)
+        .take_while(|number| text.contains(&format!("\n{number}. ")))
+        .count();
     assert_eq!(
         (quotes.len(), lessons.len()),
         (asked, laggard::scenario::lesson_names().count()),

@@ -30,8 +30,16 @@ fn the_table_of_systems_is_that_of_the_program() {
     }
     let _ = writeln!(table, "\n|---|{}", "---|".repeat(PROFILES.len()));
     for setting in all_settings() {
-        let cells: Vec<String> = PROFILES.iter().map(|profile| cell(profile, &setting.path)).collect();
-        let _ = writeln!(table, "| `{}` | {} |", setting.short_path(), cells.join(" | "));
+        let cells: Vec<String> = PROFILES
+            .iter()
+            .map(|profile| cell(profile, &setting.path))
+            .collect();
+        let _ = writeln!(
+            table,
+            "| `{}` | {} |",
+            setting.short_path(),
+            cells.join(" | ")
+        );
     }
     table.push('\n');
     check_part("docs/systems.md", "table", &table);
@@ -40,13 +48,23 @@ fn the_table_of_systems_is_that_of_the_program() {
 #[test]
 fn every_default_is_documented_with_its_source() {
     for profile in PROFILES.iter() {
-        let mut text =
-            format!("\nRead: {}.\n\n| setting | default | source |\n|---|---|---|\n", profile.reference);
+        let mut text = format!(
+            "\nRead: {}.\n\n| setting | default | source |\n|---|---|---|\n",
+            profile.reference
+        );
         for setting in profile.settings() {
-            let _ = writeln!(text, "| `{}` | `{}` | {} |", setting.path, setting.value, setting.source);
+            let _ = writeln!(
+                text,
+                "| `{}` | `{}` | {} |",
+                setting.path, setting.value, setting.source
+            );
         }
         if !profile.presets.is_empty() {
-            let names: Vec<String> = profile.presets.iter().map(|name| format!("`{name}`")).collect();
+            let names: Vec<String> = profile
+                .presets
+                .iter()
+                .map(|name| format!("`{name}`"))
+                .collect();
             let _ = writeln!(text, "\nPresets: {}.", names.join(", "));
         }
         text.push('\n');
@@ -67,18 +85,32 @@ fn every_preset_that_a_profile_names_is_built_in() {
 fn every_system_has_a_paragraph_about_what_is_simplified() {
     let text = std::fs::read_to_string(root().join("docs/systems.md")).expect("the document");
     for profile in PROFILES.iter() {
-        let (before, _) = text.split_once(&format!("<!-- {} -->", profile.name)).expect("its table");
+        let (before, _) = text
+            .split_once(&format!("<!-- {} -->", profile.name))
+            .expect("its table");
         let section = before.rsplit("\n## ").next().expect("its section");
-        assert!(section.contains("**Simplified.**"), "{}: {section}", profile.name);
+        assert!(
+            section.contains("**Simplified.**"),
+            "{}: {section}",
+            profile.name
+        );
     }
 }
 
 #[test]
 fn the_preset_that_overrides_a_default_can_be_run() {
     let text = std::fs::read_to_string(root().join("docs/systems.md")).expect("the document");
-    let yaml = text.split("```yaml\n").nth(1).expect("an example").split("```").next().unwrap_or_default();
+    let yaml = text
+        .split("```yaml\n")
+        .nth(1)
+        .expect("an example")
+        .split("```")
+        .next()
+        .unwrap_or_default();
     let scenario = Scenario::from_text("docs/systems.md", yaml.as_bytes());
-    let settings = scenario.unwrap_or_else(|problems| panic!("{problems}")).settings;
+    let settings = scenario
+        .unwrap_or_else(|problems| panic!("{problems}"))
+        .settings;
     assert_eq!(
         (settings.write_level, settings.read_level),
         (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum)

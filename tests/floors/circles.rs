@@ -29,7 +29,10 @@ fn imports(tree: &UseTree, before: &[String], found: &mut BTreeMap<String, Place
     let with = |name: &syn::Ident| [before, &[name.to_string()]].concat();
     match tree {
         UseTree::Path(path) => imports(&path.tree, &with(&path.ident), found),
-        UseTree::Group(group) => group.items.iter().for_each(|item| imports(item, before, found)),
+        UseTree::Group(group) => group
+            .items
+            .iter()
+            .for_each(|item| imports(item, before, found)),
         UseTree::Name(name) if name.ident == "self" => {
             found.insert(before.last().expect("a path").clone(), before.to_vec());
         }
@@ -55,8 +58,9 @@ fn names(code: TokenStream, found: &mut BTreeSet<Place>) {
                 }
             }
             TokenTree::Punct(mark) if mark.as_char() == ':' && !path.is_empty() => {
-                let joins =
-                    code.next_if(|next| matches!(next, TokenTree::Punct(next) if next.as_char() == ':'));
+                let joins = code.next_if(
+                    |next| matches!(next, TokenTree::Punct(next) if next.as_char() == ':'),
+                );
                 if code
                     .next_if(|next| matches!(next, TokenTree::Punct(next) if next.as_char() == '$'))
                     .is_some()
@@ -83,7 +87,10 @@ fn file(text: &str) -> File {
             Item::Impl(item) => &item.attrs,
             _ => &Vec::new(),
         };
-        if attributes.iter().any(|attribute| attribute.to_token_stream().to_string().contains("test")) {
+        if attributes
+            .iter()
+            .any(|attribute| attribute.to_token_stream().to_string().contains("test"))
+        {
             continue;
         }
         match &item {
@@ -111,7 +118,10 @@ impl House {
                 [place, &[name.to_owned()]].concat()
             }
             name => {
-                let from = self.0[place].uses.get(name).filter(|from| from.first() != Some(first))?;
+                let from = self.0[place]
+                    .uses
+                    .get(name)
+                    .filter(|from| from.first() != Some(first))?;
                 return self.home(place, &[from, rest].concat());
             }
         };
@@ -135,16 +145,26 @@ impl House {
     /// A path with each name that a macro may fill in: in `crate::room::$folder::file`, whatever in the room has such a file,
     /// or whatever is there if nothing has.
     fn filled_in(&self, path: &[String]) -> Vec<Place> {
-        let Some(gap) = path.iter().position(|name| name == ANY) else { return vec![path.to_vec()] };
-        let Some(file) = path.get(gap + 1) else { return Vec::new() };
+        let Some(gap) = path.iter().position(|name| name == ANY) else {
+            return vec![path.to_vec()];
+        };
+        let Some(file) = path.get(gap + 1) else {
+            return Vec::new();
+        };
         let inside = |place: &&Place| place.len() == gap && place.starts_with(&path[1..gap]);
-        let has_it =
-            |place: &&Place| self.0.contains_key(&[place.as_slice(), std::slice::from_ref(file)].concat());
+        let has_it = |place: &&Place| {
+            self.0
+                .contains_key(&[place.as_slice(), std::slice::from_ref(file)].concat())
+        };
         let meant: Vec<&Place> = self.0.keys().filter(inside).collect();
         let is_a_file = meant.iter().any(has_it);
-        let meant = meant.into_iter().filter(|place| !is_a_file || has_it(place));
+        let meant = meant
+            .into_iter()
+            .filter(|place| !is_a_file || has_it(place));
         meant
-            .flat_map(|place| self.filled_in(&[&path[..gap], &place[gap - 1..], &path[gap + 1..]].concat()))
+            .flat_map(|place| {
+                self.filled_in(&[&path[..gap], &place[gap - 1..], &path[gap + 1..]].concat())
+            })
             .collect()
     }
 
@@ -163,7 +183,12 @@ impl House {
     }
 
     /// Goes on to whatever `place` uses; the first circle on the way.
-    fn circle(&self, place: &Place, way: &mut Vec<Place>, done: &mut BTreeSet<Place>) -> Option<Vec<Place>> {
+    fn circle(
+        &self,
+        place: &Place,
+        way: &mut Vec<Place>,
+        done: &mut BTreeSet<Place>,
+    ) -> Option<Vec<Place>> {
         if let Some(start) = way.iter().position(|earlier| earlier == place) {
             return Some(way[start..].to_vec());
         }
@@ -171,7 +196,10 @@ impl House {
             return None;
         }
         way.push(place.clone());
-        let found = self.used(place).iter().find_map(|next| self.circle(next, way, done));
+        let found = self
+            .used(place)
+            .iter()
+            .find_map(|next| self.circle(next, way, done));
         way.pop();
         found
     }
@@ -187,7 +215,12 @@ fn house() -> House {
             .map(|(_, path, text)| {
                 let place = path.with_extension("");
                 let place = place.iter().map(|part| part.to_string_lossy().into_owned());
-                (place.filter(|part| !super::ROOTS.contains(&part.as_str())).collect(), file(&text))
+                (
+                    place
+                        .filter(|part| !super::ROOTS.contains(&part.as_str()))
+                        .collect(),
+                    file(&text),
+                )
             })
             .collect(),
     )
@@ -200,7 +233,9 @@ fn no_files_use_each_other_in_a_circle() {
     for place in house.0.keys() {
         if let Some(circle) = house.circle(place, &mut Vec::new(), &mut done) {
             let circle: Vec<String> = circle.iter().map(|place| place.join("/")).collect();
-            panic!("these files use each other in a circle; put what they share below them: {circle:#?}");
+            panic!(
+                "these files use each other in a circle; put what they share below them: {circle:#?}"
+            );
         }
     }
 }
@@ -211,7 +246,12 @@ fn no_file_uses_one_above_it_in_its_own_folder() {
     for place in house.0.keys() {
         for used in house.used(place) {
             let above = !used.is_empty() && place.starts_with(&used);
-            assert!(!above, "{} uses {}: put what it needs beside it", place.join("/"), used.join("/"));
+            assert!(
+                !above,
+                "{} uses {}: put what it needs beside it",
+                place.join("/"),
+                used.join("/")
+            );
         }
     }
 }

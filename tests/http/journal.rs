@@ -11,12 +11,17 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
     let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("long-class");
     let _ = fs::remove_dir_all(&state);
     let server = Server::with_state(&["user-profile"], Some(&state));
-    let phones: Vec<String> = (0..PHONES).map(|number| server.join(&format!("pupil{number}"))).collect();
+    let phones: Vec<String> = (0..PHONES)
+        .map(|number| server.join(&format!("pupil{number}")))
+        .collect();
     // Each phone asks every ten seconds; 360 rounds are an hour.
     for round in 0..runs(6, 360) {
         for (number, phone) in (0..).zip(&phones) {
-            let body =
-                if (round + number) % 3 == 0 { format!(r#"{{"write": "v{round}"}}"#) } else { "{}".into() };
+            let body = if (round + number) % 3 == 0 {
+                format!(r#"{{"write": "v{round}"}}"#)
+            } else {
+                "{}".into()
+            };
             assert_eq!(server.ask_with("POST /class", phone, &body).0, 200);
         }
         assert_eq!(server.ask("POST /wait", "10s").0, 200);
@@ -28,7 +33,11 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
 
     let journal = state.join("laggard/session-1.journal");
     let mut export = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    let exported = export.args(["export", "--format", "csv"]).arg(&journal).output().expect("the program");
+    let exported = export
+        .args(["export", "--format", "csv"])
+        .arg(&journal)
+        .output()
+        .expect("the program");
     assert!(
         String::from_utf8_lossy(&exported.stdout).trim() == before,
         "{}",
@@ -37,9 +46,17 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
 
     // Another test may have taken the old port.
     let resumed = Server::with_state(&["--resume", "user-profile", "0"], Some(&state));
-    assert!(history(&resumed) == before, "the history differs after a resume of {address}");
+    assert!(
+        history(&resumed) == before,
+        "the history differs after a resume of {address}"
+    );
     assert_eq!(resumed.ask_with("POST /class", &phones[59], "{}").0, 200);
-    assert!(history(&resumed).lines().next_back().is_some_and(|line| line.contains("@pupil59")));
+    assert!(
+        history(&resumed)
+            .lines()
+            .next_back()
+            .is_some_and(|line| line.contains("@pupil59"))
+    );
 }
 
 #[test]
@@ -47,14 +64,19 @@ fn resume_without_a_session_begins_the_named_preset_or_refuses() {
     let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("no-session");
     let _ = fs::remove_dir_all(&state);
     let mut serve = Command::new(env!("CARGO_BIN_EXE_laggard"));
-    let refused =
-        serve.args(["serve", "--resume"]).env("XDG_STATE_HOME", &state).output().expect("the program");
+    let refused = serve
+        .args(["serve", "--resume"])
+        .env("XDG_STATE_HOME", &state)
+        .output()
+        .expect("the program");
     assert_eq!(refused.status.code(), Some(2));
     let other = Server::with_state(&["quorum"], Some(&state));
     assert_eq!(other.ask("PUT /kv/mine", "1").0, 200);
     drop(other);
     assert_eq!(
-        Server::with_state(&["--resume", "user-profile"], Some(&state)).ask("GET /kv/mine", "").0,
+        Server::with_state(&["--resume", "user-profile"], Some(&state))
+            .ask("GET /kv/mine", "")
+            .0,
         404
     );
 }

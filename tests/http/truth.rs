@@ -44,7 +44,11 @@ fn operate(server: &Server, lot: &mut RandomStream, levels: &[&str], value: usiz
     } else {
         server.ask(&format!("GET {place}"), "")
     };
-    let (did, asked) = if writes { ("write", value.to_string()) } else { ("read", "nil".to_owned()) };
+    let (did, asked) = if writes {
+        ("write", value.to_string())
+    } else {
+        ("read", "nil".to_owned())
+    };
     let (end, answer) = match status {
         200 if writes => ("ok", asked.clone()),
         200 => ("ok", found),
@@ -63,8 +67,17 @@ fn operate(server: &Server, lot: &mut RandomStream, levels: &[&str], value: usiz
 fn judged(history: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
     command.args(["judge", "--model", "register", "--json", "-"]);
-    let mut judge = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the program");
-    judge.stdin.take().expect("a pipe").write_all(history.as_bytes()).expect("it is read");
+    let mut judge = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("the program");
+    judge
+        .stdin
+        .take()
+        .expect("a pipe")
+        .write_all(history.as_bytes())
+        .expect("it is read");
     let said = judge.wait_with_output().expect("a verdict").stdout;
     let said: Value = serde_json::from_slice(&said).expect("JSON");
     said["verdict"].as_str().expect("a word").to_owned()
@@ -77,7 +90,11 @@ fn who_sees_only_the_answers_finds_the_same_violations() {
         let server = Server::start("user-profile");
         let mut lot = Seed(seed).stream(RandomPurpose::Workload, [0, 0]);
         // Every other class has learned that quorums overlap.
-        let levels: &[&str] = if seed % 2 == 0 { &["quorum"] } else { &["one", "one", "quorum", "all"] };
+        let levels: &[&str] = if seed % 2 == 0 {
+            &["quorum"]
+        } else {
+            &["one", "one", "quorum", "all"]
+        };
         let mut history = String::new();
         for value in 1..=OPERATIONS {
             meddle(&server, &mut lot);
@@ -85,10 +102,16 @@ fn who_sees_only_the_answers_finds_the_same_violations() {
         }
         let state: Value = serde_json::from_str(&server.ask("GET /state", "").1).expect("JSON");
         let verdicts = state["verdicts"].as_array().expect("a list");
-        let own = verdicts.iter().find(|it| it["judged"] == "linearizable (each key)").expect("a verdict");
+        let own = verdicts
+            .iter()
+            .find(|it| it["judged"] == "linearizable (each key)")
+            .expect("a verdict");
         let (outside, inside) = (judged(&history), &own["verdict"]);
         assert_eq!(*inside, *outside, "session {seed}: {own}\n{history}");
         violated += u64::from(outside == "violated");
     }
-    assert!((1..SESSIONS).contains(&violated), "{violated} of {SESSIONS} sessions: both ways are tried");
+    assert!(
+        (1..SESSIONS).contains(&violated),
+        "{violated} of {SESSIONS} sessions: both ways are tried"
+    );
 }

@@ -52,10 +52,21 @@ struct CorrectStore {
 impl CorrectStore {
     fn read(&self, options: &Value) -> Value {
         let [start, end] = ["Start", "End"].map(|name| options[name].as_str().unwrap_or_default());
-        let found = self.keys.iter().filter(|(key, _)| *key == start || (start..end).contains(&key.as_str()));
+        let found = self
+            .keys
+            .iter()
+            .filter(|(key, _)| *key == start || (start..end).contains(&key.as_str()));
         let limit = if options["Limit"] == 1 { 1 } else { usize::MAX };
         let shown = |(key, (value, revision, _)): (&String, &(String, u64, u64))| {
-            entry(key, if options["KeysOnly"] == true { "" } else { value }, *revision)
+            entry(
+                key,
+                if options["KeysOnly"] == true {
+                    ""
+                } else {
+                    value
+                },
+                *revision,
+            )
         };
         json!({"KVs": found.take(limit).map(shown).collect::<Vec<_>>()})
     }
@@ -64,7 +75,10 @@ impl CorrectStore {
         let text = |value: &Value| value.as_str().expect("a text").to_owned();
         if let Some(put) = step.get("Put") {
             let lease = put["LeaseID"].as_u64().expect("a number");
-            self.keys.insert(text(&put["Key"]), (text(&put["Value"]["Value"]), self.revision, lease));
+            self.keys.insert(
+                text(&put["Key"]),
+                (text(&put["Value"]["Value"]), self.revision, lease),
+            );
             json!({"KVs": null, "Deleted": 0})
         } else if let Some(delete) = step.get("Delete") {
             json!({"Deleted": u8::from(self.keys.remove(&text(&delete["Key"])).is_some())})
@@ -80,18 +94,27 @@ impl CorrectStore {
     fn perform(&mut self, request: &Value) -> Value {
         self.revision += 1;
         if let Some(revoke) = request.get("LeaseRevoke") {
-            self.keys.retain(|_, (.., lease)| revoke["LeaseID"] != *lease);
+            self.keys
+                .retain(|_, (.., lease)| revoke["LeaseID"] != *lease);
             return json!({"LeaseRevoke": {}});
         }
         let Some(conditions) = request["Txn"]["Conditions"].as_array() else {
             return json!({"Range": self.read(&request["Range"])});
         };
-        let failure = conditions
+        let failure = conditions.iter().any(|it| {
+            it["ExpectedRevision"] != self.revision_of(it["Key"].as_str().expect("a key"))
+        });
+        let steps = &request["Txn"][if failure {
+            "OperationsOnFailure"
+        } else {
+            "OperationsOnSuccess"
+        }];
+        let results: Vec<Value> = steps
+            .as_array()
+            .expect("steps")
             .iter()
-            .any(|it| it["ExpectedRevision"] != self.revision_of(it["Key"].as_str().expect("a key")));
-        let steps = &request["Txn"][if failure { "OperationsOnFailure" } else { "OperationsOnSuccess" }];
-        let results: Vec<Value> =
-            steps.as_array().expect("steps").iter().map(|step| self.step(step)).collect();
+            .map(|step| self.step(step))
+            .collect();
         json!({"Txn": {"Failure": failure, "Results": results}, "Revision": self.revision})
     }
 }
@@ -101,7 +124,9 @@ fn a_correct_store_is_never_accused() {
     for seed in 1..=20_u64 {
         let mut state = seed;
         let mut below = |bound: u64| {
-            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            state = state
+                .wrapping_mul(6_364_136_223_846_793_005)
+                .wrapping_add(1_442_695_040_888_963_407);
             (state >> 33) % bound
         };
         let mut store = CorrectStore::default();
@@ -110,21 +135,39 @@ fn a_correct_store_is_never_accused() {
             let first = below(3);
             let [key, other] = [first, (first + 1) % 3].map(|key| format!("k{key}"));
             let (value, lease) = (n.to_string(), below(3));
-            let holds = [json!({"Key": key, "ExpectedRevision": store.revision_of(&key) * below(2)})];
+            let holds =
+                [json!({"Key": key, "ExpectedRevision": store.revision_of(&key) * below(2)})];
             let get = json!({"Type": "range-operation", "Range": {"Start": key}});
             let request = match below(9) {
                 0 => txn(&[], &[put(&key, &value, lease)], &[]),
                 1 => txn(&[], &[delete(&key)], &[]),
                 2 => txn(&holds, &[put(&key, &value, 0)], &[get]),
-                3 => txn(&holds, &[delete(&key), put(&other, &value, 0)], &[put(&key, &value, 0)]),
+                3 => txn(
+                    &holds,
+                    &[delete(&key), put(&other, &value, 0)],
+                    &[put(&key, &value, 0)],
+                ),
                 4 => txn(&holds, &[get, put(&other, &value, 0)], &[]),
                 5 => json!({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": 1 + below(2)}}),
-                6 => range(&json!({"Start": key, "End": "k3", "Limit": below(2), "KeysOnly": below(2) == 0})),
+                6 => range(
+                    &json!({"Start": key, "End": "k3", "Limit": below(2), "KeysOnly": below(2) == 0}),
+                ),
                 _ => range(&json!({"Start": key, "End": ""})),
             };
             let fate = below(16);
-            let response = if fate == 0 { Value::Null } else { store.perform(&request) };
-            calls.push((request, if fate < 2 { json!({"Error": "timed out"}) } else { response }));
+            let response = if fate == 0 {
+                Value::Null
+            } else {
+                store.perform(&request)
+            };
+            calls.push((
+                request,
+                if fate < 2 {
+                    json!({"Error": "timed out"})
+                } else {
+                    response
+                },
+            ));
         }
         ends(0, &ARGUMENTS, &report(&calls, seed * 4));
     }
@@ -136,10 +179,20 @@ fn each_kind_of_request_counts_for_what_it_shows() {
     let found = |entries: &[Value]| json!({"Range": {"KVs": entries}});
     let get = |entries: &[Value]| (range(&json!({"Start": "a", "End": ""})), found(entries));
     let list = |options: Value| (range(&options), found(&[]));
-    let if_first =
-        |value: &str| txn(&[json!({"Key": "a", "ExpectedRevision": 2})], &[put("a", value, 0)], &[]);
+    let if_first = |value: &str| {
+        txn(
+            &[json!({"Key": "a", "ExpectedRevision": 2})],
+            &[put("a", value, 0)],
+            &[],
+        )
+    };
     let second = |output: Value| (txn(&[], &[put("a", "2", 0)], &[]), output);
-    let revoke = |lease: u64| (json!({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": lease}}), json!({}));
+    let revoke = |lease: u64| {
+        (
+            json!({"Type": "leaseRevoke", "LeaseRevoke": {"LeaseID": lease}}),
+            json!({}),
+        )
+    };
     // The 32-bit FNV-1a hash of the alphabet.
     let hashed = json!({"Key": "a", "Value": {"Hash": 0xb0bc_0c82_u32}, "ModRevision": 3});
     for (exit, calls) in [
@@ -148,17 +201,60 @@ fn each_kind_of_request_counts_for_what_it_shows() {
         (1, vec![list(json!({"Start": "a", "End": "b"}))]),
         (1, vec![list(json!({"Start": "", "End": "\0"}))]),
         (3, vec![list(json!({"Start": "", "End": "a"}))]),
-        (3, vec![list(json!({"Start": "a", "End": "", "Revision": 1}))]),
+        (
+            3,
+            vec![list(json!({"Start": "a", "End": "", "Revision": 1}))],
+        ),
         (0, vec![(if_first("2"), done(3))]),
         (1, vec![(if_first("2"), done(3)), (if_first("3"), done(4))]),
-        (1, vec![(txn(&[], &[delete("a")], &[]), done(3)), get(&[entry("a", "1", 2)])]),
-        (1, vec![(txn(&[], &[delete("a")], &[]), json!({"Txn": {"Results": [{"Deleted": 0}]}}))]),
-        (0, vec![second(json!({"Error": "EOF"})), get(&[entry("a", "1", 2)]), get(&[entry("a", "2", 3)])]),
-        (1, vec![second(json!({"ClientError": "refused"})), get(&[entry("a", "2", 3)])]),
+        (
+            1,
+            vec![
+                (txn(&[], &[delete("a")], &[]), done(3)),
+                get(&[entry("a", "1", 2)]),
+            ],
+        ),
+        (
+            1,
+            vec![(
+                txn(&[], &[delete("a")], &[]),
+                json!({"Txn": {"Results": [{"Deleted": 0}]}}),
+            )],
+        ),
+        (
+            0,
+            vec![
+                second(json!({"Error": "EOF"})),
+                get(&[entry("a", "1", 2)]),
+                get(&[entry("a", "2", 3)]),
+            ],
+        ),
+        (
+            1,
+            vec![
+                second(json!({"ClientError": "refused"})),
+                get(&[entry("a", "2", 3)]),
+            ],
+        ),
         (0, vec![revoke(7), get(&[])]),
         (1, vec![revoke(8), get(&[])]),
-        (0, vec![(txn(&[], &[put("a", "abcdefghijklmnopqrstuvwxyz", 0)], &[]), done(3)), get(&[hashed])]),
-        (3, vec![(json!({"Type": "compact", "Compact": {"Revision": 1}}), json!({"Revision": -1}))]),
+        (
+            0,
+            vec![
+                (
+                    txn(&[], &[put("a", "abcdefghijklmnopqrstuvwxyz", 0)], &[]),
+                    done(3),
+                ),
+                get(&[hashed]),
+            ],
+        ),
+        (
+            3,
+            vec![(
+                json!({"Type": "compact", "Compact": {"Revision": 1}}),
+                json!({"Revision": -1}),
+            )],
+        ),
     ] {
         let first = (txn(&[], &[put("a", "1", 7)], &[]), done(2));
         let report = report(&[vec![first], calls].concat(), 0);
@@ -170,7 +266,11 @@ fn each_kind_of_request_counts_for_what_it_shows() {
 #[test]
 fn operations_of_porcupine_are_read_if_they_are_etcds() {
     for model in ["register", "cas-register", "kv"] {
-        let told = ends(0, &["tests/cases/porcupine-operations.json", "--model", model], "");
+        let told = ends(
+            0,
+            &["tests/cases/porcupine-operations.json", "--model", model],
+            "",
+        );
         assert!(told.contains("read as etcd; 2 operations ok"), "{told}");
     }
     let other = r#"{"ClientId": 0, "Input": {"Op": 1}, "Call": 1, "Output": {}, "Return": 2}"#;

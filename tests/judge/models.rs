@@ -12,8 +12,13 @@ fn log(operations: &str) -> String {
     let mut text = String::new();
     for operation in operations.split("; ") {
         let (process, rest) = operation.split_once(' ').expect("a process");
-        let end = [("?", "info"), ("!", "fail")].into_iter().find(|(mark, _)| process.ends_with(mark));
-        let (process, end) = (process.trim_end_matches(['?', '!']), end.map_or("ok", |(_, end)| end));
+        let end = [("?", "info"), ("!", "fail")]
+            .into_iter()
+            .find(|(mark, _)| process.ends_with(mark));
+        let (process, end) = (
+            process.trim_end_matches(['?', '!']),
+            end.map_or("ok", |(_, end)| end),
+        );
         let _ = writeln!(text, "{process} :invoke :{rest}\n{process} :{end} :{rest}");
     }
     text
@@ -23,11 +28,17 @@ fn log(operations: &str) -> String {
 fn a_store_that_was_not_empty_is_suspected_and_any_initial_value_clears_it() {
     let case = "tests/cases/store-was-not-empty.txt";
     let told = ends(1, &[case, "--model", "register"], "");
-    assert!(told.contains("held 0 at the start") && told.contains("--initial any"), "{told}");
+    assert!(
+        told.contains("held 0 at the start") && told.contains("--initial any"),
+        "{told}"
+    );
     ends(0, &[case, "--model", "register", "--initial", "any"], "");
     for (model, operations) in [
         ("register", "0 read 0; 1 write 0"),
-        ("register", "0 read [:a 1]; 0 read [:b 2]; 1 write [:a 3]; 0 read [:a 3]"),
+        (
+            "register",
+            "0 read [:a 1]; 0 read [:b 2]; 1 write [:a 3]; 0 read [:a 3]",
+        ),
         ("cas-register", "0 cas [4 5]; 1 read 5"),
         ("cas-register", "0? cas [4 5]; 1 read 4; 1 read 5"),
         ("kv", r#"0 append "b"; 1 get "ab""#),
@@ -39,7 +50,15 @@ fn a_store_that_was_not_empty_is_suspected_and_any_initial_value_clears_it() {
         for consistency in ["linearizable", "sequential"] {
             ends(
                 0,
-                &["-", "--model", model, "--initial", "any", "--consistency", consistency],
+                &[
+                    "-",
+                    "--model",
+                    model,
+                    "--initial",
+                    "any",
+                    "--consistency",
+                    consistency,
+                ],
                 &log(operations),
             );
         }
@@ -61,13 +80,25 @@ fn no_initial_value_excuses_a_real_violation_and_none_is_suggested() {
         for consistency in ["linearizable", "sequential"] {
             ends(
                 1,
-                &["-", "--model", model, "--initial", "any", "--consistency", consistency],
+                &[
+                    "-",
+                    "--model",
+                    model,
+                    "--initial",
+                    "any",
+                    "--consistency",
+                    consistency,
+                ],
                 &log(operations),
             );
         }
     }
     // In quotes the word is a value like any other.
-    ends(1, &["-", "--model", "register", "--initial", "\"any\""], &log("0 read 0"));
+    ends(
+        1,
+        &["-", "--model", "register", "--initial", "\"any\""],
+        &log("0 read 0"),
+    );
 }
 
 #[test]
@@ -80,8 +111,15 @@ fn a_transaction_is_refused_whatever_its_name_and_format() {
         r#"{"process": 0, "type": "invoke", "value": [["r", 1, null]]}"#.to_owned(),
         r#"{"process": 0, "f": "write", "value": [["w", 1, 2]], "start": 0, "end": 1}"#.to_owned(),
     ];
-    for steps in ["[[:r 1 nil]]", "[[:w 1 2] [:r 1 2]]", "[[:append 1 2]]", "[[:read 1 nil] [:write 1 2]]"] {
-        histories.extend([":read", ":transfer", "nil", ""].map(|name| format!("0 :invoke {name} {steps}\n")));
+    for steps in [
+        "[[:r 1 nil]]",
+        "[[:w 1 2] [:r 1 2]]",
+        "[[:append 1 2]]",
+        "[[:read 1 nil] [:write 1 2]]",
+    ] {
+        histories.extend(
+            [":read", ":transfer", "nil", ""].map(|name| format!("0 :invoke {name} {steps}\n")),
+        );
         histories.push(format!("{{:process 0 :type :ok :value {steps}}}"));
     }
     for (history, model) in histories.iter().zip(MODELS.iter().cycle()) {
@@ -100,7 +138,11 @@ fn a_counter_is_the_sum_of_its_additions() {
     for (exit, operations, part) in [
         (0, "0 add 5; 1 add -7; 2 read -2", "holds"),
         (0, "0 read nil; 0? add 2; 1 read 0; 1 read 2", "holds"),
-        (0, "0 add [:a 1]; 0 add [:b 2]; 1 read [:a 1]; 1 read [:b 2]", "of 2 keys 2 hold"),
+        (
+            0,
+            "0 add [:a 1]; 0 add [:b 2]; 1 read [:a 1]; 1 read [:b 2]",
+            "of 2 keys 2 hold",
+        ),
         (1, "0 add 1; 1 add 1; 2 read 1", "counter at 2"),
         (1, "0 add 1; 1? add 4; 2 read 0", "1 to 5"),
         (1, "0 add 1; 0 read 2; 0 add 1", "counter at 1"),
@@ -111,10 +153,21 @@ fn a_counter_is_the_sum_of_its_additions() {
         let told = ends(exit, &["-", "--model", "counter"], &log(operations));
         assert!(told.contains(part), "{operations}: {told}");
     }
-    ends(0, &["-", "--model", "counter", "--initial", "10"], &log("0 add 1; 1 read 11"));
-    ends(0, &["-", "--model", "counter", "--consistency", "sequential"], &log("0 add 1; 1 read 0"));
+    ends(
+        0,
+        &["-", "--model", "counter", "--initial", "10"],
+        &log("0 add 1; 1 read 11"),
+    );
+    ends(
+        0,
+        &["-", "--model", "counter", "--consistency", "sequential"],
+        &log("0 add 1; 1 read 0"),
+    );
     refused(&["-", "--model", "counter", "--initial", "tea"], b"");
-    refused(&["-", "--model", "counter"], log("0 add 9223372036854775807").as_bytes());
+    refused(
+        &["-", "--model", "counter"],
+        log("0 add 9223372036854775807").as_bytes(),
+    );
 }
 
 #[test]
@@ -124,27 +177,56 @@ fn a_long_history_of_a_counter_with_many_timeouts_is_decided() {
     for n in 0..1_500 {
         let (amount, is_unknown) = (n % 5 + 1, n % 21 == 0);
         sum += if is_unknown && n % 2 == 0 { 0 } else { amount };
-        operations.push(format!("0{} add {amount}; 1 read {sum}", if is_unknown { "?" } else { "" }));
+        operations.push(format!(
+            "0{} add {amount}; 1 read {sum}",
+            if is_unknown { "?" } else { "" }
+        ));
     }
     let good = operations.join("; ");
     ends(0, &["-", "--model", "counter"], &log(&good));
-    ends(1, &["-", "--model", "counter"], &log(&format!("{good}; 1 read {}", sum + 1_000)));
+    ends(
+        1,
+        &["-", "--model", "counter"],
+        &log(&format!("{good}; 1 read {}", sum + 1_000)),
+    );
 }
 
 #[test]
 fn the_model_that_a_refusal_names_reads_the_history() {
     let counter = include_str!("../cases/counter.edn").to_owned();
-    let fitting =
-        ["0 add 1; 0 read #{1}", "0 add :a; 0 read nil", "0 write :a; 0 cas [1 2]", "0 put 1; 0 get 1"];
-    let unfit = ["0 put :a", "0 add 1; 0 write 1", "0 add :a; 0 read 1", "0 add 1; 0 remove 1; 0 read 0"];
-    let fitting = fitting.map(log).into_iter().chain([counter]).map(|history| (history, true));
+    let fitting = [
+        "0 add 1; 0 read #{1}",
+        "0 add :a; 0 read nil",
+        "0 write :a; 0 cas [1 2]",
+        "0 put 1; 0 get 1",
+    ];
+    let unfit = [
+        "0 put :a",
+        "0 add 1; 0 write 1",
+        "0 add :a; 0 read 1",
+        "0 add 1; 0 remove 1; 0 read 0",
+    ];
+    let fitting = fitting
+        .map(log)
+        .into_iter()
+        .chain([counter])
+        .map(|history| (history, true));
     for (history, has_model) in fitting.chain(unfit.map(|operations| (log(operations), false))) {
         let run = |model: &str| judge(&["-", "--model", model], history.as_bytes());
-        for output in MODELS.map(run).into_iter().filter(|output| output.status.code() == Some(2)) {
+        for output in MODELS
+            .map(run)
+            .into_iter()
+            .filter(|output| output.status.code() == Some(2))
+        {
             let told = String::from_utf8(output.stderr).expect("UTF-8");
-            let named = told.split_once("`--model ").and_then(|(_, rest)| rest.split('`').next());
+            let named = told
+                .split_once("`--model ")
+                .and_then(|(_, rest)| rest.split('`').next());
             assert_eq!(named.is_some(), has_model, "{history}{told}");
-            assert!(named.is_none_or(|model| run(model).status.code() != Some(2)), "{history}{told}");
+            assert!(
+                named.is_none_or(|model| run(model).status.code() != Some(2)),
+                "{history}{told}"
+            );
         }
     }
 }

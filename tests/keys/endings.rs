@@ -20,8 +20,20 @@ pub(crate) struct Ending {
 const BOTH: &[&str] = &["q", "Ctrl-C"];
 
 pub(crate) static ENDINGS: [Ending; 6] = [
-    Ending { layer: Main, opens: Opens::Preset(TWO_KEYS), keys: "", up: "CONVERGED", quits: BOTH },
-    Ending { layer: Prompt, opens: Opens::Preset(TWO_KEYS), keys: "W", up: "write:", quits: &["Ctrl-C"] },
+    Ending {
+        layer: Main,
+        opens: Opens::Preset(TWO_KEYS),
+        keys: "",
+        up: "CONVERGED",
+        quits: BOTH,
+    },
+    Ending {
+        layer: Prompt,
+        opens: Opens::Preset(TWO_KEYS),
+        keys: "W",
+        up: "write:",
+        quits: &["Ctrl-C"],
+    },
     Ending {
         layer: Choice,
         opens: Opens::Preset(TWO_KEYS),
@@ -29,15 +41,36 @@ pub(crate) static ENDINGS: [Ending; 6] = [
         up: "Presets:",
         quits: &["Ctrl-C"],
     },
-    Ending { layer: Help, opens: Opens::Preset(TWO_KEYS), keys: "?", up: "Help: type", quits: &["Ctrl-C"] },
-    Ending { layer: Question, opens: Opens::Preset(ASKS), keys: "n", up: "PREDICT", quits: BOTH },
-    Ending { layer: History, opens: Opens::History(STALE), keys: "", up: "VIOLATED", quits: BOTH },
+    Ending {
+        layer: Help,
+        opens: Opens::Preset(TWO_KEYS),
+        keys: "?",
+        up: "Help: type",
+        quits: &["Ctrl-C"],
+    },
+    Ending {
+        layer: Question,
+        opens: Opens::Preset(ASKS),
+        keys: "n",
+        up: "PREDICT",
+        quits: BOTH,
+    },
+    Ending {
+        layer: History,
+        opens: Opens::History(STALE),
+        keys: "",
+        up: "VIOLATED",
+        quits: BOTH,
+    },
 ];
 
 /// What is pressed here, for the list of all.
 pub(super) fn presses() -> impl Iterator<Item = (KeymapLayer, &'static str, &'static str)> {
     ENDINGS.iter().flat_map(|ending| {
-        let quits = ending.quits.iter().map(|chord| (ending.layer, "quit", *chord));
+        let quits = ending
+            .quits
+            .iter()
+            .map(|chord| (ending.layer, "quit", *chord));
         quits.chain([(ending.layer, "suspend", "Ctrl-Z")])
     })
 }

@@ -5,8 +5,10 @@ use super::{
     Opens, Scene, close, copies, hides, redraws, shows,
 };
 
-pub(super) const STALE: &str =
-    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/histories/stale-read.edn"));
+pub(super) const STALE: &str = include_str!(concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/assets/histories/stale-read.edn"
+));
 
 scenes!(
     keys_of_a_history = Scene {
@@ -23,7 +25,12 @@ scenes!(
             shows(History, "page-down", "PageDown", &["▸", " 10-11 "]),
             shows(History, "page-up", "PageUp", &["▸", " 3-4 "]),
             shows(History, "next-anomaly", "]", &["▸", " 8-9 "]),
-            shows(History, "previous-anomaly", "[", &["that is the only violation"]),
+            shows(
+                History,
+                "previous-anomaly",
+                "[",
+                &["that is the only violation"]
+            ),
             shows(History, "inspect", "Enter", &["Concurrent with nothing"]),
             hides(History, "close", "Esc", &["Concurrent with nothing"]),
             shows(History, "verdicts", "E", &["the only key: 4 operations"]),

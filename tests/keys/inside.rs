@@ -47,7 +47,12 @@ scenes!(
             lead("↓↓↓", &["▸ 2", "lima: other side"]),
             shows(Choice, "accept", "Enter", &["{oslo lima} | {tokyo}"]),
             lead("⇱", &["▸ partition"]),
-            shows(Choice, "accept", "Enter", &["partition 1: {oslo lima} | {tokyo}"]),
+            shows(
+                Choice,
+                "accept",
+                "Enter",
+                &["partition 1: {oslo lima} | {tokyo}"]
+            ),
             lead("P", &["partition 1 healed"]),
             lead("w", &["in flight 2"]),
             lead("d", &["▸ oslo→lima", "write w2"]),

@@ -58,7 +58,12 @@ scenes!(
             shows(Main, "restart", "C", &["oslo is up again"]),
             shows(Main, "freeze", "z", &["oslo is frozen"]),
             shows(Main, "thaw", "Z", &["oslo goes on"]),
-            shows(Main, "destroy", "!", &["oslo is gone, and its disk with it"]),
+            shows(
+                Main,
+                "destroy",
+                "!",
+                &["oslo is gone, and its disk with it"]
+            ),
             lead("C", &["oslo is up again"]),
             shows(Main, "repair-now", "f", &["oslo exchanges all it holds"]),
             shows(Main, "skew-clock", "T", &["clock:"]),
@@ -99,7 +104,12 @@ scenes!(
             close("⎋", &["when was it true?"]),
             shows(Main, "undo", "u", &["undone, and the old future kept"]),
             shows(Main, "redo", "Ctrl-R", &["done again:"]),
-            shows(Main, "run-until-converged", "g", &["running until converged"]),
+            shows(
+                Main,
+                "run-until-converged",
+                "g",
+                &["running until converged"]
+            ),
         ],
     },
     keys_that_pick_a_replica = Scene {

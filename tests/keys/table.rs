@@ -33,7 +33,12 @@ pub(crate) enum Row {
     /// Keys that lead to the next press, and how the screen then looks.
     Lead(&'static str, Effect),
     /// One chord of an action in a layer, and its effect.
-    Press { layer: KeymapLayer, action: &'static str, chord: &'static str, effect: Effect },
+    Press {
+        layer: KeymapLayer,
+        action: &'static str,
+        chord: &'static str,
+        effect: Effect,
+    },
 }
 
 /// What must come, and must not have been there before.
@@ -58,7 +63,12 @@ const fn shows(
     chord: &'static str,
     words: &'static [&'static str],
 ) -> Row {
-    Row::Press { layer, action, chord, effect: Effect::Shows(words) }
+    Row::Press {
+        layer,
+        action,
+        chord,
+        effect: Effect::Shows(words),
+    }
 }
 
 /// A row that asserts that words go.
@@ -68,20 +78,40 @@ const fn hides(
     chord: &'static str,
     words: &'static [&'static str],
 ) -> Row {
-    Row::Press { layer, action, chord, effect: Effect::Hides(words) }
+    Row::Press {
+        layer,
+        action,
+        chord,
+        effect: Effect::Hides(words),
+    }
 }
 
 /// A row that asserts that the text cursor moves.
 const fn moves(layer: KeymapLayer, action: &'static str, chord: &'static str, columns: i32) -> Row {
-    Row::Press { layer, action, chord, effect: Effect::Moves(columns) }
+    Row::Press {
+        layer,
+        action,
+        chord,
+        effect: Effect::Moves(columns),
+    }
 }
 
 const fn redraws(layer: KeymapLayer) -> Row {
-    Row::Press { layer, action: "redraw", chord: "Ctrl-L", effect: Effect::Redraws }
+    Row::Press {
+        layer,
+        action: "redraw",
+        chord: "Ctrl-L",
+        effect: Effect::Redraws,
+    }
 }
 
 const fn copies(layer: KeymapLayer, chord: &'static str) -> Row {
-    Row::Press { layer, action: "copy", chord, effect: Effect::Copies }
+    Row::Press {
+        layer,
+        action: "copy",
+        chord,
+        effect: Effect::Copies,
+    }
 }
 
 /// Keys on the way to the next row, which bring these words.
@@ -129,7 +159,12 @@ fn pressed() -> impl Iterator<Item = (KeymapLayer, &'static str, &'static str)> 
     ];
     let rows = all.into_iter().flatten().flat_map(|scene| scene.rows);
     let presses = rows.filter_map(|row| match row {
-        Row::Press { layer, action, chord, .. } => Some((*layer, *action, *chord)),
+        Row::Press {
+            layer,
+            action,
+            chord,
+            ..
+        } => Some((*layer, *action, *chord)),
         Row::Lead(..) => None,
     });
     presses.chain(endings::presses())
@@ -149,18 +184,32 @@ fn every_chord_of_the_registry_has_a_row() {
     let mut bound = BTreeSet::new();
     for entry in &*TABLE {
         for (layers, chords) in entry.keys {
-            let chords: Vec<String> = chords.iter().flat_map(|chord| spelled_out(*chord)).collect();
+            let chords: Vec<String> = chords
+                .iter()
+                .flat_map(|chord| spelled_out(*chord))
+                .collect();
             for layer in *layers {
-                bound.extend(chords.iter().map(|chord| (*layer, entry.name, chord.clone())));
+                bound.extend(
+                    chords
+                        .iter()
+                        .map(|chord| (*layer, entry.name, chord.clone())),
+                );
             }
         }
     }
-    let pressed: BTreeSet<_> =
-        pressed().map(|(layer, action, chord)| (layer, action, chord.to_owned())).collect();
+    let pressed: BTreeSet<_> = pressed()
+        .map(|(layer, action, chord)| (layer, action, chord.to_owned()))
+        .collect();
     let missing: Vec<_> = bound.difference(&pressed).collect();
-    assert!(missing.is_empty(), "no scene of tests/keys presses (layer, action, key): {missing:#?}");
+    assert!(
+        missing.is_empty(),
+        "no scene of tests/keys presses (layer, action, key): {missing:#?}"
+    );
     let unknown: Vec<_> = pressed.difference(&bound).collect();
-    assert!(unknown.is_empty(), "the registry does not bind (layer, action, key): {unknown:#?}");
+    assert!(
+        unknown.is_empty(),
+        "the registry does not bind (layer, action, key): {unknown:#?}"
+    );
 }
 
 /// A key that is no character: its name in a chord, its sign in keys on the way, what it is, what a terminal sends.
@@ -187,15 +236,20 @@ const SPECIAL: [Special; 16] = [
 
 /// The keys on the way, one by one: what each is, and what a terminal sends for it. A control character is itself.
 pub(crate) fn strokes(keys: &str) -> impl Iterator<Item = (KeyCode, String)> {
-    keys.chars().map(|key| match SPECIAL.iter().find(|(_, sign, ..)| *sign == key) {
-        Some((.., code, bytes)) => (*code, (*bytes).to_owned()),
-        None => (KeyCode::Char(key), key.to_string()),
-    })
+    keys.chars().map(
+        |key| match SPECIAL.iter().find(|(_, sign, ..)| *sign == key) {
+            Some((.., code, bytes)) => (*code, (*bytes).to_owned()),
+            None => (KeyCode::Char(key), key.to_string()),
+        },
+    )
 }
 
 /// A chord of a row as keys on the way; for a run, one of its characters.
 pub(crate) fn keys_of(chord: &str) -> String {
-    match (SPECIAL.iter().find(|(name, ..)| *name == chord), chord.strip_prefix("Ctrl-").map(str::as_bytes)) {
+    match (
+        SPECIAL.iter().find(|(name, ..)| *name == chord),
+        chord.strip_prefix("Ctrl-").map(str::as_bytes),
+    ) {
         (Some((_, sign, ..)), _) => sign.to_string(),
         (None, Some([letter])) => char::from(letter & 0x1F).to_string(),
         (None, _) => chord.to_owned(),

@@ -72,7 +72,12 @@ scenes!(
             shows(Help, "up", "Up", &["▸ 1-9 "]),
             hides(Help, "page-down", "PageDown", &["▸ 1-9 "]),
             shows(Help, "page-up", "PageUp", &["▸ 1-9 "]),
-            shows(Help, "to-last", "End", &["▸", "The replicas behave like a single copy"]),
+            shows(
+                Help,
+                "to-last",
+                "End",
+                &["▸", "The replicas behave like a single copy"]
+            ),
             shows(Help, "to-first", "Home", &["▸ 1-9 "]),
             lead("crash", &["/ crash"]),
             hides(Help, "erase-back", "Backspace", &["/ crash"]),

@@ -14,8 +14,8 @@ use laggard::{
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         CoordinatorRule, DigestKind, FailoverMode, HealTarget, HintHolder, HintRules, KeyOperation,
-        LeaderlessPolicy, MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadPreference, ReadRepair,
-        ReadTargets, ReplicaWait, SessionGuarantee, SettingChange, SpeculationDelay,
+        LeaderlessPolicy, MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadPreference,
+        ReadRepair, ReadTargets, ReplicaWait, SessionGuarantee, SettingChange, SpeculationDelay,
     },
     base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration},
     check::{
@@ -53,7 +53,11 @@ fn played(plan: &Plan) -> Played {
             recorder.observe(fact, simulation, &ledger);
         }
     });
-    Played { history: recorder.finish(), ledger, end }
+    Played {
+        history: recorder.finish(),
+        ledger,
+        end,
+    }
 }
 
 impl Played {
@@ -64,8 +68,12 @@ impl Played {
             Err(Unmodelled::Nothing) => return (None, 0),
             Err(why) => panic!("{why}"),
         };
-        let history =
-            History::new(modelled.model, modelled.model.initial(), modelled.recorded()).expect("a register");
+        let history = History::new(
+            modelled.model,
+            modelled.model.initial(),
+            modelled.recorded(),
+        )
+        .expect("a register");
         let judged = linear::judge(&history, Budget::default(), NonZeroUsize::MIN);
         let shown = judged.verdicts.iter().find_map(|verdict| match verdict {
             linear::ObjectVerdict::Violated(Some(witness)) => Some(witness.explanation.join("\n")),
@@ -81,7 +89,10 @@ impl Played {
     /// The first of the kinds that the log has.
     fn logged(&self, kinds: &[AnomalyKind]) -> Option<String> {
         let log = self.ledger.anomalies();
-        kinds.iter().find_map(|kind| log.of(*kind)).map(|anomalies| anomalies.first.told())
+        kinds
+            .iter()
+            .find_map(|kind| log.of(*kind))
+            .map(|anomalies| anomalies.first.told())
     }
 
     fn faults(&self) -> usize {
@@ -119,9 +130,17 @@ impl Sum {
     /// Something happened in them: so many answers and faults in each, on average.
     fn told(&self, answers: usize, faults: usize) {
         let (runs, answered, befell) = (self.runs.get(), self.answered.get(), self.faults.get());
-        assert!(answered > answers * runs as usize, "{answered} answers in {runs} runs");
-        assert!(befell > faults * runs as usize, "{befell} faults in {runs} runs");
-        eprintln!("{runs} runs, {answered} operations answered, {befell} faults and turned knobs: no alarm");
+        assert!(
+            answered > answers * runs as usize,
+            "{answered} answers in {runs} runs"
+        );
+        assert!(
+            befell > faults * runs as usize,
+            "{befell} faults in {runs} runs"
+        );
+        eprintln!(
+            "{runs} runs, {answered} operations answered, {befell} faults and turned knobs: no alarm"
+        );
     }
 }
 
@@ -136,7 +155,9 @@ const OF_READS: [AnomalyKind; 2] = [
 fn no_alarm_under_majorities_with_blocking_repair_and_exact_clocks() {
     let sum = Sum::default();
     let half = runs(1_000, 1_000) / 2;
-    for_plans(half, 1_060, 60, |plan| sum.silent(&majorities(plan, ReadRepair::Blocking), &OF_READS));
+    for_plans(half, 1_060, 60, |plan| {
+        sum.silent(&majorities(plan, ReadRepair::Blocking), &OF_READS)
+    });
     for_draws(half, 1_064, &draws(60), |(scenario, moves)| {
         sum.silent(&busy_majorities(&scenario, &moves), &OF_READS)
     });
@@ -145,12 +166,17 @@ fn no_alarm_under_majorities_with_blocking_repair_and_exact_clocks() {
 
 #[test]
 fn no_alarm_where_one_primary_serves_all_reads_and_never_fails_over() {
-    let never: Vec<AnomalyKind> =
-        AnomalyKind::ALL.into_iter().filter(|kind| *kind != AnomalyKind::Unavailable).collect();
+    let never: Vec<AnomalyKind> = AnomalyKind::ALL
+        .into_iter()
+        .filter(|kind| *kind != AnomalyKind::Unavailable)
+        .collect();
     let sum = Sum::default();
-    for_draws(runs(1_000, 1_000), 1_061, &draws(60), |(scenario, moves)| {
-        sum.silent(&one_primary(&scenario, &moves), &never)
-    });
+    for_draws(
+        runs(1_000, 1_000),
+        1_061,
+        &draws(60),
+        |(scenario, moves)| sum.silent(&one_primary(&scenario, &moves), &never),
+    );
     sum.told(5, 5);
 }
 
@@ -167,12 +193,24 @@ fn plain(dice: &mut Dice<'_>) -> Plan {
     let mut scenario = Scenario::with_replicas(2 + dice.below(4));
     scenario.keys = ["a", "b"].map(Into::into).to_vec();
     scenario.initial = vec![(KeyId(0), Value::Number(0))];
-    scenario.clients = vec![ClientSpec::new("you", NodeId(0)), ClientSpec::new("me", NodeId(1))];
-    scenario.network.change(LinkSelector::All, &LinkChange::Delay(any_delay(dice)));
+    scenario.clients = vec![
+        ClientSpec::new("you", NodeId(0)),
+        ClientSpec::new("me", NodeId(1)),
+    ];
+    scenario
+        .network
+        .change(LinkSelector::All, &LinkChange::Delay(any_delay(dice)));
     if dice.below(3) == 2 {
-        scenario.network.change(LinkSelector::All, &LinkChange::Loss(Probability::percent(10)));
+        scenario.network.change(
+            LinkSelector::All,
+            &LinkChange::Loss(Probability::percent(10)),
+        );
     }
-    Plan { scenario, seed: Seed(dice.below(50_000) as u64), moves: Vec::new() }
+    Plan {
+        scenario,
+        seed: Seed(dice.below(50_000) as u64),
+        moves: Vec::new(),
+    }
 }
 
 /// One primary that serves all reads and never fails over, whatever befalls the links and the machines.
@@ -183,7 +221,8 @@ fn one_primary(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     policy.reads_from = ReadPreference::Primary;
     plan.scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     plan.scenario.settings.conflicts = ConflictResolution::LogOrder;
-    plan.scenario.settings.write_level = [ConsistencyLevel::One, ConsistencyLevel::Quorum][dice.below(2)];
+    plan.scenario.settings.write_level =
+        [ConsistencyLevel::One, ConsistencyLevel::Quorum][dice.below(2)];
     befall(&mut plan, moves, Faults::Any);
     plan
 }
@@ -194,7 +233,8 @@ fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut plan = plain(&mut dice);
     let count = plan.scenario.replicas.len();
     let settings = &mut plan.scenario.settings;
-    (settings.write_level, settings.read_level) = (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
+    (settings.write_level, settings.read_level) =
+        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
     settings.copies = u16::try_from(1 + dice.below(count)).expect("few").max(2);
     settings.anti_entropy = (dice.below(3) == 0).then_some(GOSSIP);
     let hints = HintRules {
@@ -204,7 +244,8 @@ fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     };
     settings.protocol = Protocol::Leaderless(LeaderlessPolicy {
         asks: [ReadTargets::All, ReadTargets::Exactly][dice.below(2)],
-        speculative: (dice.below(3) == 0).then_some(SpeculationDelay::After(SimDuration::millis(100))),
+        speculative: (dice.below(3) == 0)
+            .then_some(SpeculationDelay::After(SimDuration::millis(100))),
         read_repair: ReadRepair::Blocking,
         coordinator: [CoordinatorRule::Any, CoordinatorRule::Replica][dice.below(2)],
         retransmit: (dice.below(3) == 0).then_some(SimDuration::millis(400)),
@@ -231,7 +272,9 @@ enum Faults {
 fn befall(plan: &mut Plan, moves: &[Vec<u16>], faults: Faults) {
     for draws in moves {
         let mut dice = Dice::new(draws);
-        plan.moves.push(Move::Advance(SimDuration::millis([1, 30, 300, 2_000][dice.below(4)])));
+        plan.moves.push(Move::Advance(SimDuration::millis(
+            [1, 30, 300, 2_000][dice.below(4)],
+        )));
         let command = any_command(&mut dice, &plan.scenario, faults);
         plan.moves.push(Move::Give(command));
     }
@@ -247,9 +290,19 @@ fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Comm
     let at = (dice.below(3) > 0).then_some(node);
     let replicas = u16::try_from(1 + dice.below(count - 1)).expect("few");
     let waits = dice.below(4) == 0 && scenario.settings.primary().is_some();
-    let wait = waits.then_some(ReplicaWait { replicas, timeout: SimDuration::millis(500) });
+    let wait = waits.then_some(ReplicaWait {
+        replicas,
+        timeout: SimDuration::millis(500),
+    });
     let ask = |act, wait| {
-        Command::Submit(ClientOperation { client, node: at, key, action: act, level: None, wait })
+        Command::Submit(ClientOperation {
+            client,
+            node: at,
+            key,
+            action: act,
+            level: None,
+            wait,
+        })
     };
     let value = match dice.below(20) {
         0 => Value::Tombstone,
@@ -261,10 +314,29 @@ fn any_command(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> Comm
     };
     match dice.below(kinds) {
         0..4 => ask(KeyOperation::Read, None),
-        4..8 => ask(KeyOperation::Write { value, context: CausalContext::Last, stamp: None }, wait),
-        8 => Command::Partition { name: None, shape: PartitionShape::Isolate(node) },
-        9 => Command::Partition { name: None, shape: PartitionShape::OneWay { from: node, to: other } },
-        10 => Command::Partition { name: None, shape: PartitionShape::Groups(vec![vec![node, other]]) },
+        4..8 => ask(
+            KeyOperation::Write {
+                value,
+                context: CausalContext::Last,
+                stamp: None,
+            },
+            wait,
+        ),
+        8 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(node),
+        },
+        9 => Command::Partition {
+            name: None,
+            shape: PartitionShape::OneWay {
+                from: node,
+                to: other,
+            },
+        },
+        10 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Groups(vec![vec![node, other]]),
+        },
         11 => Command::Heal(HealTarget::All),
         12 => Command::Fault(NodeFault::Crash, node),
         13 => Command::Fault(NodeFault::Restart, node),
@@ -285,7 +357,10 @@ fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     befall(&mut plan, moves, Faults::Partitions);
     plan.moves.push(Move::Give(Command::Heal(HealTarget::All)));
     if dice.below(2) == 0 {
-        plan.moves.push(Move::Give(Command::Set(SettingChange::AntiEntropy(Some(GOSSIP)))));
+        plan.moves
+            .push(Move::Give(Command::Set(SettingChange::AntiEntropy(Some(
+                GOSSIP,
+            )))));
     }
     plan.moves.push(Move::Advance(SimDuration::secs(10)));
     plan
@@ -298,8 +373,11 @@ fn one_acknowledges(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut policy = PrimaryPolicy::of(count);
     let places: Vec<NodeId> = (0..count).map(NodeId::at).collect();
     let quorum = u16::try_from(count / 2 + 1).expect("few");
-    policy.failover =
-        FailoverMode::Monitors(MonitorRules { down_after: SimDuration::millis(500), quorum, nodes: places });
+    policy.failover = FailoverMode::Monitors(MonitorRules {
+        down_after: SimDuration::millis(500),
+        quorum,
+        nodes: places,
+    });
     policy.reads_from = ReadPreference::Any;
     plan.scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     plan.scenario.settings.write_level = ConsistencyLevel::One;
@@ -340,7 +418,10 @@ fn seen(seed: u64, plan: impl Fn(&[u16], &[Vec<u16>]) -> Plan) -> BTreeSet<&'sta
         }
         let log = played.ledger.anomalies();
         all.extend(
-            AnomalyKind::ALL.into_iter().filter(|kind| log.of(*kind).is_some()).map(AnomalyKind::name),
+            AnomalyKind::ALL
+                .into_iter()
+                .filter(|kind| log.of(*kind).is_some())
+                .map(AnomalyKind::name),
         );
         Ok(())
     });
@@ -362,15 +443,31 @@ fn one_and_one_under_partitions_show_every_anomaly_there_is() {
         "monotonic_reads",
     ];
     for what in subjects {
-        assert!(leaderless.contains(what), "leaderless: no violation of {what} in {leaderless:?}");
+        assert!(
+            leaderless.contains(what),
+            "leaderless: no violation of {what} in {leaderless:?}"
+        );
     }
     for kind in AnomalyKind::ALL {
         // Where all are equal nobody is the primary; and a log keeps the order of its writes.
         let leaders = kind == AnomalyKind::SplitBrain;
         let found = if leaders { &primary } else { &leaderless };
-        assert!(found.contains(kind.name()), "no {} in {found:?}", kind.name());
+        assert!(
+            found.contains(kind.name()),
+            "no {} in {found:?}",
+            kind.name()
+        );
     }
-    for what in ["linearizable", "stale reads", "lost writes", "split brain", "monotonic_reads"] {
-        assert!(primary.contains(what), "primary: no violation of {what} in {primary:?}");
+    for what in [
+        "linearizable",
+        "stale reads",
+        "lost writes",
+        "split brain",
+        "monotonic_reads",
+    ] {
+        assert!(
+            primary.contains(what),
+            "primary: no violation of {what} in {primary:?}"
+        );
     }
 }

@@ -32,7 +32,9 @@ fn steady(conflicts: ConflictResolution) -> Scenario {
         digest: laggard::action::DigestKind::Full,
     });
     scenario.keys = ["x", "y"].map(Into::into).into();
-    scenario.clients = (0..2).map(|i| ClientSpec::new(&format!("c{i}"), laggard::base::NodeId(i))).collect();
+    scenario.clients = (0..2)
+        .map(|i| ClientSpec::new(&format!("c{i}"), laggard::base::NodeId(i)))
+        .collect();
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::millis(5),
@@ -49,7 +51,9 @@ fn sizes(timeline: &mut Timeline, steps: u64) -> (usize, usize) {
     let mut largest = (0, 0);
     // A load breathes: the largest of several moments counts.
     for sample in 0..10 {
-        while timeline.position().step < steps + sample * 20 && timeline.step_within(SimTime(u64::MAX)) {}
+        while timeline.position().step < steps + sample * 20
+            && timeline.step_within(SimTime(u64::MAX))
+        {}
         largest.0 = largest.0.max(format!("{:?}", timeline.simulation()).len());
         largest.1 = largest.1.max(format!("{:?}", timeline.ledger()).len());
     }
@@ -61,11 +65,21 @@ fn check_flat(conflicts: ConflictResolution) {
     let early = sizes(&mut timeline, 1_000);
     let late = sizes(&mut timeline, 100_000);
     // Numbers grow longer by a digit or three; nothing else may grow.
-    assert!(late.0 < early.0 * 2, "{conflicts:?}: a clone of {} became one of {}", early.0, late.0);
+    assert!(
+        late.0 < early.0 * 2,
+        "{conflicts:?}: a clone of {} became one of {}",
+        early.0,
+        late.0
+    );
     // The newest times to consistency (4,096), keys of writes (16,384) and anomalies (2,048, which clones share)
     // are kept: full, they are this long.
     let full = 4_096 * 20 + 16_384 * 11 + 2_048 * 800;
-    assert!(late.1 < early.1 * 2 + full, "{conflicts:?}: a ledger of {} became one of {}", early.1, late.1);
+    assert!(
+        late.1 < early.1 * 2 + full,
+        "{conflicts:?}: a ledger of {} became one of {}",
+        early.1,
+        late.1
+    );
 }
 
 #[test]
@@ -92,12 +106,18 @@ fn a_long_run_keeps_the_timeline_bounded() {
         "the journal is a window of {largest} facts, and it was full"
     );
     let size = |timeline: &mut Timeline, step: u64| {
-        timeline.seek(laggard::base::RunPosition { step, at: SimTime::ZERO });
+        timeline.seek(laggard::base::RunPosition {
+            step,
+            at: SimTime::ZERO,
+        });
         assert_eq!(timeline.position().step, step);
         format!("{timeline:?}").len()
     };
     let late = size(&mut timeline, full);
     let early = size(&mut timeline, full / 2);
     // Written out: the live moment, at most 49 keyframes, the journal and a log of nothing.
-    assert!(late < early + early / 2, "{early} bytes at half time, {late} at the end");
+    assert!(
+        late < early + early / 2,
+        "{early} bytes at half time, {late} at the end"
+    );
 }

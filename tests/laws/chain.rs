@@ -17,7 +17,9 @@ use crate::{
     generate::{Dice, Move, Plan, for_draws, run, run_on},
     linearizable::linearizable,
     runs::runs,
-    schedule::{all_facts, as_set, crash, found, isolate, millis, outcomes, plan_of, read, restart, write},
+    schedule::{
+        all_facts, as_set, crash, found, isolate, millis, outcomes, plan_of, read, restart, write,
+    },
 };
 
 /// A chain of `count` in their order, whose master takes out whoever is silent for 300 ms.
@@ -25,7 +27,9 @@ fn chain(count: u16) -> Scenario {
     let mut scenario = Scenario::with_replicas(usize::from(count));
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     scenario.settings.copies = count;
-    scenario.settings.protocol = Protocol::Chain(ChainPolicy { timeout: SimDuration::millis(300) });
+    scenario.settings.protocol = Protocol::Chain(ChainPolicy {
+        timeout: SimDuration::millis(300),
+    });
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.settings.timeout = SimDuration::millis(400);
     scenario
@@ -40,16 +44,26 @@ fn schedule(draws: &[Vec<u16>], count: u16) -> Vec<Move> {
     let mut moves = Vec::new();
     for (number, draws) in draws.iter().enumerate() {
         let mut dice = Dice::new(draws);
-        moves.push(Move::Advance(SimDuration::micros(1 + 4_000 * dice.below(40) as u64)));
+        moves.push(Move::Advance(SimDuration::micros(
+            1 + 4_000 * dice.below(40) as u64,
+        )));
         let at = u16::try_from(dice.below(count.into())).expect("few");
-        let next = (at + 1 + u16::try_from(dice.below(usize::from(count) - 1)).expect("few")) % count;
+        let next =
+            (at + 1 + u16::try_from(dice.below(usize::from(count) - 1)).expect("few")) % count;
         let all = || (0..count).map(NodeId);
         match dice.below(26) {
-            0..=6 => moves.push(give(as_set(write(at, &format!("v{number}"), ConsistencyLevel::One)))),
+            0..=6 => moves.push(give(as_set(write(
+                at,
+                &format!("v{number}"),
+                ConsistencyLevel::One,
+            )))),
             7..=14 => moves.push(give(as_set(read(at, ConsistencyLevel::One)))),
             15 => moves.push(isolate(at)),
             16 => {
-                let shape = PartitionShape::OneWay { from: NodeId(at), to: NodeId(next) };
+                let shape = PartitionShape::OneWay {
+                    from: NodeId(at),
+                    to: NodeId(next),
+                };
                 moves.push(give(Command::Partition { name: None, shape }));
             }
             17 | 18 => moves.push(give(Command::Heal(HealTarget::All))),
@@ -59,11 +73,22 @@ fn schedule(draws: &[Vec<u16>], count: u16) -> Vec<Move> {
             22 => moves.push(give(Command::Fault(NodeFault::Freeze, NodeId(at)))),
             23 => {
                 // What is on its way there may come after its sender is long out of the chain.
-                let delay = LatencyDistribution::Fixed(SimDuration::millis(100 + 50 * dice.below(10) as u64));
-                let scope = LinkSelector::OneWay { from: NodeId(at), to: NodeId(next) };
-                moves.push(give(Command::SetLink { scope, change: LinkChange::Delay(delay) }));
+                let delay = LatencyDistribution::Fixed(SimDuration::millis(
+                    100 + 50 * dice.below(10) as u64,
+                ));
+                let scope = LinkSelector::OneWay {
+                    from: NodeId(at),
+                    to: NodeId(next),
+                };
+                moves.push(give(Command::SetLink {
+                    scope,
+                    change: LinkChange::Delay(delay),
+                }));
             }
-            24 => moves.push(give(Command::SetLink { scope: LinkSelector::All, change: usual_delay() })),
+            24 => moves.push(give(Command::SetLink {
+                scope: LinkSelector::All,
+                change: usual_delay(),
+            })),
             _ => moves.extend(all().map(|node| give(Command::Fault(NodeFault::Thaw, node)))),
         }
     }
@@ -71,21 +96,32 @@ fn schedule(draws: &[Vec<u16>], count: u16) -> Vec<Move> {
 }
 
 fn usual_delay() -> LinkChange {
-    LinkChange::Delay(LatencyDistribution::Exponential { mean: SimDuration::millis(15) })
+    LinkChange::Delay(LatencyDistribution::Exponential {
+        mean: SimDuration::millis(15),
+    })
 }
 
 fn on_bad_links(mut scenario: Scenario) -> Scenario {
     scenario.network.change(LinkSelector::All, &usual_delay());
-    scenario.network.change(LinkSelector::All, &LinkChange::Loss(Probability::percent(5)));
+    scenario.network.change(
+        LinkSelector::All,
+        &LinkChange::Loss(Probability::percent(5)),
+    );
     scenario
 }
 
 /// Everybody is back and can talk, for long.
 fn peace(count: u16) -> Vec<Move> {
-    let usual = Command::SetLink { scope: LinkSelector::All, change: usual_delay() };
+    let usual = Command::SetLink {
+        scope: LinkSelector::All,
+        change: usual_delay(),
+    };
     let mut moves = vec![give(Command::Heal(HealTarget::All)), give(usual)];
     for node in 0..count {
-        moves.extend([restart(node), give(Command::Fault(NodeFault::Thaw, NodeId(node)))]);
+        moves.extend([
+            restart(node),
+            give(Command::Fault(NodeFault::Thaw, NodeId(node))),
+        ]);
     }
     moves.push(millis(20_000));
     moves
@@ -95,33 +131,54 @@ fn peace(count: u16) -> Vec<Move> {
 fn a_chain_is_linearizable_whatever_dies_and_ends_alike() {
     let (reads, writes, joined) = (Cell::new(0), Cell::new(0), Cell::new(0));
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 60);
-    for_draws(runs(300, 300), 61, &(any::<u16>(), 2_u16..=5, draws), |(seed, count, draws)| {
-        let scenario = on_bad_links(chain(count));
-        let mut plan = plan_of(scenario, schedule(&draws, count));
-        plan.seed = Seed(seed.into());
-        let mut facts = Vec::new();
-        let mut simulation = run(&plan, |_, new| facts.extend_from_slice(new));
-        prop_assert!(linearizable(&facts), "no order explains this");
-        run_on(&mut simulation, &peace(count), |_, new| facts.extend_from_slice(new));
-        prop_assert!(simulation.settled() && simulation.converged(), "{:?}", held(&simulation));
-        // What everybody has in the end is one more read.
-        run_on(&mut simulation, &[give(as_set(read(0, ConsistencyLevel::One))), millis(1_000)], |_, new| {
-            facts.extend_from_slice(new);
-        });
-        prop_assert!(linearizable(&facts), "an acknowledged write is gone");
-        let is_write = |outcome: &&OperationOutcome| matches!(outcome, OperationOutcome::Written(_));
-        writes.set(writes.get() + outcomes(&facts).iter().filter(is_write).count());
-        reads.set(reads.get() + found(&facts).len());
-        joined.set(joined.get() + usize::from(simulation.chain().len() == usize::from(count)));
-        Ok(())
-    });
-    assert!(reads.get() > 1_000 && writes.get() > 500, "{reads:?} reads, {writes:?} writes");
+    for_draws(
+        runs(300, 300),
+        61,
+        &(any::<u16>(), 2_u16..=5, draws),
+        |(seed, count, draws)| {
+            let scenario = on_bad_links(chain(count));
+            let mut plan = plan_of(scenario, schedule(&draws, count));
+            plan.seed = Seed(seed.into());
+            let mut facts = Vec::new();
+            let mut simulation = run(&plan, |_, new| facts.extend_from_slice(new));
+            prop_assert!(linearizable(&facts), "no order explains this");
+            run_on(&mut simulation, &peace(count), |_, new| {
+                facts.extend_from_slice(new);
+            });
+            prop_assert!(
+                simulation.settled() && simulation.converged(),
+                "{:?}",
+                held(&simulation)
+            );
+            // What everybody has in the end is one more read.
+            run_on(
+                &mut simulation,
+                &[give(as_set(read(0, ConsistencyLevel::One))), millis(1_000)],
+                |_, new| {
+                    facts.extend_from_slice(new);
+                },
+            );
+            prop_assert!(linearizable(&facts), "an acknowledged write is gone");
+            let is_write =
+                |outcome: &&OperationOutcome| matches!(outcome, OperationOutcome::Written(_));
+            writes.set(writes.get() + outcomes(&facts).iter().filter(is_write).count());
+            reads.set(reads.get() + found(&facts).len());
+            joined.set(joined.get() + usize::from(simulation.chain().len() == usize::from(count)));
+            Ok(())
+        },
+    );
+    assert!(
+        reads.get() > 1_000 && writes.get() > 500,
+        "{reads:?} reads, {writes:?} writes"
+    );
     assert!(joined.get() > 0);
 }
 
 fn held(simulation: &Simulation) -> Vec<String> {
     let nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
-    nodes.map(|node| format!("{:?}", simulation.held(node, KeyId(0)))).collect()
+    nodes
+        .map(|node| format!("{:?}", simulation.held(node, KeyId(0))))
+        .collect()
 }
 
 /// `settled` is no promise that is broken, and none that never comes.
@@ -141,10 +198,17 @@ fn a_settled_chain_stays_as_it_is() {
         } else {
             not.set(not.get() + 1);
         }
-        prop_assert!(future.settled(), "nothing has happened for long: {:?}", held(&future));
+        prop_assert!(
+            future.settled(),
+            "nothing has happened for long: {:?}",
+            held(&future)
+        );
         Ok(())
     });
-    assert!(settled.get() > 10 && not.get() > 10, "{settled:?} and {not:?}");
+    assert!(
+        settled.get() > 10 && not.get() > 10,
+        "{settled:?} and {not:?}"
+    );
 }
 
 fn order(simulation: &Simulation) -> Vec<u16> {
@@ -166,7 +230,11 @@ fn a_write_is_read_once_the_tail_has_it() {
         give(as_set(read(2, ConsistencyLevel::One))),
         millis(500),
     ];
-    assert_eq!(after(early).1, [["old"]], "the head and the second have it by then");
+    assert_eq!(
+        after(early).1,
+        [["old"]],
+        "the head and the second have it by then"
+    );
     let late = vec![
         give(as_set(write(0, "new", ConsistencyLevel::One))),
         millis(161),
@@ -187,7 +255,10 @@ fn a_chain_closes_over_whoever_dies_and_takes_back_at_its_end_who_returns() {
         ];
         let (simulation, _) = after(moves.clone());
         assert_eq!(order(&simulation), left);
-        assert!(left.iter().all(|node| simulation.held(NodeId(*node), KeyId(0)).newest().is_some()));
+        assert!(
+            left.iter()
+                .all(|node| simulation.held(NodeId(*node), KeyId(0)).newest().is_some())
+        );
         moves.extend([restart(dead), millis(1_000)]);
         let (simulation, _) = after(moves);
         assert_eq!(order(&simulation), [left[0], left[1], dead]);
@@ -198,7 +269,10 @@ fn a_chain_closes_over_whoever_dies_and_takes_back_at_its_end_who_returns() {
 /// Who shuts down has not to be missed first: 300 ms pass before silence means anything.
 #[test]
 fn a_chain_need_not_miss_whoever_shuts_down() {
-    for (fault, left) in [(NodeFault::Crash, vec![0, 1, 2]), (NodeFault::Stop, vec![0, 1])] {
+    for (fault, left) in [
+        (NodeFault::Crash, vec![0, 1, 2]),
+        (NodeFault::Stop, vec![0, 1]),
+    ] {
         let stop = give(Command::Fault(fault, NodeId(2)));
         let write = give(as_set(write(0, "new", ConsistencyLevel::One)));
         let (simulation, _) = after(vec![stop, write, millis(200)]);
@@ -212,8 +286,12 @@ fn a_lost_disk_is_filled_again_by_the_others() {
     for node in 0..3 {
         let destroy = give(Command::Fault(NodeFault::Destroy, NodeId(node)));
         let reads = (0..3).map(|at| give(as_set(read(at, ConsistencyLevel::One))));
-        let mut moves =
-            vec![give(as_set(write(0, "new", ConsistencyLevel::One))), millis(400), destroy, restart(node)];
+        let mut moves = vec![
+            give(as_set(write(0, "new", ConsistencyLevel::One))),
+            millis(400),
+            destroy,
+            restart(node),
+        ];
         moves.push(millis(1_000));
         moves.extend(reads);
         moves.push(millis(500));
@@ -232,14 +310,27 @@ fn a_server_joins_under_constant_writes() {
     scenario.settings.timeout = SimDuration::secs(2);
     let mut moves = vec![crash(1), millis(1_000), restart(1)];
     for number in 0..200 {
-        moves.extend([give(as_set(write(0, &format!("v{number}"), ConsistencyLevel::One))), millis(10)]);
+        moves.extend([
+            give(as_set(write(
+                0,
+                &format!("v{number}"),
+                ConsistencyLevel::One,
+            ))),
+            millis(10),
+        ]);
     }
     let mut simulation = Simulation::new(Arc::new(scenario), Seed(5));
     let mut facts = Vec::new();
-    run_on(&mut simulation, &moves, |_, new| facts.extend_from_slice(new));
+    run_on(&mut simulation, &moves, |_, new| {
+        facts.extend_from_slice(new);
+    });
     assert_eq!(order(&simulation), [0, 2, 1]);
-    run_on(&mut simulation, &[millis(2_000)], |_, new| facts.extend_from_slice(new));
-    let written =
-        outcomes(&facts).iter().filter(|outcome| matches!(outcome, OperationOutcome::Written(_))).count();
+    run_on(&mut simulation, &[millis(2_000)], |_, new| {
+        facts.extend_from_slice(new);
+    });
+    let written = outcomes(&facts)
+        .iter()
+        .filter(|outcome| matches!(outcome, OperationOutcome::Written(_)))
+        .count();
     assert_eq!(written, 200, "each is answered");
 }

@@ -17,9 +17,9 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClusterSettings, Command, Condition,
-        DigestKind, Durability, HealTarget, KeyOperation, NodeFault, PromotionMethod, SessionGuarantee,
-        SettingChange, WorkloadSwitch, WritePropagation,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClusterSettings, Command,
+        Condition, DigestKind, Durability, HealTarget, KeyOperation, NodeFault, PromotionMethod,
+        SessionGuarantee, SettingChange, WorkloadSwitch, WritePropagation,
     },
     base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::{ConflictResolution, Value, ValueKind},
@@ -32,12 +32,17 @@ use proptest::{prelude::*, test_runner::TestCaseError};
 
 use crate::{
     crdt::update,
-    generate::{Dice, Move, Plan, calm, for_draws, for_plans, make, on_every_replica, play, run, run_on},
+    generate::{
+        Dice, Move, Plan, calm, for_draws, for_plans, make, on_every_replica, play, run, run_on,
+    },
 };
 
 const CONVERGED: Condition = Condition::Converged { within: None };
-const STYLES: [AntiEntropyMode; 3] =
-    [AntiEntropyMode::Push, AntiEntropyMode::Pull, AntiEntropyMode::PushPull];
+const STYLES: [AntiEntropyMode; 3] = [
+    AntiEntropyMode::Push,
+    AntiEntropyMode::Pull,
+    AntiEntropyMode::PushPull,
+];
 const DIGESTS: [DigestKind; 3] = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
 
 /// Every way in which versions of a key collapse. The register is of another policy than its cluster.
@@ -46,8 +51,14 @@ const POLICIES: [(ConflictResolution, ValueKind); 9] = [
     (ConflictResolution::Siblings, ValueKind::Value),
     (ConflictResolution::VectorSiblings, ValueKind::Value),
     (ConflictResolution::Winner, ValueKind::Value),
-    (ConflictResolution::LastWriteWins, ValueKind::Register(ConflictResolution::Siblings)),
-    (ConflictResolution::Siblings, ValueKind::Register(ConflictResolution::LastWriteWins)),
+    (
+        ConflictResolution::LastWriteWins,
+        ValueKind::Register(ConflictResolution::Siblings),
+    ),
+    (
+        ConflictResolution::Siblings,
+        ValueKind::Register(ConflictResolution::LastWriteWins),
+    ),
     (ConflictResolution::LastWriteWins, ValueKind::GrowCounter),
     (ConflictResolution::Siblings, ValueKind::Counter),
     (ConflictResolution::LastWriteWins, ValueKind::Set),
@@ -55,7 +66,11 @@ const POLICIES: [(ConflictResolution, ValueKind); 9] = [
 
 /// The plan with all its keys under this policy.
 fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan {
-    let mut plan = if kind.is_crdt() { on_every_replica(plan) } else { plan };
+    let mut plan = if kind.is_crdt() {
+        on_every_replica(plan)
+    } else {
+        plan
+    };
     let keys = plan.scenario.keys.len();
     plan.scenario.settings.conflicts = conflicts;
     plan.scenario.settings.kinds = vec![kind; keys].into();
@@ -63,14 +78,20 @@ fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan
         plan.scenario.initial.clear();
     }
     for (index, step) in plan.moves.iter_mut().enumerate() {
-        let Move::Give(Command::Submit(ask)) = step else { continue };
+        let Move::Give(Command::Submit(ask)) = step else {
+            continue;
+        };
         match &ask.action {
             KeyOperation::Write { .. } if kind.is_crdt() && ask.key.index() < keys => {
                 ask.action = update(kind, index, &ask.action);
             }
             KeyOperation::Update(_) if !kind.is_crdt() => {
                 let value = Value::Number(i64::try_from(index).expect("few"));
-                ask.action = KeyOperation::Write { value, context: CausalContext::Last, stamp: None };
+                ask.action = KeyOperation::Write {
+                    value,
+                    context: CausalContext::Last,
+                    stamp: None,
+                };
             }
             KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_) => {}
         }
@@ -81,8 +102,12 @@ fn under((conflicts, kind): (ConflictResolution, ValueKind), plan: Plan) -> Plan
 /// A preset of this system, and of nothing else; regions where it has some.
 fn preset(system: &str) -> Scenario {
     let regions = |members: usize| {
-        let all = ["us", "eu"].iter().flat_map(|zone| (0..members).map(move |i| (zone, i)));
-        let all: Vec<String> = all.map(|(zone, i)| format!("{{name: {zone}{i}, zone: {zone}}}")).collect();
+        let all = ["us", "eu"]
+            .iter()
+            .flat_map(|zone| (0..members).map(move |i| (zone, i)));
+        let all: Vec<String> = all
+            .map(|(zone, i)| format!("{{name: {zone}{i}, zone: {zone}}}"))
+            .collect();
         (format!("[{}]", all.join(", ")), ["us0", "eu1"])
     };
     let (replicas, [you, me]) = match system {
@@ -94,7 +119,8 @@ fn preset(system: &str) -> Scenario {
         "title: t\nsystem: {system}\ncluster: {{replicas: {replicas}}}\nclients: [{{name: you, at: {you}}}, \
          {{name: me, at: {me}}}]\ndata: {{x: 1, y: 2}}\n"
     );
-    Scenario::from_text(system, text.as_bytes()).unwrap_or_else(|problems| panic!("{system}: {problems:?}"))
+    Scenario::from_text(system, text.as_bytes())
+        .unwrap_or_else(|problems| panic!("{system}: {problems:?}"))
 }
 
 /// The settings of a leaderless system for a plan of another: N no larger than its replicas.
@@ -122,7 +148,9 @@ fn quiet(scenario: &Scenario, loss: Probability) -> Vec<Move> {
 fn all_hold_the_same(simulation: &Simulation) -> bool {
     let keys = (0..simulation.keys().len()).map(|index| KeyId(u32::try_from(index).expect("few")));
     keys.into_iter().all(|key| {
-        let mut held = simulation.owners(key).map(|node| simulation.held(node, key));
+        let mut held = simulation
+            .owners(key)
+            .map(|node| simulation.held(node, key));
         let first = held.next();
         held.all(|held| Some(held) == first)
     })
@@ -132,13 +160,17 @@ fn all_hold_the_same(simulation: &Simulation) -> bool {
 /// show that write who has not seen the other. So writes are ordered, or something is forgotten; not both.
 pub(crate) fn nothing_ordered_is_forgotten(mut plan: Plan) -> Plan {
     let orders = |guarantees: &mut Vec<SessionGuarantee>| {
-        guarantees
-            .retain(|g| matches!(g, SessionGuarantee::ReadYourWrites | SessionGuarantee::MonotonicReads));
+        guarantees.retain(|g| {
+            matches!(
+                g,
+                SessionGuarantee::ReadYourWrites | SessionGuarantee::MonotonicReads
+            )
+        });
     };
     let forgets = |step: &Move| matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _)));
     let rules = plan.scenario.settings.leaderless();
-    let volatile =
-        rules.is_some_and(|rules| rules.tombstones.is_some() || rules.durability != Durability::Journal);
+    let volatile = rules
+        .is_some_and(|rules| rules.tombstones.is_some() || rules.durability != Durability::Journal);
     if volatile || plan.moves.iter().any(forgets) {
         for client in &mut plan.scenario.clients {
             orders(&mut client.policy.guarantees);
@@ -155,7 +187,11 @@ pub(crate) fn nothing_ordered_is_forgotten(mut plan: Plan) -> Plan {
 /// Lets time pass until all hold the same and nothing is left to do, for so long at most.
 fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestCaseError> {
     for _ in 0..seconds {
-        run_on(simulation, &[Move::Advance(SimDuration::secs(1))], |_, _| ());
+        run_on(
+            simulation,
+            &[Move::Advance(SimDuration::secs(1))],
+            |_, _| (),
+        );
         // They agree, until a tombstone is forgotten and somebody still has what it deleted.
         let for_now = simulation.will_purge();
         if simulation.converged() && (simulation.settled() || for_now) {
@@ -164,7 +200,12 @@ fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestC
         }
     }
     let (converged, settled) = (simulation.converged(), simulation.settled());
-    let replicas: Vec<_> = simulation.view().replicas.into_iter().map(|r| (r.held, r.held_back)).collect();
+    let replicas: Vec<_> = simulation
+        .view()
+        .replicas
+        .into_iter()
+        .map(|r| (r.held, r.held_back))
+        .collect();
     let settings = simulation.settings();
     prop_assert!(
         false,
@@ -176,8 +217,9 @@ fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestC
 /// The whole product: rules of replication × policy × style × digest, from states of every kind.
 #[test]
 fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest() {
-    let systems: Vec<Option<Scenario>> =
-        [None, Some("dynamo"), Some("cassandra"), Some("riak")].map(|name| name.map(preset)).into();
+    let systems: Vec<Option<Scenario>> = [None, Some("dynamo"), Some("cassandra"), Some("riak")]
+        .map(|name| name.map(preset))
+        .into();
     let mut cell = 0;
     for system in &systems {
         for policy in POLICIES {
@@ -189,11 +231,19 @@ fn with_anti_entropy_every_system_converges_under_every_policy_style_and_digest(
                             plan.scenario.settings = settings_of(system, &plan);
                         }
                         let plan = nothing_ordered_is_forgotten(under(policy, plan));
-                        let gossip =
-                            AntiEntropy { every: SimDuration::millis(200), style, fan_out: 1, digest };
+                        let gossip = AntiEntropy {
+                            every: SimDuration::millis(200),
+                            style,
+                            fan_out: 1,
+                            digest,
+                        };
                         let mut simulation = run(&plan, |_, _| ());
                         let loss = Probability::percent(20);
-                        run_on(&mut simulation, &calm(&plan.scenario, gossip, loss), |_, _| ());
+                        run_on(
+                            &mut simulation,
+                            &calm(&plan.scenario, gossip, loss),
+                            |_, _| (),
+                        );
                         comes_to_agree(&mut simulation, 200)
                     });
                 }
@@ -212,7 +262,8 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
         let diverged = std::cell::Cell::new(0);
         for_plans(120, 7_400, 50, |mut plan| {
             plan.scenario.settings = settings_of(&system, &plan);
-            plan.moves.retain(|step| !matches!(step, Move::Give(Command::Set(_) | Command::Repair(_))));
+            plan.moves
+                .retain(|step| !matches!(step, Move::Give(Command::Set(_) | Command::Repair(_))));
             plan.scenario.workload = None;
             let plan = nothing_ordered_is_forgotten(plan);
             let mut timeline = Timeline::new(Arc::new(plan.scenario.clone()), plan.seed);
@@ -232,29 +283,45 @@ fn every_leaderless_system_converges_by_its_own_rules_once_quiet() {
             if !all_hold_the_same(timeline.simulation()) {
                 diverged.set(diverged.get() + 1);
                 let forgets = timeline.simulation().will_purge();
-                prop_assert!(forgets || why_never(&CONVERGED, &timeline).is_some(), "no law without repair");
+                prop_assert!(
+                    forgets || why_never(&CONVERGED, &timeline).is_some(),
+                    "no law without repair"
+                );
             }
             make(&mut timeline, &Move::Give(Command::Repair(None)));
             make(&mut timeline, &Move::Advance(SimDuration::secs(10)));
-            prop_assert!(all_hold_the_same(timeline.simulation()), "{name} after repair");
+            prop_assert!(
+                all_hold_the_same(timeline.simulation()),
+                "{name} after repair"
+            );
             Ok(())
         });
         let automatic = system.settings.anti_entropy.is_some();
-        assert_eq!(diverged.get() > 0, !automatic, "{name}: {} diverged", diverged.get());
+        assert_eq!(
+            diverged.get() > 0,
+            !automatic,
+            "{name}: {} diverged",
+            diverged.get()
+        );
     }
 }
 
 /// What is done to a replica set: writes anywhere, and every fault.
 fn any_deed(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
     let count = scenario.replicas.len();
-    let pause = Move::Advance(SimDuration::millis([1, 30, 300, 2_000, 9_000][dice.below(5)]));
+    let pause = Move::Advance(SimDuration::millis(
+        [1, 30, 300, 2_000, 9_000][dice.below(5)],
+    ));
     let node = NodeId::at(dice.below(count));
     let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
     let partition = |shape| Command::Partition { name: None, shape };
     let command = match dice.below(16) {
         0 => partition(PartitionShape::Isolate(node)),
         1 => partition(PartitionShape::Groups(vec![vec![node, other]])),
-        2 => partition(PartitionShape::OneWay { from: node, to: other }),
+        2 => partition(PartitionShape::OneWay {
+            from: node,
+            to: other,
+        }),
         3 => partition(PartitionShape::Link(node, other)),
         4 => Command::Heal(HealTarget::All),
         5 => Command::Fault(NodeFault::Crash, node),
@@ -262,10 +329,17 @@ fn any_deed(dice: &mut Dice<'_>, scenario: &Scenario) -> Vec<Move> {
         7 => Command::Fault(NodeFault::Freeze, node),
         8 => Command::Fault(NodeFault::Thaw, node),
         9 => Command::Promote(node, PromotionMethod::Hand),
-        10 => Command::Skew { node, offset: [-3_000_000_000, 7_000_000_000][dice.below(2)] },
+        10 => Command::Skew {
+            node,
+            offset: [-3_000_000_000, 7_000_000_000][dice.below(2)],
+        },
         _ => {
             let value = Value::Number(i64::try_from(dice.below(1_000)).expect("small"));
-            let act = KeyOperation::Write { value, context: CausalContext::Last, stamp: None };
+            let act = KeyOperation::Write {
+                value,
+                context: CausalContext::Last,
+                stamp: None,
+            };
             let key = KeyId(u32::try_from(dice.below(scenario.keys.len())).expect("few"));
             let client = ClientId(u16::try_from(dice.below(scenario.clients.len())).expect("few"));
             Command::Submit(ClientOperation {
@@ -297,8 +371,15 @@ fn for_deeds(
         let mut dice = Dice::new(&first);
         let seed = laggard::base::Seed(dice.below(50_000) as u64);
         let scenario = scenario(&mut dice);
-        let moves = deeds.iter().flat_map(|draws| any_deed(&mut Dice::new(draws), &scenario)).collect();
-        Plan { scenario, seed, moves }
+        let moves = deeds
+            .iter()
+            .flat_map(|draws| any_deed(&mut Dice::new(draws), &scenario))
+            .collect();
+        Plan {
+            scenario,
+            seed,
+            moves,
+        }
     });
     for_draws(cases, seed, &plans, property);
 }
@@ -315,21 +396,37 @@ fn every_system_with_a_primary_converges_by_its_own_rules_once_quiet() {
         let scenario = |dice: &mut Dice<'_>| {
             let mut scenario = system.clone();
             let millis = [2, 40, 300][dice.below(3)];
-            let delay = LatencyDistribution::Exponential { mean: SimDuration::millis(millis) };
+            let delay = LatencyDistribution::Exponential {
+                mean: SimDuration::millis(millis),
+            };
             scenario.network = Network::new(scenario.replicas.len(), LinkProfile::plain(delay));
             if dice.below(3) == 2 {
-                scenario.network.change(LinkSelector::All, &LinkChange::Loss(Probability::percent(10)));
+                scenario.network.change(
+                    LinkSelector::All,
+                    &LinkChange::Loss(Probability::percent(10)),
+                );
             }
             scenario
         };
         for_deeds(30, 7_500 + tried, 40, scenario, |plan| {
             let mut simulation = run(&plan, |_, _| ());
-            run_on(&mut simulation, &quiet(&plan.scenario, Probability::NEVER), |_, _| ());
-            run_on(&mut simulation, &[Move::Advance(SimDuration::secs(40))], |_, _| ());
+            run_on(
+                &mut simulation,
+                &quiet(&plan.scenario, Probability::NEVER),
+                |_, _| (),
+            );
+            run_on(
+                &mut simulation,
+                &[Move::Advance(SimDuration::secs(40))],
+                |_, _| (),
+            );
             comes_to_agree(&mut simulation, 200)
         });
     }
-    assert_eq!(tried, 8, "every system is tried, here or with its anti-entropy");
+    assert_eq!(
+        tried, 8,
+        "every system is tried, here or with its anti-entropy"
+    );
 }
 
 /// Where writes travel by gossip alone, anti-entropy is all there is, and enough.
@@ -337,12 +434,20 @@ fn every_system_with_a_primary_converges_by_its_own_rules_once_quiet() {
 fn where_writes_travel_by_gossip_alone_replicas_converge_once_quiet() {
     for (index, style) in (0..).zip(STYLES) {
         for_plans(15, 7_600 + index, 50, |mut plan| {
-            let gossip =
-                AntiEntropy { every: SimDuration::millis(100), style, fan_out: 1, digest: DigestKind::Full };
+            let gossip = AntiEntropy {
+                every: SimDuration::millis(100),
+                style,
+                fan_out: 1,
+                digest: DigestKind::Full,
+            };
             plan.scenario.settings.propagation = WritePropagation::Gossip;
             plan.scenario.settings.anti_entropy = Some(gossip);
             let mut simulation = run(&plan, |_, _| ());
-            run_on(&mut simulation, &calm(&plan.scenario, gossip, Probability::percent(40)), |_, _| ());
+            run_on(
+                &mut simulation,
+                &calm(&plan.scenario, gossip, Probability::percent(40)),
+                |_, _| (),
+            );
             comes_to_agree(&mut simulation, 200)
         });
     }
@@ -361,11 +466,16 @@ fn writes_that_wait_for_each_other_come_together() {
         digest: DigestKind::Full,
     };
     scenario.settings.anti_entropy = Some(gossip);
-    scenario.clients[0].policy.guarantees =
-        vec![SessionGuarantee::MonotonicWrites, SessionGuarantee::WritesFollowReads];
+    scenario.clients[0].policy.guarantees = vec![
+        SessionGuarantee::MonotonicWrites,
+        SessionGuarantee::WritesFollowReads,
+    ];
     let write = |key, value| {
-        let act =
-            KeyOperation::Write { value: Value::Number(value), context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::Number(value),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let at = Some(NodeId(0));
         let ask = ClientOperation {
             client: ClientId(0),
@@ -375,13 +485,34 @@ fn writes_that_wait_for_each_other_come_together() {
             level: None,
             wait: None,
         };
-        [Move::Give(Command::Submit(ask)), Move::Advance(SimDuration::millis(500))]
+        [
+            Move::Give(Command::Submit(ask)),
+            Move::Advance(SimDuration::millis(500)),
+        ]
     };
     let mut moves = vec![crate::schedule::isolate(2)];
-    moves.extend([write(1, 1), write(0, 2), write(1, 3)].into_iter().flatten());
-    let mut simulation = run(&Plan { scenario, seed: laggard::base::Seed(5), moves }, |_, _| ());
-    assert!(simulation.settled() && !simulation.converged(), "a partition stands");
-    run_on(&mut simulation, &[Move::Give(Command::Heal(HealTarget::All))], |_, _| ());
+    moves.extend(
+        [write(1, 1), write(0, 2), write(1, 3)]
+            .into_iter()
+            .flatten(),
+    );
+    let mut simulation = run(
+        &Plan {
+            scenario,
+            seed: laggard::base::Seed(5),
+            moves,
+        },
+        |_, _| (),
+    );
+    assert!(
+        simulation.settled() && !simulation.converged(),
+        "a partition stands"
+    );
+    run_on(
+        &mut simulation,
+        &[Move::Give(Command::Heal(HealTarget::All))],
+        |_, _| (),
+    );
     assert!(!simulation.settled(), "gossip may bring it all");
     comes_to_agree(&mut simulation, 20).expect("together");
 }
@@ -408,11 +539,19 @@ fn while_clients_write_replicas_need_not_agree() {
     let mut simulation = Simulation::new(Arc::new(scenario), laggard::base::Seed(1));
     let mut apart = 0;
     for _ in 0..50 {
-        run_on(&mut simulation, &[Move::Advance(SimDuration::millis(137))], |_, _| ());
+        run_on(
+            &mut simulation,
+            &[Move::Advance(SimDuration::millis(137))],
+            |_, _| (),
+        );
         apart += u32::from(!all_hold_the_same(&simulation));
     }
     assert!(apart > 20, "apart only {apart} times of 50");
-    run_on(&mut simulation, &[Move::Give(Command::Workload(WorkloadSwitch::Stop))], |_, _| ());
+    run_on(
+        &mut simulation,
+        &[Move::Give(Command::Workload(WorkloadSwitch::Stop))],
+        |_, _| (),
+    );
     comes_to_agree(&mut simulation, 10).expect("once they stop");
 }
 

@@ -9,10 +9,13 @@ use std::{
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault,
+        AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, KeyOperation,
+        NodeFault,
     },
     base::{ClientId, KeyId, NodeId, Probability, SimDuration},
-    data::{ConflictResolution, CrdtUpdate, Dot, KeyState, MergeOutcome, Value, ValueKind, Version},
+    data::{
+        ConflictResolution, CrdtUpdate, Dot, KeyState, MergeOutcome, Value, ValueKind, Version,
+    },
     sim::{EventKind, Fact, Simulation},
 };
 use proptest::prelude::*;
@@ -29,15 +32,22 @@ fn only(kind: ValueKind, plan: Plan) -> Plan {
     plan.scenario.keys.truncate(1);
     plan.scenario.initial.clear();
     match kind {
-        ValueKind::Counter | ValueKind::GrowCounter => plan.scenario.initial.push((KEY, Value::Number(7))),
-        ValueKind::Set => plan.scenario.initial.push((KEY, Value::set([0, 1].map(Value::Number)))),
+        ValueKind::Counter | ValueKind::GrowCounter => {
+            plan.scenario.initial.push((KEY, Value::Number(7)));
+        }
+        ValueKind::Set => plan
+            .scenario
+            .initial
+            .push((KEY, Value::set([0, 1].map(Value::Number)))),
         ValueKind::Value | ValueKind::Register(_) => {}
     }
     if let Some(workload) = &mut plan.scenario.workload {
         workload.keys = vec![KEY];
     }
     for (index, step) in plan.moves.iter_mut().enumerate() {
-        let Move::Give(Command::Submit(ask)) = step else { continue };
+        let Move::Give(Command::Submit(ask)) = step else {
+            continue;
+        };
         ask.key = KEY;
         if !matches!(ask.action, KeyOperation::Read) {
             ask.action = update(kind, index, &ask.action);
@@ -48,15 +58,18 @@ fn only(kind: ValueKind, plan: Plan) -> Plan {
 
 /// An update that fits the kind, made from whatever was to be done.
 pub(crate) fn update(kind: ValueKind, index: usize, act: &KeyOperation) -> KeyOperation {
-    let seed = format!("{index} {act:?}").bytes().fold(0_u32, |sum, byte| sum * 31 % 9_973 + u32::from(byte));
+    let seed = format!("{index} {act:?}")
+        .bytes()
+        .fold(0_u32, |sum, byte| sum * 31 % 9_973 + u32::from(byte));
     let element = Value::Number(i64::from(seed % 4));
     KeyOperation::Update(match (kind, seed / 4 % 3) {
         (ValueKind::Counter, 0) => CrdtUpdate::Decrement(1 + seed % 4),
         (ValueKind::Set, 0) => CrdtUpdate::Remove(element),
         (ValueKind::Set, _) => CrdtUpdate::Add(element),
-        (ValueKind::Counter | ValueKind::GrowCounter | ValueKind::Value | ValueKind::Register(_), _) => {
-            CrdtUpdate::Increment(1 + seed % 4)
-        }
+        (
+            ValueKind::Counter | ValueKind::GrowCounter | ValueKind::Value | ValueKind::Register(_),
+            _,
+        ) => CrdtUpdate::Increment(1 + seed % 4),
     })
 }
 
@@ -84,7 +97,12 @@ fn holdings(plan: &Plan) -> Vec<KeyState> {
 
 /// Equal in what has been seen, and in how it reads.
 fn same(a: &KeyState, b: &KeyState) -> bool {
-    let value = |held: &KeyState| held.versions().iter().map(|v| v.value.clone()).collect::<Vec<_>>();
+    let value = |held: &KeyState| {
+        held.versions()
+            .iter()
+            .map(|v| v.value.clone())
+            .collect::<Vec<_>>()
+    };
     a == b && value(a) == value(b) && a.digest() == b.digest()
 }
 
@@ -97,14 +115,32 @@ fn try_the_laws(kind: ValueKind, seed: u64) {
             prop_assert!(same(&merged(&KeyState::Empty, a, any), a));
             for b in all.iter().take(20) {
                 let ab = merged(a, b, any);
-                prop_assert!(same(&ab, &merged(b, a, any)), "commutative: {:?} and {:?}", a, b);
-                prop_assert!(same(&merged(&ab, b, any), &ab), "absorbing: {:?} and {:?}", a, b);
+                prop_assert!(
+                    same(&ab, &merged(b, a, any)),
+                    "commutative: {:?} and {:?}",
+                    a,
+                    b
+                );
+                prop_assert!(
+                    same(&merged(&ab, b, any), &ab),
+                    "absorbing: {:?} and {:?}",
+                    a,
+                    b
+                );
                 let stored = matches!(a.clone().merge(b, any), MergeOutcome::Stored { .. });
                 prop_assert_eq!(stored, ab != *a, "a change is what is called stored");
-                prop_assert!(ab.history().includes(&a.history()) && ab.history().includes(&b.history()));
+                prop_assert!(
+                    ab.history().includes(&a.history()) && ab.history().includes(&b.history())
+                );
                 for c in all.iter().take(20).step_by(3) {
                     let (left, right) = (merged(&ab, c, any), merged(a, &merged(b, c, any), any));
-                    prop_assert!(same(&left, &right), "associative: {:?}, {:?} and {:?}", a, b, c);
+                    prop_assert!(
+                        same(&left, &right),
+                        "associative: {:?}, {:?} and {:?}",
+                        a,
+                        b,
+                        c
+                    );
                 }
             }
         }
@@ -148,7 +184,9 @@ fn come_to_rest(plan: &Plan) -> (Simulation, Vec<Fact>) {
     };
     let mut rest = calm(&plan.scenario, gossip, Probability::NEVER);
     rest.push(Move::Advance(SimDuration::secs(60)));
-    run_on(&mut simulation, &rest, |_, new| facts.extend_from_slice(new));
+    run_on(&mut simulation, &rest, |_, new| {
+        facts.extend_from_slice(new);
+    });
     (simulation, facts)
 }
 
@@ -167,12 +205,22 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
             };
             let held = simulation.held(NodeId(0), KEY);
             let seen = |version: &Version| held.history().covers(version.dot);
-            let destroyed = facts
-                .iter()
-                .any(|fact| matches!(fact.kind, EventKind::NodeFault { fault: NodeFault::Destroy, .. }));
+            let destroyed = facts.iter().any(|fact| {
+                matches!(
+                    fact.kind,
+                    EventKind::NodeFault {
+                        fault: NodeFault::Destroy,
+                        ..
+                    }
+                )
+            });
             let mut sum = 7;
             for (update, version) in updates(&facts) {
-                prop_assert!(destroyed || seen(&version), "{:?} was never heard of", version);
+                prop_assert!(
+                    destroyed || seen(&version),
+                    "{:?} was never heard of",
+                    version
+                );
                 sum += if seen(&version) { change(&update) } else { 0 };
             }
             // If every disk was lost, what the counter started with may be, too, and all of it.
@@ -192,9 +240,14 @@ fn a_counter_comes_to_the_sum_of_what_was_counted() {
 
 /// By the book: an element is in the set where some add of it has been seen that no remove has seen.
 fn by_the_book(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTreeSet<Value> {
-    let seen: Vec<&(CrdtUpdate, Arc<Version>)> =
-        updates.iter().filter(|(_, version)| held.history().covers(version.dot)).collect();
-    let start = Dot { node: NodeId(0), counter: 0 };
+    let seen: Vec<&(CrdtUpdate, Arc<Version>)> = updates
+        .iter()
+        .filter(|(_, version)| held.history().covers(version.dot))
+        .collect();
+    let start = Dot {
+        node: NodeId(0),
+        counter: 0,
+    };
     let first = [0, 1].map(|element| (Value::Number(element), start));
     let added = seen.iter().filter_map(|(update, version)| match update {
         CrdtUpdate::Add(element) => Some((element.clone(), version.dot)),
@@ -206,7 +259,12 @@ fn by_the_book(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTree
             CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_) | CrdtUpdate::Add(_) => false,
         })
     };
-    first.into_iter().chain(added).filter(|add| !removed(add)).map(|(element, _)| element).collect()
+    first
+        .into_iter()
+        .chain(added)
+        .filter(|add| !removed(add))
+        .map(|(element, _)| element)
+        .collect()
 }
 
 #[test]
@@ -225,7 +283,12 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
             });
             for node in stored {
                 let held = simulation.held(node, KEY);
-                let said: BTreeSet<Value> = held.versions()[0].value.elements().iter().cloned().collect();
+                let said: BTreeSet<Value> = held.versions()[0]
+                    .value
+                    .elements()
+                    .iter()
+                    .cloned()
+                    .collect();
                 let expected = by_the_book(held, &updates(&facts));
                 *counts.borrow_mut().1 += 1;
                 if said != expected {
@@ -238,12 +301,21 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
         prop_assert!(simulation.converged());
         let (all, end) = (updates(&facts), simulation.held(NodeId(0), KEY));
         for (add, added) in &all {
-            let CrdtUpdate::Add(element) = add else { continue };
-            let removes = || all.iter().filter(|(u, _)| matches!(u, CrdtUpdate::Remove(e) if e == element));
-            let concurrent = |v: &Version| !v.context.covers(added.dot) && !added.context.covers(v.dot);
+            let CrdtUpdate::Add(element) = add else {
+                continue;
+            };
+            let removes = || {
+                all.iter()
+                    .filter(|(u, _)| matches!(u, CrdtUpdate::Remove(e) if e == element))
+            };
+            let concurrent =
+                |v: &Version| !v.context.covers(added.dot) && !added.context.covers(v.dot);
             let all_concurrent = removes().all(|(_, v)| !v.context.covers(added.dot));
             if all_concurrent {
-                prop_assert!(end.versions()[0].value.elements().contains(element), "an unseen add stays");
+                prop_assert!(
+                    end.versions()[0].value.elements().contains(element),
+                    "an unseen add stays"
+                );
                 if removes().any(|(_, v)| concurrent(v)) {
                     *counts.borrow_mut().0 += 1;
                 }
@@ -252,7 +324,10 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
         Ok(())
     });
     assert!(compared > 500, "compared only {compared} times");
-    assert!(concurrent_adds_won > 10, "an add won over a concurrent remove only {concurrent_adds_won} times");
+    assert!(
+        concurrent_adds_won > 10,
+        "an add won over a concurrent remove only {concurrent_adds_won} times"
+    );
 }
 
 /// On a new disk a replica counts under a new name. What it counts there takes nothing from what others have of
@@ -276,22 +351,42 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
             }))
         };
         let pause = Move::Advance(SimDuration::secs(1));
-        let lose_disk =
-            [Command::Fault(NodeFault::Destroy, NodeId(0)), Command::Fault(NodeFault::Restart, NodeId(0))]
-                .map(Move::Give);
+        let lose_disk = [
+            Command::Fault(NodeFault::Destroy, NodeId(0)),
+            Command::Fault(NodeFault::Restart, NodeId(0)),
+        ]
+        .map(Move::Give);
         let mut moves = vec![at_first(&first), at_first(&first), pause.clone()];
         moves.extend(lose_disk);
         moves.extend([at_first(&second), pause]);
-        let (simulation, _) = come_to_rest(&Plan { scenario, seed: laggard::base::Seed(5), moves });
+        let (simulation, _) = come_to_rest(&Plan {
+            scenario,
+            seed: laggard::base::Seed(5),
+            moves,
+        });
         for node in (0..3).map(NodeId) {
-            assert_eq!(simulation.held(node, KEY).versions()[0].value, end, "{kind:?} at {node}");
+            assert_eq!(
+                simulation.held(node, KEY).versions()[0].value,
+                end,
+                "{kind:?} at {node}"
+            );
         }
     };
     let [two, five] = [2, 5].map(CrdtUpdate::Increment);
-    check(ValueKind::Counter, Value::Number(10), [two, five], Value::Number(19));
+    check(
+        ValueKind::Counter,
+        Value::Number(10),
+        [two, five],
+        Value::Number(19),
+    );
     let [book, pen, cup] = ["book", "pen", "cup"].map(Value::text);
     let adds = [&pen, &cup].map(|element| CrdtUpdate::Add(element.clone()));
-    check(ValueKind::Set, Value::set([book.clone()]), adds, Value::set([book, pen, cup]));
+    check(
+        ValueKind::Set,
+        Value::set([book.clone()]),
+        adds,
+        Value::set([book, pen, cup]),
+    );
 }
 
 /// What has been seen determines the state, so that its name may stand for it.
@@ -306,7 +401,9 @@ fn states_that_have_seen_the_same_are_the_same() {
                 for node in (0..plan.scenario.replicas.len()).map(NodeId::at) {
                     let held = simulation.held(node, KEY);
                     // Nothing, where a disk was lost.
-                    let Some(state) = held.as_crdt() else { continue };
+                    let Some(state) = held.as_crdt() else {
+                        continue;
+                    };
                     let state = format!("{state:?}");
                     let contents = state.split(", newest").next().expect("contents").to_owned();
                     let seen = format!("{:x}", held.digest());
@@ -339,7 +436,11 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
             {
                 let context = laggard::action::CausalContext::Last;
                 let value = Value::Number(i64::try_from(index).expect("few"));
-                *act = KeyOperation::Write { value, context, stamp: None };
+                *act = KeyOperation::Write {
+                    value,
+                    context,
+                    stamp: None,
+                };
             }
         }
         plan.scenario.settings.truncate_at = None;
@@ -379,7 +480,11 @@ fn a_key_takes_only_what_its_kind_can_do() {
             context: laggard::action::CausalContext::None,
             stamp: None,
         };
-        let acts = updates.iter().cloned().map(KeyOperation::Update).chain([write]);
+        let acts = updates
+            .iter()
+            .cloned()
+            .map(KeyOperation::Update)
+            .chain([write]);
         for (act, expected) in acts.zip(expected) {
             let ask = ClientOperation {
                 client: ClientId(0),
@@ -395,7 +500,11 @@ fn a_key_takes_only_what_its_kind_can_do() {
                 Ok(()) => assert!(expected, "{kind:?} took {:?}", ask.action),
                 Err(CommandError::UnsupportedUpdate(k) | CommandError::NotWritable(k)) => {
                     assert!(!expected && k == kind, "{kind:?} refused {:?}", ask.action);
-                    assert_eq!(format!("{simulation:?}"), before, "a refused command changes nothing");
+                    assert_eq!(
+                        format!("{simulation:?}"),
+                        before,
+                        "a refused command changes nothing"
+                    );
                 }
                 Err(other) => panic!("{other}"),
             }
@@ -405,7 +514,10 @@ fn a_key_takes_only_what_its_kind_can_do() {
     check(ValueKind::GrowCounter, [true, false, false, false, false]);
     check(ValueKind::Set, [false, false, true, true, false]);
     check(ValueKind::Value, [false, false, false, false, true]);
-    check(ValueKind::Register(ConflictResolution::Siblings), [false, false, false, false, true]);
+    check(
+        ValueKind::Register(ConflictResolution::Siblings),
+        [false, false, false, false, true],
+    );
 }
 
 /// The random plans hold what this file is about.
@@ -414,7 +526,13 @@ fn random_plans_have_keys_of_every_kind() {
     let mut kinds = BTreeSet::new();
     let seen = std::cell::RefCell::new(&mut kinds);
     for_plans(200, 99, 1, |plan| {
-        seen.borrow_mut().extend(plan.scenario.settings.kinds.iter().map(|kind| format!("{kind:?}")));
+        seen.borrow_mut().extend(
+            plan.scenario
+                .settings
+                .kinds
+                .iter()
+                .map(|kind| format!("{kind:?}")),
+        );
         Ok(())
     });
     assert_eq!(kinds.len(), 7, "{kinds:?}");

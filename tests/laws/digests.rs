@@ -23,14 +23,27 @@ fn contents(simulation: &Simulation, keys: u32) -> Vec<(KeyId, NodeId, u64)> {
 
 #[test]
 fn whatever_is_compared_replicas_end_up_with_the_same() {
-    for style in [AntiEntropyMode::Push, AntiEntropyMode::Pull, AntiEntropyMode::PushPull] {
+    for style in [
+        AntiEntropyMode::Push,
+        AntiEntropyMode::Pull,
+        AntiEntropyMode::PushPull,
+    ] {
         for_plans(30, 77, 60, |mut plan| {
             let settings = &mut plan.scenario.settings;
             settings.propagation = WritePropagation::Direct;
             settings.anti_entropy = None;
-            plan.moves
-                .retain(|step| !matches!(step, Move::Give(Command::Set(SettingChange::AntiEntropy(_)))));
-            if plan.scenario.settings.leaderless().is_some_and(|rules| rules.tombstones.is_some()) {
+            plan.moves.retain(|step| {
+                !matches!(
+                    step,
+                    Move::Give(Command::Set(SettingChange::AntiEntropy(_)))
+                )
+            });
+            if plan
+                .scenario
+                .settings
+                .leaderless()
+                .is_some_and(|rules| rules.tombstones.is_some())
+            {
                 // What is forgotten depends on when.
                 return Ok(());
             }
@@ -38,14 +51,30 @@ fn whatever_is_compared_replicas_end_up_with_the_same() {
             let before = run(&plan, |_, _| ());
             let mut ends = Vec::new();
             for digest in [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle] {
-                let gossip = AntiEntropy { every: SimDuration::millis(100), style, fan_out: 1, digest };
+                let gossip = AntiEntropy {
+                    every: SimDuration::millis(100),
+                    style,
+                    fan_out: 1,
+                    digest,
+                };
                 let mut simulation = before.clone();
-                run_on(&mut simulation, &calm(&plan.scenario, gossip, Probability::percent(30)), |_, _| ());
+                run_on(
+                    &mut simulation,
+                    &calm(&plan.scenario, gossip, Probability::percent(30)),
+                    |_, _| (),
+                );
                 let mut seconds = 0;
                 while !(simulation.converged() && simulation.settled()) {
                     seconds += 1;
-                    prop_assert!(seconds < 120, "{digest:?} is not done after two minutes of quiet");
-                    run_on(&mut simulation, &[Move::Advance(SimDuration::secs(1))], |_, _| ());
+                    prop_assert!(
+                        seconds < 120,
+                        "{digest:?} is not done after two minutes of quiet"
+                    );
+                    run_on(
+                        &mut simulation,
+                        &[Move::Advance(SimDuration::secs(1))],
+                        |_, _| (),
+                    );
                 }
                 ends.push(contents(&simulation, 16));
             }
@@ -61,19 +90,45 @@ fn equal_replicas_compare_in_silence() {
     for digest in [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle] {
         for_plans(15, 78, 40, |plan| {
             let style = AntiEntropyMode::PushPull;
-            let gossip = AntiEntropy { every: SimDuration::millis(100), style, fan_out: 1, digest };
+            let gossip = AntiEntropy {
+                every: SimDuration::millis(100),
+                style,
+                fan_out: 1,
+                digest,
+            };
             let mut simulation = run(&plan, |_, _| ());
-            run_on(&mut simulation, &calm(&plan.scenario, gossip, Probability::NEVER), |_, _| ());
+            run_on(
+                &mut simulation,
+                &calm(&plan.scenario, gossip, Probability::NEVER),
+                |_, _| (),
+            );
             let mut seconds = 0;
-            while !(simulation.converged() && simulation.settled() && simulation.open_operations() == 0) {
+            while !(simulation.converged()
+                && simulation.settled()
+                && simulation.open_operations() == 0)
+            {
                 seconds += 1;
-                prop_assert!(seconds < 120, "{digest:?} is not done after two minutes of quiet");
-                run_on(&mut simulation, &[Move::Advance(SimDuration::secs(1))], |_, _| ());
+                prop_assert!(
+                    seconds < 120,
+                    "{digest:?} is not done after two minutes of quiet"
+                );
+                run_on(
+                    &mut simulation,
+                    &[Move::Advance(SimDuration::secs(1))],
+                    |_, _| (),
+                );
             }
             let mut shown = 0;
             for _ in 0..40 {
-                run_on(&mut simulation, &[Move::Advance(SimDuration::millis(50))], |_, _| ());
-                shown += simulation.messages().filter(|message| message.kind.is_gossip()).count();
+                run_on(
+                    &mut simulation,
+                    &[Move::Advance(SimDuration::millis(50))],
+                    |_, _| (),
+                );
+                shown += simulation
+                    .messages()
+                    .filter(|message| message.kind.is_gossip())
+                    .count();
             }
             prop_assert_eq!(shown, 0, "{:?} shows what teaches nobody anything", digest);
             Ok(())

@@ -8,7 +8,10 @@ use std::{
 };
 
 use laggard::{
-    action::{CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault, WorkloadSwitch},
+    action::{
+        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
+        WorkloadSwitch,
+    },
     base::{ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, WriteId},
     check::{Anomaly, AnomalyKind, Ledger},
     lab::{
@@ -22,7 +25,9 @@ use laggard::{
 use proptest::prelude::*;
 
 use crate::{
-    generate::{Dice, Move, any_move, any_value, durable, for_draws, for_plans, make, meets, node, play},
+    generate::{
+        Dice, Move, any_move, any_value, durable, for_draws, for_plans, make, meets, node, play,
+    },
     runs::runs,
     schedule::{isolate, millis, write},
 };
@@ -58,24 +63,32 @@ impl Apart {
 
     /// Whether `node` comes to miss nothing of `key` within this time, and has what it was missing before a hand did
     /// anything.
-    fn catches_up(&mut self, (node, key): (NodeId, KeyId), missing: &[WriteId], within: SimDuration) -> bool {
+    fn catches_up(
+        &mut self,
+        (node, key): (NodeId, KeyId),
+        missing: &[WriteId],
+        within: SimDuration,
+    ) -> bool {
         let until = self.simulation.position().at + within;
         // That a write can no longer come catches nobody up.
         let mut learned = true;
         loop {
-            let fresh =
-                self.ledger.staleness(key, self.simulation.held(node, key), &self.simulation).is_none();
+            let fresh = self
+                .ledger
+                .staleness(key, self.simulation.held(node, key), &self.simulation)
+                .is_none();
             let has = |write: &_| match self.ledger.record(key, *write) {
                 Some(record) => {
                     let conflicts = self.simulation.settings().conflict_resolution(key);
                     record.reflected(node).is_some()
-                        || self.simulation.held(node, key).reflects(&record.version, conflicts)
+                        || self
+                            .simulation
+                            .held(node, key)
+                            .reflects(&record.version, conflicts)
                 }
-                None => !self
-                    .ledger
-                    .anomalies()
-                    .iter()
-                    .any(|wrong| wrong.kind == AnomalyKind::LostWrite && wrong.write == Some(*write)),
+                None => !self.ledger.anomalies().iter().any(|wrong| {
+                    wrong.kind == AnomalyKind::LostWrite && wrong.write == Some(*write)
+                }),
             };
             if learned && fresh && missing.iter().all(has) {
                 return true;
@@ -95,22 +108,32 @@ impl Apart {
 pub(crate) fn everything(simulation: &Simulation) -> Vec<Command> {
     let nodes = || (0..simulation.scenario().replicas.len()).map(NodeId::at);
     let mut all = vec![Command::Heal(HealTarget::All)];
-    all.extend(
-        nodes().flat_map(|node| {
-            [Command::Fault(NodeFault::Restart, node), Command::Fault(NodeFault::Thaw, node)]
-        }),
-    );
-    all.push(Command::SetLink { scope: LinkSelector::All, change: LinkChange::Loss(Probability::NEVER) });
+    all.extend(nodes().flat_map(|node| {
+        [
+            Command::Fault(NodeFault::Restart, node),
+            Command::Fault(NodeFault::Thaw, node),
+        ]
+    }));
+    all.push(Command::SetLink {
+        scope: LinkSelector::All,
+        change: LinkChange::Loss(Probability::NEVER),
+    });
     all.push(Command::Repair(None));
     all
 }
 
 fn remedy(timeline: &Timeline, node: NodeId) -> Option<RepairPlan> {
-    Diagnosis::new(timeline, &DiagnosisSubject::Replica(node, KeyId(0))).finish().repair
+    Diagnosis::new(timeline, &DiagnosisSubject::Replica(node, KeyId(0)))
+        .finish()
+        .repair
 }
 
 /// Whether two replicas in conflict hold the same after the commands and the time of the plan.
-fn is_right_about_conflict(timeline: &Timeline, (a, b): (NodeId, NodeId), plan: &RepairPlan) -> bool {
+fn is_right_about_conflict(
+    timeline: &Timeline,
+    (a, b): (NodeId, NodeId),
+    plan: &RepairPlan,
+) -> bool {
     let (commands, after) = match plan {
         RepairPlan::ByItself(after) => (&[][..], *after),
         RepairPlan::Commands(commands, after) => (&commands[..], *after),
@@ -139,9 +162,12 @@ fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
         for moves in plan.moves.chunks(20) {
             play(&mut timeline, moves);
             for node in timeline.simulation().owners(KeyId(0)).collect::<Vec<_>>() {
-                let findings = Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KeyId(0))).finish();
+                let findings =
+                    Diagnosis::new(&timeline, &DiagnosisSubject::Replica(node, KeyId(0))).finish();
                 if let Some(other) = findings.conflict_with {
-                    let plan = findings.repair.expect("every conflict is told what ends it");
+                    let plan = findings
+                        .repair
+                        .expect("every conflict is told what ends it");
                     prop_assert!(
                         is_right_about_conflict(&timeline, (node, other), &plan),
                         "{}: {:?}",
@@ -151,25 +177,39 @@ fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
                     *told.borrow_mut().entry("a conflict").or_default() += 1;
                     continue;
                 }
-                let Some(remedy) = findings.repair else { continue };
+                let Some(remedy) = findings.repair else {
+                    continue;
+                };
                 let mut apart = Apart::of(&timeline);
                 let about = (node, KeyId(0));
                 let (held, simulation) = (apart.simulation.held(node, KeyId(0)), &apart.simulation);
-                let behind =
-                    apart.ledger.staleness(KeyId(0), held, simulation).expect("it asks for a remedy");
+                let behind = apart
+                    .ledger
+                    .staleness(KeyId(0), held, simulation)
+                    .expect("it asks for a remedy");
                 let missing = behind.missing;
                 let (name, right) = match &remedy {
-                    RepairPlan::ByItself(after) => ("by itself", apart.catches_up(about, &missing, *after)),
+                    RepairPlan::ByItself(after) => {
+                        ("by itself", apart.catches_up(about, &missing, *after))
+                    }
                     RepairPlan::Commands(hands, after) => {
                         let alone = apart.catches_up(about, &missing, SimDuration::secs(60));
                         let mut apart = Apart::of(&timeline);
                         apart.give_all(hands);
-                        prop_assert!(!alone, "{} catches up by itself, and was told {:?}", node, remedy);
+                        prop_assert!(
+                            !alone,
+                            "{} catches up by itself, and was told {:?}",
+                            node,
+                            remedy
+                        );
                         ("a hand", apart.catches_up(about, &missing, *after))
                     }
                     RepairPlan::Nothing => {
                         apart.give_all(&everything(timeline.simulation()));
-                        ("nothing", !apart.catches_up(about, &missing, SimDuration::secs(100)))
+                        (
+                            "nothing",
+                            !apart.catches_up(about, &missing, SimDuration::secs(100)),
+                        )
                     }
                 };
                 *told.borrow_mut().entry(name).or_default() += 1;
@@ -179,7 +219,10 @@ fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
         Ok(())
     });
     let told = told.into_inner();
-    assert!(told.len() >= meets(2, 2) && told.values().sum::<u32>() > 50, "{told:#?}");
+    assert!(
+        told.len() >= meets(2, 2) && told.values().sum::<u32>() > 50,
+        "{told:#?}"
+    );
 }
 
 #[test]
@@ -193,22 +236,39 @@ data: {x: 0}
     let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(1));
     let shape = PartitionShape::Link(NodeId(0), NodeId(2));
     let one = laggard::action::ConsistencyLevel::One;
-    let moves =
-        [Move::Give(Command::Partition { name: None, shape }), Move::Give(write(0, "jam", one)), millis(1)];
+    let moves = [
+        Move::Give(Command::Partition { name: None, shape }),
+        Move::Give(write(0, "jam", one)),
+        millis(1),
+    ];
     play(&mut timeline, &moves);
-    assert!(matches!(remedy(&timeline, NodeId(2)), Some(RepairPlan::ByItself(_))));
+    assert!(matches!(
+        remedy(&timeline, NodeId(2)),
+        Some(RepairPlan::ByItself(_))
+    ));
     let mut timeline = Timeline::new(scenario, Seed(1));
-    play(&mut timeline, &[isolate(2), Move::Give(write(0, "jam", one)), millis(2_000)]);
-    let Some(RepairPlan::Commands(hands, _)) = remedy(&timeline, NodeId(2)) else { panic!("a hand") };
+    play(
+        &mut timeline,
+        &[isolate(2), Move::Give(write(0, "jam", one)), millis(2_000)],
+    );
+    let Some(RepairPlan::Commands(hands, _)) = remedy(&timeline, NodeId(2)) else {
+        panic!("a hand")
+    };
     assert_eq!(hands, [Command::Heal(HealTarget::All)]);
 }
 
 /// What an operation came to, as far as it was answered.
 fn outcome(timeline: &Timeline, op: OperationId) -> Option<OperationOutcome> {
-    timeline.journal().facts().find_map(|fact| match &fact.kind {
-        EventKind::Answered { op: answered, outcome } if *answered == op => Some(outcome.clone()),
-        _ => None,
-    })
+    timeline
+        .journal()
+        .facts()
+        .find_map(|fact| match &fact.kind {
+            EventKind::Answered {
+                op: answered,
+                outcome,
+            } if *answered == op => Some(outcome.clone()),
+            _ => None,
+        })
 }
 
 fn written(outcome: &OperationOutcome) -> Option<WriteId> {
@@ -221,25 +281,40 @@ fn written(outcome: &OperationOutcome) -> Option<WriteId> {
 /// Whether the same goes wrong where this was set from the beginning; `None` where the operation has no answer there.
 fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -> Option<bool> {
     let scenario = timeline.simulation().scenario().with_changes(&change.set);
-    let mut again = Timeline::new(Arc::new(scenario.expect("what was tried can be set")), timeline.seed());
-    let wrote =
-        |op: &OperationId| outcome(timeline, *op).and_then(|outcome| written(&outcome)) == anomaly.write;
+    let mut again = Timeline::new(
+        Arc::new(scenario.expect("what was tried can be set")),
+        timeline.seed(),
+    );
+    let wrote = |op: &OperationId| {
+        outcome(timeline, *op).and_then(|outcome| written(&outcome)) == anomaly.write
+    };
     let asked = || timeline.log().iter().map(|logged| logged.op);
-    let about = anomaly.op.or_else(|| asked().find(wrote)).expect("nobody writes but us");
+    let about = anomaly
+        .op
+        .or_else(|| asked().find(wrote))
+        .expect("nobody writes but us");
     let mut op = about;
-    for logged in timeline.log().iter().take_while(|logged| logged.at.step < anomaly.at.step) {
+    for logged in timeline
+        .log()
+        .iter()
+        .take_while(|logged| logged.at.step < anomaly.at.step)
+    {
         // A command that waited holds up the later ones, but no event of that instant comes between them.
         if again.position().at <= logged.at.at {
             again.advance_to(logged.at.at);
         }
         if let Command::Submit(ask) = &logged.command {
             let limit = again.position().at + SimDuration::secs(60);
-            while !logged.overlaps && again.simulation().is_waiting(ask.client) && again.step_within(limit) {}
+            while !logged.overlaps
+                && again.simulation().is_waiting(ask.client)
+                && again.step_within(limit)
+            {}
             if logged.op == about {
                 op = again.simulation().next_op();
             }
         }
-        let Some(command) = change.applied_to(&logged.command, timeline.simulation().scenario()) else {
+        let Some(command) = change.applied_to(&logged.command, timeline.simulation().scenario())
+        else {
             continue;
         };
         let _ = again.apply(command, logged.cause.clone());
@@ -251,7 +326,11 @@ fn happens_with(change: &PresetChange, timeline: &Timeline, anomaly: &Anomaly) -
     let outcome = outcome(&again, op).filter(OperationOutcome::is_ok)?;
     let same = |other: &Arc<Anomaly>| {
         other.kind == anomaly.kind
-            && if lost { other.write == written(&outcome) } else { other.op == Some(op) }
+            && if lost {
+                other.write == written(&outcome)
+            } else {
+                other.op == Some(op)
+            }
     };
     Some(again.ledger().anomalies().iter().any(same))
 }
@@ -270,7 +349,15 @@ fn ask(dice: &mut Dice<'_>, scenario: &Scenario, act: KeyOperation) -> Command {
 
 fn write_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
     let value = any_value(dice);
-    ask(dice, scenario, KeyOperation::Write { value, context: CausalContext::Last, stamp: None })
+    ask(
+        dice,
+        scenario,
+        KeyOperation::Write {
+            value,
+            context: CausalContext::Last,
+            stamp: None,
+        },
+    )
 }
 
 fn read_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
@@ -280,7 +367,10 @@ fn read_anywhere(dice: &mut Dice<'_>, scenario: &Scenario) -> Command {
 #[test]
 fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() {
     let told = RefCell::new([0_u32; 3]);
-    let draws = (any::<u16>(), prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 8..=40));
+    let draws = (
+        any::<u16>(),
+        prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 8..=40),
+    );
     for (name, _) in builtin_presets() {
         let scenario = Arc::new(Scenario::find(name).expect("built in"));
         // Where nothing is random but what we draw, a run is short.
@@ -311,12 +401,16 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
             let mut kinds = BTreeSet::new();
             let asked = |anomaly: &&Arc<Anomaly>| {
                 let kind = format!("{:?}", anomaly.kind);
-                let of_one = !matches!(anomaly.kind, AnomalyKind::SplitBrain | AnomalyKind::Unavailable);
+                let of_one = !matches!(
+                    anomaly.kind,
+                    AnomalyKind::SplitBrain | AnomalyKind::Unavailable
+                );
                 of_one && kinds.insert(kind)
             };
             for anomaly in wrong.iter().filter(asked).cloned().collect::<Vec<_>>() {
                 let findings =
-                    Diagnosis::new(&timeline, &DiagnosisSubject::Anomaly(Arc::clone(&anomaly))).finish();
+                    Diagnosis::new(&timeline, &DiagnosisSubject::Anomaly(Arc::clone(&anomaly)))
+                        .finish();
                 for tried in &findings.tried {
                     let happens = happens_with(&tried.change, &timeline, &anomaly);
                     let (place, wanted) = match tried.result {
@@ -332,5 +426,8 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
         });
     }
     let told = told.into_inner();
-    assert!(told.iter().all(|count| *count > 10), "the same, prevented, refused: {told:?}");
+    assert!(
+        told.iter().all(|count| *count > 10),
+        "the same, prevented, refused: {told:?}"
+    );
 }

@@ -88,7 +88,9 @@ impl Debug for Plan {
         writeln!(f, "{:?}\n{:?}\n{:?}", s.settings, s.network, s.workload)?;
         let clocks: Vec<_> = s.replicas.iter().map(|r| (r.skew, r.drift)).collect();
         writeln!(f, "{clocks:?} {:?} {:?} {:?}", s.clients, s.keys, s.initial)?;
-        self.moves.iter().try_for_each(|step| writeln!(f, "  {step:?}"))
+        self.moves
+            .iter()
+            .try_for_each(|step| writeln!(f, "  {step:?}"))
     }
 }
 
@@ -107,21 +109,35 @@ pub(crate) fn for_plans(
         let mut dice = Dice::new(&scenario);
         let seed = Seed(dice.below_u64(50_000));
         let scenario = any_scenario(&mut dice);
-        let moves = moves.iter().map(|draws| any_move(&mut Dice::new(draws), &scenario)).collect();
-        Plan { scenario, seed, moves }
+        let moves = moves
+            .iter()
+            .map(|draws| any_move(&mut Dice::new(draws), &scenario))
+            .collect();
+        Plan {
+            scenario,
+            seed,
+            moves,
+        }
     });
     for_draws(cases, seed, &plans, property);
 }
 
 /// `LAWS_SEED=7 cargo test --test laws`: other plans than those of every day, which are 0.
 fn other_plans() -> u64 {
-    std::env::var("LAWS_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(0)
+    std::env::var("LAWS_SEED")
+        .ok()
+        .and_then(|seed| seed.parse().ok())
+        .unwrap_or(0)
 }
 
 /// How much of something rare the plans must meet: `every_day` for those of every day, and no less than
 /// `at_least` for any others, which may miss what is rare.
 pub(crate) fn meets<N>(every_day: N, at_least: N) -> N {
-    if other_plans() == 0 { every_day } else { at_least }
+    if other_plans() == 0 {
+        every_day
+    } else {
+        at_least
+    }
 }
 
 /// Runs a property over fixed random inputs.
@@ -151,7 +167,10 @@ pub(crate) fn node(dice: &mut Dice<'_>, scenario: &Scenario) -> NodeId {
 fn two_nodes(dice: &mut Dice<'_>, scenario: &Scenario) -> (NodeId, NodeId) {
     let first = node(dice, scenario);
     let step = 1 + dice.below(scenario.replicas.len() - 1);
-    (first, NodeId::at((first.index() + step) % scenario.replicas.len()))
+    (
+        first,
+        NodeId::at((first.index() + step) % scenario.replicas.len()),
+    )
 }
 
 /// Makes the moves on a timeline. A refused command is no move.
@@ -175,8 +194,15 @@ pub(crate) fn make(timeline: &mut Timeline, step: &Move) {
         }
         Move::Give(command) => {
             let before = format!("{:?}", timeline.simulation().position());
-            if timeline.apply(command.clone(), CommandSource::Program).is_err() {
-                assert_eq!(before, format!("{:?}", timeline.simulation().position()), "refused, yet a step");
+            if timeline
+                .apply(command.clone(), CommandSource::Program)
+                .is_err()
+            {
+                assert_eq!(
+                    before,
+                    format!("{:?}", timeline.simulation().position()),
+                    "refused, yet a step"
+                );
             }
         }
     }
@@ -227,7 +253,8 @@ pub(crate) fn durable(mut plan: Plan) -> Plan {
         rules.tombstones = None;
         rules.durability = Durability::Journal;
     }
-    plan.moves.retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _))));
+    plan.moves
+        .retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _))));
     plan
 }
 
@@ -237,7 +264,8 @@ pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
     for replica in &mut plan.scenario.replicas {
         (replica.skew, replica.drift) = (0, 0);
     }
-    plan.moves.retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));
+    plan.moves
+        .retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));
     for step in &mut plan.moves {
         if let Move::Give(Command::Submit(ClientOperation {
             action: KeyOperation::Write { stamp, .. },
@@ -253,19 +281,28 @@ pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
 /// The same with a copy of each key on every replica, for good.
 pub(crate) fn on_every_replica(mut plan: Plan) -> Plan {
     let copies = u16::try_from(plan.scenario.replicas.len()).expect("few");
-    plan.scenario.settings.set_copies(&ReplicationFactor::InAll(copies));
-    plan.moves.retain(|step| !matches!(step, Move::Give(Command::Set(SettingChange::Copies(_)))));
+    plan.scenario
+        .settings
+        .set_copies(&ReplicationFactor::InAll(copies));
+    plan.moves
+        .retain(|step| !matches!(step, Move::Give(Command::Set(SettingChange::Copies(_)))));
     plan
 }
 
 /// What makes the cluster quiet (SEMANTICS §1), with anti-entropy of this style on.
 pub(crate) fn calm(scenario: &Scenario, anti_entropy: AntiEntropy, loss: Probability) -> Vec<Move> {
-    let mut commands = vec![Command::Workload(WorkloadSwitch::Stop), Command::Heal(HealTarget::All)];
+    let mut commands = vec![
+        Command::Workload(WorkloadSwitch::Stop),
+        Command::Heal(HealTarget::All),
+    ];
     for index in 0..scenario.replicas.len() {
         commands.push(Command::Fault(NodeFault::Restart, NodeId::at(index)));
         commands.push(Command::Fault(NodeFault::Thaw, NodeId::at(index)));
     }
-    commands.push(Command::SetLink { scope: LinkSelector::All, change: LinkChange::Loss(loss) });
+    commands.push(Command::SetLink {
+        scope: LinkSelector::All,
+        change: LinkChange::Loss(loss),
+    });
     commands.push(Command::Set(SettingChange::AntiEntropy(Some(anti_entropy))));
     commands.into_iter().map(Move::Give).collect()
 }

@@ -8,8 +8,8 @@ use std::{
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, Command, ConsistencyLevel, DigestKind, HealTarget,
-        HintRules, KeyOperation, NodeFault, ReadRepair, TombstoneRules,
+        AntiEntropy, AntiEntropyMode, CausalContext, Command, ConsistencyLevel, DigestKind,
+        HealTarget, HintRules, KeyOperation, NodeFault, ReadRepair, TombstoneRules,
     },
     base::{KeyId, NodeId, SimDuration, WriteId},
     data::{ConflictResolution, KeyState, Value},
@@ -47,18 +47,27 @@ fn steps_back(plan: &Plan, mut each: impl FnMut(&[Fact])) -> Vec<StepBack> {
                 let was = before.entry((*node, key)).or_default();
                 let merges = settings.kind(key).is_crdt();
                 let kept = |old: &laggard::data::Version| {
-                    now.all_versions().iter().any(|new| match settings.conflict_resolution(key) {
-                        _ if merges => new.context.includes(&old.context),
-                        ConflictResolution::LastWriteWins => new.last_write_order(old).is_ge(),
-                        ConflictResolution::Siblings
-                        | ConflictResolution::Winner
-                        | ConflictResolution::VectorSiblings
-                        | ConflictResolution::LogOrder => new.id == old.id || new.context.covers(old.dot),
-                    })
+                    now.all_versions()
+                        .iter()
+                        .any(|new| match settings.conflict_resolution(key) {
+                            _ if merges => new.context.includes(&old.context),
+                            ConflictResolution::LastWriteWins => new.last_write_order(old).is_ge(),
+                            ConflictResolution::Siblings
+                            | ConflictResolution::Winner
+                            | ConflictResolution::VectorSiblings
+                            | ConflictResolution::LogOrder => {
+                                new.id == old.id || new.context.covers(old.dot)
+                            }
+                        })
                 };
                 if !was.versions().iter().all(|old| kept(old)) {
                     let told = format!("{node} {key}: {was:?} became {now:?}");
-                    steps.push(StepBack { node: *node, key, facts: facts.to_vec(), told });
+                    steps.push(StepBack {
+                        node: *node,
+                        key,
+                        facts: facts.to_vec(),
+                        told,
+                    });
                 }
                 *was = now.clone();
             }
@@ -73,7 +82,9 @@ fn taught_by(facts: &[Fact], taught: &mut BTreeMap<Kind, u32>) {
         EventKind::Delivered { kind, .. } => Some(*kind),
         _ => None,
     });
-    let stored = facts.iter().any(|fact| matches!(fact.kind, EventKind::Stored { .. }));
+    let stored = facts
+        .iter()
+        .any(|fact| matches!(fact.kind, EventKind::Stored { .. }));
     if let Some(kind) = kind.filter(|_| stored) {
         *taught.entry(kind).or_default() += 1;
     }
@@ -90,8 +101,17 @@ fn what_a_replica_holds_never_becomes_older() {
     });
     // Each of those that bring old news has brought some.
     let taught = taught.into_inner();
-    for kind in [Kind::Write, Kind::Hint, Kind::Repair, Kind::Sync, Kind::SyncReply] {
-        assert!(taught.get(&kind).copied().unwrap_or(0) >= meets(3, 0), "{kind:?}: {taught:?}");
+    for kind in [
+        Kind::Write,
+        Kind::Hint,
+        Kind::Repair,
+        Kind::Sync,
+        Kind::SyncReply,
+    ] {
+        assert!(
+            taught.get(&kind).copied().unwrap_or(0) >= meets(3, 0),
+            "{kind:?}: {taught:?}"
+        );
     }
 }
 
@@ -101,13 +121,25 @@ fn a_replica_goes_back_only_where_it_says_that_it_forgot() {
     let (purges, crashes, disks) = (Cell::new(0), Cell::new(0), Cell::new(0));
     let count = |which: &Cell<u32>| which.set(which.get() + 1);
     for_plans(250, 28, 70, |plan| {
-        for StepBack { node, key, facts, told } in steps_back(&plan, |_| ()) {
+        for StepBack {
+            node,
+            key,
+            facts,
+            told,
+        } in steps_back(&plan, |_| ())
+        {
             let excuse = facts.iter().find_map(|fact| match &fact.kind {
-                EventKind::Purged { node: at, key: of, .. } if (*at, *of) == (node, key) => Some(&purges),
-                EventKind::Discarded { node: at, key: of, .. } if (*at, *of) == (node, key) => Some(&crashes),
-                EventKind::NodeFault { fault: NodeFault::Destroy, node: at, .. } if *at == node => {
-                    Some(&disks)
-                }
+                EventKind::Purged {
+                    node: at, key: of, ..
+                } if (*at, *of) == (node, key) => Some(&purges),
+                EventKind::Discarded {
+                    node: at, key: of, ..
+                } if (*at, *of) == (node, key) => Some(&crashes),
+                EventKind::NodeFault {
+                    fault: NodeFault::Destroy,
+                    node: at,
+                    ..
+                } if *at == node => Some(&disks),
                 _ => None,
             });
             prop_assert!(excuse.is_some(), "{told}: {facts:?}");
@@ -115,7 +147,11 @@ fn a_replica_goes_back_only_where_it_says_that_it_forgot() {
         }
         Ok(())
     });
-    for (times, what) in [(purges, "purges"), (crashes, "crashes that forget"), (disks, "lost disks")] {
+    for (times, what) in [
+        (purges, "purges"),
+        (crashes, "crashes that forget"),
+        (disks, "lost disks"),
+    ] {
         assert!(times.get() >= meets(1, 0), "no {what}");
     }
 }
@@ -131,7 +167,11 @@ fn after_a_missed_delete(
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     rules(&mut scenario).tombstones = tombstones;
     spread(&mut scenario);
-    let delete = KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None };
+    let delete = KeyOperation::Write {
+        value: Value::Tombstone,
+        context: CausalContext::Last,
+        stamp: None,
+    };
     let mut moves = vec![
         isolate(2),
         Move::Give(ask(0, delete, ConsistencyLevel::Two)),
@@ -141,34 +181,58 @@ fn after_a_missed_delete(
     moves.extend_from_slice(asks);
     moves.push(millis(4_000));
     let end = run(&plan_of(scenario, moves), |_, _| ());
-    let text =
-        |held: &KeyState| held.versions().iter().map(|v| v.value.to_string()).collect::<Vec<_>>().join("+");
-    (0..3).map(|node| text(end.held(NodeId(node), KeyId(0)))).collect()
+    let text = |held: &KeyState| {
+        held.versions()
+            .iter()
+            .map(|v| v.value.to_string())
+            .collect::<Vec<_>>()
+            .join("+")
+    };
+    (0..3)
+        .map(|node| text(end.held(NodeId(node), KeyId(0))))
+        .collect()
 }
 
-const GRACE: TombstoneRules =
-    TombstoneRules { gc_grace: SimDuration::secs(5), compact_every: SimDuration::secs(1) };
+const GRACE: TombstoneRules = TombstoneRules {
+    gc_grace: SimDuration::secs(5),
+    compact_every: SimDuration::secs(1),
+};
 
 #[test]
 fn a_purged_tombstone_lets_what_was_deleted_come_back_by_anti_entropy_and_by_read_repair() {
     let gossip = |scenario: &mut Scenario| {
         let every = SimDuration::millis(500);
-        let rounds =
-            AntiEntropy { every, style: AntiEntropyMode::PushPull, fan_out: 2, digest: DigestKind::Full };
+        let rounds = AntiEntropy {
+            every,
+            style: AntiEntropyMode::PushPull,
+            fan_out: 2,
+            digest: DigestKind::Full,
+        };
         scenario.settings.anti_entropy = Some(rounds);
     };
     let repair = |scenario: &mut Scenario| rules(scenario).read_repair = ReadRepair::Async;
     let by_gossip = |tombstones| after_a_missed_delete(tombstones, gossip, &[]);
-    let by_reading =
-        |tombstones| after_a_missed_delete(tombstones, repair, &[Move::Give(read(0, ConsistencyLevel::All))]);
+    let by_reading = |tombstones| {
+        after_a_missed_delete(
+            tombstones,
+            repair,
+            &[Move::Give(read(0, ConsistencyLevel::All))],
+        )
+    };
     assert_eq!(by_gossip(Some(GRACE)), ["old"; 3]);
     assert_eq!(by_reading(Some(GRACE)), ["old"; 3]);
     assert_eq!(by_gossip(None), ["(deleted)"; 3]);
     assert_eq!(by_reading(None), ["(deleted)"; 3]);
     // Repaired within the grace, it stays deleted: forgotten everywhere in the end, and nothing comes back.
     let in_time = [Move::Give(Command::Repair(None)), millis(100_000)];
-    let longer = TombstoneRules { gc_grace: SimDuration::secs(60), ..GRACE };
-    assert_eq!(after_a_missed_delete(Some(longer), gossip, &in_time), [""; 3]);
+    let longer = TombstoneRules {
+        gc_grace: SimDuration::secs(60),
+        ..GRACE
+    };
+    assert_eq!(
+        after_a_missed_delete(Some(longer), gossip, &in_time),
+        [""; 3]
+    );
 }
 
 /// A hint as old as the grace is thrown away, so that it cannot bring back what was deleted since.
@@ -177,10 +241,19 @@ fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
     let with = |gc_grace| {
         let mut scenario = Scenario::with_replicas(3);
         let policy = rules(&mut scenario);
-        policy.hints = Some(HintRules { replay_every: SimDuration::millis(500), ..HintRules::default() });
-        policy.tombstones = Some(TombstoneRules { gc_grace, compact_every: SimDuration::secs(1) });
-        let delete =
-            KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None };
+        policy.hints = Some(HintRules {
+            replay_every: SimDuration::millis(500),
+            ..HintRules::default()
+        });
+        policy.tombstones = Some(TombstoneRules {
+            gc_grace,
+            compact_every: SimDuration::secs(1),
+        });
+        let delete = KeyOperation::Write {
+            value: Value::Tombstone,
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let moves = vec![
             crash(2),
             // 0 keeps a hint for 2, and goes down with it on its disk.
@@ -194,13 +267,37 @@ fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
             millis(3_000),
         ];
         let facts = all_facts(&plan_of(scenario.clone(), moves.clone()));
-        let expired = facts.iter().any(|fact| matches!(fact.kind, EventKind::HintExpired { .. }));
-        let handed =
-            facts.iter().any(|fact| matches!(fact.kind, EventKind::HintDelivered { write: WriteId(0), .. }));
+        let expired = facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::HintExpired { .. }));
+        let handed = facts.iter().any(|fact| {
+            matches!(
+                fact.kind,
+                EventKind::HintDelivered {
+                    write: WriteId(0),
+                    ..
+                }
+            )
+        });
         let end = run(&plan_of(scenario, moves), |_, _| ());
-        (expired, handed, end.held(NodeId(2), KeyId(0)).versions().first().map(|v| v.value.to_string()))
+        (
+            expired,
+            handed,
+            end.held(NodeId(2), KeyId(0))
+                .versions()
+                .first()
+                .map(|v| v.value.to_string()),
+        )
     };
-    assert_eq!(with(SimDuration::secs(5)), (true, false, None), "too old to be safe");
+    assert_eq!(
+        with(SimDuration::secs(5)),
+        (true, false, None),
+        "too old to be safe"
+    );
     let kept = Some("(deleted)".to_owned());
-    assert_eq!(with(SimDuration::secs(600)), (false, true, kept), "handed back, and it loses to the delete");
+    assert_eq!(
+        with(SimDuration::secs(600)),
+        (false, true, kept),
+        "handed back, and it loses to the delete"
+    );
 }

@@ -39,7 +39,12 @@ impl Watched {
     fn new(plan: &Plan) -> Self {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
-        Self { oracle: Oracle::new(&simulation), simulation, ledger, mistakes: Vec::new() }
+        Self {
+            oracle: Oracle::new(&simulation),
+            simulation,
+            ledger,
+            mistakes: Vec::new(),
+        }
     }
 
     fn make(&mut self, moves: &[Move]) {
@@ -54,7 +59,9 @@ impl Watched {
                 let said = last.staleness.as_ref().map(|s| (s.versions, s.since));
                 // The ledger remembers so many writes that every replica reflects, and no more.
                 if last.op == *op && oracle.is_sure_of(last.key) && said != *expected {
-                    mistakes.push(format!("{op} is {expected:?} behind, the ledger says {said:?}"));
+                    mistakes.push(format!(
+                        "{op} is {expected:?} behind, the ledger says {said:?}"
+                    ));
                 }
             }
             let same = everywhere_the_same(simulation);
@@ -72,8 +79,8 @@ fn everywhere_the_same(simulation: &Simulation) -> bool {
             let held = simulation.held(node, key);
             let ids: Vec<_> = held.versions().iter().map(|v| v.id).collect();
             // One vector for several siblings is data, too.
-            let vector =
-                matches!(held, KeyState::Crdt(_) | KeyState::VectorSiblings(_)).then(|| held.history());
+            let vector = matches!(held, KeyState::Crdt(_) | KeyState::VectorSiblings(_))
+                .then(|| held.history());
             (ids, vector)
         };
         let all: Vec<_> = simulation.owners(key).map(contents).collect();
@@ -88,7 +95,8 @@ fn the_ledger_counts_stale_reads_as_a_naive_reader_does() {
         watched.make(&plan.moves);
         prop_assert!(watched.mistakes.is_empty(), "{:#?}", watched.mistakes);
         // Of a key that was written often the ledger has forgotten some.
-        let keys = (0..watched.simulation.keys().len()).map(|i| KeyId(u32::try_from(i).expect("few")));
+        let keys =
+            (0..watched.simulation.keys().len()).map(|i| KeyId(u32::try_from(i).expect("few")));
         if keys.into_iter().all(|key| watched.oracle.is_sure_of(key)) {
             prop_assert_eq!(watched.ledger.tally.stale_reads, watched.oracle.stale_reads);
         }
@@ -111,19 +119,23 @@ fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_m
             let keys = (0..simulation.keys().len()).map(|i| KeyId(u32::try_from(i).expect("few")));
             for key in keys {
                 let owner = simulation.owners(key).next().expect("a replica");
-                let Some(stale) = ledger.staleness(key, simulation.held(owner, key), simulation) else {
+                let Some(stale) = ledger.staleness(key, simulation.held(owner, key), simulation)
+                else {
                     converged.set(converged.get() + 1);
                     continue;
                 };
                 let keeps = |version: &Arc<Version>| {
                     let others = (0..simulation.scenario().replicas.len()).map(NodeId::at);
-                    let mut others = others.filter(|node| simulation.owners(key).all(|owner| owner != *node));
+                    let mut others =
+                        others.filter(|node| simulation.owners(key).all(|owner| owner != *node));
                     others.any(|node| simulation.held(node, key).contains(version))
                         || simulation.is_hinted(version)
                         || simulation.may_still_spread(version)
                 };
                 let writes = watched.oracle.writes.iter().map(|write| &write.version);
-                let kept = writes.chain(watched.oracle.initial.values()).any(|it| it.key == key && keeps(it));
+                let kept = writes
+                    .chain(watched.oracle.initial.values())
+                    .any(|it| it.key == key && keeps(it));
                 prop_assert!(kept, "{stale:?} at {}", simulation.position());
             }
         }
@@ -172,13 +184,23 @@ fn the_ledger_counts_lost_writes_as_one_who_searches_everywhere_does() {
         let said = watched.ledger.losses(&watched.simulation);
         for loss in &said {
             let doubtful = watched.oracle.doubtful(loss.write);
-            prop_assert!(lost.contains(&loss.write) || doubtful, "{loss:?} is not lost");
+            prop_assert!(
+                lost.contains(&loss.write) || doubtful,
+                "{loss:?} is not lost"
+            );
         }
         let known = lost.len() as u64;
-        let doubtful =
-            watched.oracle.writes.iter().filter(|w| w.acked.is_some() && w.doubtful).count() as u64;
+        let doubtful = watched
+            .oracle
+            .writes
+            .iter()
+            .filter(|w| w.acked.is_some() && w.doubtful)
+            .count() as u64;
         let said = watched.ledger.lost_writes(&watched.simulation);
-        prop_assert!((known..=known + doubtful).contains(&said), "{said}, not {known}: {lost:?}");
+        prop_assert!(
+            (known..=known + doubtful).contains(&said),
+            "{said}, not {known}: {lost:?}"
+        );
         Ok(())
     });
 }
@@ -190,10 +212,19 @@ fn the_ledger_judges_sessions_as_a_naive_reader_does() {
         plan.scenario.settings.truncate_at = None;
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
-        for client in (0..plan.scenario.clients.len()).map(|i| ClientId(u16::try_from(i).expect("few"))) {
-            for guarantee in [SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads] {
-                let (times, broken) =
-                    watched.oracle.guarantees.get(&(client, guarantee)).copied().unwrap_or_default();
+        for client in
+            (0..plan.scenario.clients.len()).map(|i| ClientId(u16::try_from(i).expect("few")))
+        {
+            for guarantee in [
+                SessionGuarantee::ReadYourWrites,
+                SessionGuarantee::MonotonicReads,
+            ] {
+                let (times, broken) = watched
+                    .oracle
+                    .guarantees
+                    .get(&(client, guarantee))
+                    .copied()
+                    .unwrap_or_default();
                 let expected = match (times, broken) {
                     (0, _) => "unknown",
                     (_, 0) => "holds",
@@ -205,8 +236,19 @@ fn the_ledger_judges_sessions_as_a_naive_reader_does() {
                     Verdict::Holds => "holds",
                     Verdict::Violated(_) => "violated",
                 };
-                prop_assert_eq!(said, expected, "{:?} of {}: {:?}", guarantee, client, verdict);
-                if watched.simulation.key_ids().all(|key| watched.oracle.is_sure_of(key)) {
+                prop_assert_eq!(
+                    said,
+                    expected,
+                    "{:?} of {}: {:?}",
+                    guarantee,
+                    client,
+                    verdict
+                );
+                if watched
+                    .simulation
+                    .key_ids()
+                    .all(|key| watched.oracle.is_sure_of(key))
+                {
                     prop_assert_eq!(
                         watched.ledger.observed(client, guarantee),
                         (times, broken),
@@ -230,13 +272,17 @@ fn no_answer_breaks_a_guarantee_that_is_enforced() {
         plan.scenario.settings.truncate_at = None;
         for client in &mut plan.scenario.clients {
             client.policy = ClientPolicy {
-                guarantees: vec![SessionGuarantee::ReadYourWrites, SessionGuarantee::MonotonicReads],
+                guarantees: vec![
+                    SessionGuarantee::ReadYourWrites,
+                    SessionGuarantee::MonotonicReads,
+                ],
                 when_unable: client.policy.when_unable,
                 route: client.policy.route,
                 ..ClientPolicy::default()
             };
         }
-        plan.moves.retain(|step| !matches!(step, Move::Give(Command::SetClient { .. })));
+        plan.moves
+            .retain(|step| !matches!(step, Move::Give(Command::SetClient { .. })));
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
         for ((client, guarantee), (_, broken)) in &watched.oracle.guarantees {
@@ -258,8 +304,20 @@ fn left_alone(simulation: &Simulation, span: SimDuration) -> (bool, bool) {
         for fact in facts.drain(..) {
             stored |= matches!(fact.kind, EventKind::Stored { .. });
             // A request handed on may be refused where it comes to, as good as lost.
-            lost |= matches!(fact.kind, EventKind::Delivered { kind: MessageKind::Forward, .. });
-            lost |= matches!(fact.kind, EventKind::Dropped { reason: DropReason::Lost, .. });
+            lost |= matches!(
+                fact.kind,
+                EventKind::Delivered {
+                    kind: MessageKind::Forward,
+                    ..
+                }
+            );
+            lost |= matches!(
+                fact.kind,
+                EventKind::Dropped {
+                    reason: DropReason::Lost,
+                    ..
+                }
+            );
         }
     }
     (stored, lost)
@@ -279,13 +337,20 @@ fn settled_means_that_nothing_changes_by_itself_and_unsettled_that_something_doe
             if simulation.settled() {
                 seen.borrow_mut()[0] += 1;
                 let (stored, _) = left_alone(&simulation, SimDuration::secs(300));
-                prop_assert!(!stored, "settled at {}, yet something changed", simulation.position());
+                prop_assert!(
+                    !stored,
+                    "settled at {}, yet something changed",
+                    simulation.position()
+                );
             } else {
                 seen.borrow_mut()[1] += 1;
                 let (stored, lost) = left_alone(&simulation, SimDuration::secs(600));
                 // What waits for a tombstone to be forgotten may have been acknowledged, and a tombstone
                 // that is sent again forgotten, by then.
-                let rules = simulation.settings().leaderless().and_then(|rules| rules.tombstones);
+                let rules = simulation
+                    .settings()
+                    .leaderless()
+                    .and_then(|rules| rules.tombstones);
                 let forgets = rules.is_some()
                     && simulation
                         .settings()
@@ -325,14 +390,25 @@ fn submit(client: u16, at: u16, value: Option<&str>, context: CausalContext) -> 
 fn many_siblings_that_everybody_holds_are_not_lost() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.conflicts = ConflictResolution::Siblings;
-    let mut watched = Watched::new(&Plan { scenario, seed: Seed(1), moves: Vec::new() });
+    let mut watched = Watched::new(&Plan {
+        scenario,
+        seed: Seed(1),
+        moves: Vec::new(),
+    });
     for i in 0..40 {
         watched.make(&[
             submit(0, 0, Some(&i.to_string()), CausalContext::None),
             Move::Advance(SimDuration::millis(200)),
         ]);
     }
-    assert_eq!(watched.simulation.held(NodeId(2), KeyId(0)).versions().len(), 40);
+    assert_eq!(
+        watched
+            .simulation
+            .held(NodeId(2), KeyId(0))
+            .versions()
+            .len(),
+        40
+    );
     assert_eq!(watched.ledger.lost_writes(&watched.simulation), 0);
 }
 
@@ -340,11 +416,18 @@ fn many_siblings_that_everybody_holds_are_not_lost() {
 fn what_loses_against_a_clock_ahead_is_superseded_everywhere_at_once() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.replicas[0].skew = 10_000_000_000;
-    let mut watched = Watched::new(&Plan { scenario, seed: Seed(1), moves: Vec::new() });
+    let mut watched = Watched::new(&Plan {
+        scenario,
+        seed: Seed(1),
+        moves: Vec::new(),
+    });
     watched.make(&[
         submit(0, 0, Some("ahead"), CausalContext::None),
         Move::Advance(SimDuration::secs(1)),
-        Move::Give(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(1)) }),
+        Move::Give(Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(1)),
+        }),
         submit(0, 1, Some("behind"), CausalContext::None),
         Move::Advance(SimDuration::secs(1)),
     ]);
@@ -361,10 +444,16 @@ fn what_loses_against_a_clock_ahead_is_superseded_everywhere_at_once() {
 fn a_read_that_began_before_a_write_breaks_no_promise_about_it() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.read_level = ConsistencyLevel::Two;
-    scenario.network =
-        Network::new(3, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(80))));
+    scenario.network = Network::new(
+        3,
+        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(80))),
+    );
     scenario.clients[0].policy.guarantees = vec![SessionGuarantee::ReadYourWrites];
-    let mut watched = Watched::new(&Plan { scenario, seed: Seed(1), moves: Vec::new() });
+    let mut watched = Watched::new(&Plan {
+        scenario,
+        seed: Seed(1),
+        moves: Vec::new(),
+    });
     watched.make(&[
         submit(0, 1, None, CausalContext::Last),
         Move::Advance(SimDuration::millis(20)),
@@ -372,7 +461,9 @@ fn a_read_that_began_before_a_write_breaks_no_promise_about_it() {
         Move::Advance(SimDuration::secs(1)),
     ]);
     assert_eq!(watched.ledger.tally.reads, 1, "the read is answered");
-    let verdict = watched.ledger.guarantee(SessionGuarantee::ReadYourWrites, None);
+    let verdict = watched
+        .ledger
+        .guarantee(SessionGuarantee::ReadYourWrites, None);
     assert!(matches!(verdict, Verdict::Unknown(_)), "{verdict:?}");
 }
 
@@ -381,14 +472,23 @@ fn a_read_that_began_before_a_write_breaks_no_promise_about_it() {
 fn every_own_write_is_to_be_read_not_only_the_newest() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.conflicts = ConflictResolution::Siblings;
-    let mut watched = Watched::new(&Plan { scenario, seed: Seed(1), moves: Vec::new() });
+    let mut watched = Watched::new(&Plan {
+        scenario,
+        seed: Seed(1),
+        moves: Vec::new(),
+    });
     watched.make(&[
-        Move::Give(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) }),
+        Move::Give(Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(0)),
+        }),
         submit(0, 0, Some("one"), CausalContext::None),
         submit(0, 1, Some("two"), CausalContext::None),
         submit(0, 1, None, CausalContext::None),
         Move::Advance(SimDuration::secs(1)),
     ]);
-    let verdict = watched.ledger.guarantee(SessionGuarantee::ReadYourWrites, None);
+    let verdict = watched
+        .ledger
+        .guarantee(SessionGuarantee::ReadYourWrites, None);
     assert!(matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
 }

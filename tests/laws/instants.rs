@@ -27,7 +27,10 @@ struct ScriptedOperation {
 /// True if the operations that are `left` have an order in which each read returns the last write.
 fn has_order(all: &[ScriptedOperation], left: &[usize], value: usize) -> bool {
     let precedes = |a: usize, b: usize| {
-        a < b && (all[a].instant < all[b].instant || all[a].client == all[b].client || !all[b].is_write)
+        a < b
+            && (all[a].instant < all[b].instant
+                || all[a].client == all[b].client
+                || !all[b].is_write)
     };
     left.is_empty()
         || left.iter().any(|next| {
@@ -42,47 +45,75 @@ fn has_order(all: &[ScriptedOperation], left: &[usize], value: usize) -> bool {
 fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_is_not() {
     // Violated; holds; holds only because writes touch.
     let seen = Cell::new([0; 3]);
-    for_draws(1_500, 94, &prop::collection::vec((0..3_u16, 0..3_u8, 0..4_u8), 3..8), |draws| {
-        let (mut all, mut script, mut instant) = (Vec::new(), Vec::new(), 0);
-        for (number, (client, kind, pause)) in (1..).zip(draws) {
-            if pause == 0 || kind == 0 && pause < 3 {
-                script.push("pause: 1s".to_owned());
-                instant += 1;
+    for_draws(
+        1_500,
+        94,
+        &prop::collection::vec((0..3_u16, 0..3_u8, 0..4_u8), 3..8),
+        |draws| {
+            let (mut all, mut script, mut instant) = (Vec::new(), Vec::new(), 0);
+            for (number, (client, kind, pause)) in (1..).zip(draws) {
+                if pause == 0 || kind == 0 && pause < 3 {
+                    script.push("pause: 1s".to_owned());
+                    instant += 1;
+                }
+                // Of equal timestamps the larger value wins: that must be the earlier write as often as the later one.
+                let (is_write, value) = (kind > 0, number + 10 * usize::from(kind));
+                script.push(if is_write {
+                    format!("write: {{by: c{client}, key: x, value: {value}}}")
+                } else {
+                    format!("read: {{by: c{client}, key: x}}")
+                });
+                all.push(ScriptedOperation {
+                    instant,
+                    client,
+                    value,
+                    is_write,
+                });
             }
-            // Of equal timestamps the larger value wins: that must be the earlier write as often as the later one.
-            let (is_write, value) = (kind > 0, number + 10 * usize::from(kind));
-            script.push(if is_write {
-                format!("write: {{by: c{client}, key: x, value: {value}}}")
+            let yaml = format!(
+                "title: T\nclients: [{{name: c0, at: a}}, {{name: c1, at: b}}, {{name: c2, at: c}}]\ndata: {{x: 0}}\nscript: [{}]",
+                script.join(", ")
+            );
+            let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
+            let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
+            for (scripted, recorded) in all.iter_mut().zip(run.history().operations.iter()) {
+                if let Some(OperationOutcome::Found(held)) = &recorded.answer {
+                    scripted.value = held.versions()[0]
+                        .value
+                        .to_string()
+                        .parse()
+                        .expect("a number");
+                }
+            }
+            let judged = ConsistencyChecker::default().verdicts(
+                (run.history(), run.generation()),
+                run.ledger(),
+                run.simulation(),
+            );
+            let mut linearizable = judged
+                .iter()
+                .filter(|judged| judged.subject == VerdictSubject::Linearizable);
+            let is_violated =
+                linearizable.any(|judged| matches!(judged.verdict, Verdict::Violated(_)));
+            let left: Vec<usize> = (0..all.len()).collect();
+            prop_assert_eq!(is_violated, !has_order(&all, &left, 0), "{}", yaml);
+            let in_turn: Vec<_> = all
+                .iter()
+                .map(|it| ScriptedOperation { client: 0, ..*it })
+                .collect();
+            let mut counts = seen.get();
+            counts[if is_violated {
+                0
             } else {
-                format!("read: {{by: c{client}, key: x}}")
-            });
-            all.push(ScriptedOperation { instant, client, value, is_write });
-        }
-        let yaml = format!(
-            "title: T\nclients: [{{name: c0, at: a}}, {{name: c1, at: b}}, {{name: c2, at: c}}]\ndata: {{x: 0}}\nscript: [{}]",
-            script.join(", ")
-        );
-        let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
-        let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
-        for (scripted, recorded) in all.iter_mut().zip(run.history().operations.iter()) {
-            if let Some(OperationOutcome::Found(held)) = &recorded.answer {
-                scripted.value = held.versions()[0].value.to_string().parse().expect("a number");
-            }
-        }
-        let judged = ConsistencyChecker::default().verdicts(
-            (run.history(), run.generation()),
-            run.ledger(),
-            run.simulation(),
-        );
-        let mut linearizable = judged.iter().filter(|judged| judged.subject == VerdictSubject::Linearizable);
-        let is_violated = linearizable.any(|judged| matches!(judged.verdict, Verdict::Violated(_)));
-        let left: Vec<usize> = (0..all.len()).collect();
-        prop_assert_eq!(is_violated, !has_order(&all, &left, 0), "{}", yaml);
-        let in_turn: Vec<_> = all.iter().map(|it| ScriptedOperation { client: 0, ..*it }).collect();
-        let mut counts = seen.get();
-        counts[if is_violated { 0 } else { 1 + usize::from(!has_order(&in_turn, &left, 0)) }] += 1;
-        seen.set(counts);
-        Ok(())
-    });
-    assert!(seen.get().iter().all(|count| *count >= meets(20, 1)), "{:?}", seen.get());
+                1 + usize::from(!has_order(&in_turn, &left, 0))
+            }] += 1;
+            seen.set(counts);
+            Ok(())
+        },
+    );
+    assert!(
+        seen.get().iter().all(|count| *count >= meets(20, 1)),
+        "{:?}",
+        seen.get()
+    );
 }

@@ -16,7 +16,9 @@ fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {
     run(plan, |_, facts: &[Fact]| {
         for fact in facts {
             match &fact.kind {
-                EventKind::ConfigChanged(command) if matches!(**command, Command::Join(_)) => joined += 1,
+                EventKind::ConfigChanged(command) if matches!(**command, Command::Join(_)) => {
+                    joined += 1;
+                }
                 what => all.push((fact.at.at, what.clone())),
             }
         }
@@ -33,7 +35,10 @@ fn who_joins_changes_nothing_for_the_others() {
         for (turn, step) in plan.moves.iter().enumerate() {
             if turn % 5 == 0 {
                 let draws = [u16::try_from(turn).expect("few").wrapping_mul(9_973); 12];
-                with.moves.push(Move::Give(Command::Join(guest(&mut Dice::new(&draws), &plan.scenario))));
+                with.moves.push(Move::Give(Command::Join(guest(
+                    &mut Dice::new(&draws),
+                    &plan.scenario,
+                ))));
             }
             with.moves.push(step.clone());
         }

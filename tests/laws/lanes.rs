@@ -21,8 +21,14 @@ use crate::generate::{Dice, Move, any_value, for_plans, meets, play};
 
 fn tracking(scenario: Scenario, seed: Seed, condition: &TrackedCondition) -> Laboratory {
     let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
-    let mut laboratory =
-        Laboratory::new(Arc::new(scenario), LaboratoryOptions { seed, first_stale_read, clock });
+    let mut laboratory = Laboratory::new(
+        Arc::new(scenario),
+        LaboratoryOptions {
+            seed,
+            first_stale_read,
+            clock,
+        },
+    );
     perform(&mut laboratory, Request::Track(Some(condition.clone())));
     laboratory
 }
@@ -38,12 +44,20 @@ fn lane(laboratory: &mut Laboratory) -> ConditionLane {
 }
 
 /// Every change of the condition, from a replay that looks after each step.
-fn replayed_changes(line: &Timeline, condition: &TrackedCondition) -> Vec<(RunPosition, LaneValue)> {
+fn replayed_changes(
+    line: &Timeline,
+    condition: &TrackedCondition,
+) -> Vec<(RunPosition, LaneValue)> {
     let (mut run, mut changes) = (line.clone(), Vec::new());
     run.seek(RunPosition::default());
     loop {
         let step = run.position().step;
-        let facts = || run.journal().facts().rev().take_while(|fact| fact.at.step == step);
+        let facts = || {
+            run.journal()
+                .facts()
+                .rev()
+                .take_while(|fact| fact.at.step == step)
+        };
         let (happened, holds) = match condition {
             TrackedCondition::State(condition) => (false, run.meets(condition)),
             TrackedCondition::Anomaly(_) => (run.ledger().anomalies().in_step(step).next().is_some(), false),
@@ -53,8 +67,16 @@ fn replayed_changes(line: &Timeline, condition: &TrackedCondition) -> Vec<(RunPo
             ),
         };
         let values = happened.then_some(true).into_iter().chain([holds]);
-        changes
-            .extend(values.map(|it| (run.position(), if it { LaneValue::True } else { LaneValue::False })));
+        changes.extend(values.map(|it| {
+            (
+                run.position(),
+                if it {
+                    LaneValue::True
+                } else {
+                    LaneValue::False
+                },
+            )
+        }));
         if step == line.end().step || !run.step_within(SimTime(u64::MAX)) {
             changes.dedup_by_key(|(_, value)| *value);
             return changes;
@@ -70,7 +92,11 @@ fn a_lane_equals_a_plain_replay_after_any_undo_seek_and_branch() {
         let expected = ReplicaCondition::Lacks(any_value(&mut Dice::new(&[1])));
         let condition = match random.below(6) {
             0 => TrackedCondition::State(Condition::Settled),
-            1 => TrackedCondition::State(Condition::Replica { node: NodeId(0), key: KeyId(0), expected }),
+            1 => TrackedCondition::State(Condition::Replica {
+                node: NodeId(0),
+                key: KeyId(0),
+                expected,
+            }),
             2 => TrackedCondition::Event(AwaitedEvent::Failed),
             3 => TrackedCondition::Anomaly(None),
             _ => TrackedCondition::State(Condition::Converged { within: None }),
@@ -100,36 +126,64 @@ fn a_lane_equals_a_plain_replay_after_any_undo_seek_and_branch() {
             perform(&mut laboratory, travel);
         }
         let lane = lane(&mut laboratory);
-        prop_assert_eq!(&*lane.changes, &replayed_changes(laboratory.timeline(), &condition));
+        prop_assert_eq!(
+            &*lane.changes,
+            &replayed_changes(laboratory.timeline(), &condition)
+        );
         prop_assert_eq!(lane.known_until, laboratory.timeline().end().at);
         changes.set(changes.get() + lane.changes.len() - 1);
         instants.set(
-            instants.get() + lane.periods().filter(|it| it.0 == it.1 && it.2 == LaneValue::True).count(),
+            instants.get()
+                + lane
+                    .periods()
+                    .filter(|it| it.0 == it.1 && it.2 == LaneValue::True)
+                    .count(),
         );
         Ok(())
     });
-    assert!(changes.get() > meets(200, 20) && instants.get() > meets(20, 0), "{changes:?} {instants:?}");
+    assert!(
+        changes.get() > meets(200, 20) && instants.get() > meets(20, 0),
+        "{changes:?} {instants:?}"
+    );
 }
 
 #[test]
 fn the_lane_of_a_long_run_stays_small_and_true() {
-    let preset =
-        "{title: Busy, network: {latency: 1ms}, workload: {rate: 400/s, reads: 0%, keys: [x], stop: 20s}}";
+    let preset = "{title: Busy, network: {latency: 1ms}, workload: {rate: 400/s, reads: 0%, keys: [x], stop: 20s}}";
     let scenario = Scenario::from_text("busy.yaml", preset.as_bytes()).expect("a preset");
     let condition = TrackedCondition::State(Condition::Converged { within: None });
     let mut laboratory = tracking(scenario, Seed(1), &condition);
     perform(&mut laboratory, Request::Wait(SimDuration::secs(40)));
-    let (summary, exact) = (lane(&mut laboratory), replayed_changes(laboratory.timeline(), &condition));
-    assert!(exact.len() > 8_000 && summary.changes.len() <= 4_096, "{}", exact.len());
+    let (summary, exact) = (
+        lane(&mut laboratory),
+        replayed_changes(laboratory.timeline(), &condition),
+    );
+    assert!(
+        exact.len() > 8_000 && summary.changes.len() <= 4_096,
+        "{}",
+        exact.len()
+    );
     for (at, value) in exact {
         let shown = summary.changes[summary.changes.partition_point(|(from, _)| *from <= at) - 1].1;
         assert!(shown == value || shown == LaneValue::Mixed, "{at:?}");
     }
     // A short branch has its exact lane again.
-    perform(&mut laboratory, Request::SeekTime(SimTime(SimDuration::millis(100).0)));
-    let skew = Command::Skew { node: NodeId(0), offset: 1 };
-    perform(&mut laboratory, Request::Execute(vec![skew], CommandSource::Program));
-    assert_eq!(*lane(&mut laboratory).changes, replayed_changes(laboratory.timeline(), &condition));
+    perform(
+        &mut laboratory,
+        Request::SeekTime(SimTime(SimDuration::millis(100).0)),
+    );
+    let skew = Command::Skew {
+        node: NodeId(0),
+        offset: 1,
+    };
+    perform(
+        &mut laboratory,
+        Request::Execute(vec![skew], CommandSource::Program),
+    );
+    assert_eq!(
+        *lane(&mut laboratory).changes,
+        replayed_changes(laboratory.timeline(), &condition)
+    );
 }
 
 #[test]
@@ -139,7 +193,9 @@ fn an_anomaly_returns_with_its_own_luck_from_every_moment_and_with_any_luck_from
         let mut line = Timeline::new(Arc::new(plan.scenario), plan.seed);
         play(&mut line, &plan.moves);
         let anomalies = line.ledger().anomalies().iter();
-        let Some(anomaly) = anomalies.take_while(|it| it.at.step < 100).last() else { return Ok(()) };
+        let Some(anomaly) = anomalies.take_while(|it| it.at.step < 100).last() else {
+            return Ok(());
+        };
         let mut survey = LuckSurvey::new(&line, anomaly).expect("the line is complete");
         survey.advance(usize::MAX);
         let curve = survey.curve();

@@ -7,7 +7,8 @@ use std::{cell::Cell, cmp::Ordering, collections::BTreeSet, sync::Arc};
 use laggard::{
     action::{
         Command, ConsistencyLevel, Durability, FailoverMode, HealTarget, MonitorRules, NodeFault,
-        PrimaryPolicy, PromotionMethod, Protocol, Quorum, ReadPreference, ReadRepair, SettingChange,
+        PrimaryPolicy, PromotionMethod, Protocol, Quorum, ReadPreference, ReadRepair,
+        SettingChange,
     },
     base::{KeyId, NodeId, SimDuration, WriteId},
     data::{ConflictResolution, Value, Version},
@@ -21,8 +22,8 @@ use crate::{
     generate::{Dice, Move, Plan, durable, for_draws, for_plans, meets},
     overlap::exact,
     schedule::{
-        Operation, all_facts, as_set, crash, found, isolate, millis, operations, plan_of, read, restart,
-        rules, write,
+        Operation, all_facts, as_set, crash, found, isolate, millis, operations, plan_of, read,
+        restart, rules, write,
     },
 };
 
@@ -45,25 +46,41 @@ enum Deed {
 /// The operations of one key that tell anything.
 fn history(facts: &[Fact], key: KeyId) -> Vec<Interval> {
     let operations = operations(facts);
-    let written: BTreeSet<WriteId> =
-        operations.values().filter_map(|o| o.version.as_ref()).map(|version| version.id).collect();
+    let written: BTreeSet<WriteId> = operations
+        .values()
+        .filter_map(|o| o.version.as_ref())
+        .map(|version| version.id)
+        .collect();
     let deed = |o: &Operation| match (&o.version, &o.found) {
         (Some(version), _) => Some(Deed::Write(version.id)),
-        (None, Some(found)) => {
-            Some(Deed::Read(found.versions().first().map(|v| v.id).filter(|id| written.contains(id))))
-        }
+        (None, Some(found)) => Some(Deed::Read(
+            found
+                .versions()
+                .first()
+                .map(|v| v.id)
+                .filter(|id| written.contains(id)),
+        )),
         (None, None) => None,
     };
     let of_key = operations.values().filter(|o| o.key == key);
-    of_key.filter_map(|o| Some(Interval { called: o.asked, returned: o.answered, deed: deed(o)? })).collect()
+    of_key
+        .filter_map(|o| {
+            Some(Interval {
+                called: o.asked,
+                returned: o.answered,
+                deed: deed(o)?,
+            })
+        })
+        .collect()
 }
 
 /// Whether some order of the operations explains all answers: each takes effect between its call and its return, and
 /// a read finds what was written last. Equal endpoints are concurrent.
 fn is_linearizable(history: &[Interval]) -> bool {
     assert!(history.len() <= 64, "too long to search");
-    let all =
-        (0..history.len()).filter(|i| history[*i].returned.is_some()).fold(0_u64, |set, i| set | 1 << i);
+    let all = (0..history.len())
+        .filter(|i| history[*i].returned.is_some())
+        .fold(0_u64, |set, i| set | 1 << i);
     let mut seen = BTreeSet::new();
     let mut open = vec![(0_u64, None)];
     while let Some((done, state)) = open.pop() {
@@ -74,7 +91,10 @@ fn is_linearizable(history: &[Interval]) -> bool {
             continue;
         }
         let left = || (0..history.len()).filter(|i| done & (1 << i) == 0);
-        let first_return = left().filter_map(|i| history[i].returned).min().unwrap_or(u64::MAX);
+        let first_return = left()
+            .filter_map(|i| history[i].returned)
+            .min()
+            .unwrap_or(u64::MAX);
         for i in left().filter(|i| history[*i].called <= first_return) {
             match history[i].deed {
                 Deed::Write(id) => open.push((done | 1 << i, Some(id))),
@@ -93,17 +113,40 @@ pub(crate) fn linearizable(facts: &[Fact]) -> bool {
 /// SEMANTICS §10, inline cases.
 #[test]
 fn the_search_knows_what_is_linearizable() {
-    let put = |called, returned| Interval { called, returned, deed: Deed::Write(WriteId(1)) };
+    let put = |called, returned| Interval {
+        called,
+        returned,
+        deed: Deed::Write(WriteId(1)),
+    };
     let get = |value: bool, called, returned| Interval {
         called,
         returned: Some(returned),
         deed: Deed::Read(value.then_some(WriteId(1))),
     };
-    assert!(is_linearizable(&[put(0, Some(100)), get(true, 25, 75), get(false, 30, 60)]));
-    assert!(!is_linearizable(&[put(0, Some(200)), get(true, 10, 30), get(false, 40, 90)]));
-    assert!(is_linearizable(&[put(0, None), get(false, 10, 30), get(true, 40, 90)]));
-    assert!(!is_linearizable(&[put(0, None), get(true, 10, 30), get(false, 40, 90)]));
-    assert!(is_linearizable(&[put(0, Some(50)), get(false, 50, 90)]), "equal endpoints are concurrent");
+    assert!(is_linearizable(&[
+        put(0, Some(100)),
+        get(true, 25, 75),
+        get(false, 30, 60)
+    ]));
+    assert!(!is_linearizable(&[
+        put(0, Some(200)),
+        get(true, 10, 30),
+        get(false, 40, 90)
+    ]));
+    assert!(is_linearizable(&[
+        put(0, None),
+        get(false, 10, 30),
+        get(true, 40, 90)
+    ]));
+    assert!(!is_linearizable(&[
+        put(0, None),
+        get(true, 10, 30),
+        get(false, 40, 90)
+    ]));
+    assert!(
+        is_linearizable(&[put(0, Some(50)), get(false, 50, 90)]),
+        "equal endpoints are concurrent"
+    );
     assert!(!is_linearizable(&[put(0, Some(49)), get(false, 50, 90)]));
 }
 
@@ -119,7 +162,10 @@ fn three() -> Scenario {
 /// The same with one primary, at 0, that serves all reads and never fails over.
 fn primary() -> Scenario {
     let mut scenario = three();
-    let policy = PrimaryPolicy { reads_from: ReadPreference::Primary, ..PrimaryPolicy::of(3) };
+    let policy = PrimaryPolicy {
+        reads_from: ReadPreference::Primary,
+        ..PrimaryPolicy::of(3)
+    };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     (scenario.settings.write_level, scenario.settings.read_level) =
@@ -128,7 +174,9 @@ fn primary() -> Scenario {
 }
 
 fn policy(scenario: &mut Scenario) -> &mut PrimaryPolicy {
-    let Protocol::Primary(policy) = &mut scenario.settings.protocol else { unreachable!("a primary") };
+    let Protocol::Primary(policy) = &mut scenario.settings.protocol else {
+        unreachable!("a primary")
+    };
     policy
 }
 
@@ -144,10 +192,16 @@ fn schedule(draws: &[Vec<u16>], promotions: Promotions) -> Vec<Move> {
     let mut moves = Vec::new();
     for (number, draws) in draws.iter().enumerate() {
         let mut dice = Dice::new(draws);
-        moves.push(Move::Advance(SimDuration::micros(1 + 5_000 * dice.below(40) as u64)));
+        moves.push(Move::Advance(SimDuration::micros(
+            1 + 5_000 * dice.below(40) as u64,
+        )));
         let at = u16::try_from(dice.below(3)).expect("three");
         let step = match dice.below(18) {
-            0..=3 => Move::Give(as_set(write(at, &format!("v{number}"), ConsistencyLevel::One))),
+            0..=3 => Move::Give(as_set(write(
+                at,
+                &format!("v{number}"),
+                ConsistencyLevel::One,
+            ))),
             4..=9 => Move::Give(as_set(read(at, ConsistencyLevel::One))),
             10 | 11 => isolate(at),
             12 | 13 => Move::Give(Command::Heal(HealTarget::All)),
@@ -161,7 +215,9 @@ fn schedule(draws: &[Vec<u16>], promotions: Promotions) -> Vec<Move> {
                 Move::Give(Command::Promote(NodeId(at), PromotionMethod::Hand))
             }
             _ => {
-                moves.extend((0..3).map(|node| Move::Give(Command::Fault(NodeFault::Thaw, NodeId(node)))));
+                moves.extend(
+                    (0..3).map(|node| Move::Give(Command::Fault(NodeFault::Thaw, NodeId(node)))),
+                );
                 continue;
             }
         };
@@ -185,7 +241,9 @@ fn tried(scenario: &Scenario, promotions: Promotions, cases: u32, enough: usize)
     scenario.settings.timeout = SimDuration::millis(400);
     scenario.network.change(
         LinkSelector::All,
-        &LinkChange::Delay(LatencyDistribution::Exponential { mean: SimDuration::millis(20) }),
+        &LinkChange::Delay(LatencyDistribution::Exponential {
+            mean: SimDuration::millis(20),
+        }),
     );
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 50);
     for_draws(cases, 41, &draws, |draws| {
@@ -228,14 +286,36 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
     let blocking = || repairing(ReadRepair::Blocking);
     let cases: [(&str, Scenario, Promotions); 9] = [
         ("no repair", repairing(ReadRepair::Off), Promotions::None),
-        ("asynchronous repair", repairing(ReadRepair::Async), Promotions::None),
-        ("skewed clocks", with(blocking(), &|s| s.replicas[0].skew = 500_000_000), Promotions::None),
-        ("R of one", with(blocking(), &|s| s.settings.read_level = ConsistencyLevel::One), Promotions::None),
-        ("W of one", with(blocking(), &|s| s.settings.write_level = ConsistencyLevel::One), Promotions::None),
+        (
+            "asynchronous repair",
+            repairing(ReadRepair::Async),
+            Promotions::None,
+        ),
+        (
+            "skewed clocks",
+            with(blocking(), &|s| s.replicas[0].skew = 500_000_000),
+            Promotions::None,
+        ),
+        (
+            "R of one",
+            with(blocking(), &|s| {
+                s.settings.read_level = ConsistencyLevel::One;
+            }),
+            Promotions::None,
+        ),
+        (
+            "W of one",
+            with(blocking(), &|s| {
+                s.settings.write_level = ConsistencyLevel::One;
+            }),
+            Promotions::None,
+        ),
         (
             "crashes that forget",
             with(blocking(), &|s| {
-                rules(s).durability = Durability::Snapshot { every: SimDuration::secs(60) }
+                rules(s).durability = Durability::Snapshot {
+                    every: SimDuration::secs(60),
+                }
             }),
             Promotions::None,
         ),
@@ -248,7 +328,9 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
         (
             "a primary that forgets",
             with(primary(), &|s| {
-                policy(s).durability = Durability::Snapshot { every: SimDuration::secs(60) }
+                policy(s).durability = Durability::Snapshot {
+                    every: SimDuration::secs(60),
+                }
             }),
             Promotions::None,
         ),
@@ -256,12 +338,18 @@ fn without_any_one_premise_some_history_is_explained_by_no_order() {
     for (what, scenario, promotions) in cases {
         assert!(rules_are_strict(&scenario));
         let (reads, wrong) = tried(&scenario, promotions, 3_000, 1);
-        assert!(wrong >= meets(1, 0), "{what}: every history of {reads} reads has an order");
+        assert!(
+            wrong >= meets(1, 0),
+            "{what}: every history of {reads} reads has an order"
+        );
     }
 }
 
 fn rules_are_strict(scenario: &Scenario) -> bool {
-    scenario.settings.leaderless().is_none_or(|rules| rules.quorum == Quorum::Strict)
+    scenario
+        .settings
+        .leaderless()
+        .is_none_or(|rules| rules.quorum == Quorum::Strict)
 }
 
 /// SEMANTICS §14, "Observers": an outside client knows a longer interval of each operation than the simulation does.
@@ -272,7 +360,10 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
     policy(&mut scenario).reads_from = ReadPreference::Any;
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 50);
     for_draws(150, 42, &draws, |draws| {
-        let facts = all_facts(&plan_of(scenario.clone(), schedule(&draws, Promotions::None)));
+        let facts = all_facts(&plan_of(
+            scenario.clone(),
+            schedule(&draws, Promotions::None),
+        ));
         let narrow = history(&facts, KeyId(0));
         let widen = |(one, draws): (&Interval, &Vec<u16>)| Interval {
             called: one.called.saturating_sub(u64::from(draws[6] % 30)),
@@ -290,7 +381,10 @@ fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
         }
         Ok(())
     });
-    assert!(both.get() > 0 && only_inside.get() > 0, "{both:?} and {only_inside:?}");
+    assert!(
+        both.get() > 0 && only_inside.get() > 0,
+        "{both:?} and {only_inside:?}"
+    );
 }
 
 /// By hand: a partial write, read once, and then by a majority that never heard of it. Whoever answers before the
@@ -314,7 +408,11 @@ fn a_read_that_answers_before_its_repair_has_arrived_is_not_linearizable() {
         (found(&facts), linearizable(&facts))
     };
     let both = vec![vec!["partial".to_owned()], vec!["old".to_owned()]];
-    assert_eq!(with(ReadRepair::Off), (both.clone(), false), "R + W > N alone is not linearizable");
+    assert_eq!(
+        with(ReadRepair::Off),
+        (both.clone(), false),
+        "R + W > N alone is not linearizable"
+    );
     assert_eq!(with(ReadRepair::Async), (both, false));
     assert_eq!(
         with(ReadRepair::Blocking),
@@ -349,7 +447,10 @@ fn a_skewed_clock_is_not_linearizable_whatever_repairs() {
 fn a_failover_is_not_linearizable() {
     let with = |promoted: bool| {
         let mut moves = vec![isolate(0), millis(100)];
-        moves.extend(promoted.then_some(Move::Give(Command::Promote(NodeId(1), PromotionMethod::Hand))));
+        moves.extend(promoted.then_some(Move::Give(Command::Promote(
+            NodeId(1),
+            PromotionMethod::Hand,
+        ))));
         moves.extend([
             millis(1_000),
             Move::Give(as_set(write(1, "new", ConsistencyLevel::One))),
@@ -361,7 +462,11 @@ fn a_failover_is_not_linearizable() {
         (found(&facts), linearizable(&facts))
     };
     let old = vec![vec!["old".to_owned()]];
-    assert_eq!(with(true), (old.clone(), false), "the old primary serves what it has");
+    assert_eq!(
+        with(true),
+        (old.clone(), false),
+        "the old primary serves what it has"
+    );
     assert_eq!(with(false), (old, true), "the write is never taken up");
 }
 
@@ -382,10 +487,17 @@ fn a_failover_by_monitors_loses_what_was_acknowledged() {
         (found(&facts), linearizable(&facts))
     };
     let places = (0..3).map(NodeId).collect();
-    let monitors =
-        FailoverMode::Monitors(MonitorRules { down_after: SimDuration::secs(2), quorum: 2, nodes: places });
+    let monitors = FailoverMode::Monitors(MonitorRules {
+        down_after: SimDuration::secs(2),
+        quorum: 2,
+        nodes: places,
+    });
     assert_eq!(with(monitors), (vec![vec!["old".to_owned()]], false));
-    assert_eq!(with(FailoverMode::Manual), (Vec::new(), true), "nobody answers");
+    assert_eq!(
+        with(FailoverMode::Manual),
+        (Vec::new(), true),
+        "nobody answers"
+    );
 }
 
 /// By hand: acknowledged at the primary, read from a replica before the stream has brought it.
@@ -403,8 +515,14 @@ fn reading_from_replicas_is_not_linearizable() {
         let facts = all_facts(&plan_of(scenario, moves));
         (found(&facts), linearizable(&facts))
     };
-    assert_eq!(with(ReadPreference::Any), (vec![vec!["old".to_owned()]], false));
-    assert_eq!(with(ReadPreference::Primary), (vec![vec!["new".to_owned()]], true));
+    assert_eq!(
+        with(ReadPreference::Any),
+        (vec![vec!["old".to_owned()]], false)
+    );
+    assert_eq!(
+        with(ReadPreference::Primary),
+        (vec![vec!["new".to_owned()]], true)
+    );
 }
 
 /// Majorities, blocking repair, exact clocks, last-write-wins: what must be linearizable.
@@ -413,7 +531,8 @@ pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
     let settings = &mut plan.scenario.settings;
     settings.conflicts = ConflictResolution::LastWriteWins;
     settings.kinds = [].into();
-    (settings.write_level, settings.read_level) = (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
+    (settings.write_level, settings.read_level) =
+        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
     rules(&mut plan.scenario).read_repair = repair;
     plan.scenario
         .clients
@@ -458,7 +577,11 @@ fn not_linearizable(facts: &[Fact]) -> Vec<(Operation, Operation)> {
                 continue;
             }
             let order = order(value(first).as_ref(), value(second).as_ref());
-            let explained = if second.found.is_some() { order.is_le() } else { order.is_lt() };
+            let explained = if second.found.is_some() {
+                order.is_le()
+            } else {
+                order.is_lt()
+            };
             if !explained {
                 wrong.push((first.clone(), second.clone()));
             }

@@ -12,8 +12,8 @@ use laggard::{
     action::{ClientPolicy, WritePropagation},
     base::{KeyId, NodeId, WriteId},
     data::{
-        CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, RevisionPath, Timestamp, Value,
-        Version, VersionVector,
+        CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, RevisionPath, Timestamp,
+        Value, Version, VersionVector,
     },
     sim::EventKind,
 };
@@ -52,7 +52,10 @@ fn conflicting(plan: Plan, conflicts: ConflictResolution) -> Plan {
     plan.scenario.settings.conflicts = conflicts;
     plan.scenario.settings.propagation = WritePropagation::Direct;
     plan.scenario.initial.clear();
-    (plan.scenario.settings.kinds, plan.scenario.settings.truncate_at) = ([].into(), None);
+    (
+        plan.scenario.settings.kinds,
+        plan.scenario.settings.truncate_at,
+    ) = ([].into(), None);
     plan
 }
 
@@ -69,9 +72,14 @@ fn try_the_laws(conflicts: ConflictResolution, seed: u64) {
                     let ab = merged(a, b, conflicts);
                     prop_assert_eq!(&ab, &merged(b, a, conflicts), "{:?} and {:?}", a, b);
                     prop_assert_eq!(&merged(&ab, b, conflicts), &ab);
-                    let stored = matches!(a.clone().merge(b, conflicts), MergeOutcome::Stored { .. });
+                    let stored =
+                        matches!(a.clone().merge(b, conflicts), MergeOutcome::Stored { .. });
                     prop_assert_eq!(stored, ab != *a, "a change is what is called stored");
-                    prop_assert_eq!(ab.digest() == a.digest(), ab == *a, "contents have true names");
+                    prop_assert_eq!(
+                        ab.digest() == a.digest(),
+                        ab == *a,
+                        "contents have true names"
+                    );
                     for c in held.iter().step_by(3) {
                         let left = merged(&ab, c, conflicts);
                         let right = merged(a, &merged(b, c, conflicts), conflicts);
@@ -107,7 +115,10 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
     for_plans(80, 45, 60, |plan| {
         let mut plan = conflicting(plan, ConflictResolution::Winner);
         // Nobody's write waits, to be made in the very step in which what it waits for is stored.
-        plan.scenario.clients.iter_mut().for_each(|client| client.policy = ClientPolicy::default());
+        plan.scenario
+            .clients
+            .iter_mut()
+            .for_each(|client| client.policy = ClientPolicy::default());
         let mut shown: BTreeMap<(NodeId, KeyId), WriteId> = BTreeMap::new();
         let mut tree: BTreeMap<WriteId, (Option<WriteId>, Arc<Version>)> = BTreeMap::new();
         run(&plan, |simulation, new| {
@@ -134,16 +145,27 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
             length
         };
         for key in (0..12).map(KeyId) {
-            let all = || tree.values().map(|(_, version)| version).filter(|version| version.key == key);
+            let all = || {
+                tree.values()
+                    .map(|(_, version)| version)
+                    .filter(|version| version.key == key)
+            };
             let leaves: BTreeSet<WriteId> = all()
                 .map(|version| version.id)
                 .filter(|id| tree.values().all(|(parent, _)| *parent != Some(*id)))
                 .collect();
             let held = all().fold(KeyState::Empty, |held, version| {
-                merged(&held, &KeyState::One(Arc::clone(version)), ConflictResolution::Winner)
+                merged(
+                    &held,
+                    &KeyState::One(Arc::clone(version)),
+                    ConflictResolution::Winner,
+                )
             });
             prop_assert_eq!(
-                held.all_versions().iter().map(|version| version.id).collect::<BTreeSet<_>>(),
+                held.all_versions()
+                    .iter()
+                    .map(|version| version.id)
+                    .collect::<BTreeSet<_>>(),
                 leaves
             );
             let rank = |version: &Arc<Version>| (!version.value.is_tombstone(), length(version.id));
@@ -179,7 +201,11 @@ fn last_write_wins_in_whatever_order_the_versions_arrive() {
         for all in versions.iter().filter(|all| !all.is_empty()) {
             let fold = |order: &mut dyn Iterator<Item = &Arc<Version>>| {
                 order.fold(KeyState::Empty, |held, version| {
-                    merged(&held, &KeyState::One(Arc::clone(version)), ConflictResolution::LastWriteWins)
+                    merged(
+                        &held,
+                        &KeyState::One(Arc::clone(version)),
+                        ConflictResolution::LastWriteWins,
+                    )
                 })
             };
             let forward = fold(&mut all.iter());
@@ -188,8 +214,16 @@ fn last_write_wins_in_whatever_order_the_versions_arrive() {
                 let strided = (0..stride).flat_map(|start| all.iter().skip(start).step_by(stride));
                 prop_assert_eq!(&fold(&mut { strided }), &forward);
             }
-            let newest = all.iter().map(|version| version.stamp).max().expect("not empty");
-            prop_assert_eq!(forward.versions()[0].stamp, newest, "the largest stamp wins");
+            let newest = all
+                .iter()
+                .map(|version| version.stamp)
+                .max()
+                .expect("not empty");
+            prop_assert_eq!(
+                forward.versions()[0].stamp,
+                newest,
+                "the largest stamp wins"
+            );
         }
         Ok(())
     });
@@ -201,7 +235,10 @@ fn tied(id: u16, value: Value) -> Arc<Version> {
         key: KeyId(0),
         value,
         stamp: Timestamp::at(7),
-        dot: Dot { node: NodeId(id), counter: 1 },
+        dot: Dot {
+            node: NodeId(id),
+            counter: 1,
+        },
         context: VersionVector::EMPTY,
         revisions: RevisionPath::NONE,
         dependencies: None,
@@ -210,22 +247,40 @@ fn tied(id: u16, value: Value) -> Arc<Version> {
 
 #[test]
 fn equal_stamps_are_decided_by_a_total_order_of_values() {
-    for_draws(3_000, 44, &prop::collection::vec(any::<u16>(), 6), |draws| {
-        let mut dice = Dice::new(&draws);
-        let [a, b, c] = [0, 1, 2].map(|id| tied(id, any_value(&mut dice)));
-        prop_assert_eq!(a.last_write_order(&b), b.last_write_order(&a).reverse());
-        prop_assert_ne!(a.last_write_order(&b), Ordering::Equal, "two writes are never equal");
-        if a.last_write_order(&b).is_lt() && b.last_write_order(&c).is_lt() {
-            prop_assert!(a.last_write_order(&c).is_lt(), "{} < {} < {}", a.value, b.value, c.value);
-        }
-        Ok(())
-    });
+    for_draws(
+        3_000,
+        44,
+        &prop::collection::vec(any::<u16>(), 6),
+        |draws| {
+            let mut dice = Dice::new(&draws);
+            let [a, b, c] = [0, 1, 2].map(|id| tied(id, any_value(&mut dice)));
+            prop_assert_eq!(a.last_write_order(&b), b.last_write_order(&a).reverse());
+            prop_assert_ne!(
+                a.last_write_order(&b),
+                Ordering::Equal,
+                "two writes are never equal"
+            );
+            if a.last_write_order(&b).is_lt() && b.last_write_order(&c).is_lt() {
+                prop_assert!(
+                    a.last_write_order(&c).is_lt(),
+                    "{} < {} < {}",
+                    a.value,
+                    b.value,
+                    c.value
+                );
+            }
+            Ok(())
+        },
+    );
 }
 
 #[test]
 fn of_equal_stamps_a_tombstone_wins_then_the_larger_value() {
     let check = |loser: Value, winner: Value| {
-        let (a, b) = (KeyState::One(tied(1, loser.clone())), KeyState::One(tied(0, winner.clone())));
+        let (a, b) = (
+            KeyState::One(tied(1, loser.clone())),
+            KeyState::One(tied(0, winner.clone())),
+        );
         for held in [
             merged(&a, &b, ConflictResolution::LastWriteWins),
             merged(&b, &a, ConflictResolution::LastWriteWins),

@@ -7,7 +7,9 @@ use laggard::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         KeyOperation, NodeFault, ReplicationFactor, SettingChange, WritePropagation,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, SimTime, WriteId},
+    base::{
+        ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, SimTime, WriteId,
+    },
     data::{ConflictResolution, Dot, KeyState, Value, Version},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network},
     protocol::MessageKind,
@@ -25,20 +27,32 @@ use crate::{
 #[test]
 fn on_a_link_in_order_no_message_overtakes_another() {
     for_plans(60, 25, 50, |mut plan| {
-        let delay = LatencyDistribution::Exponential { mean: SimDuration::millis(80) };
+        let delay = LatencyDistribution::Exponential {
+            mean: SimDuration::millis(80),
+        };
         let mut profile = LinkProfile::plain(delay);
         profile.order = DeliveryOrder::Fifo;
         profile.duplicate = Probability::percent(20);
         profile.loss = Probability::percent(20);
         plan.scenario.network = Network::new(plan.scenario.replicas.len(), profile);
-        let knob =
-            |step: &Move| matches!(step, Move::Give(Command::SetLink { change: LinkChange::Order(_), .. }));
+        let knob = |step: &Move| {
+            matches!(
+                step,
+                Move::Give(Command::SetLink {
+                    change: LinkChange::Order(_),
+                    ..
+                })
+            )
+        };
         plan.moves.retain(|step| !knob(step));
         let mut arrivals: BTreeMap<(NodeId, NodeId), (SimTime, SimTime)> = BTreeMap::new();
         let mut overtaken = None;
         run(&plan, |_, new| {
             for fact in new {
-                if let EventKind::Sent { from, to, arrives, .. } = fact.kind {
+                if let EventKind::Sent {
+                    from, to, arrives, ..
+                } = fact.kind
+                {
                     let (sent, last) = arrivals.entry((from, to)).or_default();
                     // Copies are sent at the instant of their originals, and may come before them.
                     if fact.at.at > *sent && arrives < *last {
@@ -58,64 +72,102 @@ fn on_a_link_in_order_no_message_overtakes_another() {
 /// replica of the key.
 #[test]
 fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
-    for_draws(200, 26, &prop::collection::vec(any::<u16>(), 200), |draws| {
-        let mut dice = Dice::new(&draws);
-        let mut scenario = any_scenario(&mut dice);
-        scenario.settings.conflicts = ConflictResolution::Siblings;
-        scenario.settings.set_copies(&ReplicationFactor::InAll(2));
-        let one = ConsistencyLevel::One;
-        (scenario.settings.write_level, scenario.settings.read_level) = (one, one);
-        scenario.workload = None;
-        scenario.clients.iter_mut().for_each(|client| {
-            (client.write_level, client.read_level, client.policy.guarantees) = (None, None, Vec::new());
-        });
-        let mut dice = Dice::new(&draws[64..]);
-        let mut moves = Vec::new();
-        for _ in 0..12 {
-            let client = ClientId(u16::try_from(dice.below(scenario.clients.len())).expect("few"));
-            let node = Some(NodeId::at(dice.below(scenario.replicas.len())));
-            let action = if dice.below(2) == 0 {
-                KeyOperation::Read
-            } else {
-                KeyOperation::Write { value: Value::text("v"), context: CausalContext::Last, stamp: None }
-            };
-            let (key, level, wait) = (KeyId(0), None, None);
-            let operation = ClientOperation { client, node, key, action, level, wait };
-            moves.push(Move::Give(Command::Submit(operation)));
-            moves.push(millis(dice.below(200) as u64));
-        }
-        let facts = all_facts(&Plan { scenario, seed: Seed(8), moves });
-        // What each client has truly seen, and what each write was truly made on top of.
-        let mut seen: BTreeMap<ClientId, Vec<Arc<Version>>> = BTreeMap::new();
-        let mut behind: BTreeMap<WriteId, Vec<WriteId>> = BTreeMap::new();
-        let mut versions: Vec<Arc<Version>> = Vec::new();
-        let mut clients: BTreeMap<OperationId, ClientId> = BTreeMap::new();
-        for fact in &facts {
-            match &fact.kind {
-                EventKind::Asked { op, client, .. } => drop(clients.insert(*op, *client)),
-                EventKind::Accepted { op, version, .. } => {
-                    let mine = seen.entry(clients[op]).or_default();
-                    let mut under: Vec<WriteId> = mine.iter().map(|v| v.id).collect();
-                    under.extend(mine.iter().flat_map(|v| behind.get(&v.id).cloned().unwrap_or_default()));
-                    behind.insert(version.id, under);
-                    versions.push(Arc::clone(version));
-                }
-                EventKind::Answered { op, outcome: OperationOutcome::Found(held) } => {
-                    seen.entry(clients[op]).or_default().extend(held.versions().iter().cloned());
-                }
-                _ => {}
+    for_draws(
+        200,
+        26,
+        &prop::collection::vec(any::<u16>(), 200),
+        |draws| {
+            let mut dice = Dice::new(&draws);
+            let mut scenario = any_scenario(&mut dice);
+            scenario.settings.conflicts = ConflictResolution::Siblings;
+            scenario.settings.set_copies(&ReplicationFactor::InAll(2));
+            let one = ConsistencyLevel::One;
+            (scenario.settings.write_level, scenario.settings.read_level) = (one, one);
+            scenario.workload = None;
+            scenario.clients.iter_mut().for_each(|client| {
+                (
+                    client.write_level,
+                    client.read_level,
+                    client.policy.guarantees,
+                ) = (None, None, Vec::new());
+            });
+            let mut dice = Dice::new(&draws[64..]);
+            let mut moves = Vec::new();
+            for _ in 0..12 {
+                let client =
+                    ClientId(u16::try_from(dice.below(scenario.clients.len())).expect("few"));
+                let node = Some(NodeId::at(dice.below(scenario.replicas.len())));
+                let action = if dice.below(2) == 0 {
+                    KeyOperation::Read
+                } else {
+                    KeyOperation::Write {
+                        value: Value::text("v"),
+                        context: CausalContext::Last,
+                        stamp: None,
+                    }
+                };
+                let (key, level, wait) = (KeyId(0), None, None);
+                let operation = ClientOperation {
+                    client,
+                    node,
+                    key,
+                    action,
+                    level,
+                    wait,
+                };
+                moves.push(Move::Give(Command::Submit(operation)));
+                moves.push(millis(dice.below(200) as u64));
             }
-        }
-        for later in &versions {
-            for earlier in versions.iter().filter(|v| v.id != later.id) {
-                let claims = later.context.covers(earlier.dot);
-                let knows = behind[&later.id].contains(&earlier.id);
-                // What a read no longer returned because it had been superseded is behind what superseded it.
-                prop_assert!(!claims || knows, "{} claims to know {}", later.id, earlier.id);
+            let facts = all_facts(&Plan {
+                scenario,
+                seed: Seed(8),
+                moves,
+            });
+            // What each client has truly seen, and what each write was truly made on top of.
+            let mut seen: BTreeMap<ClientId, Vec<Arc<Version>>> = BTreeMap::new();
+            let mut behind: BTreeMap<WriteId, Vec<WriteId>> = BTreeMap::new();
+            let mut versions: Vec<Arc<Version>> = Vec::new();
+            let mut clients: BTreeMap<OperationId, ClientId> = BTreeMap::new();
+            for fact in &facts {
+                match &fact.kind {
+                    EventKind::Asked { op, client, .. } => drop(clients.insert(*op, *client)),
+                    EventKind::Accepted { op, version, .. } => {
+                        let mine = seen.entry(clients[op]).or_default();
+                        let mut under: Vec<WriteId> = mine.iter().map(|v| v.id).collect();
+                        under.extend(
+                            mine.iter()
+                                .flat_map(|v| behind.get(&v.id).cloned().unwrap_or_default()),
+                        );
+                        behind.insert(version.id, under);
+                        versions.push(Arc::clone(version));
+                    }
+                    EventKind::Answered {
+                        op,
+                        outcome: OperationOutcome::Found(held),
+                    } => {
+                        seen.entry(clients[op])
+                            .or_default()
+                            .extend(held.versions().iter().cloned());
+                    }
+                    _ => {}
+                }
             }
-        }
-        Ok(())
-    });
+            for later in &versions {
+                for earlier in versions.iter().filter(|v| v.id != later.id) {
+                    let claims = later.context.covers(earlier.dot);
+                    let knows = behind[&later.id].contains(&earlier.id);
+                    // What a read no longer returned because it had been superseded is behind what superseded it.
+                    prop_assert!(
+                        !claims || knows,
+                        "{} claims to know {}",
+                        later.id,
+                        earlier.id
+                    );
+                }
+            }
+            Ok(())
+        },
+    );
 }
 
 #[test]
@@ -124,7 +176,9 @@ fn turning_many_knobs_of_one_link_leaves_no_trace_but_the_last() {
     let mut turn = |i: u64| {
         let change = LinkChange::Delay(LatencyDistribution::Fixed(SimDuration::millis(1 + i)));
         let scope = LinkSelector::Between(NodeId(0), NodeId(1));
-        simulation.apply(&Command::SetLink { scope, change }, &mut Vec::new()).expect("fine");
+        simulation
+            .apply(&Command::SetLink { scope, change }, &mut Vec::new())
+            .expect("fine");
         format!("{:?}", simulation.network()).len()
     };
     let few = (0..20).map(&mut turn).max().expect("some");
@@ -145,7 +199,11 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
                     dots.insert(version.id, version.dot);
                 }
                 match &fact.kind {
-                    EventKind::NodeFault { fault: NodeFault::Destroy, node: gone, .. } => {
+                    EventKind::NodeFault {
+                        fault: NodeFault::Destroy,
+                        node: gone,
+                        ..
+                    } => {
                         before.retain(|(node, _), _| node != gone);
                     }
                     EventKind::Discarded { node, key, .. } => {
@@ -153,7 +211,12 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
                     }
                     _ => {}
                 }
-                let EventKind::Stored { node, key, write, .. } = fact.kind else { continue };
+                let EventKind::Stored {
+                    node, key, write, ..
+                } = fact.kind
+                else {
+                    continue;
+                };
                 let now = simulation.held(node, key).clone();
                 let was = before.insert((node, key), now.clone()).unwrap_or_default();
                 let has = |held: &KeyState| match held.as_crdt() {
@@ -161,7 +224,11 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
                     None => held.versions().iter().any(|version| version.id == write),
                 };
                 // Several may be stored in one step: when a replica thaws.
-                let alone = new.iter().filter(|f| matches!(f.kind, EventKind::Stored { .. })).count() == 1;
+                let alone = new
+                    .iter()
+                    .filter(|f| matches!(f.kind, EventKind::Stored { .. }))
+                    .count()
+                    == 1;
                 if alone && plan.scenario.initial.is_empty() && (has(&was) || !has(&now)) {
                     wrong = Some(format!("{write} at {node}: {was:?} became {now:?}"));
                 }
@@ -175,7 +242,10 @@ fn what_is_said_to_be_stored_was_not_there_before_and_is_there_now() {
 #[test]
 fn a_clock_set_to_the_end_of_time_stops_nothing() {
     for offset in [i64::MAX, i64::MIN] {
-        let skew = Command::Skew { node: NodeId(0), offset };
+        let skew = Command::Skew {
+            node: NodeId(0),
+            offset,
+        };
         let moves = vec![
             millis(10),
             Move::Give(skew),
@@ -214,11 +284,20 @@ fn a_frozen_replica_takes_up_in_order_what_came_meanwhile() {
     let mut simulation = run(&plan_of(Scenario::with_replicas(3), moves), |_, _| ());
     assert_eq!(simulation.held(NodeId(2), KeyId(0)), &KeyState::Empty);
     let mut facts = Vec::new();
-    run_on(&mut simulation, &[Move::Give(Command::Fault(NodeFault::Thaw, NodeId(2)))], |_, new| {
-        facts.extend_from_slice(new);
-    });
-    let stored =
-        |fact: &Fact| if let EventKind::Stored { write, .. } = fact.kind { Some(write) } else { None };
+    run_on(
+        &mut simulation,
+        &[Move::Give(Command::Fault(NodeFault::Thaw, NodeId(2)))],
+        |_, new| {
+            facts.extend_from_slice(new);
+        },
+    );
+    let stored = |fact: &Fact| {
+        if let EventKind::Stored { write, .. } = fact.kind {
+            Some(write)
+        } else {
+            None
+        }
+    };
     let stored: Vec<WriteId> = facts.iter().filter_map(stored).collect();
     assert_eq!(stored, [WriteId(0), WriteId(1)]);
     assert!(simulation.converged());
@@ -226,9 +305,11 @@ fn a_frozen_replica_takes_up_in_order_what_came_meanwhile() {
 
 #[test]
 fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
-    for (style, answers) in
-        [(AntiEntropyMode::Push, false), (AntiEntropyMode::Pull, true), (AntiEntropyMode::PushPull, true)]
-    {
+    for (style, answers) in [
+        (AntiEntropyMode::Push, false),
+        (AntiEntropyMode::Pull, true),
+        (AntiEntropyMode::PushPull, true),
+    ] {
         let mut scenario = random_links();
         scenario.settings.propagation = WritePropagation::Gossip;
         scenario.settings.anti_entropy = Some(AntiEntropy {
@@ -239,19 +320,48 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
         });
         let mut plan = plan_of(scenario, twenty_writes(|_| Vec::new()));
         plan.moves.push(millis(10_000));
-        let is_answer =
-            |fact: &&Fact| matches!(fact.kind, EventKind::Sent { kind: MessageKind::SyncReply, .. });
-        let facts = all_facts(&plan);
-        let last_stored = facts.iter().rposition(|fact| matches!(fact.kind, EventKind::Stored { .. }));
-        let last_stored = facts[last_stored.expect("gossip spreads")].at.at;
-        assert_eq!(facts.iter().any(|fact| is_answer(&fact)), answers, "{style:?}");
-        // Once all are equal there is nothing to answer; a few answers may be under way by then.
-        let idle = |fact: &&Fact| fact.at.at > last_stored + SimDuration::secs(2) && is_answer(fact);
-        assert_eq!(facts.iter().filter(idle).count(), 0, "{style:?} answers with what is known");
-        let told = |fact: &Fact| {
-            matches!(fact.kind, EventKind::Sent { kind: MessageKind::Sync, carries: Some(_), .. })
+        let is_answer = |fact: &&Fact| {
+            matches!(
+                fact.kind,
+                EventKind::Sent {
+                    kind: MessageKind::SyncReply,
+                    ..
+                }
+            )
         };
-        assert_eq!(facts.iter().any(told), style != AntiEntropyMode::Pull, "{style:?} tells, or only asks");
+        let facts = all_facts(&plan);
+        let last_stored = facts
+            .iter()
+            .rposition(|fact| matches!(fact.kind, EventKind::Stored { .. }));
+        let last_stored = facts[last_stored.expect("gossip spreads")].at.at;
+        assert_eq!(
+            facts.iter().any(|fact| is_answer(&fact)),
+            answers,
+            "{style:?}"
+        );
+        // Once all are equal there is nothing to answer; a few answers may be under way by then.
+        let idle =
+            |fact: &&Fact| fact.at.at > last_stored + SimDuration::secs(2) && is_answer(fact);
+        assert_eq!(
+            facts.iter().filter(idle).count(),
+            0,
+            "{style:?} answers with what is known"
+        );
+        let told = |fact: &Fact| {
+            matches!(
+                fact.kind,
+                EventKind::Sent {
+                    kind: MessageKind::Sync,
+                    carries: Some(_),
+                    ..
+                }
+            )
+        };
+        assert_eq!(
+            facts.iter().any(told),
+            style != AntiEntropyMode::Pull,
+            "{style:?} tells, or only asks"
+        );
     }
 }
 
@@ -264,5 +374,9 @@ fn two_writes_of_one_coordinator_never_share_a_stamp() {
         millis(500),
     ];
     let end = run(&plan_of(scenario, moves), |_, _| ());
-    assert_eq!(end.held(NodeId(1), KeyId(0)).versions()[0].value, Value::text("apple"), "the later one wins");
+    assert_eq!(
+        end.held(NodeId(1), KeyId(0)).versions()[0].value,
+        Value::text("apple"),
+        "the later one wins"
+    );
 }

@@ -2,8 +2,8 @@
 
 use laggard::{
     action::{
-        CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation, NodeFault,
-        Quorum, ReplicationFactor, SettingChange, TombstoneRules,
+        CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation,
+        NodeFault, Quorum, ReplicationFactor, SettingChange, TombstoneRules,
     },
     base::{KeyId, NodeId, Probability, SimDuration, WriteId},
     data::{ClockKind, ConflictResolution, KeyState, Value, Version},
@@ -16,8 +16,8 @@ use proptest::prelude::*;
 use crate::{
     generate::{Move, Plan, durable, for_plans},
     schedule::{
-        Operation, all_facts, as_set, ask, crash, found, isolate, millis, operations, operations_of,
-        outcomes, owners, plan_of, read, restart, rules, two_zones, write,
+        Operation, all_facts, as_set, ask, crash, found, isolate, millis, operations,
+        operations_of, outcomes, owners, plan_of, read, restart, rules, two_zones, write,
     },
 };
 
@@ -31,8 +31,12 @@ pub(crate) struct Judged {
 
 /// Pairs of an acknowledged write and a later read that misses it; only those that overlap.
 pub(crate) fn misses(facts: &[Fact], scenario: &Scenario) -> Vec<(Operation, Operation)> {
-    judge(facts, scenario, |write, read| scenario.settings.quorums_overlap(write.block_for, read.block_for))
-        .missed
+    judge(facts, scenario, |write, read| {
+        scenario
+            .settings
+            .quorums_overlap(write.block_for, read.block_for)
+    })
+    .missed
 }
 
 /// Judges the pairs of a write and a read that `counts` picks.
@@ -42,30 +46,41 @@ pub(crate) fn judge(
     counts: impl Fn(&Operation, &Operation) -> bool,
 ) -> Judged {
     let (settings, topology) = (&scenario.settings, scenario.topology());
-    let operations = operations_of(facts, |level, node| settings.block_for(level, topology.zone_of(node)));
+    let operations = operations_of(facts, |level, node| {
+        settings.block_for(level, topology.zone_of(node))
+    });
     let accepted = |id: WriteId| {
         let mine = |o: &&Operation| o.version.as_ref().is_some_and(|v| v.id == id);
         operations.values().find(mine).map_or(0, |o| o.stamped)
     };
     let mut judged = Judged::default();
     for read in operations.values().filter(|o| o.found.is_some()) {
-        for write in operations.values().filter(|o| o.version.is_some() && o.key == read.key) {
+        for write in operations
+            .values()
+            .filter(|o| o.version.is_some() && o.key == read.key)
+        {
             let before = write.answered.is_some_and(|acked| acked < read.asked);
             if !before || !counts(write, read) {
                 continue;
             }
-            let (Some(version), Some(found)) = (&write.version, &read.found) else { continue };
+            let (Some(version), Some(found)) = (&write.version, &read.found) else {
+                continue;
+            };
             let includes = |v: &Version| v.id == version.id || v.context.covers(version.dot);
             let merges = settings.kind(read.key).is_crdt();
-            let fresh = found.all_versions().iter().any(|v| match settings.conflict_resolution(read.key) {
-                _ if merges => includes(v),
-                // Nothing older in real time, which is not for stamps to say.
-                ConflictResolution::LastWriteWins => accepted(v.id) >= write.asked,
-                ConflictResolution::Siblings
-                | ConflictResolution::Winner
-                | ConflictResolution::VectorSiblings
-                | ConflictResolution::LogOrder => includes(v),
-            });
+            let fresh =
+                found
+                    .all_versions()
+                    .iter()
+                    .any(|v| match settings.conflict_resolution(read.key) {
+                        _ if merges => includes(v),
+                        // Nothing older in real time, which is not for stamps to say.
+                        ConflictResolution::LastWriteWins => accepted(v.id) >= write.asked,
+                        ConflictResolution::Siblings
+                        | ConflictResolution::Winner
+                        | ConflictResolution::VectorSiblings
+                        | ConflictResolution::LogOrder => includes(v),
+                    });
             judged.pairs += 1;
             if !fresh {
                 judged.missed.push((write.clone(), read.clone()));
@@ -77,7 +92,11 @@ pub(crate) fn judge(
 
 /// Exact clocks, stamps that are unique and in real-time order, strict quorums, and N unchanged.
 pub(crate) fn exact(mut plan: Plan) -> Plan {
-    plan.scenario.settings.leaderless_mut().expect("leaderless").quorum = Quorum::Strict;
+    plan.scenario
+        .settings
+        .leaderless_mut()
+        .expect("leaderless")
+        .quorum = Quorum::Strict;
     plan.scenario.settings.clocks = ClockKind::Physical;
     for replica in &mut plan.scenario.replicas {
         (replica.skew, replica.drift) = (0, 0);
@@ -113,14 +132,24 @@ fn where_read_and_write_sets_overlap_no_read_misses_an_acknowledged_write() {
 #[test]
 fn where_they_do_not_overlap_a_read_may_miss_one() {
     let moves = vec![
-        Move::Give(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(2)) }),
+        Move::Give(Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(2)),
+        }),
         Move::Give(write(0, "jam", ConsistencyLevel::Two)),
         millis(500),
         Move::Give(read(2, ConsistencyLevel::One)),
     ];
     let facts = all_facts(&plan_of(Scenario::with_replicas(3), moves));
-    let found: Vec<_> = operations(&facts).into_values().filter_map(|o| o.found).collect();
-    assert_eq!(found, [KeyState::Empty], "2 + 1 replicas of 3 need not meet");
+    let found: Vec<_> = operations(&facts)
+        .into_values()
+        .filter_map(|o| o.found)
+        .collect();
+    assert_eq!(
+        found,
+        [KeyState::Empty],
+        "2 + 1 replicas of 3 need not meet"
+    );
 }
 
 #[test]
@@ -137,7 +166,11 @@ fn a_skewed_clock_breaks_overlap_under_last_write_wins() {
     ];
     let facts = all_facts(&plan_of(scenario.clone(), moves));
     let missed = misses(&facts, &scenario);
-    assert_eq!(missed.len(), 1, "the clock that is ahead wins against the newer write");
+    assert_eq!(
+        missed.len(),
+        1,
+        "the clock that is ahead wins against the newer write"
+    );
 }
 
 #[test]
@@ -145,7 +178,10 @@ fn partial_writes_break_monotony_but_not_overlap() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     let moves = vec![
-        Move::Give(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) }),
+        Move::Give(Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(0)),
+        }),
         Move::Give(write(0, "partial", ConsistencyLevel::Quorum)),
         millis(3_000),
         Move::Give(Command::Heal(HealTarget::All)),
@@ -163,7 +199,11 @@ fn partial_writes_break_monotony_but_not_overlap() {
         .filter_map(|o| o.found)
         .map(|held| held.versions()[0].value.to_string())
         .collect();
-    assert_eq!(values, ["partial", "old"], "a later read returns an older value");
+    assert_eq!(
+        values,
+        ["partial", "old"],
+        "a later read returns an older value"
+    );
 }
 
 #[test]
@@ -184,12 +224,23 @@ fn an_acknowledgement_counts_once_however_often_it_arrives() {
     let facts = all_facts(&plan_of(scenario, moves));
     let outcomes: Vec<&OperationOutcome> = facts
         .iter()
-        .filter_map(
-            |fact| if let EventKind::Answered { outcome, .. } = &fact.kind { Some(outcome) } else { None },
-        )
+        .filter_map(|fact| {
+            if let EventKind::Answered { outcome, .. } = &fact.kind {
+                Some(outcome)
+            } else {
+                None
+            }
+        })
         .collect();
-    let late = &OperationOutcome::TimedOut { received: 2, required: 3 };
-    assert_eq!(outcomes, [late, late], "two replicas of four are no three, even if one answers twice");
+    let late = &OperationOutcome::TimedOut {
+        received: 2,
+        required: 3,
+    };
+    assert_eq!(
+        outcomes,
+        [late, late],
+        "two replicas of four are no three, even if one answers twice"
+    );
 }
 
 /// Both quorums are majorities of three, yet they share nobody.
@@ -222,7 +273,13 @@ fn sloppy_quorums_break_overlap() {
     assert_eq!(misses(&facts, &scenario).len(), 1, "{:?}", outcomes(&facts));
     let (facts, scenario) = with(Quorum::Strict);
     assert!(misses(&facts, &scenario).is_empty());
-    assert_eq!(outcomes(&facts)[0], OperationOutcome::Unavailable { required: 2, alive: 1 });
+    assert_eq!(
+        outcomes(&facts)[0],
+        OperationOutcome::Unavailable {
+            required: 2,
+            alive: 1
+        }
+    );
 }
 
 /// A key on four replicas whose N changes, and the newest write before that.
@@ -235,14 +292,20 @@ fn a_changed_n_breaks_overlap() {
         let moves = vec![
             Move::Give(write(replicas[0], "jam", ConsistencyLevel::All)),
             millis(500),
-            Move::Give(Command::Set(SettingChange::Copies(ReplicationFactor::InAll(4)))),
+            Move::Give(Command::Set(SettingChange::Copies(
+                ReplicationFactor::InAll(4),
+            ))),
             isolate(replicas[0]),
             Move::Give(read((replicas[0] + 1) % 4, ConsistencyLevel::Three)),
             millis(1_000),
         ];
         found(&all_facts(&plan_of(scenario, moves)))
     };
-    assert_eq!(with(1), [Vec::<String>::new()], "all of one are few of four");
+    assert_eq!(
+        with(1),
+        [Vec::<String>::new()],
+        "all of one are few of four"
+    );
     assert_eq!(with(4), [["jam"]]);
 }
 
@@ -271,11 +334,17 @@ fn r_and_w_changed_live_break_overlap() {
         [["old"]],
         "acknowledged by one, asked for at another one"
     );
-    assert_eq!(with([ConsistencyLevel::One, ConsistencyLevel::All]), [["new"]]);
+    assert_eq!(
+        with([ConsistencyLevel::One, ConsistencyLevel::All]),
+        [["new"]]
+    );
 }
 
 /// Two replicas acknowledged; then one of them loses it, and the other is away.
-fn acknowledged_then(loss: &[Move], durability: Durability) -> (Vec<OperationOutcome>, Vec<Vec<String>>) {
+fn acknowledged_then(
+    loss: &[Move],
+    durability: Durability,
+) -> (Vec<OperationOutcome>, Vec<Vec<String>>) {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     rules(&mut scenario).durability = durability;
@@ -286,7 +355,11 @@ fn acknowledged_then(loss: &[Move], durability: Durability) -> (Vec<OperationOut
         Move::Give(Command::Heal(HealTarget::All)),
     ];
     moves.extend_from_slice(loss);
-    moves.extend([crash(0), Move::Give(read(1, ConsistencyLevel::Quorum)), millis(500)]);
+    moves.extend([
+        crash(0),
+        Move::Give(read(1, ConsistencyLevel::Quorum)),
+        millis(500),
+    ]);
     let facts = all_facts(&plan_of(scenario, moves));
     (outcomes(&facts), found(&facts))
 }
@@ -310,18 +383,32 @@ fn a_crash_that_forgets_breaks_overlap() {
 #[test]
 fn a_preset_says_whether_a_crash_forgets() {
     let written = |durability: &str| {
-        let text =
-            format!("{{title: T, cluster: {{replication: {{leaderless: {{durability: {durability}}}}}}}}}");
+        let text = format!(
+            "{{title: T, cluster: {{replication: {{leaderless: {{durability: {durability}}}}}}}}}"
+        );
         let scenario = Scenario::from_text("test", text.as_bytes()).expect("a preset");
-        scenario.settings.leaderless().expect("leaderless").durability
+        scenario
+            .settings
+            .leaderless()
+            .expect("leaderless")
+            .durability
     };
     assert_eq!(written("journal"), Durability::Journal);
-    assert_eq!(written("{snapshot: 10s}"), Durability::Snapshot { every: SimDuration::secs(10) });
+    assert_eq!(
+        written("{snapshot: 10s}"),
+        Durability::Snapshot {
+            every: SimDuration::secs(10)
+        }
+    );
 }
 
 #[test]
 fn a_lost_disk_breaks_overlap() {
-    let loss = [Move::Give(Command::Fault(NodeFault::Destroy, NodeId(1))), restart(1), millis(100)];
+    let loss = [
+        Move::Give(Command::Fault(NodeFault::Destroy, NodeId(1))),
+        restart(1),
+        millis(100),
+    ];
     assert_eq!(acknowledged_then(&loss, Durability::Journal).1, [["old"]]);
     let kept = [crash(1), restart(1), millis(100)];
     assert_eq!(acknowledged_then(&kept, Durability::Journal).1, [["new"]]);
@@ -334,7 +421,11 @@ fn a_purged_tombstone_breaks_overlap() {
         let mut scenario = Scenario::with_replicas(3);
         scenario.initial = vec![(KeyId(0), Value::text("old"))];
         rules(&mut scenario).tombstones = tombstones;
-        let act = KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::Tombstone,
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let moves = vec![
             isolate(2),
             Move::Give(ask(0, act, ConsistencyLevel::Quorum)),
@@ -347,12 +438,22 @@ fn a_purged_tombstone_breaks_overlap() {
             millis(500),
         ];
         let facts = all_facts(&plan_of(scenario, moves));
-        assert_eq!(outcomes(&facts)[0], OperationOutcome::Written(WriteId(1)), "the delete was acknowledged");
+        assert_eq!(
+            outcomes(&facts)[0],
+            OperationOutcome::Written(WriteId(1)),
+            "the delete was acknowledged"
+        );
         found(&facts)
     };
-    let grace = TombstoneRules { gc_grace: SimDuration::secs(5), compact_every: SimDuration::secs(1) };
+    let grace = TombstoneRules {
+        gc_grace: SimDuration::secs(5),
+        compact_every: SimDuration::secs(1),
+    };
     assert_eq!(with(Some(grace))[1], ["old"], "it is back");
-    let longer = TombstoneRules { gc_grace: SimDuration::secs(60), ..grace };
+    let longer = TombstoneRules {
+        gc_grace: SimDuration::secs(60),
+        ..grace
+    };
     for kept in [None, Some(longer)] {
         assert_eq!(with(kept), [["(deleted)"], ["(deleted)"]]);
     }
@@ -384,7 +485,15 @@ fn a_skewed_clock_breaks_overlap_at_every_level() {
         (ConsistencyLevel::All, ConsistencyLevel::One),
         (ConsistencyLevel::One, ConsistencyLevel::All),
     ] {
-        assert_eq!(with(levels, 1_000_000_000), (1, vec![vec!["older".to_owned()]]), "{levels:?}");
-        assert_eq!(with(levels, 0), (0, vec![vec!["newer".to_owned()]]), "{levels:?}");
+        assert_eq!(
+            with(levels, 1_000_000_000),
+            (1, vec![vec!["older".to_owned()]]),
+            "{levels:?}"
+        );
+        assert_eq!(
+            with(levels, 0),
+            (0, vec![vec!["newer".to_owned()]]),
+            "{levels:?}"
+        );
     }
 }

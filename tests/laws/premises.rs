@@ -5,8 +5,8 @@ use std::cell::Cell;
 
 use laggard::{
     action::{
-        CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation, NodeFault,
-        Quorum, ReplicationFactor, SettingChange, TombstoneRules,
+        CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation,
+        NodeFault, Quorum, ReplicationFactor, SettingChange, TombstoneRules,
     },
     base::{KeyId, NodeId, SimDuration},
     data::{KeyState, Value},
@@ -61,13 +61,18 @@ fn cluster(without: Option<Premise>) -> Scenario {
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     scenario.network.change(
         LinkSelector::All,
-        &LinkChange::Delay(LatencyDistribution::Exponential { mean: SimDuration::millis(20) }),
+        &LinkChange::Delay(LatencyDistribution::Exponential {
+            mean: SimDuration::millis(20),
+        }),
     );
     let policy = rules(&mut scenario);
     match without {
         Some(Premise::StrictQuorums) => {
             policy.quorum = Quorum::Sloppy;
-            policy.hints = Some(HintRules { replay_every: SimDuration::millis(700), ..HintRules::default() });
+            policy.hints = Some(HintRules {
+                replay_every: SimDuration::millis(700),
+                ..HintRules::default()
+            });
         }
         Some(Premise::ExactClocks) => {
             for (index, replica) in (0_i64..).zip(&mut scenario.replicas) {
@@ -75,12 +80,16 @@ fn cluster(without: Option<Premise>) -> Scenario {
             }
         }
         Some(Premise::DurableWrites) => {
-            policy.durability = Durability::Snapshot { every: SimDuration::secs(3) }
+            policy.durability = Durability::Snapshot {
+                every: SimDuration::secs(3),
+            }
         }
         Some(Premise::KeptTombstones) => {
             let grace = SimDuration::millis(500);
-            policy.tombstones =
-                Some(TombstoneRules { gc_grace: grace, compact_every: SimDuration::millis(100) });
+            policy.tombstones = Some(TombstoneRules {
+                gc_grace: grace,
+                compact_every: SimDuration::millis(100),
+            });
         }
         Some(Premise::KeptDisks | Premise::SameCopies | Premise::SameLevels) | None => {}
     }
@@ -92,11 +101,18 @@ fn any_move(dice: &mut Dice<'_>, number: usize, without: Option<Premise>) -> Vec
     let at = u16::try_from(dice.below(REPLICAS)).expect("few");
     let choice = dice.below(3);
     let commands = match dice.below(20) {
-        0..=4 => vec![as_set(write(at, &format!("v{number}"), ConsistencyLevel::One))],
+        0..=4 => vec![as_set(write(
+            at,
+            &format!("v{number}"),
+            ConsistencyLevel::One,
+        ))],
         5..=9 => vec![as_set(read(at, ConsistencyLevel::One))],
         10 => {
-            let delete =
-                KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None };
+            let delete = KeyOperation::Write {
+                value: Value::Tombstone,
+                context: CausalContext::Last,
+                stamp: None,
+            };
             vec![as_set(ask(at, delete, ConsistencyLevel::One))]
         }
         11 => return vec![isolate(at)],
@@ -110,7 +126,9 @@ fn any_move(dice: &mut Dice<'_>, number: usize, without: Option<Premise>) -> Vec
             ]
         }
         19 if without == Some(Premise::SameCopies) => {
-            vec![Command::Set(SettingChange::Copies(ReplicationFactor::InAll([1, 3, 5][choice])))]
+            vec![Command::Set(SettingChange::Copies(
+                ReplicationFactor::InAll([1, 3, 5][choice]),
+            ))]
         }
         19 if without == Some(Premise::SameLevels) => {
             // Each pair overlaps: 1 + 3, 3 + 1, 2 + 2 of three.
@@ -134,7 +152,9 @@ fn schedule(draws: &[Vec<u16>], without: Option<Premise>) -> Vec<Move> {
     for (number, draws) in draws.iter().enumerate() {
         let mut dice = Dice::new(draws);
         // A microsecond at least, so that no two writes have one stamp.
-        moves.push(Move::Advance(SimDuration::micros(1 + 5_000 * dice.below(40) as u64)));
+        moves.push(Move::Advance(SimDuration::micros(
+            1 + 5_000 * dice.below(40) as u64,
+        )));
         moves.extend(any_move(&mut dice, number, without));
     }
     moves.push(Move::Advance(SimDuration::secs(1)));
@@ -149,7 +169,9 @@ fn judged(facts: &[Fact], scenario: &Scenario) -> (usize, usize) {
         _ => false,
     };
     let deleted = facts.iter().any(is_delete);
-    let judged = judge(facts, scenario, |_, read| !(deleted && read.found == Some(KeyState::Empty)));
+    let judged = judge(facts, scenario, |_, read| {
+        !(deleted && read.found == Some(KeyState::Empty))
+    });
     (judged.pairs, judged.missed.len())
 }
 
@@ -179,6 +201,9 @@ fn with_every_premise_of_overlap_nothing_is_missed() {
 fn without_any_one_premise_of_overlap_something_is_missed() {
     for premise in PREMISES {
         let (pairs, missed) = tried(Some(premise), 60);
-        assert!(missed >= meets(1, 0), "{premise:?} is given up, and none of {pairs} pairs is missed");
+        assert!(
+            missed >= meets(1, 0),
+            "{premise:?} is given up, and none of {pairs} pairs is missed"
+        );
     }
 }

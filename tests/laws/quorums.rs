@@ -18,7 +18,8 @@ use proptest::prelude::*;
 use crate::{
     generate::{Move, for_plans},
     schedule::{
-        all_facts, crash, efforts, found, isolate, millis, outcomes, owners, plan_of, read, rules, write,
+        all_facts, crash, efforts, found, isolate, millis, outcomes, owners, plan_of, read, rules,
+        write,
     },
 };
 
@@ -28,7 +29,11 @@ fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.copies = 1;
     let (replicas, others) = owners(&scenario);
-    let set = |n| Move::Give(Command::Set(SettingChange::Copies(ReplicationFactor::InAll(n))));
+    let set = |n| {
+        Move::Give(Command::Set(SettingChange::Copies(
+            ReplicationFactor::InAll(n),
+        )))
+    };
     let moves = vec![
         Move::Give(write(replicas[0], "jam", ConsistencyLevel::One)),
         millis(500),
@@ -44,14 +49,22 @@ fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
     let plan = plan_of(scenario, moves);
     let mut after_join = None;
     let end = crate::generate::run(&plan, |simulation, facts| {
-        let turned = facts.iter().any(|fact| matches!(fact.kind, EventKind::ConfigChanged(_)));
+        let turned = facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::ConfigChanged(_)));
         if turned && after_join.is_none() {
-            after_join = Some((simulation.held(NodeId(others[0]), KeyId(0)).clone(), simulation.converged()));
+            after_join = Some((
+                simulation.held(NodeId(others[0]), KeyId(0)).clone(),
+                simulation.converged(),
+            ));
         }
     });
     assert_eq!(after_join, Some((KeyState::Empty, false)));
     let value = |node: u16| end.held(NodeId(node), KeyId(0)).versions()[0].value.clone();
-    assert_eq!((value(replicas[0]), value(others[0])), (Value::text("tea"), Value::text("fig")));
+    assert_eq!(
+        (value(replicas[0]), value(others[0])),
+        (Value::text("tea"), Value::text("fig"))
+    );
     assert!(end.converged(), "who left does not count");
     assert_eq!(found(&all_facts(&plan)), [["tea"]]);
 }
@@ -79,8 +92,14 @@ fn partial_then_gone(repair: ReadRepair, asks: ReadTargets) -> Vec<Vec<String>> 
 #[test]
 fn blocking_repair_keeps_quorum_reads_from_going_back_and_without_they_do() {
     for asks in [ReadTargets::All, ReadTargets::Exactly] {
-        assert_eq!(partial_then_gone(ReadRepair::Off, asks), [["partial"], ["old"]]);
-        assert_eq!(partial_then_gone(ReadRepair::Blocking, asks), [["partial"], ["partial"]]);
+        assert_eq!(
+            partial_then_gone(ReadRepair::Off, asks),
+            [["partial"], ["old"]]
+        );
+        assert_eq!(
+            partial_then_gone(ReadRepair::Blocking, asks),
+            [["partial"], ["partial"]]
+        );
     }
 }
 
@@ -106,9 +125,19 @@ fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_ag
     assert_eq!(found(&facts), [["old"], ["new"]]);
     assert_eq!(efforts(&facts), [CoordinatorAction::DigestsDiffered]);
     let reads = |fact: &&Fact| {
-        matches!(fact.kind, EventKind::Sent { kind: laggard::protocol::MessageKind::Read, .. })
+        matches!(
+            fact.kind,
+            EventKind::Sent {
+                kind: laggard::protocol::MessageKind::Read,
+                ..
+            }
+        )
     };
-    assert_eq!(facts.iter().filter(reads).count(), 3, "one, one, and one again for the contents");
+    assert_eq!(
+        facts.iter().filter(reads).count(),
+        3,
+        "one, one, and one again for the contents"
+    );
 }
 
 #[test]
@@ -162,7 +191,10 @@ fn asking_all_repairs_late_answers_too() {
     assert_eq!(found(&all_facts(&plan)), [["new"]], "answered by 0 and 1");
     plan.moves.push(millis(3_000));
     let end = crate::generate::run(&plan, |_, _| ());
-    assert!(end.converged() && end.settled(), "2 answered late and was repaired all the same");
+    assert!(
+        end.converged() && end.settled(),
+        "2 answered late and was repaired all the same"
+    );
     assert_eq!(end.coordinating(), 0);
 }
 
@@ -172,16 +204,35 @@ fn a_late_answer_makes_a_read_ask_one_more() {
         let mut scenario = Scenario::with_replicas(3);
         rules(&mut scenario).asks = ReadTargets::Exactly;
         rules(&mut scenario).speculative = speculative;
-        let moves = vec![isolate(1), Move::Give(read(0, ConsistencyLevel::Quorum)), millis(3_000)];
+        let moves = vec![
+            isolate(1),
+            Move::Give(read(0, ConsistencyLevel::Quorum)),
+            millis(3_000),
+        ];
         all_facts(&plan_of(scenario, moves))
     };
     let late = with(None);
-    assert_eq!(outcomes(&late), [OperationOutcome::TimedOut { received: 1, required: 2 }]);
-    let saved = with(Some(SpeculationDelay::After(laggard::base::SimDuration::millis(50))));
+    assert_eq!(
+        outcomes(&late),
+        [OperationOutcome::TimedOut {
+            received: 1,
+            required: 2
+        }]
+    );
+    let saved = with(Some(SpeculationDelay::After(
+        laggard::base::SimDuration::millis(50),
+    )));
     assert_eq!(outcomes(&saved), [OperationOutcome::Found(KeyState::Empty)]);
-    assert_eq!(efforts(&saved), [CoordinatorAction::Speculated { to: NodeId(2) }]);
-    let at =
-        saved.iter().find(|fact| matches!(fact.kind, EventKind::Answered { .. })).expect("answered").at.at;
+    assert_eq!(
+        efforts(&saved),
+        [CoordinatorAction::Speculated { to: NodeId(2) }]
+    );
+    let at = saved
+        .iter()
+        .find(|fact| matches!(fact.kind, EventKind::Answered { .. }))
+        .expect("answered")
+        .at
+        .at;
     assert_eq!(at.0, laggard::base::SimDuration::millis(50 + 160).0);
 }
 
@@ -197,15 +248,29 @@ fn a_forwarded_write_is_accepted_once_and_its_answer_finds_the_client() {
     profile.duplicate = laggard::base::Probability::ALWAYS;
     scenario.network = laggard::net::Network::new(4, profile);
     let (replicas, others) = owners(&scenario);
-    let moves = vec![Move::Give(write(others[0], "jam", ConsistencyLevel::All)), millis(1_000)];
+    let moves = vec![
+        Move::Give(write(others[0], "jam", ConsistencyLevel::All)),
+        millis(1_000),
+    ];
     let facts = all_facts(&plan_of(scenario, moves));
     let accepted: Vec<NodeId> = facts
         .iter()
-        .filter_map(|fact| if let EventKind::Accepted { node, .. } = fact.kind { Some(node) } else { None })
+        .filter_map(|fact| {
+            if let EventKind::Accepted { node, .. } = fact.kind {
+                Some(node)
+            } else {
+                None
+            }
+        })
         .collect();
     assert_eq!(accepted, [NodeId(replicas[0])]);
     assert_eq!(outcomes(&facts), [OperationOutcome::Written(WriteId(0))]);
-    assert_eq!(efforts(&facts), [CoordinatorAction::Forwarded { to: NodeId(replicas[0]) }]);
+    assert_eq!(
+        efforts(&facts),
+        [CoordinatorAction::Forwarded {
+            to: NodeId(replicas[0])
+        }]
+    );
 }
 
 /// Whatever the rules: a client gets one answer to each question.

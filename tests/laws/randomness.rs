@@ -6,13 +6,14 @@ use laggard::{
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         CoordinatorRule, DigestKind, FailoverMode, FailureDetectorRules, HintRules, KeyOperation,
-        MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadRepair, ReadTargets, ReplicationFactor,
-        SpeculationDelay, WorkloadSwitch,
+        MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadRepair, ReadTargets,
+        ReplicationFactor, SpeculationDelay, WorkloadSwitch,
     },
     base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId},
     data::{ConflictResolution, Value},
     net::{
-        DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile, LinkSelector, MessageSeedKey, Network,
+        DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile, LinkSelector, MessageSeedKey,
+        Network,
     },
     protocol::MessageKind as Kind,
     scenario::{ClientSpec, Scenario, WorkloadSpec},
@@ -31,7 +32,11 @@ fn a_fate_is_a_function_of_the_message_alone() {
     for_draws(300, 24, &draws, |draws| {
         let mut dice = Dice::new(&draws);
         let mut profile = LinkProfile::plain(any_delay(&mut dice));
-        let name = MessageSeedKey { kind: 1, cause: dice.below(9_999) as u64, attempt: dice.below(3) as u64 };
+        let name = MessageSeedKey {
+            kind: 1,
+            cause: dice.below(9_999) as u64,
+            attempt: dice.below(3) as u64,
+        };
         let fate = |profile: &LinkProfile| {
             let mut network = Network::new(3, profile.clone());
             network.plan_delivery(Seed(1), NodeId(0), NodeId(1), name, SimTime(7))
@@ -44,16 +49,36 @@ fn a_fate_is_a_function_of_the_message_alone() {
         let twice = fate(&profile);
         prop_assert_eq!((twice.arrives, twice.lost), (lossy.arrives, lossy.lost));
         profile.loss = Probability::percent(20);
-        let fixed = LinkProfile { delay: LatencyDistribution::Fixed(SimDuration::ZERO), ..profile.clone() };
+        let fixed = LinkProfile {
+            delay: LatencyDistribution::Fixed(SimDuration::ZERO),
+            ..profile.clone()
+        };
         profile.loss = Probability::percent(50);
-        let sooner = fate(&LinkProfile { loss: profile.loss, ..fixed });
-        prop_assert_eq!(sooner.lost, lossy.lost, "another latency loses no other message");
+        let sooner = fate(&LinkProfile {
+            loss: profile.loss,
+            ..fixed
+        });
+        prop_assert_eq!(
+            sooner.lost,
+            lossy.lost,
+            "another latency loses no other message"
+        );
         profile.loss = Probability::percent(20);
         let less = fate(&profile);
-        prop_assert!(!less.lost || lossy.lost, "who survives a higher loss survives a lower one");
-        prop_assert_eq!((less.arrives, less.duplicate), (twice.arrives, twice.duplicate));
+        prop_assert!(
+            !less.lost || lossy.lost,
+            "who survives a higher loss survives a lower one"
+        );
+        prop_assert_eq!(
+            (less.arrives, less.duplicate),
+            (twice.arrives, twice.duplicate)
+        );
         profile.order = DeliveryOrder::Fifo;
-        prop_assert_eq!(fate(&profile).arrives, plain.arrives, "nothing to wait for yet");
+        prop_assert_eq!(
+            fate(&profile).arrives,
+            plain.arrives,
+            "nothing to wait for yet"
+        );
         Ok(())
     });
 }
@@ -71,9 +96,19 @@ fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<(SimDuration,
                 EventKind::Accepted { version, .. } => {
                     values.insert(version.id, version.value.to_string());
                 }
-                EventKind::Sent { from, to, kind, carries: Some(write), arrives, .. } => {
+                EventKind::Sent {
+                    from,
+                    to,
+                    kind,
+                    carries: Some(write),
+                    arrives,
+                    ..
+                } => {
                     let trip = (values[write].clone(), *from, *to, *kind);
-                    trips.entry(trip).or_default().push((arrives.since(fact.at.at), fact.at.at));
+                    trips
+                        .entry(trip)
+                        .or_default()
+                        .push((arrives.since(fact.at.at), fact.at.at));
                 }
                 _ => {}
             }
@@ -84,7 +119,9 @@ fn trips(scenario: Scenario, moves: &[Move]) -> BTreeMap<Trip, Vec<(SimDuration,
 
 pub(crate) fn random_links() -> Scenario {
     let mut scenario = Scenario::with_replicas(4);
-    let profile = LinkProfile::plain(LatencyDistribution::Exponential { mean: SimDuration::millis(40) });
+    let profile = LinkProfile::plain(LatencyDistribution::Exponential {
+        mean: SimDuration::millis(40),
+    });
     scenario.network = Network::new(4, profile);
     scenario.clients.push(ClientSpec::new("other", NodeId(1)));
     scenario.keys.push("y".into());
@@ -95,7 +132,11 @@ pub(crate) fn twenty_writes(more: impl Fn(u64) -> Vec<Move>) -> Vec<Move> {
     let mut moves = Vec::new();
     for i in 0..20 {
         moves.extend(more(i));
-        moves.push(Move::Give(write(0, &format!("v{i}"), ConsistencyLevel::One)));
+        moves.push(Move::Give(write(
+            0,
+            &format!("v{i}"),
+            ConsistencyLevel::One,
+        )));
         moves.push(millis(30));
     }
     moves
@@ -105,14 +146,18 @@ pub(crate) fn twenty_writes(more: impl Fn(u64) -> Vec<Move>) -> Vec<Move> {
 fn raising_the_loss_or_the_duplicates_moves_no_other_message() {
     let plain = trips(random_links(), &twenty_writes(|_| Vec::new()));
     assert!(plain.len() >= 60);
-    for change in
-        [LinkChange::Loss(Probability::percent(50)), LinkChange::Duplicate(Probability::percent(50))]
-    {
+    for change in [
+        LinkChange::Loss(Probability::percent(50)),
+        LinkChange::Duplicate(Probability::percent(50)),
+    ] {
         let mut scenario = random_links();
         scenario.network.change(LinkSelector::All, &change);
         let turned = trips(scenario, &twenty_writes(|_| Vec::new()));
         for (trip, times) in &plain {
-            assert!(turned[trip].contains(&times[0]), "{change:?} moved {trip:?}");
+            assert!(
+                turned[trip].contains(&times[0]),
+                "{change:?} moved {trip:?}"
+            );
         }
     }
 }
@@ -155,7 +200,11 @@ fn a_person_who_writes_moves_no_message_of_the_workload() {
     let mut moves = vec![millis(300)];
     moves.push(Move::Give(ask(
         1,
-        KeyOperation::Write { value: Value::text("mine"), context: CausalContext::None, stamp: None },
+        KeyOperation::Write {
+            value: Value::text("mine"),
+            context: CausalContext::None,
+            stamp: None,
+        },
         ConsistencyLevel::One,
     )));
     moves.push(millis(700));
@@ -186,8 +235,9 @@ fn switching_the_workload_moves_no_draw() {
         millis(1_000),
     ];
     for (trip, times) in trips(scenario, &moves) {
-        let spans =
-            |times: &[(SimDuration, SimTime)]| times.iter().map(|(span, _)| *span).collect::<Vec<_>>();
+        let spans = |times: &[(SimDuration, SimTime)]| {
+            times.iter().map(|(span, _)| *span).collect::<Vec<_>>()
+        };
         assert_eq!(spans(&plain[&trip]), spans(&times), "{trip:?}");
     }
 }
@@ -198,17 +248,29 @@ type Name = (NodeId, NodeId, u64, u64, u64);
 /// Every message of a run: how long it travels and when it is sent; several where they share a name, as copies do.
 fn named(scenario: &Scenario, moves: &[Move]) -> BTreeMap<Name, Vec<(SimDuration, SimTime)>> {
     let mut named: BTreeMap<Name, Vec<(SimDuration, SimTime)>> = BTreeMap::new();
-    run(&plan_of(scenario.clone(), moves.to_vec()), |simulation, new| {
-        let on_their_way: BTreeMap<_, _> = simulation.message_seed_keys().collect();
-        for fact in new {
-            if let EventKind::Sent { message, from, to, arrives, .. } = fact.kind
-                && let Some(name) = on_their_way.get(&message)
-            {
-                let name = (from, to, name.kind, name.cause, name.attempt);
-                named.entry(name).or_default().push((arrives.since(fact.at.at), fact.at.at));
+    run(
+        &plan_of(scenario.clone(), moves.to_vec()),
+        |simulation, new| {
+            let on_their_way: BTreeMap<_, _> = simulation.message_seed_keys().collect();
+            for fact in new {
+                if let EventKind::Sent {
+                    message,
+                    from,
+                    to,
+                    arrives,
+                    ..
+                } = fact.kind
+                    && let Some(name) = on_their_way.get(&message)
+                {
+                    let name = (from, to, name.kind, name.cause, name.attempt);
+                    named
+                        .entry(name)
+                        .or_default()
+                        .push((arrives.since(fact.at.at), fact.at.at));
+                }
             }
-        }
-    });
+        },
+    );
     named
 }
 
@@ -216,10 +278,15 @@ fn named(scenario: &Scenario, moves: &[Move]) -> BTreeMap<Name, Vec<(SimDuration
 /// one of which is away for a while.
 fn everything_leaderless(asks: ReadTargets) -> Scenario {
     let mut scenario = random_links();
-    scenario = Scenario { keys: vec!["x".into(), "y".into()], ..scenario };
+    scenario = Scenario {
+        keys: vec!["x".into(), "y".into()],
+        ..scenario
+    };
     let profile = LinkProfile {
         loss: Probability::percent(20),
-        ..LinkProfile::plain(LatencyDistribution::Exponential { mean: SimDuration::millis(40) })
+        ..LinkProfile::plain(LatencyDistribution::Exponential {
+            mean: SimDuration::millis(40),
+        })
     };
     scenario.replicas = Scenario::with_replicas(5).replicas;
     scenario.network = Network::new(5, profile);
@@ -227,18 +294,27 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
     (scenario.settings.write_level, scenario.settings.read_level) =
         (ConsistencyLevel::One, ConsistencyLevel::Two);
     let policy = rules(&mut scenario);
-    policy.hints = Some(HintRules { replay_every: SimDuration::millis(700), ..HintRules::default() });
+    policy.hints = Some(HintRules {
+        replay_every: SimDuration::millis(700),
+        ..HintRules::default()
+    });
     policy.retransmit = Some(SimDuration::millis(600));
-    policy.failure_detector =
-        Some(FailureDetectorRules { timeout: SimDuration::secs(1), gossip_every: SimDuration::millis(200) });
+    policy.failure_detector = Some(FailureDetectorRules {
+        timeout: SimDuration::secs(1),
+        gossip_every: SimDuration::millis(200),
+    });
     policy.asks = asks;
     policy.speculative =
         (asks == ReadTargets::Exactly).then_some(SpeculationDelay::After(SimDuration::millis(60)));
     policy.read_repair = ReadRepair::Blocking;
     policy.coordinator = CoordinatorRule::Replica;
     let every = SimDuration::millis(400);
-    scenario.settings.anti_entropy =
-        Some(AntiEntropy { every, style: AntiEntropyMode::PushPull, fan_out: 1, digest: DigestKind::Merkle });
+    scenario.settings.anti_entropy = Some(AntiEntropy {
+        every,
+        style: AntiEntropyMode::PushPull,
+        fan_out: 1,
+        digest: DigestKind::Merkle,
+    });
     scenario
 }
 
@@ -278,7 +354,9 @@ fn everything_primary(failover: FailoverMode) -> (Scenario, Vec<Move>) {
     let mut scenario = random_links();
     scenario.network = Network::new(
         4,
-        LinkProfile::plain(LatencyDistribution::Exponential { mean: SimDuration::millis(40) }),
+        LinkProfile::plain(LatencyDistribution::Exponential {
+            mean: SimDuration::millis(40),
+        }),
     );
     let mut policy = PrimaryPolicy::of(4);
     policy.failover = failover;
@@ -289,7 +367,11 @@ fn everything_primary(failover: FailoverMode) -> (Scenario, Vec<Move>) {
     moves.push(millis(30_000));
     moves.push(Move::Give(Command::Fault(NodeFault::Restart, NodeId(0))));
     for i in 0..10_u16 {
-        moves.push(Move::Give(write(1 + i % 3, "later", ConsistencyLevel::Quorum)));
+        moves.push(Move::Give(write(
+            1 + i % 3,
+            "later",
+            ConsistencyLevel::Quorum,
+        )));
         moves.push(millis(400));
     }
     (scenario, moves)
@@ -297,7 +379,11 @@ fn everything_primary(failover: FailoverMode) -> (Scenario, Vec<Move>) {
 
 fn monitors() -> FailoverMode {
     let places = (0..4).map(NodeId).collect();
-    FailoverMode::Monitors(MonitorRules { down_after: SimDuration::secs(2), quorum: 2, nodes: places })
+    FailoverMode::Monitors(MonitorRules {
+        down_after: SimDuration::secs(2),
+        quorum: 2,
+        nodes: places,
+    })
 }
 
 fn kinds_of<T>(named: &BTreeMap<Name, T>) -> BTreeSet<u64> {
@@ -313,7 +399,9 @@ fn no_two_messages_of_a_run_share_a_name() {
         (everything_leaderless(ReadTargets::Exactly), work(0)),
     ];
     runs.push(everything_primary(monitors()));
-    runs.push(everything_primary(FailoverMode::Members { timeout: SimDuration::secs(4) }));
+    runs.push(everything_primary(FailoverMode::Members {
+        timeout: SimDuration::secs(4),
+    }));
     for (scenario, moves) in runs {
         let named = named(&scenario, &moves);
         assert!(named.len() > 250, "{} messages", named.len());
@@ -340,18 +428,37 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
             scenario
         };
         for (what, scenario, moves) in [
-            ("loss", turned_to(LinkChange::Loss(Probability::percent(40))), work(0)),
-            ("duplicates", turned_to(LinkChange::Duplicate(Probability::percent(60))), work(0)),
+            (
+                "loss",
+                turned_to(LinkChange::Loss(Probability::percent(40))),
+                work(0),
+            ),
+            (
+                "duplicates",
+                turned_to(LinkChange::Duplicate(Probability::percent(60))),
+                work(0),
+            ),
             ("another key", everything_leaderless(asks), both.clone()),
         ] {
             let turned = named(&scenario, &moves);
-            let shared: Vec<&Name> = plain.keys().filter(|name| turned.contains_key(*name)).collect();
+            let shared: Vec<&Name> = plain
+                .keys()
+                .filter(|name| turned.contains_key(*name))
+                .collect();
             for name in &shared {
                 let mut spans = turned[*name].iter().map(|(span, _)| *span);
-                assert!(spans.any(|span| span == plain[*name][0].0), "{what} moved {name:?}");
+                assert!(
+                    spans.any(|span| span == plain[*name][0].0),
+                    "{what} moved {name:?}"
+                );
             }
             met.extend(shared.iter().map(|name| name.2));
-            assert!(shared.len() * 3 > plain.len(), "{what}: {} of {}", shared.len(), plain.len());
+            assert!(
+                shared.len() * 3 > plain.len(),
+                "{what}: {} of {}",
+                shared.len(),
+                plain.len()
+            );
         }
     }
     for kind in [
@@ -379,19 +486,34 @@ fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is
 #[test]
 fn no_message_of_a_stream_or_an_election_moves_when_a_knob_of_others_is_turned() {
     let mut seen = BTreeSet::new();
-    for failover in [monitors(), FailoverMode::Members { timeout: SimDuration::secs(4) }] {
+    for failover in [
+        monitors(),
+        FailoverMode::Members {
+            timeout: SimDuration::secs(4),
+        },
+    ] {
         let (scenario, moves) = everything_primary(failover);
         let plain = named(&scenario, &moves);
         seen.extend(kinds_of(&plain));
         let mut copied = scenario.clone();
-        copied.network.change(LinkSelector::All, &LinkChange::Duplicate(Probability::percent(60)));
-        assert_eq!(named(&copied, &moves), plain, "duplicates are no matter on a stream");
+        copied.network.change(
+            LinkSelector::All,
+            &LinkChange::Duplicate(Probability::percent(60)),
+        );
+        assert_eq!(
+            named(&copied, &moves),
+            plain,
+            "duplicates are no matter on a stream"
+        );
         let mut lossy = scenario.clone();
         let between = LinkSelector::Between(NodeId(2), NodeId(3));
-        lossy.network.change(between, &LinkChange::Loss(Probability::percent(50)));
+        lossy
+            .network
+            .change(between, &LinkChange::Loss(Probability::percent(50)));
         let turned = named(&lossy, &moves);
         let mut shared = 0;
-        let arrivals = |run: &BTreeMap<Name, Vec<(SimDuration, SimTime)>>, link: (NodeId, NodeId)| {
+        let arrivals = |run: &BTreeMap<Name, Vec<(SimDuration, SimTime)>>,
+                        link: (NodeId, NodeId)| {
             let mut at: BTreeMap<SimTime, u32> = BTreeMap::new();
             for (_, times) in run.iter().filter(|(name, _)| (name.0, name.1) == link) {
                 for (span, sent) in times {
@@ -402,11 +524,17 @@ fn no_message_of_a_stream_or_an_election_moves_when_a_knob_of_others_is_turned()
         };
         for (name, times) in &plain {
             let touched = [(2, 3), (3, 2)].contains(&(name.0.0, name.1.0));
-            let Some(others) = turned.get(name).filter(|_| !touched) else { continue };
-            let held_up = |run, (span, sent): (SimDuration, SimTime)| {
-                arrivals(run, (name.0, name.1)).get(&(sent + span)).is_some_and(|count| *count > 1)
+            let Some(others) = turned.get(name).filter(|_| !touched) else {
+                continue;
             };
-            let same = others[0].0 == times[0].0 || held_up(&plain, times[0]) || held_up(&turned, others[0]);
+            let held_up = |run, (span, sent): (SimDuration, SimTime)| {
+                arrivals(run, (name.0, name.1))
+                    .get(&(sent + span))
+                    .is_some_and(|count| *count > 1)
+            };
+            let same = others[0].0 == times[0].0
+                || held_up(&plain, times[0])
+                || held_up(&turned, others[0]);
             assert!(same, "{name:?}: {times:?} and {others:?}");
             shared += usize::from(others[0].0 == times[0].0);
         }

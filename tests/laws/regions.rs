@@ -5,9 +5,9 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, FailoverMode, HealTarget, KeyOperation,
-        NodeFault, PrimaryPolicy, Protocol, ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion,
-        StalenessBound, WritePrecondition,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, FailoverMode, HealTarget,
+        KeyOperation, NodeFault, PrimaryPolicy, Protocol, ReadConsistency, RegionPolicy,
+        ReplicaSet, SingleWriteRegion, StalenessBound, WritePrecondition,
     },
     base::{ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, WriteId},
     check::Ledger,
@@ -37,7 +37,10 @@ struct Plan {
 }
 
 const KEYS: u32 = 2;
-const BOUND: StalenessBound = StalenessBound { versions: 4, time: SimDuration::secs(5) };
+const BOUND: StalenessBound = StalenessBound {
+    versions: 4,
+    time: SimDuration::secs(5),
+};
 
 fn any_table(dice: &mut Dice<'_>, level: Option<ReadConsistency>) -> Scenario {
     let regions = 1 + dice.below(3);
@@ -45,29 +48,53 @@ fn any_table(dice: &mut Dice<'_>, level: Option<ReadConsistency>) -> Scenario {
     let count = regions * members;
     let mut scenario = Scenario::with_replicas(count);
     let group = |region: usize| {
-        let members: Vec<NodeId> = (0..members).map(|i| NodeId::at(region * members + i)).collect();
-        ReplicaSet { initial_primary: members[0], members }
+        let members: Vec<NodeId> = (0..members)
+            .map(|i| NodeId::at(region * members + i))
+            .collect();
+        ReplicaSet {
+            initial_primary: members[0],
+            members,
+        }
     };
     let mut policy = PrimaryPolicy::of(count);
     policy.groups = (0..regions).map(group).collect();
-    policy.failover = FailoverMode::Members { timeout: SimDuration::millis([10_000, 2_000][dice.below(2)]) };
+    policy.failover = FailoverMode::Members {
+        timeout: SimDuration::millis([10_000, 2_000][dice.below(2)]),
+    };
     policy.backlog = [1 << 20, 300][dice.below(2)];
     let writes = dice.below(regions);
-    let one_log = level.map(|level| SingleWriteRegion { write_region: writes, level, bound: BOUND });
-    let names = (0..regions).map(|region| format!("r{region}").into()).collect();
+    let one_log = level.map(|level| SingleWriteRegion {
+        write_region: writes,
+        level,
+        bound: BOUND,
+    });
+    let names = (0..regions)
+        .map(|region| format!("r{region}").into())
+        .collect();
     policy.regions = Some(RegionPolicy { names, one_log });
-    scenario.settings.conflicts =
-        if level.is_some() { ConflictResolution::LogOrder } else { ConflictResolution::LastWriteWins };
+    scenario.settings.conflicts = if level.is_some() {
+        ConflictResolution::LogOrder
+    } else {
+        ConflictResolution::LastWriteWins
+    };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.keys = (0..KEYS).map(|i| format!("k{i}").into()).collect();
     scenario.initial = vec![(KeyId(0), Value::Number(0))];
-    scenario.clients = vec![ClientSpec::new("you", NodeId(0)), ClientSpec::new("me", NodeId(0))];
-    scenario.network.change(LinkSelector::All, &LinkChange::Delay(any_delay(dice)));
+    scenario.clients = vec![
+        ClientSpec::new("you", NodeId(0)),
+        ClientSpec::new("me", NodeId(0)),
+    ];
+    scenario
+        .network
+        .change(LinkSelector::All, &LinkChange::Delay(any_delay(dice)));
     for replica in &mut scenario.replicas {
         replica.skew = [0, 0, 3_000_000_000, -3_000_000_000][dice.below(4)];
     }
     if dice.below(3) == 2 {
-        scenario.network.change(LinkSelector::All, &LinkChange::Loss(Probability::percent(10)));
+        scenario.network.change(
+            LinkSelector::All,
+            &LinkChange::Loss(Probability::percent(10)),
+        );
     }
     scenario
 }
@@ -82,29 +109,59 @@ fn any_move(dice: &mut Dice<'_>, scenario: &Scenario, faults: Faults) -> (SimDur
     let key = KeyId(u32::try_from(dice.below(KEYS as usize)).expect("few"));
     let client = ClientId(u16::try_from(dice.below(2)).expect("few"));
     let value = Value::Number(i64::try_from(dice.below(1_000)).expect("small"));
-    let offered: Vec<ReadConsistency> =
-        ReadConsistency::ALL.into_iter().filter(|l| regions.allows(*l)).collect();
+    let offered: Vec<ReadConsistency> = ReadConsistency::ALL
+        .into_iter()
+        .filter(|l| regions.allows(*l))
+        .collect();
     let level = Some(ConsistencyLevel::Fresh(offered[dice.below(offered.len())]));
-    let group = policy.groups[dice.below(policy.groups.len())].members.clone();
+    let group = policy.groups[dice.below(policy.groups.len())]
+        .members
+        .clone();
     let ask = |act, level| {
-        Command::Submit(ClientOperation { client, node: Some(node), key, action: act, level, wait: None })
+        Command::Submit(ClientOperation {
+            client,
+            node: Some(node),
+            key,
+            action: act,
+            level,
+            wait: None,
+        })
     };
-    let write = |context| ask(KeyOperation::Write { value: value.clone(), context, stamp: None }, None);
-    let partition = Command::Partition { name: None, shape: PartitionShape::Groups(vec![group]) };
+    let write = |context| {
+        ask(
+            KeyOperation::Write {
+                value: value.clone(),
+                context,
+                stamp: None,
+            },
+            None,
+        )
+    };
+    let partition = Command::Partition {
+        name: None,
+        shape: PartitionShape::Groups(vec![group]),
+    };
     let command = match (dice.below(20), faults) {
         (0 | 1, _) => partition,
         (2 | 3, _) => Command::Heal(HealTarget::All),
         (4..=9, _) => ask(KeyOperation::Read, level),
         (10, _) => write(CausalContext::Conditional(WritePrecondition::Absent)),
         (11, _) => write(CausalContext::Conditional(WritePrecondition::LastRead)),
-        (12, Faults::All) => Command::Partition { name: None, shape: PartitionShape::Isolate(node) },
+        (12, Faults::All) => Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(node),
+        },
         (13, Faults::All) => Command::Fault(NodeFault::Crash, node),
         (14, Faults::All) => Command::Fault(NodeFault::Restart, node),
         (15, Faults::All) => Command::Fault(NodeFault::Freeze, node),
         (16, Faults::All) => Command::Fault(NodeFault::Thaw, node),
-        (17, Faults::All) => {
-            Command::Partition { name: None, shape: PartitionShape::OneWay { from: node, to: other } }
-        }
+        (17, Faults::All) => Command::Partition {
+            name: None,
+            shape: PartitionShape::OneWay {
+                from: node,
+                to: other,
+            },
+        },
         _ => write(CausalContext::Last),
     };
     (pause, command)
@@ -124,8 +181,15 @@ fn for_tables(
         let mut dice = Dice::new(&scenario);
         let seed = Seed(dice.below(50_000) as u64);
         let scenario = any_table(&mut dice, level);
-        let moves = moves.iter().map(|draws| any_move(&mut Dice::new(draws), &scenario, faults)).collect();
-        Plan { scenario, seed, moves }
+        let moves = moves
+            .iter()
+            .map(|draws| any_move(&mut Dice::new(draws), &scenario, faults))
+            .collect();
+        Plan {
+            scenario,
+            seed,
+            moves,
+        }
     });
     for_draws(cases, seed, &plans, |plan| {
         let mut watched = Watched::new(&plan);
@@ -190,14 +254,25 @@ impl Watched {
 
     fn region_of(&self, node: NodeId) -> usize {
         let policy = self.simulation.settings().primary().expect("regions");
-        policy.groups.iter().position(|group| group.members.contains(&node)).expect("at home")
+        policy
+            .groups
+            .iter()
+            .position(|group| group.members.contains(&node))
+            .expect("at home")
     }
 
     fn look(&mut self, facts: &[Fact], level: Option<ReadConsistency>) {
         self.ledger.observe_all(facts, &self.simulation);
         for fact in facts {
             match &fact.kind {
-                EventKind::Asked { op, client, key, node, action: act, .. } => {
+                EventKind::Asked {
+                    op,
+                    client,
+                    key,
+                    node,
+                    action: act,
+                    ..
+                } => {
                     let region = self.region_of(*node);
                     self.asked.insert(*op, (*client, *key, region));
                     if **act == KeyOperation::Read
@@ -208,12 +283,19 @@ impl Watched {
                             version.key == *key && (everywhere || *at == region)
                         };
                         let acknowledged = self.acknowledged.iter().filter(counts);
-                        let own = self.own.get(client).into_iter().flatten().filter(|v| v.key == *key);
+                        let own = self
+                            .own
+                            .get(client)
+                            .into_iter()
+                            .flatten()
+                            .filter(|v| v.key == *key);
                         let read = Read {
                             level,
                             client: *client,
                             key: *key,
-                            acknowledged: acknowledged.map(|(version, _)| Arc::clone(version)).collect(),
+                            acknowledged: acknowledged
+                                .map(|(version, _)| Arc::clone(version))
+                                .collect(),
                             own: own.cloned().collect(),
                         };
                         self.reads.insert(*op, read);
@@ -223,13 +305,22 @@ impl Watched {
                     self.versions.insert(*op, Arc::clone(version));
                     self.log.push(Arc::clone(version));
                 }
-                EventKind::Answered { op, outcome: OperationOutcome::Written(_) } => {
+                EventKind::Answered {
+                    op,
+                    outcome: OperationOutcome::Written(_),
+                } => {
                     let (client, _, region) = self.asked[op];
                     let version = Arc::clone(&self.versions[op]);
-                    self.own.entry(client).or_default().push(Arc::clone(&version));
+                    self.own
+                        .entry(client)
+                        .or_default()
+                        .push(Arc::clone(&version));
                     self.acknowledged.push((version, region));
                 }
-                EventKind::Answered { op, outcome: OperationOutcome::Found(held) } => self.judge(*op, held),
+                EventKind::Answered {
+                    op,
+                    outcome: OperationOutcome::Found(held),
+                } => self.judge(*op, held),
                 _ => {}
             }
         }
@@ -237,9 +328,15 @@ impl Watched {
 
     fn judge(&mut self, op: OperationId, held: &KeyState) {
         let conflicts = self.conflicts();
-        let Some(read) = self.reads.remove(&op) else { return };
+        let Some(read) = self.reads.remove(&op) else {
+            return;
+        };
         let lacks = |versions: &[Arc<Version>]| -> Vec<WriteId> {
-            versions.iter().filter(|v| !held.reflects(v, conflicts)).map(|v| v.id).collect()
+            versions
+                .iter()
+                .filter(|v| !held.reflects(v, conflicts))
+                .map(|v| v.id)
+                .collect()
         };
         let (missed, own) = (lacks(&read.acknowledged), lacks(&read.own));
         *self.judged.entry(read.level.name()).or_default() += 1;
@@ -251,10 +348,17 @@ impl Watched {
         };
         if broken {
             let (level, key) = (read.level, read.key);
-            self.mistakes.push(format!("{op} {level} of {key} lacks {missed:?}, of its own {own:?}"));
+            self.mistakes.push(format!(
+                "{op} {level} of {key} lacks {missed:?}, of its own {own:?}"
+            ));
         }
         let own = self.own.entry(read.client).or_default();
-        own.extend(held.versions().iter().filter(|v| v.dot.counter > 0).cloned());
+        own.extend(
+            held.versions()
+                .iter()
+                .filter(|v| v.dot.counter > 0)
+                .cloned(),
+        );
     }
 
     fn go_on(&mut self, span: SimDuration) {
@@ -271,9 +375,10 @@ impl Watched {
     fn give(&mut self, command: &Command) {
         let mut facts = Vec::new();
         let level = match command {
-            Command::Submit(ClientOperation { level: Some(ConsistencyLevel::Fresh(level)), .. }) => {
-                Some(*level)
-            }
+            Command::Submit(ClientOperation {
+                level: Some(ConsistencyLevel::Fresh(level)),
+                ..
+            }) => Some(*level),
             _ => None,
         };
         if self.simulation.apply(command, &mut facts).is_ok() {
@@ -299,7 +404,11 @@ impl Watched {
     }
 
     fn no_mistakes(&self) -> Result<(), TestCaseError> {
-        prop_assert!(self.mistakes.is_empty(), "{:#?}", &self.mistakes[..self.mistakes.len().min(5)]);
+        prop_assert!(
+            self.mistakes.is_empty(),
+            "{:#?}",
+            &self.mistakes[..self.mistakes.len().min(5)]
+        );
         Ok(())
     }
 
@@ -307,9 +416,16 @@ impl Watched {
     fn shows_a_prefix(&self, node: NodeId) -> bool {
         let held = |key| self.simulation.held(node, KeyId(key)).newest();
         let place = |write: WriteId| self.log.iter().position(|version| version.id == write);
-        let upto = (0..KEYS).filter_map(held).filter_map(place).max().map_or(0, |place| place + 1);
+        let upto = (0..KEYS)
+            .filter_map(held)
+            .filter_map(place)
+            .max()
+            .map_or(0, |place| place + 1);
         (0..KEYS).all(|key| {
-            let newest = self.log[..upto].iter().rev().find(|version| version.key == KeyId(key));
+            let newest = self.log[..upto]
+                .iter()
+                .rev()
+                .find(|version| version.key == KeyId(key));
             match newest {
                 Some(version) => held(key) == Some(version.id),
                 None => held(key).is_none_or(|write| place(write).is_none()),
@@ -331,7 +447,12 @@ fn regions_converge_once_quiet_and_reads_keep_their_promises() {
             watched.calm_down();
             watched.no_mistakes()?;
             let simulation = &watched.simulation;
-            let members: Vec<_> = simulation.view().replicas.iter().map(|r| r.member.clone()).collect();
+            let members: Vec<_> = simulation
+                .view()
+                .replicas
+                .iter()
+                .map(|r| r.member.clone())
+                .collect();
             prop_assert!(simulation.converged(), "{level:?}: {members:#?}");
             prop_assert!(simulation.settled());
             Ok(())
@@ -343,17 +464,22 @@ fn regions_converge_once_quiet_and_reads_keep_their_promises() {
 /// shows is a prefix of it.
 #[test]
 fn a_replica_shows_a_prefix_of_the_one_log() {
-    for_tables(60, 611, (Some(ReadConsistency::Eventual), Faults::Partitions), |watched, plan| {
-        let mut again = Watched::new(plan);
-        for (pause, command) in &plan.moves {
-            again.go_on(*pause);
-            again.give(command);
-            for index in 0..plan.scenario.replicas.len() {
-                prop_assert!(again.shows_a_prefix(NodeId::at(index)), "replica {index}");
+    for_tables(
+        60,
+        611,
+        (Some(ReadConsistency::Eventual), Faults::Partitions),
+        |watched, plan| {
+            let mut again = Watched::new(plan);
+            for (pause, command) in &plan.moves {
+                again.go_on(*pause);
+                again.give(command);
+                for index in 0..plan.scenario.replicas.len() {
+                    prop_assert!(again.shows_a_prefix(NodeId::at(index)), "replica {index}");
+                }
             }
-        }
-        watched.no_mistakes()
-    });
+            watched.no_mistakes()
+        },
+    );
 }
 
 /// The promises are really put to the test: strong reads were judged, and weak ones do miss what was
@@ -362,14 +488,24 @@ fn a_replica_shows_a_prefix_of_the_one_log() {
 fn weak_reads_miss_what_strong_ones_may_not() {
     use std::cell::Cell;
     let (missing, strong) = (Cell::new(0_u64), Cell::new(0_u64));
-    for_tables(60, 612, (Some(ReadConsistency::Strong), Faults::Partitions), |watched, _| {
-        strong.set(strong.get() + watched.judged.get("strong").copied().unwrap_or(0));
-        Ok(())
-    });
-    for_tables(60, 613, (Some(ReadConsistency::Prefix), Faults::Partitions), |watched, _| {
-        missing.set(missing.get() + watched.ledger.tally.stale_reads);
-        Ok(())
-    });
+    for_tables(
+        60,
+        612,
+        (Some(ReadConsistency::Strong), Faults::Partitions),
+        |watched, _| {
+            strong.set(strong.get() + watched.judged.get("strong").copied().unwrap_or(0));
+            Ok(())
+        },
+    );
+    for_tables(
+        60,
+        613,
+        (Some(ReadConsistency::Prefix), Faults::Partitions),
+        |watched, _| {
+            missing.set(missing.get() + watched.ledger.tally.stale_reads);
+            Ok(())
+        },
+    );
     assert!(
         missing.get() > meets(20, 5) && strong.get() > meets(20, 5),
         "{missing:?} stale, {strong:?} strong"

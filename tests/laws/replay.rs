@@ -30,7 +30,12 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
 
 /// Everything that can be seen at the playhead, apart from the journal.
 fn picture(timeline: &Timeline) -> String {
-    format!("{:?}\n{:?}\n{:?}", timeline.simulation().view(), timeline.ledger(), timeline.history())
+    format!(
+        "{:?}\n{:?}\n{:?}",
+        timeline.simulation().view(),
+        timeline.ledger(),
+        timeline.history()
+    )
 }
 
 /// Where the whole journal is at hand, it must be equal; where it is a window, the shared end of it.
@@ -46,11 +51,17 @@ fn fresh(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPositio
     let reach = |timeline: &mut Timeline, to: RunPosition| {
         while timeline.position().step < to.step && timeline.step_within(SimTime(u64::MAX)) {}
         timeline.rest_until(to.at);
-        assert_eq!(timeline.position(), to, "the replay comes by the same place");
+        assert_eq!(
+            timeline.position(),
+            to,
+            "the replay comes by the same place"
+        );
     };
     for logged in log {
         reach(&mut timeline, logged.at);
-        timeline.apply(logged.command.clone(), logged.cause.clone()).expect("accepted the first time");
+        timeline
+            .apply(logged.command.clone(), logged.cause.clone())
+            .expect("accepted the first time");
     }
     reach(&mut timeline, end);
     timeline
@@ -87,11 +98,23 @@ fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
 fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
     let mut line = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
     line.advance_to(SimTime(1_000));
-    line.apply(Command::Fault(NodeFault::Crash, NodeId(1)), CommandSource::Program).expect("it runs");
+    line.apply(
+        Command::Fault(NodeFault::Crash, NodeId(1)),
+        CommandSource::Program,
+    )
+    .expect("it runs");
     let crash = &line.log()[0];
-    let refused = LoggedCommand { command: Command::Fault(NodeFault::Restart, NodeId(1)), ..crash.clone() };
-    let misplaced =
-        LoggedCommand { at: RunPosition { step: crash.at.step + 1, ..crash.at }, ..crash.clone() };
+    let refused = LoggedCommand {
+        command: Command::Fault(NodeFault::Restart, NodeId(1)),
+        ..crash.clone()
+    };
+    let misplaced = LoggedCommand {
+        at: RunPosition {
+            step: crash.at.step + 1,
+            ..crash.at
+        },
+        ..crash.clone()
+    };
     for log in [[refused], [misplaced]] {
         let (mut again, end) = (line.restarted(), RunPosition::end_of_instant(crash.at.at));
         while again.replay_step(&log, end) == Ok(true) {}
@@ -108,7 +131,11 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
         for step in &plan.moves {
             make(&mut timeline, step);
             // Two pictures of one position differ where a command names no step: keep the last.
-            seen.push((timeline.position(), picture(&timeline), timeline.journal().len()));
+            seen.push((
+                timeline.position(),
+                picture(&timeline),
+                timeline.journal().len(),
+            ));
         }
         let (end, all) = (timeline.position(), facts(&timeline));
         let order = (0..seen.len()).map(|i| (i * 7_919) % seen.len());
@@ -119,7 +146,10 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
             same_facts(&facts(&timeline), &all[..*known])?;
         }
         timeline.seek(end);
-        prop_assert_eq!(&picture(&timeline), &seen.last().expect("the beginning at least").1);
+        prop_assert_eq!(
+            &picture(&timeline),
+            &seen.last().expect("the beginning at least").1
+        );
         same_facts(&facts(&timeline), &all)
     });
 }
@@ -156,7 +186,10 @@ fn going_to_another_branch_and_back_restores_both() {
     for_plans(60, 4, 50, |plan| {
         let mut timeline = played(&plan);
         let (end, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
-        let half = timeline.log().get(timeline.log().len() / 2).map_or(RunPosition::default(), |c| c.at);
+        let half = timeline
+            .log()
+            .get(timeline.log().len() / 2)
+            .map_or(RunPosition::default(), |c| c.at);
         timeline.seek(half);
         let other = Command::Submit(ClientOperation {
             client: ClientId(0),
@@ -170,7 +203,9 @@ fn going_to_another_branch_and_back_restores_both() {
             level: None,
             wait: None,
         });
-        timeline.apply(other, CommandSource::Program).expect("always possible");
+        timeline
+            .apply(other, CommandSource::Program)
+            .expect("always possible");
         timeline.advance_to(half.at + SimDuration::millis(700));
         let (other_end, other_shown) = (timeline.position(), picture(&timeline));
         let other_facts = facts(&timeline);
@@ -198,7 +233,11 @@ fn give_some(timeline: &mut Timeline, commands: &[Command]) -> usize {
     for command in commands {
         let now = timeline.position().at + SimDuration::millis(35);
         timeline.advance_to(now);
-        given += usize::from(timeline.apply(command.clone(), CommandSource::Program).is_ok());
+        given += usize::from(
+            timeline
+                .apply(command.clone(), CommandSource::Program)
+                .is_ok(),
+        );
     }
     let now = timeline.position().at + SimDuration::millis(300);
     timeline.advance_to(now);
@@ -208,14 +247,26 @@ fn give_some(timeline: &mut Timeline, commands: &[Command]) -> usize {
 #[test]
 fn undoing_is_never_having_given_and_redoing_is_having_given() {
     for_plans(100, 5, 40, |mut plan| {
-        let last = plan.moves.split_off(plan.moves.len() - plan.moves.len().min(10));
-        let command = |step| if let Move::Give(command) = step { Some(command) } else { None };
+        let last = plan
+            .moves
+            .split_off(plan.moves.len() - plan.moves.len().min(10));
+        let command = |step| {
+            if let Move::Give(command) = step {
+                Some(command)
+            } else {
+                None
+            }
+        };
         let commands: Vec<Command> = last.into_iter().filter_map(command).collect();
         let mut timeline = played(&plan);
         let mut without = played(&plan);
         let given = give_some(&mut timeline, &commands);
         without.advance_to(timeline.position().at);
-        let (shown, all, log) = (picture(&timeline), facts(&timeline), timeline.log().to_vec());
+        let (shown, all, log) = (
+            picture(&timeline),
+            facts(&timeline),
+            timeline.log().to_vec(),
+        );
         for _ in 0..given {
             timeline.undo().expect("it was given");
         }
@@ -241,7 +292,9 @@ fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
         make(&mut timeline, &Move::Steps(7));
         let (place, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
         let write = any_command(&mut Dice::new(&[0, 1, 0, 0, 0, 0]), &plan.scenario);
-        timeline.apply(write, CommandSource::Program).expect("a write is always taken");
+        timeline
+            .apply(write, CommandSource::Program)
+            .expect("a write is always taken");
         let after = (timeline.position(), picture(&timeline));
         timeline.undo().expect("it was given");
         prop_assert_eq!(timeline.position(), place);
@@ -257,37 +310,56 @@ fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
 #[test]
 fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
     let deeds = prop::collection::vec((0..8_usize, prop::collection::vec(any::<u16>(), 14)), 0..40);
-    for_draws(150, 7, &(prop::collection::vec(any::<u16>(), 64), deeds), |(draws, deeds)| {
-        let mut scenario = crate::generate::any_scenario(&mut Dice::new(&draws));
-        scenario.workload = None;
-        let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(3));
-        for (deed, draws) in deeds {
-            let mut dice = Dice::new(&draws);
-            let branches = timeline.branches().len();
-            match deed {
-                0 | 1 => drop(timeline.apply(any_command(&mut dice, &scenario), CommandSource::Program)),
-                2 => make(&mut timeline, &Move::Advance(SimDuration::millis(dice.below(800) as u64))),
-                3 => drop(timeline.undo()),
-                4 => drop(timeline.redo()),
-                5 => drop(timeline.step_back()),
-                6 => timeline.seek_time(SimTime(
-                    timeline.end().at.0 / 1_000 * u64::try_from(dice.below(1_001)).expect("small"),
-                )),
-                _ => drop(timeline.switch(dice.below(branches + 1))),
+    for_draws(
+        150,
+        7,
+        &(prop::collection::vec(any::<u16>(), 64), deeds),
+        |(draws, deeds)| {
+            let mut scenario = crate::generate::any_scenario(&mut Dice::new(&draws));
+            scenario.workload = None;
+            let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(3));
+            for (deed, draws) in deeds {
+                let mut dice = Dice::new(&draws);
+                let branches = timeline.branches().len();
+                match deed {
+                    0 | 1 => drop(
+                        timeline.apply(any_command(&mut dice, &scenario), CommandSource::Program),
+                    ),
+                    2 => make(
+                        &mut timeline,
+                        &Move::Advance(SimDuration::millis(dice.below(800) as u64)),
+                    ),
+                    3 => drop(timeline.undo()),
+                    4 => drop(timeline.redo()),
+                    5 => drop(timeline.step_back()),
+                    6 => timeline.seek_time(SimTime(
+                        timeline.end().at.0 / 1_000
+                            * u64::try_from(dice.below(1_001)).expect("small"),
+                    )),
+                    _ => drop(timeline.switch(dice.below(branches + 1))),
+                }
+                let (place, given) = (timeline.position(), timeline.applied_commands());
+                let again = fresh(&scenario, Seed(3), &timeline.log()[..given], place);
+                prop_assert_eq!(picture(&again), picture(&timeline), "after deed {}", deed);
+                same_facts(&facts(&timeline), &facts(&again))?;
+                prop_assert!(timeline.end() >= place);
+                prop_assert!(
+                    timeline.log()[given..]
+                        .iter()
+                        .all(|later| later.at.step >= place.step)
+                );
             }
-            let (place, given) = (timeline.position(), timeline.applied_commands());
-            let again = fresh(&scenario, Seed(3), &timeline.log()[..given], place);
-            prop_assert_eq!(picture(&again), picture(&timeline), "after deed {}", deed);
-            same_facts(&facts(&timeline), &facts(&again))?;
-            prop_assert!(timeline.end() >= place);
-            prop_assert!(timeline.log()[given..].iter().all(|later| later.at.step >= place.step));
-        }
-        let (log, head) = (timeline.log().to_vec(), timeline.end());
-        timeline.seek(head);
-        prop_assert_eq!(timeline.applied_commands(), log.len(), "the whole log lies before the head");
-        fresh(&scenario, Seed(3), &log, head);
-        Ok(())
-    });
+            let (log, head) = (timeline.log().to_vec(), timeline.end());
+            timeline.seek(head);
+            prop_assert_eq!(
+                timeline.applied_commands(),
+                log.len(),
+                "the whole log lies before the head"
+            );
+            fresh(&scenario, Seed(3), &log, head);
+            Ok(())
+        },
+    );
 }
 
 fn busy(mean_gap: SimDuration) -> Scenario {
@@ -316,16 +388,26 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
             Command::Skew { node, offset: 5 }
         };
         drop(timeline.apply(command, CommandSource::Program));
-        drop(timeline.apply(Command::Fault(NodeFault::Thaw, node), CommandSource::Program));
+        drop(timeline.apply(
+            Command::Fault(NodeFault::Thaw, node),
+            CommandSource::Program,
+        ));
     }
     timeline.advance_to(SimTime(SimDuration::secs(4).0));
     let (end, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
     assert!(end.step > 6 * 1_024, "many keyframes: {end}");
     for i in 0..40_u64 {
         let step = (i * 6_151) % end.step;
-        timeline.seek(RunPosition { step, at: SimTime::ZERO });
+        timeline.seek(RunPosition {
+            step,
+            at: SimTime::ZERO,
+        });
         assert_eq!(timeline.position().step, step);
-        let known: Vec<Fact> = all.iter().filter(|fact| fact.at.step <= step).cloned().collect();
+        let known: Vec<Fact> = all
+            .iter()
+            .filter(|fact| fact.at.step <= step)
+            .cloned()
+            .collect();
         same_facts(&facts(&timeline), &known).expect("the journal agrees wherever one stands");
     }
     timeline.seek(end);
@@ -345,11 +427,24 @@ fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     timeline.advance_to(SimTime(SimDuration::millis(200).0));
-    timeline.apply(Command::Skew { node: NodeId(0), offset: 1 }, CommandSource::Program).expect("fine");
+    timeline
+        .apply(
+            Command::Skew {
+                node: NodeId(0),
+                offset: 1,
+            },
+            CommandSource::Program,
+        )
+        .expect("fine");
     let seen = timeline.position().step;
     timeline.advance_to(SimTime(SimDuration::millis(2_500).0));
-    assert!(timeline.journal().facts().all(|fact| fact.at.step > seen), "the journal no longer reaches it");
-    timeline.step_back().expect("there is something to go back to");
+    assert!(
+        timeline.journal().facts().all(|fact| fact.at.step > seen),
+        "the journal no longer reaches it"
+    );
+    timeline
+        .step_back()
+        .expect("there is something to go back to");
     assert_eq!(timeline.position().step, seen - 1);
 }
 
@@ -358,17 +453,36 @@ fn what_was_undone_before_an_undo_in_the_past_cannot_be_redone_out_of_place() {
     let scenario = Scenario::with_replicas(3);
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut give = |command: Command, until: SimDuration| {
-        timeline.apply(command, CommandSource::Program).expect("accepted");
+        timeline
+            .apply(command, CommandSource::Program)
+            .expect("accepted");
         timeline.advance_to(SimTime(until.0));
     };
-    give(Command::Skew { node: NodeId(0), offset: 1 }, SimDuration::secs(1));
-    give(Command::Fault(NodeFault::Crash, NodeId(1)), SimDuration::secs(2));
-    give(Command::Fault(NodeFault::Restart, NodeId(1)), SimDuration::secs(3));
+    give(
+        Command::Skew {
+            node: NodeId(0),
+            offset: 1,
+        },
+        SimDuration::secs(1),
+    );
+    give(
+        Command::Fault(NodeFault::Crash, NodeId(1)),
+        SimDuration::secs(2),
+    );
+    give(
+        Command::Fault(NodeFault::Restart, NodeId(1)),
+        SimDuration::secs(3),
+    );
     timeline.undo().expect("the restart");
     timeline.seek_time(SimTime(SimDuration::millis(500).0));
-    timeline.undo().expect("the skew; the crash stays behind on a branch");
+    timeline
+        .undo()
+        .expect("the skew; the crash stays behind on a branch");
     timeline.redo().expect("the skew");
-    assert!(timeline.redo().is_err(), "a restart without its crash makes no sense");
+    assert!(
+        timeline.redo().is_err(),
+        "a restart without its crash makes no sense"
+    );
     assert_eq!(timeline.log().len(), 1);
 }
 
@@ -377,10 +491,21 @@ fn a_workload_that_is_switched_replays_too() {
     let mut timeline = Timeline::new(Arc::new(busy(SimDuration::millis(20))), Seed(2));
     for i in 1..8 {
         timeline.advance_to(SimTime(SimDuration::millis(100).0 * i));
-        let switch = if i % 2 == 1 { WorkloadSwitch::Stop } else { WorkloadSwitch::Start };
-        timeline.apply(Command::Workload(switch), CommandSource::Program).expect("it was the other way");
+        let switch = if i % 2 == 1 {
+            WorkloadSwitch::Stop
+        } else {
+            WorkloadSwitch::Start
+        };
+        timeline
+            .apply(Command::Workload(switch), CommandSource::Program)
+            .expect("it was the other way");
     }
-    let again = fresh(&busy(SimDuration::millis(20)), Seed(2), timeline.log(), timeline.position());
+    let again = fresh(
+        &busy(SimDuration::millis(20)),
+        Seed(2),
+        timeline.log(),
+        timeline.position(),
+    );
     assert_eq!(facts(&again), facts(&timeline));
     assert_eq!(picture(&again), picture(&timeline));
 }
@@ -389,32 +514,57 @@ fn a_workload_that_is_switched_replays_too() {
 #[test]
 fn a_changed_past_is_travelled_by_its_own_keyframes() {
     let scenario = busy(SimDuration::millis(2));
-    let skew = |offset| Command::Skew { node: NodeId(0), offset };
+    let skew = |offset| Command::Skew {
+        node: NodeId(0),
+        offset,
+    };
     let check = |timeline: &mut Timeline, why: &str| {
         let head = timeline.end();
         for step in [head.step, 2_900, 1_700, 3_300, 700] {
-            timeline.seek(RunPosition { step, at: SimTime::ZERO });
+            timeline.seek(RunPosition {
+                step,
+                at: SimTime::ZERO,
+            });
             let (place, given) = (timeline.position(), timeline.applied_commands());
-            let due = timeline.log().iter().filter(|logged| logged.at.step < place.step).count();
-            assert_eq!(given, due, "{why}, at {place}: every command up to here was given");
+            let due = timeline
+                .log()
+                .iter()
+                .filter(|logged| logged.at.step < place.step)
+                .count();
+            assert_eq!(
+                given, due,
+                "{why}, at {place}: every command up to here was given"
+            );
             let again = fresh(&scenario, Seed(9), &timeline.log()[..given], place);
             assert_eq!(picture(timeline), picture(&again), "{why}, at {place}");
         }
         timeline.seek(head);
     };
     let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(9));
-    let to =
-        |timeline: &mut Timeline, millis: u64| timeline.advance_to(SimTime(SimDuration::millis(millis).0));
+    let to = |timeline: &mut Timeline, millis: u64| {
+        timeline.advance_to(SimTime(SimDuration::millis(millis).0));
+    };
     to(&mut timeline, 500);
-    timeline.apply(skew(90_000_000), CommandSource::Program).expect("fine");
+    timeline
+        .apply(skew(90_000_000), CommandSource::Program)
+        .expect("fine");
     to(&mut timeline, 2_500);
-    assert!(timeline.position().step > 4 * 1_024, "{}", timeline.position());
+    assert!(
+        timeline.position().step > 4 * 1_024,
+        "{}",
+        timeline.position()
+    );
     timeline.undo().expect("the skew");
     check(&mut timeline, "undone");
     timeline.redo().expect("the skew");
     check(&mut timeline, "redone");
-    timeline.seek(RunPosition { step: 1_200, at: SimTime::ZERO });
-    timeline.apply(skew(-40_000_000), CommandSource::Program).expect("fine");
+    timeline.seek(RunPosition {
+        step: 1_200,
+        at: SimTime::ZERO,
+    });
+    timeline
+        .apply(skew(-40_000_000), CommandSource::Program)
+        .expect("fine");
     to(&mut timeline, 2_500);
     check(&mut timeline, "branched");
     timeline.switch(0).expect("the other future");

@@ -7,9 +7,9 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode, HealTarget,
-        KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy, PromotionMethod, Protocol,
-        ReadPreference, ReplicaWait, SettingChange,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode,
+        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
+        PromotionMethod, Protocol, ReadPreference, ReplicaWait, SettingChange,
     },
     base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId},
     check::Ledger,
@@ -26,8 +26,11 @@ use crate::{
     runs::runs,
 };
 
-const WAYS: [PromotionMethod; 3] =
-    [PromotionMethod::Hand, PromotionMethod::Sentinel, PromotionMethod::Failover];
+const WAYS: [PromotionMethod; 3] = [
+    PromotionMethod::Hand,
+    PromotionMethod::Sentinel,
+    PromotionMethod::Failover,
+];
 
 /// What a random replica set is made of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,26 +70,36 @@ fn any_set(dice: &mut Dice<'_>, kind: Kind) -> Scenario {
                 nodes: (0..count).map(NodeId::at).collect(),
             })
         }
-        Kind::Members => {
-            FailoverMode::Members { timeout: SimDuration::millis([10_000, 4_000][dice.below(2)]) }
-        }
+        Kind::Members => FailoverMode::Members {
+            timeout: SimDuration::millis([10_000, 4_000][dice.below(2)]),
+        },
     };
     if kind != Kind::Members && dice.below(3) == 2 {
-        policy.durability = Durability::Snapshot { every: SimDuration::secs(20) };
+        policy.durability = Durability::Snapshot {
+            every: SimDuration::secs(20),
+        };
     }
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.keys = (0..KEYS).map(|i| format!("k{i}").into()).collect();
     scenario.initial = vec![(KeyId(0), Value::Number(0))];
-    scenario.clients = vec![ClientSpec::new("you", NodeId(0)), ClientSpec::new("me", NodeId(1))];
+    scenario.clients = vec![
+        ClientSpec::new("you", NodeId(0)),
+        ClientSpec::new("me", NodeId(1)),
+    ];
     let delay = match any_delay(dice) {
         // Now and then a minute: nobody could be told from dead in time.
         LatencyDistribution::Pareto { .. } => LatencyDistribution::Fixed(SimDuration::millis(30)),
         delay => delay,
     };
-    scenario.network.change(LinkSelector::All, &LinkChange::Delay(delay));
+    scenario
+        .network
+        .change(LinkSelector::All, &LinkChange::Delay(delay));
     if dice.below(3) == 2 {
-        scenario.network.change(LinkSelector::All, &LinkChange::Loss(Probability::percent(10)));
+        scenario.network.change(
+            LinkSelector::All,
+            &LinkChange::Loss(Probability::percent(10)),
+        );
     }
     scenario
 }
@@ -100,8 +113,19 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
     let value = Value::Number(i64::try_from(dice.below(1_000)).expect("small"));
     let copies = u16::try_from(count).expect("few");
     let write = |level, wait| {
-        let act = KeyOperation::Write { value: value.clone(), context: CausalContext::Last, stamp: None };
-        Command::Submit(ClientOperation { client, node: Some(node), key, action: act, level, wait })
+        let act = KeyOperation::Write {
+            value: value.clone(),
+            context: CausalContext::Last,
+            stamp: None,
+        };
+        Command::Submit(ClientOperation {
+            client,
+            node: Some(node),
+            key,
+            action: act,
+            level,
+            wait,
+        })
     };
     let command = match dice.below(20) {
         0 | 1 => Command::Submit(ClientOperation {
@@ -112,9 +136,21 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
             level: None,
             wait: None,
         }),
-        2 => Command::Partition { name: None, shape: PartitionShape::Isolate(node) },
-        3 => Command::Partition { name: None, shape: PartitionShape::OneWay { from: node, to: other } },
-        4 => Command::Partition { name: None, shape: PartitionShape::Groups(vec![vec![node, other]]) },
+        2 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(node),
+        },
+        3 => Command::Partition {
+            name: None,
+            shape: PartitionShape::OneWay {
+                from: node,
+                to: other,
+            },
+        },
+        4 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Groups(vec![vec![node, other]]),
+        },
         5 | 6 => Command::Heal(HealTarget::All),
         7 => Command::Fault(NodeFault::Crash, node),
         8 => Command::Fault(NodeFault::Restart, node),
@@ -124,10 +160,18 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
         12 => Command::Set(SettingChange::MinReplicas(u16::from(dice.below(2) == 1))),
         13 => Command::Set(SettingChange::MaxLag(SimDuration::secs(5))),
         14 => Command::Set(ReadPreference::Primary.into()),
-        15 => write(None, Some(ReplicaWait { replicas: 1, timeout: SimDuration::millis(700) })),
+        15 => write(
+            None,
+            Some(ReplicaWait {
+                replicas: 1,
+                timeout: SimDuration::millis(700),
+            }),
+        ),
         16 | 17 => write(Some(ConsistencyLevel::Quorum), None),
         18 => write(
-            Some(ConsistencyLevel::Exactly(1 + u16::try_from(dice.below(count)).expect("few") % copies)),
+            Some(ConsistencyLevel::Exactly(
+                1 + u16::try_from(dice.below(count)).expect("few") % copies,
+            )),
             None,
         ),
         _ => write(None, None),
@@ -135,7 +179,12 @@ fn any_move(dice: &mut Dice<'_>, count: usize, kind: Kind) -> (SimDuration, Comm
     (pause, command)
 }
 
-fn for_sets(cases: u32, seed: u64, kind: Kind, property: impl Fn(Plan) -> Result<(), TestCaseError>) {
+fn for_sets(
+    cases: u32,
+    seed: u64,
+    kind: Kind,
+    property: impl Fn(Plan) -> Result<(), TestCaseError>,
+) {
     let draws = (
         prop::collection::vec(any::<u16>(), 24),
         prop::collection::vec(prop::collection::vec(any::<u16>(), 9), 0..40),
@@ -145,8 +194,15 @@ fn for_sets(cases: u32, seed: u64, kind: Kind, property: impl Fn(Plan) -> Result
         let seed = Seed(dice.below(50_000) as u64);
         let scenario = any_set(&mut dice, kind);
         let count = scenario.replicas.len();
-        let moves = moves.iter().map(|draws| any_move(&mut Dice::new(draws), count, kind)).collect();
-        Plan { scenario, seed, moves }
+        let moves = moves
+            .iter()
+            .map(|draws| any_move(&mut Dice::new(draws), count, kind))
+            .collect();
+        Plan {
+            scenario,
+            seed,
+            moves,
+        }
     });
     for_draws(runs(cases / 3, cases), seed, &plans, property);
 }
@@ -156,7 +212,11 @@ fn nodes(simulation: &Simulation) -> impl Iterator<Item = NodeId> + use<> {
 }
 
 fn contents(simulation: &Simulation) -> Vec<Vec<u64>> {
-    let of = |node| (0..KEYS).map(|key| simulation.held(node, KeyId(key)).digest()).collect();
+    let of = |node| {
+        (0..KEYS)
+            .map(|key| simulation.held(node, KeyId(key)).digest())
+            .collect()
+    };
     nodes(simulation).map(of).collect()
 }
 
@@ -177,7 +237,14 @@ impl Watched {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
         let (offsets, asked) = (BTreeMap::new(), BTreeMap::new());
-        Self { simulation, ledger, offsets, acknowledged: Vec::new(), asked, mistakes: Vec::new() }
+        Self {
+            simulation,
+            ledger,
+            offsets,
+            acknowledged: Vec::new(),
+            asked,
+            mistakes: Vec::new(),
+        }
     }
 
     fn look(&mut self, facts: &[Fact]) {
@@ -185,12 +252,15 @@ impl Watched {
         let majority = self.simulation.settings().copies / 2 + 1;
         for fact in facts {
             match &fact.kind {
-                EventKind::Asked { op, key, required, .. } => {
+                EventKind::Asked {
+                    op, key, required, ..
+                } => {
                     self.asked.insert(op.0, (*key, *required >= majority));
                 }
                 EventKind::Answered {
                     op,
-                    outcome: OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. },
+                    outcome:
+                        OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. },
                 } => {
                     let (key, by_majority) = self.asked[&op.0];
                     self.acknowledged.push((*write, key, by_majority));
@@ -210,8 +280,10 @@ impl Watched {
             let member = replica.member.as_ref().expect("a member");
             let known = self.offsets.entry((node, member.replid)).or_default();
             if member.offset < *known {
-                self.mistakes
-                    .push(format!("{node} went back from {known} to {} within a data set", member.offset));
+                self.mistakes.push(format!(
+                    "{node} went back from {known} to {} within a data set",
+                    member.offset
+                ));
             }
             *known = member.offset;
         }
@@ -223,8 +295,12 @@ impl Watched {
         let contents = contents(&self.simulation);
         for a in nodes(&self.simulation) {
             for b in nodes(&self.simulation).filter(|b| *b != a) {
-                if self.simulation.behind(a, b) == Some(0) && contents[a.index()] != contents[b.index()] {
-                    self.mistakes.push(format!("{a} and {b} are at one place and hold different things"));
+                if self.simulation.behind(a, b) == Some(0)
+                    && contents[a.index()] != contents[b.index()]
+                {
+                    self.mistakes.push(format!(
+                        "{a} and {b} are at one place and hold different things"
+                    ));
                 }
             }
         }
@@ -259,7 +335,10 @@ impl Watched {
     fn calm_down(&mut self) {
         self.give(&Command::Heal(HealTarget::All));
         let change = LinkChange::Loss(Probability::NEVER);
-        self.give(&Command::SetLink { scope: LinkSelector::All, change });
+        self.give(&Command::SetLink {
+            scope: LinkSelector::All,
+            change,
+        });
         for node in nodes(&self.simulation).collect::<Vec<_>>() {
             match self.simulation.status(node) {
                 NodeStatus::Up => {}
@@ -271,20 +350,32 @@ impl Watched {
     }
 
     fn no_mistakes(&self) -> Result<(), TestCaseError> {
-        prop_assert!(self.mistakes.is_empty(), "{:#?}", &self.mistakes[..self.mistakes.len().min(5)]);
+        prop_assert!(
+            self.mistakes.is_empty(),
+            "{:#?}",
+            &self.mistakes[..self.mistakes.len().min(5)]
+        );
         Ok(())
     }
 
     /// Acknowledged writes that no replica has in its past.
     fn lost(&self) -> Vec<WriteId> {
         let reflected = |write: WriteId, key: KeyId| {
-            let Some(record) = self.ledger.record(key, write) else { return true };
+            let Some(record) = self.ledger.record(key, write) else {
+                return true;
+            };
             nodes(&self.simulation).any(|node| {
-                self.simulation.held(node, key).reflects(&record.version, ConflictResolution::LogOrder)
+                self.simulation
+                    .held(node, key)
+                    .reflects(&record.version, ConflictResolution::LogOrder)
             })
         };
         let gone = |(write, key, _): &&(WriteId, KeyId, bool)| !reflected(*write, *key);
-        self.acknowledged.iter().filter(gone).map(|(write, ..)| *write).collect()
+        self.acknowledged
+            .iter()
+            .filter(gone)
+            .map(|(write, ..)| *write)
+            .collect()
     }
 }
 
@@ -295,12 +386,26 @@ fn converges(plan: &Plan) -> Result<(), TestCaseError> {
     watched.calm_down();
     watched.no_mistakes()?;
     let simulation = &watched.simulation;
-    let roles: Vec<_> = simulation.view().replicas.iter().map(|r| r.member.clone()).collect();
-    prop_assert!(simulation.converged(), "{:?}\n{roles:#?}", contents(simulation));
+    let roles: Vec<_> = simulation
+        .view()
+        .replicas
+        .iter()
+        .map(|r| r.member.clone())
+        .collect();
+    prop_assert!(
+        simulation.converged(),
+        "{:?}\n{roles:#?}",
+        contents(simulation)
+    );
     prop_assert!(simulation.settled(), "converged and quiet");
     prop_assert_eq!(simulation.primaries().count(), 1, "{:#?}", roles);
     let mut lost = watched.lost();
-    let mut told: Vec<WriteId> = watched.ledger.losses(simulation).iter().map(|loss| loss.write).collect();
+    let mut told: Vec<WriteId> = watched
+        .ledger
+        .losses(simulation)
+        .iter()
+        .map(|loss| loss.write)
+        .collect();
     lost.sort_unstable();
     told.sort_unstable();
     prop_assert_eq!(lost, told);
@@ -331,7 +436,10 @@ fn what_a_majority_acknowledged_survives_every_election() {
         watched.calm_down();
         let lost = watched.lost();
         for (write, key, by_majority) in &watched.acknowledged {
-            prop_assert!(!by_majority || !lost.contains(write), "{write} of {key} is lost");
+            prop_assert!(
+                !by_majority || !lost.contains(write),
+                "{write} of {key} is lost"
+            );
         }
         Ok(())
     });
@@ -342,15 +450,27 @@ fn what_a_majority_acknowledged_survives_every_election() {
 fn what_one_member_acknowledged_may_be_lost() {
     let mut scenario = Scenario::with_replicas(3);
     let mut policy = PrimaryPolicy::of(3);
-    policy.failover = FailoverMode::Members { timeout: SimDuration::secs(10) };
+    policy.failover = FailoverMode::Members {
+        timeout: SimDuration::secs(10),
+    };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     let mut lost = [0, 0];
     for (index, level) in [(0, ConsistencyLevel::One), (1, ConsistencyLevel::Quorum)] {
-        let mut watched =
-            Watched::new(&Plan { scenario: scenario.clone(), seed: Seed(1), moves: Vec::new() });
-        watched.give(&Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) });
-        let act = KeyOperation::Write { value: Value::Number(1), context: CausalContext::Last, stamp: None };
+        let mut watched = Watched::new(&Plan {
+            scenario: scenario.clone(),
+            seed: Seed(1),
+            moves: Vec::new(),
+        });
+        watched.give(&Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(0)),
+        });
+        let act = KeyOperation::Write {
+            value: Value::Number(1),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let (client, key) = (ClientId(0), KeyId(0));
         let ask = ClientOperation {
             client,
@@ -365,7 +485,11 @@ fn what_one_member_acknowledged_may_be_lost() {
         watched.calm_down();
         lost[index] = watched.ledger.lost_writes(&watched.simulation);
     }
-    assert_eq!(lost, [1, 0], "acknowledged by one: lost; by a majority: it never was acknowledged");
+    assert_eq!(
+        lost,
+        [1, 0],
+        "acknowledged by one: lost; by a majority: it never was acknowledged"
+    );
 }
 
 /// An elected primary that shuts down hands its lead over, with its last write; one that crashes is missed for 10 s.
@@ -373,13 +497,22 @@ fn what_one_member_acknowledged_may_be_lost() {
 fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
     let mut scenario = Scenario::with_replicas(3);
     let mut policy = PrimaryPolicy::of(3);
-    policy.failover = FailoverMode::Members { timeout: SimDuration::secs(10) };
+    policy.failover = FailoverMode::Members {
+        timeout: SimDuration::secs(10),
+    };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     for (fault, leads) in [(NodeFault::Crash, 0), (NodeFault::Stop, 1)] {
-        let mut watched =
-            Watched::new(&Plan { scenario: scenario.clone(), seed: Seed(1), moves: Vec::new() });
-        let act = KeyOperation::Write { value: Value::Number(1), context: CausalContext::Last, stamp: None };
+        let mut watched = Watched::new(&Plan {
+            scenario: scenario.clone(),
+            seed: Seed(1),
+            moves: Vec::new(),
+        });
+        let act = KeyOperation::Write {
+            value: Value::Number(1),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let (client, key) = (ClientId(0), KeyId(0));
         let ask = ClientOperation {
             client,
@@ -395,7 +528,10 @@ fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
         let simulation = &watched.simulation;
         assert_eq!(simulation.primaries().count(), leads, "{fault:?}");
         for primary in simulation.primaries() {
-            assert_eq!(simulation.held(primary, key).newest(), simulation.held(NodeId(0), key).newest());
+            assert_eq!(
+                simulation.held(primary, key).newest(),
+                simulation.held(NodeId(0), key).newest()
+            );
         }
     }
 }
@@ -407,17 +543,32 @@ fn whoever_followed_the_one_that_gave_way_follows_the_other() {
     let mut scenario = Scenario::with_replicas(4);
     scenario.settings.protocol = Protocol::Primary(Box::new(PrimaryPolicy::of(4)));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
-    let mut watched = Watched::new(&Plan { scenario, seed: Seed(1), moves: Vec::new() });
-    watched.give(&Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(1)) });
+    let mut watched = Watched::new(&Plan {
+        scenario,
+        seed: Seed(1),
+        moves: Vec::new(),
+    });
+    watched.give(&Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(NodeId(1)),
+    });
     watched.give(&Command::Promote(NodeId(1), PromotionMethod::Hand));
     watched.give(&Command::Promote(NodeId(2), PromotionMethod::Hand));
     watched.go_on(SimDuration::secs(10));
     let follows = |watched: &Watched, node: usize| {
-        let member = watched.simulation.view().replicas[node].member.clone().expect("a member");
+        let member = watched.simulation.view().replicas[node]
+            .member
+            .clone()
+            .expect("a member");
         (member.role, member.term)
     };
-    let of = |node| MemberRole::Replica { of: Some(NodeId(node)) };
-    assert_eq!([0, 1, 3].map(|n| follows(&watched, n)), [(of(2), 2), (MemberRole::Primary, 2), (of(2), 2)]);
+    let of = |node| MemberRole::Replica {
+        of: Some(NodeId(node)),
+    };
+    assert_eq!(
+        [0, 1, 3].map(|n| follows(&watched, n)),
+        [(of(2), 2), (MemberRole::Primary, 2), (of(2), 2)]
+    );
     watched.calm_down();
     assert_eq!([0, 2, 3].map(|n| follows(&watched, n)), [(of(1), 2); 3]);
     assert!(watched.simulation.converged() && watched.simulation.settled());
@@ -477,22 +628,47 @@ fn the_same_replica_set_does_the_same_twice() {
 #[test]
 fn a_stream_delivers_in_order_and_once() {
     use laggard::net::MessageSeedKey;
-    for_draws(100, 507, &prop::collection::vec(any::<u16>(), 40), |draws| {
-        let mut dice = Dice::new(&draws);
-        let mut scenario = Scenario::with_replicas(2);
-        scenario.network.change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
-        let loss = Probability::percent(u32::try_from(dice.below(90)).expect("small"));
-        scenario.network.change(LinkSelector::All, &LinkChange::Loss(loss));
-        scenario.network.change(LinkSelector::All, &LinkChange::Duplicate(Probability::percent(50)));
-        let mut last = SimTime::ZERO;
-        for cause in 0..60 {
-            let now = SimTime(cause * 10_000_000);
-            let name = MessageSeedKey { kind: 1, cause, attempt: 0 };
-            let fate = scenario.network.plan_stream_delivery(Seed(1), (NodeId(0), NodeId(1), 1), name, now);
-            prop_assert!(fate.duplicate.is_none());
-            prop_assert!(fate.lost || fate.arrives >= last, "{:?} after {last}", fate.arrives);
-            last = if fate.lost { last } else { fate.arrives };
-        }
-        Ok(())
-    });
+    for_draws(
+        100,
+        507,
+        &prop::collection::vec(any::<u16>(), 40),
+        |draws| {
+            let mut dice = Dice::new(&draws);
+            let mut scenario = Scenario::with_replicas(2);
+            scenario
+                .network
+                .change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
+            let loss = Probability::percent(u32::try_from(dice.below(90)).expect("small"));
+            scenario
+                .network
+                .change(LinkSelector::All, &LinkChange::Loss(loss));
+            scenario.network.change(
+                LinkSelector::All,
+                &LinkChange::Duplicate(Probability::percent(50)),
+            );
+            let mut last = SimTime::ZERO;
+            for cause in 0..60 {
+                let now = SimTime(cause * 10_000_000);
+                let name = MessageSeedKey {
+                    kind: 1,
+                    cause,
+                    attempt: 0,
+                };
+                let fate = scenario.network.plan_stream_delivery(
+                    Seed(1),
+                    (NodeId(0), NodeId(1), 1),
+                    name,
+                    now,
+                );
+                prop_assert!(fate.duplicate.is_none());
+                prop_assert!(
+                    fate.lost || fate.arrives >= last,
+                    "{:?} after {last}",
+                    fate.arrives
+                );
+                last = if fate.lost { last } else { fate.arrives };
+            }
+            Ok(())
+        },
+    );
 }

@@ -16,67 +16,108 @@ const DELETED: &str = "(deleted)";
 type RevisionTree = BTreeSet<Vec<&'static str>>;
 
 fn leaves(tree: &RevisionTree) -> impl Iterator<Item = &Vec<&'static str>> {
-    tree.iter().filter(|leaf| !tree.iter().any(|other| other.len() > leaf.len() && other.starts_with(leaf)))
+    tree.iter().filter(|leaf| {
+        !tree
+            .iter()
+            .any(|other| other.len() > leaf.len() && other.starts_with(leaf))
+    })
 }
 
 /// An edit beats a delete, then the longer history wins. Among the best the choice is arbitrary.
 fn best_leaves(tree: &RevisionTree) -> Vec<Vec<&'static str>> {
     let rank = |leaf: &Vec<&str>| (leaf.last() != Some(&DELETED), leaf.len());
     let best = leaves(tree).map(rank).max();
-    leaves(tree).filter(|leaf| Some(rank(leaf)) == best).cloned().collect()
+    leaves(tree)
+        .filter(|leaf| Some(rank(leaf)) == best)
+        .cloned()
+        .collect()
 }
 
 #[test]
 fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
-    for_draws(400, 46, &prop::collection::vec((0..2_usize, 0..12_u8), 1..12), |draws| {
-        let mut trees: [RevisionTree; 2] = [0, 1].map(|_| [vec!["milk"]].into());
-        let mut script = vec!["isolate: a".to_owned()];
-        let mut has_lost_a_disk = false;
-        for (node, kind) in draws {
-            let at = ["a", "b"][node];
-            let best = best_leaves(&trees[node]);
-            let mut revision = best.first().cloned().unwrap_or_default();
-            let edit = ["milk", "tea", DELETED][usize::from(kind % 3)];
-            if kind == 11 {
-                script.push(format!("destroy: {at}, restart: {at}"));
-                trees[node].clear();
-                has_lost_a_disk = true;
-            } else if kind >= 9 {
-                script.push("heal: all, until: converged, pause: 1s, isolate: a".to_owned());
-                let merged = &trees[0] | &trees[1];
-                trees = [merged.clone(), merged];
-            } else if best.len() <= 1 && edit != DELETED {
-                script.push(format!("write: {{key: x, at: {at}, value: {edit}}}"));
-                revision.push(edit);
-                trees[node].insert(revision);
-            } else if best.len() <= 1 {
-                script.push(format!("delete: {{key: x, at: {at}}}"));
-                if revision.last().is_some_and(|last| *last != DELETED) {
-                    revision.push(DELETED);
+    for_draws(
+        400,
+        46,
+        &prop::collection::vec((0..2_usize, 0..12_u8), 1..12),
+        |draws| {
+            let mut trees: [RevisionTree; 2] = [0, 1].map(|_| [vec!["milk"]].into());
+            let mut script = vec!["isolate: a".to_owned()];
+            let mut has_lost_a_disk = false;
+            for (node, kind) in draws {
+                let at = ["a", "b"][node];
+                let best = best_leaves(&trees[node]);
+                let mut revision = best.first().cloned().unwrap_or_default();
+                let edit = ["milk", "tea", DELETED][usize::from(kind % 3)];
+                if kind == 11 {
+                    script.push(format!("destroy: {at}, restart: {at}"));
+                    trees[node].clear();
+                    has_lost_a_disk = true;
+                } else if kind >= 9 {
+                    script.push("heal: all, until: converged, pause: 1s, isolate: a".to_owned());
+                    let merged = &trees[0] | &trees[1];
+                    trees = [merged.clone(), merged];
+                } else if best.len() <= 1 && edit != DELETED {
+                    script.push(format!("write: {{key: x, at: {at}, value: {edit}}}"));
+                    revision.push(edit);
                     trees[node].insert(revision);
+                } else if best.len() <= 1 {
+                    script.push(format!("delete: {{key: x, at: {at}}}"));
+                    if revision.last().is_some_and(|last| *last != DELETED) {
+                        revision.push(DELETED);
+                        trees[node].insert(revision);
+                    }
                 }
+                // Messages die at the partition.
+                script.push("pause: 1s".to_owned());
             }
-            // Messages die at the partition.
-            script.push("pause: 1s".to_owned());
-        }
-        let yaml = format!(
-            "title: T\nsystem: couchdb\ncluster: {{replicas: [a, b]}}\ndata: {{x: milk}}\n\
+            let yaml = format!(
+                "title: T\nsystem: couchdb\ncluster: {{replicas: [a, b]}}\ndata: {{x: milk}}\n\
              script: [{}, heal: all, until: converged]",
-            script.join(", ")
-        );
-        let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
-        let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
-        let (tree, held) = (&trees[0] | &trees[1], run.simulation().held(NodeId(0), KeyId(0)));
-        let mut kept: Vec<String> = held.all_versions().iter().map(|it| it.value.to_string()).collect();
-        let mut expected: Vec<&str> = leaves(&tree).filter_map(|leaf| leaf.last().copied()).collect();
-        kept.sort_unstable();
-        expected.sort_unstable();
-        prop_assert_eq!(kept, expected, "{}", yaml);
-        for shown in held.versions().iter().map(|version| version.value.to_string()) {
-            prop_assert!(best_leaves(&tree).iter().any(|leaf| leaf.last() == Some(&&*shown)), "{}", yaml);
-        }
-        prop_assert!(has_lost_a_disk || run.ledger().lost_writes(run.simulation()) == 0, "{}", yaml);
-        prop_assert!(run.ledger().staleness(KeyId(0), held, run.simulation()).is_none(), "{}", yaml);
-        Ok(())
-    });
+                script.join(", ")
+            );
+            let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
+            let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
+            let (tree, held) = (
+                &trees[0] | &trees[1],
+                run.simulation().held(NodeId(0), KeyId(0)),
+            );
+            let mut kept: Vec<String> = held
+                .all_versions()
+                .iter()
+                .map(|it| it.value.to_string())
+                .collect();
+            let mut expected: Vec<&str> = leaves(&tree)
+                .filter_map(|leaf| leaf.last().copied())
+                .collect();
+            kept.sort_unstable();
+            expected.sort_unstable();
+            prop_assert_eq!(kept, expected, "{}", yaml);
+            for shown in held
+                .versions()
+                .iter()
+                .map(|version| version.value.to_string())
+            {
+                prop_assert!(
+                    best_leaves(&tree)
+                        .iter()
+                        .any(|leaf| leaf.last() == Some(&&*shown)),
+                    "{}",
+                    yaml
+                );
+            }
+            prop_assert!(
+                has_lost_a_disk || run.ledger().lost_writes(run.simulation()) == 0,
+                "{}",
+                yaml
+            );
+            prop_assert!(
+                run.ledger()
+                    .staleness(KeyId(0), held, run.simulation())
+                    .is_none(),
+                "{}",
+                yaml
+            );
+            Ok(())
+        },
+    );
 }

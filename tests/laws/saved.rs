@@ -4,8 +4,8 @@ use std::{cell::RefCell, sync::Arc};
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, KeyOperation, MessageFault, OperationKind, PromotionMethod,
-        ReadPreference, SettingChange, WritePrecondition, WritePropagation,
+        CausalContext, ClientOperation, Command, KeyOperation, MessageFault, OperationKind,
+        PromotionMethod, ReadPreference, SettingChange, WritePrecondition, WritePropagation,
     },
     base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, WriteId},
     data::Value,
@@ -24,7 +24,9 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
     let scenario = timeline.simulation().scenario();
     let messages = timeline.simulation().view().messages;
     match dice.below(10) {
-        9 => Command::Leave(ClientId::at(dice.below(timeline.simulation().clients().len()))),
+        9 => Command::Leave(ClientId::at(
+            dice.below(timeline.simulation().clients().len()),
+        )),
         8 => Command::Join(guest(dice, scenario)),
         7 => Command::Submit(ClientOperation {
             client: ClientId::at(timeline.simulation().clients().len() - 1),
@@ -34,11 +36,16 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
             level: None,
             wait: None,
         }),
-        6 => Command::Set(SettingChange::LatencyPercent(50 + u32::try_from(dice.below(400)).expect("few"))),
+        6 => Command::Set(SettingChange::LatencyPercent(
+            50 + u32::try_from(dice.below(400)).expect("few"),
+        )),
         5 => {
             let all: Vec<NodeId> = (0..scenario.replicas.len()).map(NodeId::at).collect();
-            let (one, other) =
-                all.split_at(1 + dice.below(all.len().saturating_sub(1).max(1)).min(all.len() - 1));
+            let (one, other) = all.split_at(
+                1 + dice
+                    .below(all.len().saturating_sub(1).max(1))
+                    .min(all.len() - 1),
+            );
             Command::Partition {
                 name: None,
                 shape: PartitionShape::Groups(vec![one.to_vec(), other.to_vec()]),
@@ -48,8 +55,12 @@ fn special(dice: &mut Dice<'_>, timeline: &Timeline) -> Command {
             node(dice, scenario),
             [PromotionMethod::Hand, PromotionMethod::Failover][dice.below(2)],
         ),
-        1 => Command::Set(SettingChange::MinReplicas(u16::try_from(dice.below(3)).expect("few"))),
-        2 => Command::Set(SettingChange::MaxLag(SimDuration::millis(1 + dice.below(9_000) as u64))),
+        1 => Command::Set(SettingChange::MinReplicas(
+            u16::try_from(dice.below(3)).expect("few"),
+        )),
+        2 => Command::Set(SettingChange::MaxLag(SimDuration::millis(
+            1 + dice.below(9_000) as u64,
+        ))),
         3 if dice.below(2) == 0 => Command::Set(ReadPreference::Primary.into()),
         _ if messages.is_empty() => Command::Set(ReadPreference::Any.into()),
         _ => {
@@ -74,8 +85,14 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
     let others = timeline.simulation().scenario().replicas.len() - 1;
     match command {
         Command::Submit(ask) => {
-            let plain =
-                !matches!(ask.action, KeyOperation::Write { value: Value::Tombstone, stamp: Some(_), .. });
+            let plain = !matches!(
+                ask.action,
+                KeyOperation::Write {
+                    value: Value::Tombstone,
+                    stamp: Some(_),
+                    ..
+                }
+            );
             let regional = settings.regions().is_some();
             let written = gossips && ask.action.kind() == OperationKind::Write;
             plain
@@ -86,12 +103,18 @@ fn has_a_key(command: &Command, timeline: &Timeline) -> bool {
                         && settings.check_level(level, ask.action.kind()).is_ok()
                 })
         }
-        Command::Partition { name, shape: PartitionShape::Groups(sides) } => {
+        Command::Partition {
+            name,
+            shape: PartitionShape::Groups(sides),
+        } => {
             let all: usize = sides.iter().map(Vec::len).sum();
-            let partitions = sides.iter().all(|side| !side.is_empty()) && (sides.len() > 1 || all <= others);
+            let partitions =
+                sides.iter().all(|side| !side.is_empty()) && (sides.len() > 1 || all <= others);
             name.is_none() && partitions
         }
-        Command::Set(SettingChange::AntiEntropy(Some(rules))) => usize::from(rules.fan_out) <= others,
+        Command::Set(SettingChange::AntiEntropy(Some(rules))) => {
+            usize::from(rules.fan_out) <= others
+        }
         Command::Set(SettingChange::MinReplicas(count)) => usize::from(*count) <= others,
         Command::Set(SettingChange::WriteLevel(_)) => !gossips,
         Command::Set(SettingChange::Timeout(timeout)) => *timeout > SimDuration::ZERO,
@@ -163,12 +186,18 @@ fn facts(timeline: &Timeline) -> Vec<Fact> {
 }
 
 fn picture(timeline: &Timeline) -> String {
-    format!("{:?}\n{:?}\n{:?}", timeline.simulation().view(), timeline.ledger(), timeline.history())
+    format!(
+        "{:?}\n{:?}\n{:?}",
+        timeline.simulation().view(),
+        timeline.ledger(),
+        timeline.history()
+    )
 }
 
 /// The saved session's own run, with every fact up to `end`.
 fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
-    let scenario = Scenario::from_text("saved", text.as_bytes()).expect("what was saved can be read");
+    let scenario =
+        Scenario::from_text("saved", text.as_bytes()).expect("what was saved can be read");
     assert_eq!(scenario.seed, seed);
     let mut all = Vec::new();
     let mut report = run(&Arc::new(scenario), seed, |_, fact| {
@@ -187,9 +216,17 @@ fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
 fn a_saved_session_keeps_the_version_that_a_write_names() {
     let scenario = Arc::new(Scenario::find("dynamodb-global").expect("a preset"));
     let mut timeline = Timeline::new(Arc::clone(&scenario), scenario.seed);
-    for (value, write) in [(Value::Number(1), 0), (Value::Number(2), 7), (Value::Tombstone, 1)] {
+    for (value, write) in [
+        (Value::Number(1), 0),
+        (Value::Number(2), 7),
+        (Value::Tombstone, 1),
+    ] {
         let context = CausalContext::Conditional(WritePrecondition::Version(WriteId(write)));
-        let action = KeyOperation::Write { value, context, stamp: None };
+        let action = KeyOperation::Write {
+            value,
+            context,
+            stamp: None,
+        };
         let operation = ClientOperation {
             client: ClientId(0),
             node: None,
@@ -198,18 +235,28 @@ fn a_saved_session_keeps_the_version_that_a_write_names() {
             level: None,
             wait: None,
         };
-        timeline.apply(Command::Submit(operation), CommandSource::Program).expect("a leader judges it");
+        timeline
+            .apply(Command::Submit(operation), CommandSource::Program)
+            .expect("a leader judges it");
     }
     make(&mut timeline, &Move::Advance(SimDuration::secs(1)));
     let end = timeline.position();
-    let text = encode_session(&scenario, scenario.seed, timeline.log(), end).expect("a preset can say it");
-    assert_eq!(picture(&again(&text, scenario.seed, end).0), picture(&timeline), "{text}");
+    let text =
+        encode_session(&scenario, scenario.seed, timeline.log(), end).expect("a preset can say it");
+    assert_eq!(
+        picture(&again(&text, scenario.seed, end).0),
+        picture(&timeline),
+        "{text}"
+    );
 }
 
 #[test]
 fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
     let said = RefCell::new(String::new());
-    let draws = (any::<u16>(), prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40));
+    let draws = (
+        any::<u16>(),
+        prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40),
+    );
     for (name, _) in builtin_presets() {
         let text = builtin_text(name).expect("a built-in preset");
         let scenario = Arc::new(Scenario::from_text(name, text.as_bytes()).expect("checked"));
@@ -233,8 +280,9 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
             }
             let end = timeline.position();
             let text = encode_session(&scenario, seed, timeline.log(), end);
-            let text =
-                text.map_err(|why| TestCaseError::fail(format!("{name}: {why}: {:?}", timeline.log())))?;
+            let text = text.map_err(|why| {
+                TestCaseError::fail(format!("{name}: {why}: {:?}", timeline.log()))
+            })?;
             said.borrow_mut().push_str(&text);
             let (again, all) = again(&text, seed, end);
             let live = facts(&timeline);
@@ -250,7 +298,9 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
         });
     }
     let said = said.into_inner();
-    let lacks = |word: &&str| !said.contains(&format!(" {word}: ")) && !said.contains(&format!("{{{word}: "));
+    let lacks = |word: &&str| {
+        !said.contains(&format!(" {word}: ")) && !said.contains(&format!("{{{word}: "))
+    };
     let missing: Vec<&str> = WORDS.into_iter().filter(lacks).collect();
     assert!(missing.is_empty(), "{missing:?} were never saved");
 }
@@ -277,11 +327,16 @@ fn a_journal_has_every_command_exactly() {
             }
             let text = encode_journal(&scenario, Seed(7), timeline.log(), timeline.position());
             let session = SavedRun::read(text.as_bytes()).and_then(SavedRun::into_session);
-            let session = Arc::new(session.map_err(|why| TestCaseError::fail(format!("{name}: {why}")))?);
+            let session =
+                Arc::new(session.map_err(|why| TestCaseError::fail(format!("{name}: {why}")))?);
             let mut again = run(&session, session.seed, |_, _| {}).timeline;
             again.seek(timeline.position());
-            let commands =
-                |line: &Timeline| line.log().iter().map(|it| (it.at, it.command.clone())).collect::<Vec<_>>();
+            let commands = |line: &Timeline| {
+                line.log()
+                    .iter()
+                    .map(|it| (it.at, it.command.clone()))
+                    .collect::<Vec<_>>()
+            };
             prop_assert_eq!(commands(&again), commands(&timeline), "{}", text);
             prop_assert_eq!(picture(&again), picture(&timeline), "{}", name);
             Ok(())

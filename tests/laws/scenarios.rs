@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault,
+        SessionGuarantee,
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
     check::Verdict,
@@ -32,7 +33,9 @@ fn start(scenario: Scenario) -> Timeline {
 }
 
 fn give(timeline: &mut Timeline, command: Command) {
-    timeline.apply(command, CommandSource::Program).expect("accepted");
+    timeline
+        .apply(command, CommandSource::Program)
+        .expect("accepted");
 }
 
 fn pass(timeline: &mut Timeline, millis: u64) {
@@ -55,17 +58,33 @@ fn outcome(timeline: &mut Timeline, command: Command) -> OperationOutcome {
     let mine = timeline.simulation().next_op();
     give(timeline, command);
     pass(timeline, 3_000);
-    let answer = timeline.journal().facts().find_map(|fact| match &fact.kind {
-        EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
-        _ => None,
-    });
+    let answer = timeline
+        .journal()
+        .facts()
+        .find_map(|fact| match &fact.kind {
+            EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
+            _ => None,
+        });
     answer.expect("answered in time")
 }
 
-fn write(timeline: &mut Timeline, at: u16, value: Value, level: ConsistencyLevel) -> OperationOutcome {
+fn write(
+    timeline: &mut Timeline,
+    at: u16,
+    value: Value,
+    level: ConsistencyLevel,
+) -> OperationOutcome {
     outcome(
         timeline,
-        ask(at, KeyOperation::Write { value, context: CausalContext::Last, stamp: None }, level),
+        ask(
+            at,
+            KeyOperation::Write {
+                value,
+                context: CausalContext::Last,
+                stamp: None,
+            },
+            level,
+        ),
     )
 }
 
@@ -77,7 +96,10 @@ fn read(timeline: &mut Timeline, at: u16, level: ConsistencyLevel) -> Vec<String
 }
 
 fn values(held: &KeyState) -> Vec<String> {
-    held.versions().iter().map(|version| version.value.to_string()).collect()
+    held.versions()
+        .iter()
+        .map(|version| version.value.to_string())
+        .collect()
 }
 
 fn held(timeline: &Timeline, at: u16) -> Vec<String> {
@@ -87,26 +109,57 @@ fn held(timeline: &Timeline, at: u16) -> Vec<String> {
 #[test]
 fn semantics_13_1_any_two_of_three_read_what_two_acknowledged() {
     let mut timeline = start(abc());
-    give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(C)) });
+    give(
+        &mut timeline,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(C)),
+        },
+    );
     let written = write(&mut timeline, A, Value::Number(2), ConsistencyLevel::Two);
     assert!(written.is_ok());
-    give(&mut timeline, Command::Heal(laggard::action::HealTarget::All));
+    give(
+        &mut timeline,
+        Command::Heal(laggard::action::HealTarget::All),
+    );
     assert_eq!(held(&timeline, C), ["1"]);
     // Each pair is made by silencing the third.
     for (asked, silent) in [(A, C), (A, B), (B, A), (C, B), (C, A), (B, C)] {
         let mut pair = start(abc());
-        give(&mut pair, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(C)) });
+        give(
+            &mut pair,
+            Command::Partition {
+                name: None,
+                shape: PartitionShape::Isolate(NodeId(C)),
+            },
+        );
         write(&mut pair, A, Value::Number(2), ConsistencyLevel::Two);
         give(&mut pair, Command::Heal(laggard::action::HealTarget::All));
-        give(&mut pair, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(silent)) });
-        assert_eq!(read(&mut pair, asked, ConsistencyLevel::Two), ["2"], "asked {asked} without {silent}");
+        give(
+            &mut pair,
+            Command::Partition {
+                name: None,
+                shape: PartitionShape::Isolate(NodeId(silent)),
+            },
+        );
+        assert_eq!(
+            read(&mut pair, asked, ConsistencyLevel::Two),
+            ["2"],
+            "asked {asked} without {silent}"
+        );
     }
 }
 
 #[test]
 fn semantics_13_2_one_acknowledgement_leaves_the_others_stale() {
     let mut timeline = start(abc());
-    give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(A)) });
+    give(
+        &mut timeline,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(A)),
+        },
+    );
     assert!(write(&mut timeline, A, Value::Number(2), ConsistencyLevel::One).is_ok());
     assert_eq!(read(&mut timeline, A, ConsistencyLevel::One), ["2"]);
     assert_eq!(read(&mut timeline, B, ConsistencyLevel::One), ["1"]);
@@ -124,11 +177,21 @@ fn semantics_13_3_equal_stamps_agree_on_the_larger_value_in_every_order() {
                 context: CausalContext::None,
                 stamp: Some(Timestamp::at(5)),
             };
-            give(&mut timeline, ask(at_first, stamped(&first), ConsistencyLevel::One));
-            give(&mut timeline, ask(at_second, stamped(&second), ConsistencyLevel::One));
+            give(
+                &mut timeline,
+                ask(at_first, stamped(&first), ConsistencyLevel::One),
+            );
+            give(
+                &mut timeline,
+                ask(at_second, stamped(&second), ConsistencyLevel::One),
+            );
             pass(&mut timeline, 1_000);
             for node in [A, B, C] {
-                assert_eq!(held(&timeline, node), [winner], "{first} at {at_first}, {second} at {at_second}");
+                assert_eq!(
+                    held(&timeline, node),
+                    [winner],
+                    "{first} at {at_first}, {second} at {at_second}"
+                );
             }
         }
     };
@@ -142,7 +205,14 @@ fn semantics_13_3_equal_stamps_agree_on_the_larger_value_in_every_order() {
 #[test]
 fn semantics_13_3_three_equal_stamps_agree_whatever_their_kinds() {
     let values = [Value::Number(9), Value::Number(10), Value::text("1a")];
-    for [a, b, c] in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
+    for [a, b, c] in [
+        [0, 1, 2],
+        [0, 2, 1],
+        [1, 0, 2],
+        [1, 2, 0],
+        [2, 0, 1],
+        [2, 1, 0],
+    ] {
         let mut timeline = start(abc());
         for (at, value) in [(A, &values[a]), (B, &values[b]), (C, &values[c])] {
             let act = KeyOperation::Write {
@@ -154,7 +224,10 @@ fn semantics_13_3_three_equal_stamps_agree_whatever_their_kinds() {
             pass(&mut timeline, 10);
         }
         pass(&mut timeline, 1_000);
-        assert!(timeline.simulation().converged(), "written in the order {a}, {b}, {c}");
+        assert!(
+            timeline.simulation().converged(),
+            "written in the order {a}, {b}, {c}"
+        );
     }
 }
 
@@ -164,7 +237,13 @@ fn semantics_13_4_a_quorum_that_is_known_to_be_down_is_refused_before_anything_i
     give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(B)));
     give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(C)));
     let refused = write(&mut timeline, A, Value::Number(2), ConsistencyLevel::Quorum);
-    assert_eq!(refused, OperationOutcome::Unavailable { required: 2, alive: 1 });
+    assert_eq!(
+        refused,
+        OperationOutcome::Unavailable {
+            required: 2,
+            alive: 1
+        }
+    );
     assert_eq!(held(&timeline, A), ["1"]);
     assert_eq!(timeline.ledger().tally.sent, 0, "nothing was sent");
     assert!(write(&mut timeline, A, Value::Number(2), ConsistencyLevel::One).is_ok());
@@ -180,9 +259,21 @@ fn semantics_13_4_a_quorum_that_is_known_to_be_down_is_refused_before_anything_i
 #[test]
 fn semantics_13_4_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() {
     let mut timeline = start(abc());
-    give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(A)) });
+    give(
+        &mut timeline,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(A)),
+        },
+    );
     let late = write(&mut timeline, A, Value::Number(2), ConsistencyLevel::Quorum);
-    assert_eq!(late, OperationOutcome::TimedOut { received: 1, required: 2 });
+    assert_eq!(
+        late,
+        OperationOutcome::TimedOut {
+            received: 1,
+            required: 2
+        }
+    );
     assert_eq!(held(&timeline, A), ["2"], "never rolled back");
 }
 
@@ -191,11 +282,16 @@ fn semantics_13_4_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() 
 fn semantics_13_9_dotted_version_vectors_do_not_explode() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.conflicts = ConflictResolution::Siblings;
-    scenario.clients = ["one", "two"].map(|name| laggard::scenario::ClientSpec::new(name, NodeId(A))).into();
+    scenario.clients = ["one", "two"]
+        .map(|name| laggard::scenario::ClientSpec::new(name, NodeId(A)))
+        .into();
     let mut timeline = start(scenario);
     let put = |timeline: &mut Timeline, client: u16, value: &str| {
-        let act =
-            KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::text(value),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let ask = ClientOperation {
             client: ClientId(client),
             node: Some(NodeId(A)),
@@ -222,7 +318,11 @@ fn semantics_13_9_dotted_version_vectors_do_not_explode() {
     pass(&mut timeline, 200);
     get(&mut timeline, 0, B);
     assert_eq!(put(&mut timeline, 1, "v2"), ["v1", "v2"]);
-    assert_eq!(put(&mut timeline, 0, "v3"), ["v2", "v3"], "v3 was made on top of v1");
+    assert_eq!(
+        put(&mut timeline, 0, "v3"),
+        ["v2", "v3"],
+        "v3 was made on top of v1"
+    );
     pass(&mut timeline, 200);
     for node in [A, B] {
         assert_eq!(held(&timeline, node), ["v2", "v3"]);
@@ -239,12 +339,18 @@ fn semantics_13_9_the_whole_sequence_with_its_contexts() {
             key: X,
             value: Value::text(&format!("v{counter}")),
             stamp: Timestamp::at(i64::from(counter)),
-            dot: Dot { node: NodeId(A), counter },
+            dot: Dot {
+                node: NodeId(A),
+                counter,
+            },
             context: VersionVector::from_entries([(NodeId(A), seen)]),
             revisions: RevisionPath::NONE,
             dependencies: None,
         };
-        set.merge(&KeyState::One(Arc::new(version)), ConflictResolution::Siblings);
+        set.merge(
+            &KeyState::One(Arc::new(version)),
+            ConflictResolution::Siblings,
+        );
         values(set)
     };
     let mut set = KeyState::Empty;
@@ -254,13 +360,27 @@ fn semantics_13_9_the_whole_sequence_with_its_contexts() {
     assert_eq!(put(&mut set, 4, 2), ["v3", "v4"]);
 }
 
-fn read_a_then_b(guarantees: Vec<SessionGuarantee>) -> (OperationOutcome, OperationOutcome, Timeline) {
+fn read_a_then_b(
+    guarantees: Vec<SessionGuarantee>,
+) -> (OperationOutcome, OperationOutcome, Timeline) {
     let mut scenario = abc();
     scenario.clients[0].policy.guarantees = guarantees;
-    scenario.clients.push(laggard::scenario::ClientSpec::new("writer", NodeId(A)));
+    scenario
+        .clients
+        .push(laggard::scenario::ClientSpec::new("writer", NodeId(A)));
     let mut timeline = start(scenario);
-    give(&mut timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(A)) });
-    let act = KeyOperation::Write { value: Value::Number(2), context: CausalContext::Last, stamp: None };
+    give(
+        &mut timeline,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(A)),
+        },
+    );
+    let act = KeyOperation::Write {
+        value: Value::Number(2),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     let write = ClientOperation {
         client: ClientId(1),
         node: Some(NodeId(A)),
@@ -271,18 +391,34 @@ fn read_a_then_b(guarantees: Vec<SessionGuarantee>) -> (OperationOutcome, Operat
     };
     give(&mut timeline, Command::Submit(write));
     pass(&mut timeline, 100);
-    let first = outcome(&mut timeline, ask(A, KeyOperation::Read, ConsistencyLevel::One));
-    let second = outcome(&mut timeline, ask(B, KeyOperation::Read, ConsistencyLevel::One));
+    let first = outcome(
+        &mut timeline,
+        ask(A, KeyOperation::Read, ConsistencyLevel::One),
+    );
+    let second = outcome(
+        &mut timeline,
+        ask(B, KeyOperation::Read, ConsistencyLevel::One),
+    );
     (first, second, timeline)
 }
 
 #[test]
 fn semantics_13_13_reading_a_then_b_violates_monotonic_reads() {
     let (first, second, timeline) = read_a_then_b(Vec::new());
-    let found =
-        |outcome| if let OperationOutcome::Found(held) = outcome { values(&held) } else { Vec::new() };
-    assert_eq!((found(first), found(second)), (vec!["2".to_owned()], vec!["1".to_owned()]));
-    let verdict = timeline.ledger().guarantee(SessionGuarantee::MonotonicReads, Some(ClientId(0)));
+    let found = |outcome| {
+        if let OperationOutcome::Found(held) = outcome {
+            values(&held)
+        } else {
+            Vec::new()
+        }
+    };
+    assert_eq!(
+        (found(first), found(second)),
+        (vec!["2".to_owned()], vec!["1".to_owned()])
+    );
+    let verdict = timeline
+        .ledger()
+        .guarantee(SessionGuarantee::MonotonicReads, Some(ClientId(0)));
     assert!(matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
 }
 
@@ -290,8 +426,13 @@ fn semantics_13_13_reading_a_then_b_violates_monotonic_reads() {
 fn semantics_13_13_with_the_guarantee_b_may_not_answer() {
     let (first, second, timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
     assert!(first.is_ok());
-    assert_eq!(second, OperationOutcome::NotFresh(SessionGuarantee::MonotonicReads));
-    let verdict = timeline.ledger().guarantee(SessionGuarantee::MonotonicReads, Some(ClientId(0)));
+    assert_eq!(
+        second,
+        OperationOutcome::NotFresh(SessionGuarantee::MonotonicReads)
+    );
+    let verdict = timeline
+        .ledger()
+        .guarantee(SessionGuarantee::MonotonicReads, Some(ClientId(0)));
     assert!(!matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
     assert_eq!(timeline.ledger().tally.refused, 1);
 }
@@ -299,8 +440,15 @@ fn semantics_13_13_with_the_guarantee_b_may_not_answer() {
 #[test]
 fn semantics_13_13_the_guarantee_lets_b_answer_once_it_has_caught_up() {
     let (_, _, mut timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
-    give(&mut timeline, Command::Heal(laggard::action::HealTarget::All));
-    let act = KeyOperation::Write { value: Value::Number(3), context: CausalContext::Last, stamp: None };
+    give(
+        &mut timeline,
+        Command::Heal(laggard::action::HealTarget::All),
+    );
+    let act = KeyOperation::Write {
+        value: Value::Number(3),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     give(&mut timeline, ask(A, act, ConsistencyLevel::One));
     timeline.advance_to(timeline.position().at + SimDuration::secs(1));
     assert_eq!(read(&mut timeline, B, ConsistencyLevel::One), ["3"]);

@@ -32,7 +32,9 @@ pub(crate) struct Operation {
 
 /// The operations of a run, as a naive reader of its facts sees them.
 pub(crate) fn operations(facts: &[Fact]) -> BTreeMap<OperationId, Operation> {
-    operations_of(facts, |level, _| ClusterSettings::plain(3).block_for(level, None))
+    operations_of(facts, |level, _| {
+        ClusterSettings::plain(3).block_for(level, None)
+    })
 }
 
 /// As [`operations`], where `block_for` says what a level means to a coordinator.
@@ -43,7 +45,13 @@ pub(crate) fn operations_of(
     let mut operations = BTreeMap::new();
     for Fact { at, kind: what } in facts {
         match what {
-            EventKind::Asked { op, key, level, node, .. } => {
+            EventKind::Asked {
+                op,
+                key,
+                level,
+                node,
+                ..
+            } => {
                 let (key, block_for, asked) = (*key, block_for(*level, *node), at.step);
                 let operation = Operation {
                     key,
@@ -60,10 +68,16 @@ pub(crate) fn operations_of(
                 let operation = operations.get_mut(op).expect("asked before");
                 (operation.version, operation.stamped) = (Some(Arc::clone(version)), at.step);
             }
-            EventKind::Answered { op, outcome: OperationOutcome::Written(_) } => {
+            EventKind::Answered {
+                op,
+                outcome: OperationOutcome::Written(_),
+            } => {
                 operations.get_mut(op).expect("asked before").answered = Some(at.step);
             }
-            EventKind::Answered { op, outcome: OperationOutcome::Found(held) } => {
+            EventKind::Answered {
+                op,
+                outcome: OperationOutcome::Found(held),
+            } => {
                 let operation = operations.get_mut(op).expect("asked before");
                 operation.answered = Some(at.step);
                 operation.found = Some(held.clone());
@@ -94,7 +108,11 @@ pub(crate) fn ask(at: u16, act: KeyOperation, level: ConsistencyLevel) -> Comman
 pub(crate) fn write(at: u16, value: &str, level: ConsistencyLevel) -> Command {
     ask(
         at,
-        KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None },
+        KeyOperation::Write {
+            value: Value::text(value),
+            context: CausalContext::Last,
+            stamp: None,
+        },
         level,
     )
 }
@@ -104,7 +122,11 @@ pub(crate) fn read(at: u16, level: ConsistencyLevel) -> Command {
 }
 
 pub(crate) fn plan_of(scenario: Scenario, moves: Vec<Move>) -> Plan {
-    Plan { scenario, seed: Seed(5), moves }
+    Plan {
+        scenario,
+        seed: Seed(5),
+        moves,
+    }
 }
 
 pub(crate) fn millis(n: u64) -> Move {
@@ -112,13 +134,23 @@ pub(crate) fn millis(n: u64) -> Move {
 }
 
 pub(crate) fn rules(scenario: &mut Scenario) -> &mut LeaderlessPolicy {
-    let Protocol::Leaderless(rules) = &mut scenario.settings.protocol else { unreachable!("leaderless") };
+    let Protocol::Leaderless(rules) = &mut scenario.settings.protocol else {
+        unreachable!("leaderless")
+    };
     rules
 }
 
 pub(crate) fn found(facts: &[Fact]) -> Vec<Vec<String>> {
-    let values = |held: &KeyState| held.versions().iter().map(|version| version.value.to_string()).collect();
-    operations(facts).into_values().filter_map(|o| o.found.as_ref().map(values)).collect()
+    let values = |held: &KeyState| {
+        held.versions()
+            .iter()
+            .map(|version| version.value.to_string())
+            .collect()
+    };
+    operations(facts)
+        .into_values()
+        .filter_map(|o| o.found.as_ref().map(values))
+        .collect()
 }
 
 pub(crate) fn outcomes(facts: &[Fact]) -> Vec<OperationOutcome> {
@@ -155,7 +187,10 @@ pub(crate) fn restart(node: u16) -> Move {
 }
 
 pub(crate) fn isolate(node: u16) -> Move {
-    Move::Give(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(node)) })
+    Move::Give(Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(NodeId(node)),
+    })
 }
 
 /// The same at whatever level the cluster has.
@@ -172,6 +207,8 @@ pub(crate) fn two_zones() -> Scenario {
     for (index, replica) in scenario.replicas.iter_mut().enumerate() {
         replica.zone = Some(if index < 3 { "east" } else { "west" }.into());
     }
-    scenario.settings.set_copies(&ReplicationFactor::PerZone(vec![3, 3]));
+    scenario
+        .settings
+        .set_copies(&ReplicationFactor::PerZone(vec![3, 3]));
     scenario
 }

@@ -4,8 +4,9 @@ use std::{cell::Cell, collections::BTreeMap, sync::Arc};
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command, DigestKind,
-        GuaranteeFallback, HealTarget, KeyOperation, ReplicationFactor, SessionGuarantee, SettingChange,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
+        DigestKind, GuaranteeFallback, HealTarget, KeyOperation, ReplicationFactor,
+        SessionGuarantee, SettingChange,
     },
     base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, WriteId},
     check::{AnomalyKind, Ledger, Verdict},
@@ -29,7 +30,8 @@ fn steady(
     for client in &mut plan.scenario.clients {
         client.policy = policy(&client.policy);
     }
-    plan.moves.retain(|step| !matches!(step, Move::Give(Command::SetClient { .. })));
+    plan.moves
+        .retain(|step| !matches!(step, Move::Give(Command::SetClient { .. })));
     plan
 }
 
@@ -49,8 +51,12 @@ fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
 /// holds, nor by what a read returns.
 #[test]
 fn a_guarantee_that_is_asked_for_is_never_broken() {
-    let (refused, held_back, moved, waited) = (Cell::new(0), Cell::new(0), Cell::new(0), Cell::new(0));
-    for (conflicts, seed) in [(ConflictResolution::LastWriteWins, 130), (ConflictResolution::Siblings, 131)] {
+    let (refused, held_back, moved, waited) =
+        (Cell::new(0), Cell::new(0), Cell::new(0), Cell::new(0));
+    for (conflicts, seed) in [
+        (ConflictResolution::LastWriteWins, 130),
+        (ConflictResolution::Siblings, 131),
+    ] {
         for_plans(120, seed, 70, |plan| {
             let plan = steady(on_right_clocks(plan), conflicts, |policy| ClientPolicy {
                 guarantees: SessionGuarantee::ALL.to_vec(),
@@ -62,7 +68,10 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
                 EventKind::HeldBack { .. } => held_back.set(held_back.get() + 1),
                 EventKind::Redirected { .. } => moved.set(moved.get() + 1),
                 EventKind::Deferred { .. } => waited.set(waited.get() + 1),
-                EventKind::Answered { outcome: OperationOutcome::NotFresh(_), .. } => {
+                EventKind::Answered {
+                    outcome: OperationOutcome::NotFresh(_),
+                    ..
+                } => {
                     refused.set(refused.get() + 1);
                 }
                 _ => {}
@@ -75,7 +84,11 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
                 .any(|step| matches!(step, Move::Give(Command::Set(SettingChange::Copies(_)))));
             for guarantee in SessionGuarantee::ALL {
                 let verdict = ledger.guarantee(guarantee, None);
-                let is_excused = changes_n && ledger.anomalies().of(AnomalyKind::Broken(guarantee)).is_none();
+                let is_excused = changes_n
+                    && ledger
+                        .anomalies()
+                        .of(AnomalyKind::Broken(guarantee))
+                        .is_none();
                 prop_assert!(
                     is_excused || !matches!(verdict, Verdict::Violated(_)),
                     "{guarantee:?}: {verdict:?}"
@@ -95,19 +108,28 @@ fn a_guarantee_that_is_asked_for_is_never_broken() {
 fn where_nobody_asks_each_guarantee_is_broken_by_somebody() {
     let broken: Cell<[u32; 4]> = Cell::new([0; 4]);
     for_plans(240, 132, 70, |plan| {
-        let plan = steady(plan, ConflictResolution::LastWriteWins, |policy| ClientPolicy {
-            route: policy.route,
-            ..ClientPolicy::default()
+        let plan = steady(plan, ConflictResolution::LastWriteWins, |policy| {
+            ClientPolicy {
+                route: policy.route,
+                ..ClientPolicy::default()
+            }
         });
         let ledger = judged(&plan, |_| {});
         let mut counts = broken.get();
         for (count, guarantee) in counts.iter_mut().zip(SessionGuarantee::ALL) {
-            *count += u32::from(matches!(ledger.guarantee(guarantee, None), Verdict::Violated(_)));
+            *count += u32::from(matches!(
+                ledger.guarantee(guarantee, None),
+                Verdict::Violated(_)
+            ));
         }
         broken.set(counts);
         Ok(())
     });
-    assert!(broken.get().iter().all(|count| *count > meets(3, 0)), "{:?}", broken.get());
+    assert!(
+        broken.get().iter().all(|count| *count > meets(3, 0)),
+        "{:?}",
+        broken.get()
+    );
 }
 
 /// No clock is set and no client stamps its own writes.
@@ -115,7 +137,8 @@ fn stamped(mut plan: Plan, clocks: ClockKind) -> Plan {
     plan.scenario.settings.clocks = clocks;
     plan.scenario.settings.conflicts = ConflictResolution::LastWriteWins;
     plan.scenario.settings.kinds = [].into();
-    plan.moves.retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));
+    plan.moves
+        .retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));
     for step in &mut plan.moves {
         if let Move::Give(Command::Submit(ask)) = step
             && let KeyOperation::Write { stamp, .. } = &mut ask.action
@@ -149,7 +172,8 @@ impl Causes {
     fn follow(&mut self, fact: &Fact) {
         match &fact.kind {
             EventKind::Asked { op, client, .. } => {
-                self.asked.insert(*op, (*client, self.told.get(client).copied()));
+                self.asked
+                    .insert(*op, (*client, self.told.get(client).copied()));
             }
             EventKind::Accepted { op, version, .. } => {
                 let mut later_than = |stamp: Timestamp| {
@@ -164,7 +188,13 @@ impl Causes {
                 if let Some(stamp) = self.asked.get(op).and_then(|(_, told)| *told) {
                     later_than(stamp);
                 }
-                let Version { id, key, stamp, dot, .. } = **version;
+                let Version {
+                    id,
+                    key,
+                    stamp,
+                    dot,
+                    ..
+                } = **version;
                 let (value, context) = (version.value.clone(), version.context.clone());
                 let copy = Version {
                     id,
@@ -179,8 +209,15 @@ impl Causes {
                 self.writes.push((id, stamp, copy));
             }
             EventKind::Answered { op, outcome } => {
-                let Some((client, _)) = self.asked.remove(op) else { return };
-                let stamp_of = |id: &WriteId| self.writes.iter().find(|(w, ..)| w == id).map(|(_, s, _)| *s);
+                let Some((client, _)) = self.asked.remove(op) else {
+                    return;
+                };
+                let stamp_of = |id: &WriteId| {
+                    self.writes
+                        .iter()
+                        .find(|(w, ..)| w == id)
+                        .map(|(_, s, _)| *s)
+                };
                 let heard = match outcome {
                     OperationOutcome::Written(write) => stamp_of(write),
                     OperationOutcome::Found(held) => {
@@ -191,8 +228,14 @@ impl Causes {
                 let told = self.told.entry(client).or_insert(Timestamp::at(i64::MIN));
                 *told = heard.map_or(*told, |heard| heard.max(*told));
             }
-            EventKind::Stored { over: Some((_, CausalOrder::Before)), .. }
-            | EventKind::Rejected { relation: CausalOrder::After, .. } => {
+            EventKind::Stored {
+                over: Some((_, CausalOrder::Before)),
+                ..
+            }
+            | EventKind::Rejected {
+                relation: CausalOrder::After,
+                ..
+            } => {
                 self.disorder.lost_though_later += 1;
             }
             _ => {}
@@ -213,8 +256,16 @@ fn disorder(clocks: ClockKind, seed: u64) -> Disorder {
             lost_though_later: sum.lost_though_later + new.lost_though_later,
         });
         if clocks != ClockKind::Physical {
-            prop_assert_eq!(new.stamped_backwards, 0, "what comes later has the larger stamp");
-            prop_assert_eq!(new.lost_though_later, 0, "nothing is lost to what it came after");
+            prop_assert_eq!(
+                new.stamped_backwards,
+                0,
+                "what comes later has the larger stamp"
+            );
+            prop_assert_eq!(
+                new.lost_though_later,
+                0,
+                "nothing is lost to what it came after"
+            );
         }
         Ok(())
     });
@@ -232,7 +283,10 @@ fn logical_clocks_stamp_what_happens_after_later_and_so_lose_nothing_of_it() {
 #[test]
 fn skewed_physical_clocks_stamp_against_cause_and_effect_and_lose_later_writes() {
     let disorder = disorder(ClockKind::Physical, 135);
-    assert!(disorder.stamped_backwards > 20 && disorder.lost_though_later > 5, "{disorder:?}");
+    assert!(
+        disorder.stamped_backwards > 20 && disorder.lost_though_later > 5,
+        "{disorder:?}"
+    );
 }
 
 /// Kulkarni et al. 2014: a hybrid clock is ahead of physical time by no more than the clocks differ.
@@ -244,26 +298,41 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
         let mut simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let mut wrong = None;
         run_on(&mut simulation, &plan.moves, |simulation, new| {
-            if !new
-                .iter()
-                .any(|fact| matches!(fact.kind, EventKind::Accepted { .. } | EventKind::Delivered { .. }))
-            {
+            if !new.iter().any(|fact| {
+                matches!(
+                    fact.kind,
+                    EventKind::Accepted { .. } | EventKind::Delivered { .. }
+                )
+            }) {
                 return;
             }
             let view = simulation.view();
             let now = i64::try_from(view.position.at.0).expect("a short run");
-            let fastest = view.replicas.iter().map(|replica| now + replica.skew).max().expect("replicas");
+            let fastest = view
+                .replicas
+                .iter()
+                .map(|replica| now + replica.skew)
+                .max()
+                .expect("replicas");
             for replica in &view.replicas {
-                ahead.set(ahead.get() + u32::from(replica.last_timestamp.time > now + replica.skew));
+                ahead
+                    .set(ahead.get() + u32::from(replica.last_timestamp.time > now + replica.skew));
                 if replica.last_timestamp.time > fastest {
-                    wrong = Some(format!("{}: {:?} beyond {fastest}", replica.name, replica.last_timestamp));
+                    wrong = Some(format!(
+                        "{}: {:?} beyond {fastest}",
+                        replica.name, replica.last_timestamp
+                    ));
                 }
             }
         });
         prop_assert!(wrong.is_none(), "{}", wrong.unwrap_or_default());
         Ok(())
     });
-    assert!(ahead.get() > 100, "some clock was pushed ahead of its own time: {}", ahead.get());
+    assert!(
+        ahead.get() > 100,
+        "some clock was pushed ahead of its own time: {}",
+        ahead.get()
+    );
 }
 
 /// A request that waits for its replica is taken up once, however many of them the same news sets free.
@@ -271,16 +340,20 @@ fn a_hybrid_clock_never_runs_ahead_of_the_fastest_physical_clock() {
 fn no_request_is_taken_up_twice() {
     let waited = Cell::new(0);
     for_plans(150, 137, 70, |plan| {
-        let plan = steady(plan, ConflictResolution::LastWriteWins, |policy| ClientPolicy {
-            guarantees: SessionGuarantee::ALL.to_vec(),
-            when_unable: GuaranteeFallback::Wait,
-            route: policy.route,
-            ..ClientPolicy::default()
+        let plan = steady(plan, ConflictResolution::LastWriteWins, |policy| {
+            ClientPolicy {
+                guarantees: SessionGuarantee::ALL.to_vec(),
+                when_unable: GuaranteeFallback::Wait,
+                route: policy.route,
+                ..ClientPolicy::default()
+            }
         });
         let mut accepted: BTreeMap<OperationId, WriteId> = BTreeMap::new();
         let mut twice = None;
         judged(&plan, |fact| match &fact.kind {
-            EventKind::Accepted { op, version, .. } => twice = twice.or(accepted.insert(*op, version.id)),
+            EventKind::Accepted { op, version, .. } => {
+                twice = twice.or(accepted.insert(*op, version.id));
+            }
             EventKind::Deferred { .. } => waited.set(waited.get() + 1),
             _ => {}
         });
@@ -297,25 +370,65 @@ fn what_waits_where_n_has_shrunk_is_neither_shown_nor_awaited() {
     scenario.keys = (0..12).map(|key| format!("k{key}").into()).collect();
     scenario.clients[0].policy.guarantees = vec![SessionGuarantee::MonotonicWrites];
     let (every, style) = (SimDuration::millis(100), AntiEntropyMode::PushPull);
-    let gossip = AntiEntropy { every, style, fan_out: 2, digest: DigestKind::Full };
+    let gossip = AntiEntropy {
+        every,
+        style,
+        fan_out: 2,
+        digest: DigestKind::Full,
+    };
     let mut simulation = Simulation::new(Arc::new(scenario), Seed(3));
     let give = |simulation: &mut Simulation, command: Command| {
-        simulation.apply(&command, &mut Vec::new()).expect("it can be obeyed");
-        simulation.advance_to(simulation.position().at + SimDuration::secs(1), &mut Vec::new());
+        simulation
+            .apply(&command, &mut Vec::new())
+            .expect("it can be obeyed");
+        simulation.advance_to(
+            simulation.position().at + SimDuration::secs(1),
+            &mut Vec::new(),
+        );
     };
     let put = |key: u32| {
-        let act = KeyOperation::Write { value: Value::Number(1), context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::Number(1),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let (client, at, key) = (ClientId(0), Some(NodeId(0)), KeyId(key));
-        Command::Submit(ClientOperation { client, node: at, key, action: act, level: None, wait: None })
+        Command::Submit(ClientOperation {
+            client,
+            node: at,
+            key,
+            action: act,
+            level: None,
+            wait: None,
+        })
     };
-    give(&mut simulation, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(2)) });
+    give(
+        &mut simulation,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(2)),
+        },
+    );
     give(&mut simulation, put(0));
     give(&mut simulation, Command::Heal(HealTarget::All));
     (1..12).for_each(|key| give(&mut simulation, put(key)));
-    assert_eq!(simulation.held_back(NodeId(2)).count(), 11, "all of them wait for the first");
-    give(&mut simulation, Command::Set(SettingChange::Copies(ReplicationFactor::InAll(1))));
-    give(&mut simulation, Command::Set(SettingChange::AntiEntropy(Some(gossip))));
-    simulation.advance_to(simulation.position().at + SimDuration::secs(20), &mut Vec::new());
+    assert_eq!(
+        simulation.held_back(NodeId(2)).count(),
+        11,
+        "all of them wait for the first"
+    );
+    give(
+        &mut simulation,
+        Command::Set(SettingChange::Copies(ReplicationFactor::InAll(1))),
+    );
+    give(
+        &mut simulation,
+        Command::Set(SettingChange::AntiEntropy(Some(gossip))),
+    );
+    simulation.advance_to(
+        simulation.position().at + SimDuration::secs(20),
+        &mut Vec::new(),
+    );
     assert!(simulation.settled());
     for key in (0..12).map(KeyId) {
         let owns = simulation.owners(key).any(|owner| owner == NodeId(2));

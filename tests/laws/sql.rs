@@ -5,8 +5,8 @@ use std::{cell::Cell, collections::BTreeSet, sync::Arc};
 
 use laggard::{
     action::{
-        AdminOrder, AdminTask as Task, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
-        PromotionMethod, SettingChange, SynchronousCommit,
+        AdminOrder, AdminTask as Task, ClientOperation, Command, HealTarget, KeyOperation,
+        NodeFault, PromotionMethod, SettingChange, SynchronousCommit,
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     check::run_history::RunOperation,
@@ -28,8 +28,14 @@ const SERVERS: u16 = 3;
 const KEYS: u32 = 2;
 
 /// Orders that no host, network or etcd can undo by itself, and that may lose an acknowledged write.
-const RISKY_TASKS: &[Task] =
-    &[Task::Follow, Task::Rewind, Task::Copy, Task::MoveAddress, Task::Cancel, Task::PurgeLogs];
+const RISKY_TASKS: &[Task] = &[
+    Task::Follow,
+    Task::Rewind,
+    Task::Copy,
+    Task::MoveAddress,
+    Task::Cancel,
+    Task::PurgeLogs,
+];
 const SAFE_TASKS: &[Task] = &[
     Task::Terminate,
     Task::LongQuery,
@@ -75,7 +81,10 @@ fn cluster(section: &str) -> Arc<Scenario> {
          network: {{latency: {{exponential: {{mean: 5ms}}}}, loss: 2%}}\n\
          clients: [{{name: web, route: random}}, {{name: ann, route: sticky}}]\ndata: {{x: {{set: []}}, y: {{set: []}}}}\n"
     );
-    Arc::new(Scenario::from_text("law.yaml", text.as_bytes()).unwrap_or_else(|problems| panic!("{problems}")))
+    Arc::new(
+        Scenario::from_text("law.yaml", text.as_bytes())
+            .unwrap_or_else(|problems| panic!("{problems}")),
+    )
 }
 
 fn nodes() -> impl Iterator<Item = NodeId> {
@@ -84,26 +93,51 @@ fn nodes() -> impl Iterator<Item = NodeId> {
 
 fn order(node: NodeId, task: Task, primary: NodeId) -> Command {
     let duration = (task == Task::LongQuery).then_some(SimDuration::secs(40));
-    Command::Admin(node, AdminOrder { task, primary: task.needs_primary().then_some(primary), duration })
+    Command::Admin(
+        node,
+        AdminOrder {
+            task,
+            primary: task.needs_primary().then_some(primary),
+            duration,
+        },
+    )
 }
 
 fn submit(client: usize, node: Option<NodeId>, key: usize, action: KeyOperation) -> Command {
     let (client, key) = (ClientId::at(client), KeyId::at(key));
-    Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None })
+    Command::Submit(ClientOperation {
+        client,
+        node,
+        key,
+        action,
+        level: None,
+        wait: None,
+    })
 }
 
 fn add(element: usize) -> KeyOperation {
-    KeyOperation::Update(CrdtUpdate::Add(Value::Number(i64::try_from(element).expect("few"))))
+    KeyOperation::Update(CrdtUpdate::Add(Value::Number(
+        i64::try_from(element).expect("few"),
+    )))
 }
 
 /// Commands that end every fault of hosts, network and etcd, and every pause.
 fn recovery() -> Vec<Command> {
-    let tasks =
-        [Task::HealEtcd, Task::StartPatroni, Task::StartDatabase, Task::ResumeApply, Task::ResumeReceive];
-    let faults =
-        nodes().flat_map(|node| [NodeFault::Restart, NodeFault::Thaw].map(|it| Command::Fault(it, node)));
+    let tasks = [
+        Task::HealEtcd,
+        Task::StartPatroni,
+        Task::StartDatabase,
+        Task::ResumeApply,
+        Task::ResumeReceive,
+    ];
+    let faults = nodes()
+        .flat_map(|node| [NodeFault::Restart, NodeFault::Thaw].map(|it| Command::Fault(it, node)));
     let orders = nodes().flat_map(|node| tasks.map(|task| order(node, task, node)));
-    [Command::Heal(HealTarget::All)].into_iter().chain(faults).chain(orders).collect()
+    [Command::Heal(HealTarget::All)]
+        .into_iter()
+        .chain(faults)
+        .chain(orders)
+        .collect()
 }
 
 fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
@@ -114,14 +148,21 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
         moves.push(millis(scale * dice.below(16) as u64));
         let node = NodeId::at(dice.below(SERVERS.into()));
         let other = NodeId((node.0 + 1 + u16::from(dice.below(2) == 0)) % SERVERS);
-        let (client, key, direct) = (dice.below(2), dice.below(2), Some(node).filter(|_| dice.below(3) == 0));
+        let (client, key, direct) = (
+            dice.below(2),
+            dice.below(2),
+            Some(node).filter(|_| dice.below(3) == 0),
+        );
         let fault = |fault| vec![Command::Fault(fault, node)];
         let partition = |shape| vec![Command::Partition { name: None, shape }];
         let commands = match dice.below(if faults == FaultSet::All { 34 } else { 26 }) {
             0..=8 => vec![submit(client, direct, key, add(number))],
             9..=13 => vec![submit(client, direct, key, KeyOperation::Read)],
             14 | 15 => partition(PartitionShape::Isolate(node)),
-            16 => partition(PartitionShape::OneWay { from: node, to: other }),
+            16 => partition(PartitionShape::OneWay {
+                from: node,
+                to: other,
+            }),
             17 => fault(NodeFault::Crash),
             18 => fault(NodeFault::Stop),
             19 => fault(NodeFault::Freeze),
@@ -130,14 +171,22 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
             26 | 27 => vec![Command::Promote(node, PromotionMethod::Hand)],
             28 => fault(NodeFault::Destroy),
             29 => {
-                let delay = LatencyDistribution::Fixed(SimDuration::millis(700 * dice.below(8) as u64));
+                let delay =
+                    LatencyDistribution::Fixed(SimDuration::millis(700 * dice.below(8) as u64));
                 let level = [SynchronousCommit::Off, SynchronousCommit::On][dice.below(2)];
                 vec![
-                    Command::Set(SettingChange::Apply { standby: direct, delay }),
+                    Command::Set(SettingChange::Apply {
+                        standby: direct,
+                        delay,
+                    }),
                     Command::Set(level.into()),
                 ]
             }
-            _ => vec![order(node, RISKY_TASKS[dice.below(RISKY_TASKS.len())], other)],
+            _ => vec![order(
+                node,
+                RISKY_TASKS[dice.below(RISKY_TASKS.len())],
+                other,
+            )],
         };
         moves.extend(commands.into_iter().map(Move::Give));
     }
@@ -152,21 +201,29 @@ fn for_runs(
 ) {
     let clusters: Vec<_> = sections.iter().map(|section| cluster(section)).collect();
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 12), 0..=50);
-    for_draws(cases, seed, &(0..clusters.len(), any::<u16>(), draws), |(index, seed, draws)| {
-        let mut timeline = Timeline::new(Arc::clone(&clusters[index]), Seed(seed.into()));
-        play(&mut timeline, &schedule(&draws, faults));
-        let (log, end) = (timeline.log().to_vec(), timeline.position());
-        law(timeline).map_err(|error| {
-            let preset = encode_session(&clusters[index], Seed(seed.into()), &log, end);
-            TestCaseError::fail(format!("{error}\n{}", preset.unwrap_or_default()))
-        })
-    });
+    for_draws(
+        cases,
+        seed,
+        &(0..clusters.len(), any::<u16>(), draws),
+        |(index, seed, draws)| {
+            let mut timeline = Timeline::new(Arc::clone(&clusters[index]), Seed(seed.into()));
+            play(&mut timeline, &schedule(&draws, faults));
+            let (log, end) = (timeline.log().to_vec(), timeline.position());
+            law(timeline).map_err(|error| {
+                let preset = encode_session(&clusters[index], Seed(seed.into()), &log, end);
+                TestCaseError::fail(format!("{error}\n{}", preset.unwrap_or_default()))
+            })
+        },
+    );
 }
 
 fn recover(timeline: &mut Timeline) {
     // A database that is still stopping can be started only later.
     for _ in 0..2 {
-        play(timeline, &recovery().into_iter().map(Move::Give).collect::<Vec<_>>());
+        play(
+            timeline,
+            &recovery().into_iter().map(Move::Give).collect::<Vec<_>>(),
+        );
         make(timeline, &millis(300_000));
     }
 }
@@ -193,57 +250,89 @@ fn lost_count(timeline: &Timeline) -> u64 {
     let is_held = |key, element: &String| {
         nodes().any(|node| elements(timeline.simulation().held(node, key)).contains(element))
     };
-    acknowledged(timeline).filter(|(write, element)| !is_held(write.key, element)).count() as u64
+    acknowledged(timeline)
+        .filter(|(write, element)| !is_held(write.key, element))
+        .count() as u64
 }
 
 fn describe(simulation: &Simulation) -> String {
-    format!("{:#?}", nodes().map(|node| simulation.sql_view(node)).collect::<Vec<_>>())
+    format!(
+        "{:#?}",
+        nodes()
+            .map(|node| simulation.sql_view(node))
+            .collect::<Vec<_>>()
+    )
 }
 
 #[test]
 fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_gone() {
     let (lost, judged) = (Cell::new(0), Cell::new(0));
-    for_runs((runs(200, 2_000), 71), (ANY_CLUSTER, FaultSet::All), |mut timeline| {
-        recover(&mut timeline);
-        if timeline.simulation().primaries().next().is_none() {
-            let promote = |node| {
-                timeline.apply(Command::Promote(node, PromotionMethod::Hand), CommandSource::Program).is_ok()
+    for_runs(
+        (runs(200, 2_000), 71),
+        (ANY_CLUSTER, FaultSet::All),
+        |mut timeline| {
+            recover(&mut timeline);
+            if timeline.simulation().primaries().next().is_none() {
+                let promote = |node| {
+                    timeline
+                        .apply(
+                            Command::Promote(node, PromotionMethod::Hand),
+                            CommandSource::Program,
+                        )
+                        .is_ok()
+                };
+                nodes().any(promote);
+                make(&mut timeline, &millis(100_000));
+            }
+            // Without any server that has data, nothing is left to copy.
+            let Some(primary) = timeline.simulation().primaries().last() else {
+                return Ok(());
             };
-            nodes().any(promote);
-            make(&mut timeline, &millis(100_000));
-        }
-        // Without any server that has data, nothing is left to copy.
-        let Some(primary) = timeline.simulation().primaries().last() else { return Ok(()) };
-        for node in nodes() {
-            make(&mut timeline, &Move::Give(order(node, Task::Copy, primary)));
-        }
-        make(&mut timeline, &millis(200_000));
-        let simulation = timeline.simulation();
-        prop_assert!(simulation.converged() && simulation.settled(), "{}", describe(simulation));
-        prop_assert_eq!(timeline.ledger().lost_writes(simulation), lost_count(&timeline));
-        lost.set(lost.get() + lost_count(&timeline));
-        judged.set(judged.get() + 1);
-        Ok(())
-    });
-    assert!(lost.get() > 20 && judged.get() > 150, "{lost:?} lost in {judged:?} runs");
+            for node in nodes() {
+                make(&mut timeline, &Move::Give(order(node, Task::Copy, primary)));
+            }
+            make(&mut timeline, &millis(200_000));
+            let simulation = timeline.simulation();
+            prop_assert!(
+                simulation.converged() && simulation.settled(),
+                "{}",
+                describe(simulation)
+            );
+            prop_assert_eq!(
+                timeline.ledger().lost_writes(simulation),
+                lost_count(&timeline)
+            );
+            lost.set(lost.get() + lost_count(&timeline));
+            judged.set(judged.get() + 1);
+            Ok(())
+        },
+    );
+    assert!(
+        lost.get() > 20 && judged.get() > 150,
+        "{lost:?} lost in {judged:?} runs"
+    );
 }
 
 #[test]
 fn a_settled_cluster_stays_as_it_is() {
     let counts = [Cell::new(0), Cell::new(0)];
-    for_runs((runs(200, 2_000), 72), (ANY_CLUSTER, FaultSet::All), |timeline| {
-        let (is_settled, mut changes) = (timeline.simulation().settled(), false);
-        let mut future = timeline.simulation().clone();
-        run_on(&mut future, &[millis(2_000_000)], |_, facts| {
-            changes |= facts.iter().any(|it| it.kind.changes_data());
-        });
-        prop_assert!(!(is_settled && changes), "data changed after `settled`");
-        prop_assert!(future.settled(), "never settles: {}", describe(&future));
-        let steps = future.position().step - timeline.position().step;
-        prop_assert!(steps < 20_000, "{steps} steps in an idle cluster");
-        counts[usize::from(is_settled)].update(|count| count + 1);
-        Ok(())
-    });
+    for_runs(
+        (runs(200, 2_000), 72),
+        (ANY_CLUSTER, FaultSet::All),
+        |timeline| {
+            let (is_settled, mut changes) = (timeline.simulation().settled(), false);
+            let mut future = timeline.simulation().clone();
+            run_on(&mut future, &[millis(2_000_000)], |_, facts| {
+                changes |= facts.iter().any(|it| it.kind.changes_data());
+            });
+            prop_assert!(!(is_settled && changes), "data changed after `settled`");
+            prop_assert!(future.settled(), "never settles: {}", describe(&future));
+            let steps = future.position().step - timeline.position().step;
+            prop_assert!(steps < 20_000, "{steps} steps in an idle cluster");
+            counts[usize::from(is_settled)].update(|count| count + 1);
+            Ok(())
+        },
+    );
     assert!(counts.iter().all(|count| count.get() > 10), "{counts:?}");
 }
 
@@ -258,8 +347,12 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
         (&sections.each_ref().map(String::as_str), FaultSet::Safe),
         |mut timeline| {
             recover(&mut timeline);
-            (0..KEYS as usize)
-                .for_each(|key| make(&mut timeline, &Move::Give(submit(0, None, key, add(100 + key)))));
+            (0..KEYS as usize).for_each(|key| {
+                make(
+                    &mut timeline,
+                    &Move::Give(submit(0, None, key, add(100 + key))),
+                );
+            });
             make(&mut timeline, &millis(5_000));
             let simulation = timeline.simulation();
             prop_assert!(
@@ -272,26 +365,45 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
                 "{}",
                 describe(simulation)
             );
-            let is_synchronous =
-                simulation.settings().sql().is_some_and(|policy| policy.synchronous_standbys() > 0);
-            prop_assert!(!is_synchronous || lost_count(&timeline) == 0, "a synchronous mode lost a write");
+            let is_synchronous = simulation
+                .settings()
+                .sql()
+                .is_some_and(|policy| policy.synchronous_standbys() > 0);
+            prop_assert!(
+                !is_synchronous || lost_count(&timeline) == 0,
+                "a synchronous mode lost a write"
+            );
             lost.set(lost.get() + lost_count(&timeline));
             failovers.set(
-                failovers.get() + usize::from(is_synchronous && simulation.primaries().any(|it| it.0 != 0)),
+                failovers.get()
+                    + usize::from(is_synchronous && simulation.primaries().any(|it| it.0 != 0)),
             );
             Ok(())
         },
     );
-    assert!(lost.get() > 0 && failovers.get() > 10, "{lost:?} lost, {failovers:?} failovers");
+    assert!(
+        lost.get() > 0 && failovers.get() > 10,
+        "{lost:?} lost, {failovers:?} failovers"
+    );
 }
 
 /// Reads that miss a write which was acknowledged before they began; of any client, or of their own.
-fn stale_reads(timeline: &Timeline, counts: impl Fn(&RunOperation, &RunOperation) -> bool) -> usize {
+fn stale_reads(
+    timeline: &Timeline,
+    counts: impl Fn(&RunOperation, &RunOperation) -> bool,
+) -> usize {
     let misses = |read: &&RunOperation| {
-        let Some(OperationOutcome::Found(held)) = &read.answer else { return false };
+        let Some(OperationOutcome::Found(held)) = &read.answer else {
+            return false;
+        };
         acknowledged(timeline).any(|(write, element)| {
-            let is_earlier = write.returned.is_some_and(|it| it.order < read.invoked.order);
-            write.key == read.key && is_earlier && counts(write, read) && !elements(held).contains(&element)
+            let is_earlier = write
+                .returned
+                .is_some_and(|it| it.order < read.invoked.order);
+            write.key == read.key
+                && is_earlier
+                && counts(write, read)
+                && !elements(held).contains(&element)
         })
     };
     timeline.history().operations.iter().filter(misses).count()
@@ -300,44 +412,77 @@ fn stale_reads(timeline: &Timeline, counts: impl Fn(&RunOperation, &RunOperation
 #[test]
 fn without_a_failover_each_cure_keeps_its_promise_and_without_a_cure_reads_are_stale() {
     let any_client: fn(&RunOperation, &RunOperation) -> bool = |_, _| true;
-    let own_client: fn(&RunOperation, &RunOperation) -> bool = |write, read| write.client == read.client;
+    let own_client: fn(&RunOperation, &RunOperation) -> bool =
+        |write, read| write.client == read.client;
     let cures = [
         ("postgres: {apply: 1s, reads_from: primary}", any_client),
         (
             "postgres: {apply: 1s, synchronous_commit: remote_apply, synchronous_standby_names: 'ANY 2 (*)'}",
             any_client,
         ),
-        ("postgres: {apply: 1s, wait_for_own_write: true}", own_client),
-        ("mariadb: {apply: 1s, read_only: true, wait_for_own_write: true}", own_client),
+        (
+            "postgres: {apply: 1s, wait_for_own_write: true}",
+            own_client,
+        ),
+        (
+            "mariadb: {apply: 1s, read_only: true, wait_for_own_write: true}",
+            own_client,
+        ),
     ];
     for (section, counts) in cures {
-        for_runs((runs(60, 600), 74), (&[section], FaultSet::Safe), |timeline| {
-            prop_assert_eq!(stale_reads(&timeline, counts), 0);
-            Ok(())
-        });
+        for_runs(
+            (runs(60, 600), 74),
+            (&[section], FaultSet::Safe),
+            |timeline| {
+                prop_assert_eq!(stale_reads(&timeline, counts), 0);
+                Ok(())
+            },
+        );
     }
     let stale = Cell::new(0);
-    for_runs((runs(60, 600), 74), (&["postgres: {apply: 1s}"], FaultSet::Safe), |timeline| {
-        prop_assert_eq!(timeline.ledger().tally.stale_reads, stale_reads(&timeline, any_client) as u64);
-        stale.set(stale.get() + stale_reads(&timeline, own_client));
-        Ok(())
-    });
+    for_runs(
+        (runs(60, 600), 74),
+        (&["postgres: {apply: 1s}"], FaultSet::Safe),
+        |timeline| {
+            prop_assert_eq!(
+                timeline.ledger().tally.stale_reads,
+                stale_reads(&timeline, any_client) as u64
+            );
+            stale.set(stale.get() + stale_reads(&timeline, own_client));
+            Ok(())
+        },
+    );
     assert!(stale.get() > 5, "{stale:?}");
 }
 
 #[test]
 fn a_saved_session_is_the_same_run() {
-    for_runs((runs(40, 300), 75), (ANY_CLUSTER, FaultSet::All), |timeline| {
-        let scenario = timeline.simulation().scenario();
-        let text = encode_session(scenario, timeline.seed(), timeline.log(), timeline.position());
-        let saved = Scenario::from_text("saved.yaml", text.map_err(TestCaseError::fail)?.as_bytes());
-        let saved = Arc::new(saved.map_err(|problems| TestCaseError::fail(problems.to_string()))?);
-        let again = lab::run(&saved, timeline.seed(), |_, _| {}).timeline;
-        let end = timeline.position().step;
-        let facts = |line: &Timeline| {
-            line.journal().facts().filter(|it| it.at.step <= end).cloned().collect::<Vec<_>>()
-        };
-        prop_assert!(facts(&again) == facts(&timeline));
-        Ok(())
-    });
+    for_runs(
+        (runs(40, 300), 75),
+        (ANY_CLUSTER, FaultSet::All),
+        |timeline| {
+            let scenario = timeline.simulation().scenario();
+            let text = encode_session(
+                scenario,
+                timeline.seed(),
+                timeline.log(),
+                timeline.position(),
+            );
+            let saved =
+                Scenario::from_text("saved.yaml", text.map_err(TestCaseError::fail)?.as_bytes());
+            let saved =
+                Arc::new(saved.map_err(|problems| TestCaseError::fail(problems.to_string()))?);
+            let again = lab::run(&saved, timeline.seed(), |_, _| {}).timeline;
+            let end = timeline.position().step;
+            let facts = |line: &Timeline| {
+                line.journal()
+                    .facts()
+                    .filter(|it| it.at.step <= end)
+                    .cloned()
+                    .collect::<Vec<_>>()
+            };
+            prop_assert!(facts(&again) == facts(&timeline));
+            Ok(())
+        },
+    );
 }

@@ -32,8 +32,21 @@ impl Digest {
 fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
     let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
     let (position, tally) = (timeline.position(), ledger.tally);
-    simulated.take([position.step, position.at.0, tally.sent, tally.delivered, tally.lost, tally.partition]);
-    simulated.take([tally.down, tally.reads, tally.writes, tally.refused, tally.timed_out]);
+    simulated.take([
+        position.step,
+        position.at.0,
+        tally.sent,
+        tally.delivered,
+        tally.lost,
+        tally.partition,
+    ]);
+    simulated.take([
+        tally.down,
+        tally.reads,
+        tally.writes,
+        tally.refused,
+        tally.timed_out,
+    ]);
     for key in (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few"))) {
         for node in (0..simulation.scenario().replicas.len()).map(NodeId::at) {
             simulated.take([simulation.held(node, key).digest()]);
@@ -41,14 +54,24 @@ fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
             judged.take([behind.map_or(0, |staleness| staleness.versions)]);
         }
     }
-    judged.take([tally.stale_reads, ledger.lost_writes(simulation), ledger.anomalies().count()]);
+    judged.take([
+        tally.stale_reads,
+        ledger.lost_writes(simulation),
+        ledger.anomalies().count(),
+    ]);
 }
 
 #[test]
 fn presets_and_random_sessions_go_as_they_went_before() {
     let told = RefCell::new(String::new());
     let tell = |name: &str, simulated: &Digest, judged: &Digest| {
-        writeln!(told.borrow_mut(), "{name:<22} {:016x} {:016x}", simulated.0, judged.0).expect("a String");
+        writeln!(
+            told.borrow_mut(),
+            "{name:<22} {:016x} {:016x}",
+            simulated.0,
+            judged.0
+        )
+        .expect("a String");
     };
     for (name, _) in builtin_presets() {
         let scenario = Arc::new(Scenario::find(name).expect("built in"));

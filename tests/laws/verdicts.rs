@@ -6,8 +6,8 @@ use laggard::{
     action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
     base::{KeyId, NodeId, WriteId},
     check::{
-        ConsistencyChecker, ConsistencyModel, Ledger, PropertyVerdict, Verdict, VerdictSubject, WriteOutcome,
-        WriteOutcomeCounts,
+        ConsistencyChecker, ConsistencyModel, Ledger, PropertyVerdict, Verdict, VerdictSubject,
+        WriteOutcome, WriteOutcomeCounts,
         history::{History, HistoryOutcome},
         linear::{self, Budget},
         run_history::{Point, RunHistory, Unmodelled},
@@ -59,9 +59,15 @@ fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<boo
             }
         };
         let initial = modelled.model.initial();
-        let Ok(history) = History::new(modelled.model, initial, modelled.recorded()) else { continue };
+        let Ok(history) = History::new(modelled.model, initial, modelled.recorded()) else {
+            continue;
+        };
         let judged = linear::judge(&history, Budget::default(), NonZeroUsize::MIN);
-        if judged.verdicts.iter().any(|verdict| matches!(verdict, linear::ObjectVerdict::Violated(_))) {
+        if judged
+            .verdicts
+            .iter()
+            .any(|verdict| matches!(verdict, linear::ObjectVerdict::Violated(_)))
+        {
             return Ok(true);
         }
     }
@@ -72,11 +78,15 @@ fn judged_by_values(history: &RunHistory, simulation: &Simulation) -> Result<boo
 /// lines then says more than the run does.
 fn has_write_in_a_busy_instant(history: &RunHistory) -> bool {
     let all = || history.operations.iter();
-    all().filter(|write| matches!(*write.act, KeyOperation::Write { .. })).any(|write| {
-        let touches = |at: Point| at.at.at == write.invoked.at.at && at.order < write.invoked.order;
-        let ended = || all().filter(|other| other.returned.is_some_and(touches));
-        ended().any(|other| other.client == write.client) && ended().any(|other| other.client != write.client)
-    })
+    all()
+        .filter(|write| matches!(*write.act, KeyOperation::Write { .. }))
+        .any(|write| {
+            let touches =
+                |at: Point| at.at.at == write.invoked.at.at && at.order < write.invoked.order;
+            let ended = || all().filter(|other| other.returned.is_some_and(touches));
+            ended().any(|other| other.client == write.client)
+                && ended().any(|other| other.client != write.client)
+        })
 }
 
 #[test]
@@ -98,17 +108,21 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
             make(&mut timeline, step);
         }
         let simulation = timeline.simulation();
-        let mut keys = (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few")));
+        let mut keys =
+            (0..simulation.keys().len()).map(|key| KeyId(u32::try_from(key).expect("few")));
         if keys.any(|key| simulation.settings().is_crdt(key)) {
             return Ok(());
         }
         let live = verdicts(&mut ConsistencyChecker::default(), &timeline);
         let broken = judged_by_values(timeline.history(), simulation);
-        let judged = live.iter().find(|judged| judged.subject == VerdictSubject::Linearizable);
+        let judged = live
+            .iter()
+            .find(|judged| judged.subject == VerdictSubject::Linearizable);
         let says_so = judged.is_some_and(|judged| matches!(judged.verdict, Verdict::Violated(_)));
         // It says so where it cannot tell: of a read that found nothing, say. The judge of histories may.
         let leaves_out = judged.is_some_and(|judged| {
-            matches!(judged.verdict, Verdict::Unknown(_)) || judged.says.contains("could not be judged")
+            matches!(judged.verdict, Verdict::Unknown(_))
+                || judged.says.contains("could not be judged")
         });
         let agree = broken.ok().is_none_or(|broken| broken == says_so)
             || has_write_in_a_busy_instant(timeline.history());
@@ -118,7 +132,11 @@ fn where_every_value_is_written_once_the_live_verdict_is_that_of_the_judge_of_hi
         seen.set(counts);
         Ok(())
     });
-    assert!(seen.get().iter().all(|count| *count >= meets(10, 0)), "{:?}", seen.get());
+    assert!(
+        seen.get().iter().all(|count| *count >= meets(10, 0)),
+        "{:?}",
+        seen.get()
+    );
 }
 
 #[test]
@@ -132,7 +150,10 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             let live = verdicts(&mut judge, &timeline);
             let signs = MODELS.map(|subject| sign(&live, subject));
             // What breaks a weaker model breaks every stronger one; what holds of a stronger one holds of every weaker.
-            prop_assert!(signs[..3].is_sorted_by(|weak, strong| weak >= strong), "{signs:?}");
+            prop_assert!(
+                signs[..3].is_sorted_by(|weak, strong| weak >= strong),
+                "{signs:?}"
+            );
             if signs[2] == -1 {
                 prop_assert_eq!(signs[3], -1, "{:#?}", live);
             }
@@ -145,8 +166,9 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             let parts = parts.map(|guarantee| sign(&live, VerdictSubject::Guarantee(guarantee)));
             prop_assert!(signs[0] != -1 || parts.contains(&-1), "{live:#?}");
             // And what a client was shown against one of them breaks it; what nobody was shown is told as that.
-            let pram =
-                live.iter().find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
+            let pram = live
+                .iter()
+                .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
             let leaves_out = pram.is_some_and(|pram| pram.says.contains("could not be judged"));
             let shown = live.iter().any(|judged| {
                 matches!(judged.subject, VerdictSubject::Guarantee(promise) if promise != SessionGuarantee::WritesFollowReads)
@@ -157,9 +179,18 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
             // Whoever looks now for the first time sees the same.
             let fresh = verdicts(&mut ConsistencyChecker::default(), &timeline);
             prop_assert_eq!(MODELS.map(|subject| sign(&fresh, subject)), signs);
-            for judged in live.iter().filter(|judged| MODELS.contains(&judged.subject)) {
-                let Verdict::Violated(evidence) = &judged.verdict else { continue };
-                prop_assert!(judged.location.is_some_and(|(at, _)| at <= timeline.position()));
+            for judged in live
+                .iter()
+                .filter(|judged| MODELS.contains(&judged.subject))
+            {
+                let Verdict::Violated(evidence) = &judged.verdict else {
+                    continue;
+                };
+                prop_assert!(
+                    judged
+                        .location
+                        .is_some_and(|(at, _)| at <= timeline.position())
+                );
                 prop_assert!((1..=12).contains(&evidence.len()), "{evidence:#?}");
                 prop_assert!(evidence.iter().all(|one| one.at <= timeline.position()));
             }
@@ -178,7 +209,10 @@ fn the_models_stand_in_their_order_of_strength_and_agree_with_the_judge_of_histo
         Ok(())
     });
     let broken = seen.get();
-    assert!(broken[0] >= meets(2, 0) && broken[3] >= meets(10, 1), "{broken:?}");
+    assert!(
+        broken[0] >= meets(2, 0) && broken[3] >= meets(10, 1),
+        "{broken:?}"
+    );
 }
 
 #[test]
@@ -202,7 +236,6 @@ fn going_back_before_a_violation_there_is_none_and_going_forth_it_is_there_again
 }
 
 /// What every replica shows, and what the facts told, against the class of each acknowledged write.
-#[expect(clippy::too_many_lines, reason = "one arm for each class")]
 fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), TestCaseError> {
     let (simulation, ledger): (&Simulation, &Ledger) = (timeline.simulation(), timeline.ledger());
     let write_outcomes = ledger.write_outcomes(simulation);
@@ -237,36 +270,53 @@ fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), 
         })
     };
     for version in acked {
-        let Some(fate) = ledger.write_outcome(version.key, version.id, simulation) else { continue };
+        let Some(fate) = ledger.write_outcome(version.key, version.id, simulation) else {
+            continue;
+        };
         let key = version.key;
         let by_log = simulation.settings().conflict_resolution(key) == ConflictResolution::LogOrder;
         let owners: Vec<NodeId> = simulation.owners(key).collect();
-        let showing = owners.iter().filter(|node| simulation.held(**node, key).contains(version)).count();
+        let showing = owners
+            .iter()
+            .filter(|node| simulation.held(**node, key).contains(version))
+            .count();
         let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
         let anybody = nodes.any(|node| simulation.held(node, key).contains(version));
         if 2 * showing > owners.len() {
             prop_assert_eq!(fate, WriteOutcome::Visible);
         }
-        let rivals = || accepted.iter().filter(|other| other.key == key && other.id != version.id);
+        let rivals = || {
+            accepted
+                .iter()
+                .filter(|other| other.key == key && other.id != version.id)
+        };
         match fate {
             WriteOutcome::Visible => prop_assert!(showing > 0),
             WriteOutcome::Superseded => {
                 let covered = rivals().any(|other| other.context.covers(version.dot));
                 let operations = || timeline.history().operations.iter();
-                let wrote = |id: WriteId| operations().find(|operation| operation.write() == Some(id));
+                let wrote =
+                    |id: WriteId| operations().find(|operation| operation.write() == Some(id));
                 let mine = wrote(version.id).expect("acknowledged");
                 let again = operations().any(|later| {
                     later.client == mine.client
                         && later.key == key
                         && later.accepted.is_some()
-                        && mine.returned.is_some_and(|returned| returned.order < later.invoked.order)
+                        && mine
+                            .returned
+                            .is_some_and(|returned| returned.order < later.invoked.order)
                 });
-                prop_assert!(covered || again || version.value.is_tombstone(), "{version:?}");
+                prop_assert!(
+                    covered || again || version.value.is_tombstone(),
+                    "{version:?}"
+                );
             }
             WriteOutcome::Stranded => prop_assert!(2 * showing <= owners.len()),
             WriteOutcome::Overwritten => {
                 prop_assert!(!anybody);
-                prop_assert!(rivals().any(|other| other.relation(version) == CausalOrder::Concurrent));
+                prop_assert!(
+                    rivals().any(|other| other.relation(version) == CausalOrder::Concurrent)
+                );
             }
             WriteOutcome::RolledBack => prop_assert!(by_log && !anybody && given_up(version.id)),
             WriteOutcome::Lost => prop_assert!(!anybody),
@@ -296,8 +346,13 @@ fn every_acknowledged_write_is_in_one_class_and_the_replicas_bear_it_out() {
     });
     let met = met.get();
     // Chance makes no failover that gives an acknowledged write up: presets do, below.
-    let mut chance = WriteOutcome::ALL.into_iter().filter(|fate| *fate != WriteOutcome::RolledBack);
-    assert!(chance.all(|fate| met.of(fate) >= meets(1_u64, 0)), "{met:?}");
+    let mut chance = WriteOutcome::ALL
+        .into_iter()
+        .filter(|fate| *fate != WriteOutcome::RolledBack);
+    assert!(
+        chance.all(|fate| met.of(fate) >= meets(1_u64, 0)),
+        "{met:?}"
+    );
 }
 
 #[test]
@@ -323,9 +378,15 @@ fn run(yaml: &str) -> Vec<PropertyVerdict> {
 }
 
 fn told(judged: &[PropertyVerdict], subject: VerdictSubject) -> String {
-    let judged = judged.iter().find(|judged| judged.subject == subject).expect("judged");
+    let judged = judged
+        .iter()
+        .find(|judged| judged.subject == subject)
+        .expect("judged");
     let evidence = match &judged.verdict {
-        Verdict::Violated(evidence) => evidence.iter().map(|one| one.text.clone()).collect::<Vec<_>>(),
+        Verdict::Violated(evidence) => evidence
+            .iter()
+            .map(|one| one.text.clone())
+            .collect::<Vec<_>>(),
         Verdict::Holds | Verdict::Unknown(_) => Vec::new(),
     };
     format!("{}\n{}", judged.says, evidence.join("\n"))
@@ -353,9 +414,17 @@ script:
 #[test]
 fn reads_on_both_sides_of_a_partition_are_causal_and_neither_sequential_nor_linearizable() {
     let judged = run(IRIW);
-    assert_eq!(MODELS.map(|subject| sign(&judged, subject)), [1, 1, -1, -1], "{judged:#?}");
+    assert_eq!(
+        MODELS.map(|subject| sign(&judged, subject)),
+        [1, 1, -1, -1],
+        "{judged:#?}"
+    );
     let sequential = told(&judged, VerdictSubject::Model(ConsistencyModel::Sequential));
-    assert_eq!(sequential.lines().count(), 7, "all six are needed: {sequential}");
+    assert_eq!(
+        sequential.lines().count(),
+        7,
+        "all six are needed: {sequential}"
+    );
     assert!(
         sequential.contains("cat read x=1") && sequential.contains("dan read nothing of x"),
         "{sequential}"
@@ -374,8 +443,14 @@ script:
   - write: {by: ann, key: x, value: 1}
 ");
     assert_eq!(MODELS.map(|subject| sign(&judged, subject)), [0; 4]);
-    assert_eq!(told(&judged, VerdictSubject::Linearizable).trim(), "nothing was read");
-    assert_eq!(told(&judged, VerdictSubject::WriteOutcomes).trim(), "of 1: 1 visible");
+    assert_eq!(
+        told(&judged, VerdictSubject::Linearizable).trim(),
+        "nothing was read"
+    );
+    assert_eq!(
+        told(&judged, VerdictSubject::WriteOutcomes).trim(),
+        "of 1: 1 visible"
+    );
 }
 
 #[test]
@@ -394,7 +469,11 @@ script:
   - pause: 100ms
   - read: {by: bob, key: x}
 ");
-    assert_eq!(MODELS.map(|subject| sign(&judged, subject)), [1, 1, 1, -1], "{judged:#?}");
+    assert_eq!(
+        MODELS.map(|subject| sign(&judged, subject)),
+        [1, 1, 1, -1],
+        "{judged:#?}"
+    );
     let k = told(&judged, VerdictSubject::Atomicity(KeyId(0)));
     assert!(k.starts_with("k = 3: ") && k.lines().count() == 4, "{k}");
 }

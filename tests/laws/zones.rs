@@ -16,7 +16,8 @@ use crate::{
     generate::{Dice, Move, any_delay, for_draws},
     overlap::judge,
     schedule::{
-        all_facts, crash, found, isolate, millis, outcomes, plan_of, read, restart, two_zones, write,
+        all_facts, crash, found, isolate, millis, outcomes, plan_of, read, restart, two_zones,
+        write,
     },
 };
 
@@ -25,7 +26,10 @@ const WEST: [u16; 3] = [3, 4, 5];
 
 fn partition() -> Move {
     let zone = |nodes: [u16; 3]| nodes.map(NodeId).to_vec();
-    Move::Give(Command::Partition { name: None, shape: PartitionShape::Groups(vec![zone(EAST), zone(WEST)]) })
+    Move::Give(Command::Partition {
+        name: None,
+        shape: PartitionShape::Groups(vec![zone(EAST), zone(WEST)]),
+    })
 }
 
 /// A write in the east and then a read, a partition between the zones all the while; one replica of each is down.
@@ -50,24 +54,47 @@ fn behind_a_partition(
 
 #[test]
 fn local_quorums_of_one_zone_overlap_whatever_stands_between_the_zones() {
-    let (outcomes, found) =
-        behind_a_partition(ConsistencyLevel::LocalQuorum, (1, ConsistencyLevel::LocalQuorum));
-    assert!(matches!(outcomes[0], OperationOutcome::Written(_)), "{outcomes:?}");
+    let (outcomes, found) = behind_a_partition(
+        ConsistencyLevel::LocalQuorum,
+        (1, ConsistencyLevel::LocalQuorum),
+    );
+    assert!(
+        matches!(outcomes[0], OperationOutcome::Written(_)),
+        "{outcomes:?}"
+    );
     assert_eq!(found, [["new"]]);
 }
 
 #[test]
 fn local_quorums_of_two_zones_need_not_meet() {
-    let (outcomes, found) =
-        behind_a_partition(ConsistencyLevel::LocalQuorum, (3, ConsistencyLevel::LocalQuorum));
-    assert!(matches!(outcomes[0], OperationOutcome::Written(_)), "{outcomes:?}");
-    assert_eq!(found, [["old"]], "acknowledged in the east, unknown in the west");
+    let (outcomes, found) = behind_a_partition(
+        ConsistencyLevel::LocalQuorum,
+        (3, ConsistencyLevel::LocalQuorum),
+    );
+    assert!(
+        matches!(outcomes[0], OperationOutcome::Written(_)),
+        "{outcomes:?}"
+    );
+    assert_eq!(
+        found,
+        [["old"]],
+        "acknowledged in the east, unknown in the west"
+    );
 }
 
 #[test]
 fn an_each_quorum_is_not_acknowledged_while_a_zone_is_behind_a_partition() {
-    let (outcomes, _) = behind_a_partition(ConsistencyLevel::EachQuorum, (3, ConsistencyLevel::LocalQuorum));
-    assert_eq!(outcomes[0], OperationOutcome::TimedOut { received: 2, required: 4 });
+    let (outcomes, _) = behind_a_partition(
+        ConsistencyLevel::EachQuorum,
+        (3, ConsistencyLevel::LocalQuorum),
+    );
+    assert_eq!(
+        outcomes[0],
+        OperationOutcome::TimedOut {
+            received: 2,
+            required: 4
+        }
+    );
 }
 
 /// One replica of each zone misses the write.
@@ -89,7 +116,11 @@ fn an_each_quorum_write_is_seen_by_local_quorums_of_every_zone_and_not_by_single
         found(&all_facts(&plan_of(scenario, moves)))
     };
     for at in 0..6 {
-        assert_eq!(read_at(at, ConsistencyLevel::LocalQuorum), [["new"]], "at {at}");
+        assert_eq!(
+            read_at(at, ConsistencyLevel::LocalQuorum),
+            [["new"]],
+            "at {at}"
+        );
     }
     for at in [2, 5] {
         assert_eq!(
@@ -116,45 +147,61 @@ fn tried(
     seed: u64,
 ) -> (usize, bool, usize) {
     let (pairs, overlap, missed) = (Cell::new(0), Cell::new(true), Cell::new(0));
-    for_draws(40, seed, &prop::collection::vec(any::<u16>(), 160), |draws| {
-        let mut dice = Dice::new(&draws);
-        let mut scenario = two_zones();
-        scenario.settings.conflicts =
-            [ConflictResolution::LastWriteWins, ConflictResolution::Siblings][dice.below(2)];
-        scenario.settings.timeout = SimDuration::millis(400);
-        scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        scenario.network.change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
-        let mut moves = Vec::new();
-        for number in 0..30 {
-            moves.push(Move::Advance(SimDuration::micros(1 + 1_000 * dice.below(300) as u64)));
-            let writer = EAST[dice.below(3)];
-            let (east, west) = (EAST[dice.below(3)], WEST[dice.below(3)]);
-            let either = [east, west][dice.below(2)];
-            let reader = match reader {
-                Reader::InTheEast => east,
-                Reader::InTheWest => west,
-                Reader::Anywhere => either,
-            };
-            moves.push(match dice.below(12) {
-                0..=2 => Move::Give(write(writer, &format!("v{number}"), written)),
-                3..=5 => Move::Give(read(reader, asked)),
-                6 => partition(),
-                7 => crash(either),
-                8 => restart(either),
-                9 | 10 => isolate(either),
-                _ => Move::Give(Command::Heal(HealTarget::All)),
+    for_draws(
+        40,
+        seed,
+        &prop::collection::vec(any::<u16>(), 160),
+        |draws| {
+            let mut dice = Dice::new(&draws);
+            let mut scenario = two_zones();
+            scenario.settings.conflicts = [
+                ConflictResolution::LastWriteWins,
+                ConflictResolution::Siblings,
+            ][dice.below(2)];
+            scenario.settings.timeout = SimDuration::millis(400);
+            scenario.initial = vec![(KeyId(0), Value::text("old"))];
+            scenario
+                .network
+                .change(LinkSelector::All, &LinkChange::Delay(any_delay(&mut dice)));
+            let mut moves = Vec::new();
+            for number in 0..30 {
+                moves.push(Move::Advance(SimDuration::micros(
+                    1 + 1_000 * dice.below(300) as u64,
+                )));
+                let writer = EAST[dice.below(3)];
+                let (east, west) = (EAST[dice.below(3)], WEST[dice.below(3)]);
+                let either = [east, west][dice.below(2)];
+                let reader = match reader {
+                    Reader::InTheEast => east,
+                    Reader::InTheWest => west,
+                    Reader::Anywhere => either,
+                };
+                moves.push(match dice.below(12) {
+                    0..=2 => Move::Give(write(writer, &format!("v{number}"), written)),
+                    3..=5 => Move::Give(read(reader, asked)),
+                    6 => partition(),
+                    7 => crash(either),
+                    8 => restart(either),
+                    9 | 10 => isolate(either),
+                    _ => Move::Give(Command::Heal(HealTarget::All)),
+                });
+            }
+            moves.push(millis(2_000));
+            let facts = all_facts(&plan_of(scenario.clone(), moves));
+            let judged = judge(&facts, &scenario, |write, read| {
+                overlap.set(
+                    overlap.get()
+                        && scenario
+                            .settings
+                            .quorums_overlap(write.block_for, read.block_for),
+                );
+                true
             });
-        }
-        moves.push(millis(2_000));
-        let facts = all_facts(&plan_of(scenario.clone(), moves));
-        let judged = judge(&facts, &scenario, |write, read| {
-            overlap.set(overlap.get() && scenario.settings.quorums_overlap(write.block_for, read.block_for));
-            true
-        });
-        pairs.set(pairs.get() + judged.pairs);
-        missed.set(missed.get() + judged.missed.len());
-        Ok(())
-    });
+            pairs.set(pairs.get() + judged.pairs);
+            missed.set(missed.get() + judged.missed.len());
+            Ok(())
+        },
+    );
     (pairs.get(), overlap.get(), missed.get())
 }
 
@@ -186,6 +233,9 @@ fn levels_that_do_not_overlap_over_zones_miss_something() {
     ]) {
         let (pairs, overlap, missed) = tried(levels, reader, seed);
         assert!(!overlap && pairs > 20, "{levels:?}: {pairs} pairs");
-        assert!(missed > 0, "{levels:?}, the reader {reader:?}: none of {pairs}");
+        assert!(
+            missed > 0,
+            "{levels:?}, the reader {reader:?}: none of {pairs}"
+        );
     }
 }

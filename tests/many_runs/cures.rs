@@ -17,8 +17,15 @@ struct CureLine {
 
 /// Columns stand at least two blanks apart. A table leaves out those that are zero in all its lines.
 fn figures(line: &str, skipped: usize) -> Vec<String> {
-    let cells = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).skip(skipped);
-    cells.filter(|cell| !["0", "-"].contains(cell)).map(String::from).collect()
+    let cells = line
+        .split("  ")
+        .map(str::trim)
+        .filter(|cell| !cell.is_empty())
+        .skip(skipped);
+    cells
+        .filter(|cell| !["0", "-"].contains(cell))
+        .map(String::from)
+        .collect()
 }
 
 fn cure_lines(preset: &str, seeds: &str) -> Vec<CureLine> {
@@ -27,9 +34,14 @@ fn cure_lines(preset: &str, seeds: &str) -> Vec<CureLine> {
         let start = format!("{number}. ");
         let mut lines = text.lines().filter_map(|line| line.strip_prefix(&start));
         let (row, options) = (lines.next()?, lines.next()?);
-        let changes =
-            options.split("--set ").skip(1).map(|change| change.trim().trim_matches('\'').to_owned());
-        Some(CureLine { figures: figures(row, 1), changes: changes.collect() })
+        let changes = options
+            .split("--set ")
+            .skip(1)
+            .map(|change| change.trim().trim_matches('\'').to_owned());
+        Some(CureLine {
+            figures: figures(row, 1),
+            changes: changes.collect(),
+        })
     };
     (1..).map_while(numbered).collect()
 }
@@ -43,11 +55,22 @@ fn run_with_the_same_seeds_gives_each_line_again() {
     ] {
         let lines = cure_lines(preset, seeds);
         assert!(lines.len() >= 4, "{preset}");
-        for CureLine { figures: expected, changes } in lines {
-            let sets: Vec<&str> = changes.iter().flat_map(|change| ["--set", change]).collect();
+        for CureLine {
+            figures: expected,
+            changes,
+        } in lines
+        {
+            let sets: Vec<&str> = changes
+                .iter()
+                .flat_map(|change| ["--set", change])
+                .collect();
             let run = output(&[&["run", preset, "--seeds", seeds], &sets]);
             let text = String::from_utf8_lossy(&run.stdout);
-            let row = text.split("\n\n").nth(1).and_then(|table| table.lines().last()).expect("a table");
+            let row = text
+                .split("\n\n")
+                .nth(1)
+                .and_then(|table| table.lines().last())
+                .expect("a table");
             assert_eq!(figures(row, 0), expected, "{preset} with {changes:?}");
         }
     }
@@ -56,25 +79,52 @@ fn run_with_the_same_seeds_gives_each_line_again() {
 #[test]
 fn what_cures_comes_first_and_the_cheaper_cure_before_the_dearer() {
     let lines = cure_lines("postgres-saved-profile", "1..50");
-    let place =
-        |setting: &str| lines.iter().position(|line| line.changes[0].ends_with(setting)).expect(setting);
-    let order =
-        ["reads_from=primary", "wait_for_own_write=true", "synchronous_commit=remote_apply", "ANY 1 (*)"];
+    let place = |setting: &str| {
+        lines
+            .iter()
+            .position(|line| line.changes[0].ends_with(setting))
+            .expect(setting)
+    };
+    let order = [
+        "reads_from=primary",
+        "wait_for_own_write=true",
+        "synchronous_commit=remote_apply",
+        "ANY 1 (*)",
+    ];
     assert!(order.map(place).is_sorted(), "{:?}", order.map(place));
     let is_stale = |setting| lines[place(setting)].figures[0].contains('%');
     assert_eq!(order.map(is_stale), [false, false, false, true]);
-    assert!(lines[place(order[2])].figures.iter().any(|figure| figure.starts_with("402ms")));
+    assert!(
+        lines[place(order[2])]
+            .figures
+            .iter()
+            .any(|figure| figure.starts_with("402ms"))
+    );
 }
 
 #[test]
 fn a_gain_that_costs_the_story_or_another_anomaly_is_no_cure() {
     let heading_of = |preset: &str, words: &str| {
         let text = printed(&[&["cures", preset, "--seeds", "1..32"]]);
-        let group = text.split("\n\n").find(|group| group.contains(words)).expect(words);
-        group.lines().next().unwrap_or_default().trim_end_matches(':').to_owned()
+        let group = text
+            .split("\n\n")
+            .find(|group| group.contains(words))
+            .expect(words);
+        group
+            .lines()
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches(':')
+            .to_owned()
     };
-    assert_eq!(heading_of("patroni-follows-nobody", "failsafe_mode"), CureEffect::ChangesTheStory.name());
-    assert_eq!(heading_of("redis-failover", "writes only while"), CureEffect::TradesAnomalies.name());
+    assert_eq!(
+        heading_of("patroni-follows-nobody", "failsafe_mode"),
+        CureEffect::ChangesTheStory.name()
+    );
+    assert_eq!(
+        heading_of("redis-failover", "writes only while"),
+        CureEffect::TradesAnomalies.name()
+    );
 }
 
 #[test]
@@ -82,8 +132,13 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
     let offered = |preset: &str| {
         let scenario = Scenario::find(preset).expect("built in");
         let changes = cure_candidates(&scenario).into_iter();
-        let lines =
-            changes.map(|it| format!("{} {}", it.set[0], own_settings(&scenario, &it).unwrap_or_default()));
+        let lines = changes.map(|it| {
+            format!(
+                "{} {}",
+                it.set[0],
+                own_settings(&scenario, &it).unwrap_or_default()
+            )
+        });
         lines.collect::<Vec<_>>().join("\n") + "\n"
     };
     let (cassandra, redis) = (offered("cassandra-zombie"), offered("redis-failover"));
@@ -94,7 +149,8 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
         "{cassandra}"
     );
     assert!(
-        redis.contains("min-replicas-to-write 1") && redis.contains("down-after-milliseconds NAME 1000\n"),
+        redis.contains("min-replicas-to-write 1")
+            && redis.contains("down-after-milliseconds NAME 1000\n"),
         "{redis}"
     );
     assert!(offered("clock-skew").contains("hlc"));
@@ -102,7 +158,9 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
         let text = format!("title: x\nsystem: {}\n", profile.name);
         let scenario = Scenario::from_text("x", text.as_bytes()).expect("a preset");
         for change in cure_candidates(&scenario) {
-            scenario.with_changes(&change.set).unwrap_or_else(|why| panic!("{}: {why}", profile.name));
+            scenario
+                .with_changes(&change.set)
+                .unwrap_or_else(|why| panic!("{}: {why}", profile.name));
         }
     }
 }
@@ -119,9 +177,20 @@ fn every_built_in_preset_can_be_played_with_each_of_its_cures() {
 
 #[test]
 fn a_preset_without_operations_is_refused_with_advice_that_works() {
-    let arguments =
-        ["cures", "favorite-color", "--set", "script=[]", "--set", "expect=[]", "--seeds", "1..2"];
+    let arguments = [
+        "cures",
+        "favorite-color",
+        "--set",
+        "script=[]",
+        "--set",
+        "expect=[]",
+        "--seeds",
+        "1..2",
+    ];
     let (code, message) = failure(&[&arguments]);
-    assert!(code == Some(2) && message.contains("workload={}"), "{message}");
+    assert!(
+        code == Some(2) && message.contains("workload={}"),
+        "{message}"
+    );
     printed(&[&arguments, &["--set", "workload={}"]]);
 }

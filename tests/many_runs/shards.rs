@@ -15,21 +15,31 @@ use rustix::process::{Pid, Signal, kill_process};
 use crate::{SWEEP, command, empty_folder, failure, output, printed};
 
 fn files(folder: &str, ending: &str) -> Vec<PathBuf> {
-    let all = fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path());
-    let mut files: Vec<PathBuf> =
-        all.filter(|path| path.extension().is_some_and(|own| own == ending)).collect();
+    let all = fs::read_dir(folder)
+        .expect("a folder")
+        .flatten()
+        .map(|entry| entry.path());
+    let mut files: Vec<PathBuf> = all
+        .filter(|path| path.extension().is_some_and(|own| own == ending))
+        .collect();
     files.sort();
     files
 }
 
 fn start(arguments: &[&[&str]]) -> Child {
-    command(arguments).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("a program")
+    command(arguments)
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .expect("a program")
 }
 
 /// Returns once a part file has this many bytes, or the program has ended.
 fn wait_for_part(child: &mut Child, folder: &str, bytes: usize) {
     let is_there = |part: &PathBuf| fs::metadata(part).is_ok_and(|part| part.len() >= bytes as u64);
-    while !files(folder, "part").iter().any(is_there) && child.try_wait().expect("a status").is_none() {
+    while !files(folder, "part").iter().any(is_there)
+        && child.try_wait().expect("a status").is_none()
+    {
         thread::sleep(Duration::from_micros(200));
     }
 }
@@ -53,7 +63,10 @@ fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() 
     }
     assert_eq!(files(&folder, "part"), [] as [PathBuf; 0]);
     let mut shards = files(&folder, "jsonl");
-    let shuffled: Vec<PathBuf> = (1..=7).rev().map(|left| shards.swap_remove(dice.index(left))).collect();
+    let shuffled: Vec<PathBuf> = (1..=7)
+        .rev()
+        .map(|left| shards.swap_remove(dice.index(left)))
+        .collect();
     let shuffled: Vec<&str> = shuffled.iter().filter_map(|path| path.to_str()).collect();
     assert!(printed(&[&["merge", "--format", "jsonl"], &shuffled]) == whole);
     for format in ["table", "csv"] {
@@ -67,7 +80,10 @@ fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() 
 #[test]
 fn an_attempt_keeps_the_whole_rows_of_the_longest_part_and_plays_the_rest() {
     let folder = empty_folder("parts");
-    let arguments: [&[&str]; 2] = [&SWEEP, &["--seeds", "1..5", "--format", "jsonl", "--out", &folder]];
+    let arguments: [&[&str]; 2] = [
+        &SWEEP,
+        &["--seeds", "1..5", "--format", "jsonl", "--out", &folder],
+    ];
     let whole = printed(&arguments);
     let complete = files(&folder, "jsonl").remove(0);
     let lines: Vec<&str> = whole.split_inclusive('\n').collect();
@@ -81,18 +97,30 @@ fn an_attempt_keeps_the_whole_rows_of_the_longest_part_and_plays_the_rest() {
     }
     fs::remove_file(&complete).expect("a file");
     assert_eq!(printed(&arguments), marked);
-    assert_eq!(printed(&arguments), marked, "a complete shard is not played again");
+    assert_eq!(
+        printed(&arguments),
+        marked,
+        "a complete shard is not played again"
+    );
     assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 1);
 }
 
 #[test]
 fn attempts_at_the_same_time_all_succeed_and_leave_one_file() {
-    let (folder, shard) = (empty_folder("rivals"), ["--seeds", "1..400", "--shard", "1/2"]);
-    let rivals: Vec<Child> = (0..4).map(|_| start(&[&SWEEP, &shard, &["--out", &folder]])).collect();
+    let (folder, shard) = (
+        empty_folder("rivals"),
+        ["--seeds", "1..400", "--shard", "1/2"],
+    );
+    let rivals: Vec<Child> = (0..4)
+        .map(|_| start(&[&SWEEP, &shard, &["--out", &folder]]))
+        .collect();
     for mut rival in rivals {
         assert!(rival.wait().expect("an end").success());
     }
-    let written: Vec<String> = files(&folder, "jsonl").iter().flat_map(fs::read_to_string).collect();
+    let written: Vec<String> = files(&folder, "jsonl")
+        .iter()
+        .flat_map(fs::read_to_string)
+        .collect();
     assert!(written == [printed(&[&SWEEP, &shard])]);
 }
 
@@ -120,22 +148,36 @@ fn merge_names_missing_shards_and_refuses_damaged_ones_and_those_of_another_swee
         play(index, "levels=one");
     }
     let (code, message) = merge();
-    assert!(code == Some(1) && message.contains(" 1,3-5,7\n"), "{message}");
+    assert!(
+        code == Some(1) && message.contains(" 1,3-5,7\n"),
+        "{message}"
+    );
     for index in [1, 3, 4, 5, 7] {
         play(index, "levels=one");
     }
     printed(&[&["merge", &folder]]);
     let third = files(&folder, "jsonl").remove(3);
     let text = fs::read_to_string(&third).expect("a shard");
-    for damaged in ["", &text[..text.len() - 1], &text.repeat(2), &text.replace("\"seed\":3", "\"seed\":11")]
-    {
+    for damaged in [
+        "",
+        &text[..text.len() - 1],
+        &text.repeat(2),
+        &text.replace("\"seed\":3", "\"seed\":11"),
+    ] {
         fs::write(&third, damaged).expect("a file");
         let (code, message) = merge();
-        assert!(code == Some(2) && message.contains("shard-3-of-8"), "{damaged}: {message}");
+        assert!(
+            code == Some(2) && message.contains("shard-3-of-8"),
+            "{damaged}: {message}"
+        );
     }
     fs::write(&third, text).expect("a file");
     play(3, "levels=all");
-    assert_eq!(files(&folder, "jsonl").len(), 9, "a changed sweep has files of its own");
+    assert_eq!(
+        files(&folder, "jsonl").len(),
+        9,
+        "a changed sweep has files of its own"
+    );
     assert_eq!(merge().0, Some(2));
 }
 
@@ -149,21 +191,39 @@ fn a_signal_never_ends_a_shard_with_0() {
             kill_process(Pid::from_child(&child), signal).expect("a process");
         }
         assert_eq!(child.wait().expect("an end").code(), Some(code));
-        assert_eq!((files(&folder, "jsonl").len(), files(&folder, "part").len()), (0, 1));
+        assert_eq!(
+            (files(&folder, "jsonl").len(), files(&folder, "part").len()),
+            (0, 1)
+        );
     }
 }
 
 #[test]
 fn a_closed_pipe_ends_a_shard_quietly_and_a_folder_that_cannot_be_made_is_worth_a_second_try() {
     let mut endless = command(&[&SWEEP, &["--seeds", "1..999999999", "--shard", "0/2"]]);
-    let mut child = endless.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("a program");
-    let first =
-        BufReader::new(child.stdout.take().expect("a pipe")).lines().next().expect("a line").expect("text");
+    let mut child = endless
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("a program");
+    let first = BufReader::new(child.stdout.take().expect("a pipe"))
+        .lines()
+        .next()
+        .expect("a line")
+        .expect("text");
     assert!(first.starts_with("{\"seed\":2,"), "{first}");
     assert_eq!(child.wait_with_output().expect("an end").stderr, b"");
     if let Ok(full) = fs::File::create("/dev/full") {
-        let status = command(&[&SWEEP, &["--shard", "0/2"]]).stdout(full).stderr(Stdio::null()).status();
+        let status = command(&[&SWEEP, &["--shard", "0/2"]])
+            .stdout(full)
+            .stderr(Stdio::null())
+            .status();
         assert_eq!(status.expect("a program").code(), Some(1));
     }
-    assert_eq!(output(&[&SWEEP, &["--out", "Cargo.toml/results"]]).status.code(), Some(1));
+    assert_eq!(
+        output(&[&SWEEP, &["--out", "Cargo.toml/results"]])
+            .status
+            .code(),
+        Some(1)
+    );
 }

@@ -2,7 +2,9 @@
 //! its log.
 
 use laggard::{
-    action::SessionGuarantee::{MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads},
+    action::SessionGuarantee::{
+        MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,
+    },
     base::{KeyId, WriteId},
     check::{
         AnomalyKind, Verdict,
@@ -16,7 +18,11 @@ use crate::support::play;
 /// What holds, what is violated, and what cannot be told.
 fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {
     let mut subjects = [const { Vec::new() }; 3];
-    for judged in report.timeline.ledger().verdicts(report.timeline.simulation()) {
+    for judged in report
+        .timeline
+        .ledger()
+        .verdicts(report.timeline.simulation())
+    {
         let place = match judged.verdict {
             Verdict::Holds => 0,
             Verdict::Violated(_) => 1,
@@ -30,7 +36,10 @@ fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {
 /// What went wrong, when, and with which write.
 fn anomalies(report: &RunReport) -> Vec<(AnomalyKind, String, Option<WriteId>)> {
     let anomalies = report.timeline.ledger().anomalies();
-    anomalies.iter().map(|anomaly| (anomaly.kind, anomaly.at.at.to_string(), anomaly.write)).collect()
+    anomalies
+        .iter()
+        .map(|anomaly| (anomaly.kind, anomaly.at.at.to_string(), anomaly.write))
+        .collect()
 }
 
 #[test]
@@ -45,9 +54,15 @@ fn a_seat_that_is_sold_on_both_sides_of_a_partition_is_lost_and_nothing_that_is_
         VerdictSubject::Atomicity(KeyId(1)),
         VerdictSubject::Convergence,
     ];
-    let violated =
-        vec![VerdictSubject::LostWrites, VerdictSubject::WriteOutcomes, VerdictSubject::Availability];
-    assert_eq!(judged(&report), [holds, violated, vec![Guarantee(MonotonicReads)]]);
+    let violated = vec![
+        VerdictSubject::LostWrites,
+        VerdictSubject::WriteOutcomes,
+        VerdictSubject::Availability,
+    ];
+    assert_eq!(
+        judged(&report),
+        [holds, violated, vec![Guarantee(MonotonicReads)]]
+    );
     let expected = [
         (AnomalyKind::LostWrite, "3.08s".into(), Some(WriteId(2))),
         (AnomalyKind::Unavailable, "9.08s".into(), None),
@@ -74,13 +89,21 @@ fn two_primaries_of_one_set_are_a_split_brain() {
     ];
     assert_eq!(
         judged(&report),
-        [holds, violated, vec![Guarantee(MonotonicReads), Guarantee(WritesFollowReads)]]
+        [
+            holds,
+            violated,
+            vec![Guarantee(MonotonicReads), Guarantee(WritesFollowReads)]
+        ]
     );
     let expected = [
         (AnomalyKind::SplitBrain, "5.61s".into(), Some(WriteId(5))),
         (AnomalyKind::LostWrite, "22.57s".into(), Some(WriteId(3))),
         (AnomalyKind::LostWrite, "22.57s".into(), Some(WriteId(5))),
-        (AnomalyKind::Broken(ReadYourWrites), "22.57s".into(), Some(WriteId(3))),
+        (
+            AnomalyKind::Broken(ReadYourWrites),
+            "22.57s".into(),
+            Some(WriteId(3)),
+        ),
     ];
     assert_eq!(anomalies(&report), expected);
 }

@@ -46,7 +46,15 @@ expect:
     ));
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["2"]);
     let handed = |what: &EventKind| matches!(what, EventKind::HintDelivered { .. });
-    assert_eq!(report.timeline.journal().facts().filter(|fact| handed(&fact.kind)).count(), 2);
+    assert_eq!(
+        report
+            .timeline
+            .journal()
+            .facts()
+            .filter(|fact| handed(&fact.kind))
+            .count(),
+        2
+    );
 }
 
 #[test]
@@ -95,9 +103,24 @@ expect:
 "
     ));
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["1"]);
-    let lost =
-        |what: &EventKind| matches!(what, EventKind::NodeFault { fault: NodeFault::Destroy, count: 2, .. });
-    assert!(report.timeline.journal().facts().any(|fact| lost(&fact.kind)), "two hints went with the disk");
+    let lost = |what: &EventKind| {
+        matches!(
+            what,
+            EventKind::NodeFault {
+                fault: NodeFault::Destroy,
+                count: 2,
+                ..
+            }
+        )
+    };
+    assert!(
+        report
+            .timeline
+            .journal()
+            .facts()
+            .any(|fact| lost(&fact.kind)),
+        "two hints went with the disk"
+    );
 }
 
 // 6. Hint window 3 h, C down 4 h; x=2 at +1 h, y=2 at +3.5 h. After replay C has x=2 and the old y;
@@ -181,7 +204,10 @@ expect:
   - lost_writes: 1
 ",
     );
-    let losses = report.timeline.ledger().losses(report.timeline.simulation());
+    let losses = report
+        .timeline
+        .ledger()
+        .losses(report.timeline.simulation());
     assert_eq!(losses[0].reason, LossReason::TombstonePurged);
     assert_eq!(everywhere(report.timeline.simulation(), "x"), ["1"]);
 }
@@ -210,7 +236,11 @@ expect:
     );
     let simulation = report.timeline.simulation();
     for replica in ["a", "b", "c"] {
-        assert!(at(simulation, replica, "x").is_empty(), "{:?}", values(at(simulation, replica, "x")));
+        assert!(
+            at(simulation, replica, "x").is_empty(),
+            "{:?}",
+            values(at(simulation, replica, "x"))
+        );
     }
 }
 
@@ -239,11 +269,25 @@ expect:
 ",
     );
     let wrong = |what: &EventKind| {
-        matches!(what, EventKind::LivenessChanged { belief: laggard::protocol::Liveness::Down, .. })
+        matches!(
+            what,
+            EventKind::LivenessChanged {
+                belief: laggard::protocol::Liveness::Down,
+                ..
+            }
+        )
     };
-    let count = report.timeline.journal().facts().filter(|fact| wrong(&fact.kind)).count();
+    let count = report
+        .timeline
+        .journal()
+        .facts()
+        .filter(|fact| wrong(&fact.kind))
+        .count();
     assert_eq!(count, 4, "a and b of c, c of a and b, though all were up");
-    assert!(matches!(report.timeline.judge(&laggard::action::Condition::Settled), Verdict::Holds));
+    assert!(matches!(
+        report.timeline.judge(&laggard::action::Condition::Settled),
+        Verdict::Holds
+    ));
 }
 
 /// Gossip that was sent for nothing, and would be answered with the write, is no more on its way than before.
@@ -260,14 +304,33 @@ data: {x: 0}
     let scenario = Arc::new(scenario(yaml));
     for tenth in 10..30 {
         let mut simulation = Simulation::new(Arc::clone(&scenario), Seed(1));
-        simulation.advance_to(simulation.position().at + SimDuration::millis(100 * tenth), &mut Vec::new());
+        simulation.advance_to(
+            simulation.position().at + SimDuration::millis(100 * tenth),
+            &mut Vec::new(),
+        );
         assert_eq!(simulation.messages().count(), 0);
-        let act = KeyOperation::Write { value: Value::Number(1), context: CausalContext::Last, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::Number(1),
+            context: CausalContext::Last,
+            stamp: None,
+        };
         let (client, at, key) = (ClientId(0), Some(NodeId(0)), KeyId(0));
-        let write =
-            Command::Submit(ClientOperation { client, node: at, key, action: act, level: None, wait: None });
-        simulation.apply(&write, &mut Vec::new()).expect("it can be obeyed");
-        assert_eq!(simulation.messages().count(), 2, "after {tenth} tenths of a second");
+        let write = Command::Submit(ClientOperation {
+            client,
+            node: at,
+            key,
+            action: act,
+            level: None,
+            wait: None,
+        });
+        simulation
+            .apply(&write, &mut Vec::new())
+            .expect("it can be obeyed");
+        assert_eq!(
+            simulation.messages().count(),
+            2,
+            "after {tenth} tenths of a second"
+        );
     }
 }
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use laggard::{
     base::{KeyId, NodeId, Seed, SimDuration, SimTime},
     check::{
-        AnomalyKind, ConsistencyChecker, ConsistencyModel, LossReason, SideAvailability, StalenessForecast,
-        Verdict, VerdictSubject, WriteOutcomeCounts,
+        AnomalyKind, ConsistencyChecker, ConsistencyModel, LossReason, SideAvailability,
+        StalenessForecast, Verdict, VerdictSubject, WriteOutcomeCounts,
     },
     lab::{self, RunReport},
 };
@@ -23,19 +23,39 @@ macro_rules! case {
 
 /// Why each lost write is gone.
 fn reasons(report: &RunReport) -> Vec<(String, LossReason)> {
-    let losses = report.timeline.ledger().losses(report.timeline.simulation());
-    losses.into_iter().map(|loss| (loss.value, loss.reason)).collect()
+    let losses = report
+        .timeline
+        .ledger()
+        .losses(report.timeline.simulation());
+    losses
+        .into_iter()
+        .map(|loss| (loss.value, loss.reason))
+        .collect()
 }
 
 #[test]
 fn a_later_write_that_a_wrong_clock_undoes_is_lost_by_that_clock() {
     for (preset, write, clock) in [
-        (case!("clock-decides-not-quorum"), "2", "a's clock is 5s ahead"),
-        (case!("clock-decides-unheard"), "second", "b's clock is 10s behind"),
+        (
+            case!("clock-decides-not-quorum"),
+            "2",
+            "a's clock is 5s ahead",
+        ),
+        (
+            case!("clock-decides-unheard"),
+            "second",
+            "b's clock is 10s behind",
+        ),
     ] {
         let report = play(preset);
-        assert_eq!(reasons(&report), [(write.to_owned(), LossReason::ClockSkew)]);
-        let losses = report.timeline.ledger().losses(report.timeline.simulation());
+        assert_eq!(
+            reasons(&report),
+            [(write.to_owned(), LossReason::ClockSkew)]
+        );
+        let losses = report
+            .timeline
+            .ledger()
+            .losses(report.timeline.simulation());
         assert!(losses[0].why.contains(clock), "{losses:?}");
     }
 }
@@ -45,16 +65,25 @@ fn of_equal_stamps_the_value_decides_and_that_is_the_reason() {
     let report = play(case!("equal-stamps"));
     assert_eq!(
         reasons(&report),
-        [("zebra".to_owned(), LossReason::DeleteWins), ("apple".to_owned(), LossReason::EqualStamps)]
+        [
+            ("zebra".to_owned(), LossReason::DeleteWins),
+            ("apple".to_owned(), LossReason::EqualStamps)
+        ]
     );
 }
 
 #[test]
 fn a_delete_is_undone_where_it_is_forgotten_too_early_and_not_where_a_repair_comes_first() {
     let preset = case!("tombstone-forgotten");
-    assert_eq!(reasons(&play(preset)), [("(deleted)".to_owned(), LossReason::TombstonePurged)]);
+    assert_eq!(
+        reasons(&play(preset)),
+        [("(deleted)".to_owned(), LossReason::TombstonePurged)]
+    );
     let (early, _) = preset.split_once("expect:").expect("expectations");
-    let early = format!("{}  - pause: 20s\n", early.replace("pause: 20s", "pause: 5s"));
+    let early = format!(
+        "{}  - pause: 20s\n",
+        early.replace("pause: 20s", "pause: 5s")
+    );
     let report = play(&early);
     assert_eq!(reasons(&report), []);
     assert!(everywhere(report.timeline.simulation(), "x").is_empty());
@@ -69,7 +98,10 @@ fn nothing_is_what_a_forgotten_delete_left_and_breaks_no_promise() {
 #[test]
 fn of_two_overlapping_writes_the_one_acknowledged_later_makes_nobody_stale() {
     let report = play(case!("overlapping-writes-not-stale"));
-    assert_eq!(reasons(&report), [("slow".to_owned(), LossReason::Concurrent)]);
+    assert_eq!(
+        reasons(&report),
+        [("slow".to_owned(), LossReason::Concurrent)]
+    );
     assert_eq!(stale(&report), []);
 }
 
@@ -79,7 +111,11 @@ fn whoever_writes_again_loses_nothing_though_the_replicas_cannot_tell() {
     let (ledger, simulation) = (report.timeline.ledger(), report.timeline.simulation());
     assert_eq!(
         ledger.write_outcomes(simulation),
-        WriteOutcomeCounts { visible: 1, superseded: 1, ..WriteOutcomeCounts::default() }
+        WriteOutcomeCounts {
+            visible: 1,
+            superseded: 1,
+            ..WriteOutcomeCounts::default()
+        }
     );
 }
 
@@ -88,7 +124,8 @@ fn a_client_whose_second_write_is_dropped_on_arrival_has_neither_promise_kept() 
     let report = play(case!("one-client-out-of-order"));
     let timeline = &report.timeline;
     let history = (timeline.history(), timeline.generation());
-    let judged = ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation());
+    let judged =
+        ConsistencyChecker::default().verdicts(history, timeline.ledger(), timeline.simulation());
     let pram = judged
         .iter()
         .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram))
@@ -149,7 +186,10 @@ fn what_a_deposed_primary_alone_took_is_rolled_back_for_good() {
     assert_eq!(reasons(&report), [("1".to_owned(), LossReason::RolledBack)]);
     assert_eq!(
         ledger.write_outcomes(simulation),
-        WriteOutcomeCounts { rolled_back: 1, ..WriteOutcomeCounts::default() }
+        WriteOutcomeCounts {
+            rolled_back: 1,
+            ..WriteOutcomeCounts::default()
+        }
     );
     assert_eq!(stale(&report), []);
 }
@@ -158,8 +198,13 @@ fn what_a_deposed_primary_alone_took_is_rolled_back_for_good() {
 fn whether_replicas_will_agree_is_open_until_the_partition_is_healed() {
     let preset = case!("converging-behind-a-partition");
     let report = lab::run(&Arc::new(scenario(preset)), Seed(1), |_, _| {});
-    let [finding] = &report.findings[..] else { panic!("{:#?}", report.findings) };
-    assert!(matches!(finding.verdict, Verdict::Unknown(_)), "{finding:?}");
+    let [finding] = &report.findings[..] else {
+        panic!("{:#?}", report.findings)
+    };
+    assert!(
+        matches!(finding.verdict, Verdict::Unknown(_)),
+        "{finding:?}"
+    );
     assert_eq!(report.exit_code(), 3);
     play(&preset.replace("expect:", "  - heal: all\n  - until: converged\nexpect:"));
 }
@@ -169,7 +214,11 @@ fn availability_is_counted_for_each_side_of_a_partition() {
     let report = play(case!("availability-per-side"));
     let side = |names: &str, answered, all| {
         let replicas: Vec<NodeId> = names.chars().map(node).collect();
-        SideAvailability { replicas: replicas.into(), answered, total: all }
+        SideAvailability {
+            replicas: replicas.into(),
+            answered,
+            total: all,
+        }
     };
     let sides: Vec<SideAvailability> = report.timeline.ledger().sides().cloned().collect();
     assert_eq!(sides, [side("ab", 3, 3), side("c", 0, 2)]);
@@ -185,13 +234,17 @@ fn about_as_many_reads_are_stale_as_the_delays_from_all_coordinators_lead_one_to
         let headless = lab::run(&scenario, seed, |_, _| {}).timeline;
         let mut timeline = headless.restarted();
         timeline.replay_to(&headless, headless.end());
-        let prediction = StalenessForecast::of(timeline.simulation(), KeyId(0), seed).expect("quorums");
+        let prediction =
+            StalenessForecast::of(timeline.simulation(), KeyId(0), seed).expect("quorums");
         for (from, upper, reads) in timeline.meters().staleness_by_age() {
             measured += 1_000 * reads.stale;
             predicted += reads.all * prediction.stale_between(from, upper);
         }
     }
-    assert!(3 * measured.abs_diff(predicted) < predicted, "{measured} against {predicted}");
+    assert!(
+        3 * measured.abs_diff(predicted) < predicted,
+        "{measured} against {predicted}"
+    );
 }
 
 /// Replicas that are behind in the first key.
@@ -199,7 +252,11 @@ fn stale(report: &RunReport) -> Vec<NodeId> {
     let simulation = report.timeline.simulation();
     let is_stale = |node: &NodeId| {
         let held = simulation.held(*node, KeyId(0));
-        report.timeline.ledger().staleness(KeyId(0), held, simulation).is_some()
+        report
+            .timeline
+            .ledger()
+            .staleness(KeyId(0), held, simulation)
+            .is_some()
     };
     simulation.owners(KeyId(0)).filter(is_stale).collect()
 }
@@ -215,10 +272,17 @@ fn the_old_word_for_a_partition_means_the_same() {
             "{groups: [[a], [b]], name: sides}",
         ];
         let steps = steps.map(|what| format!("- {word}: {what}")).join("\n");
-        let preset = format!("title: T\ncluster: {{replicas: [a, b, c]}}\nscript:\n{steps}\n- heal: ocean\n");
+        let preset = format!(
+            "title: T\ncluster: {{replicas: [a, b, c]}}\nscript:\n{steps}\n- heal: ocean\n"
+        );
         let report = play(&preset);
         assert_eq!(report.timeline.simulation().partitions().active().len(), 3);
-        report.timeline.log().iter().map(|logged| logged.command.clone()).collect::<Vec<_>>()
+        report
+            .timeline
+            .log()
+            .iter()
+            .map(|logged| logged.command.clone())
+            .collect::<Vec<_>>()
     };
     assert_eq!(commands("cut"), commands("partition"));
 }
@@ -226,12 +290,26 @@ fn the_old_word_for_a_partition_means_the_same() {
 #[test]
 fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
     for (preset, by) in [
-        (case!("ledger-lost-late"), SimTime::ZERO + SimDuration::millis(500)),
-        (case!("ledger-lost-late-elsewhere"), SimTime::ZERO + SimDuration::millis(500)),
-        (case!("ledger-lost-untold"), SimTime::ZERO + SimDuration::secs(21)),
+        (
+            case!("ledger-lost-late"),
+            SimTime::ZERO + SimDuration::millis(500),
+        ),
+        (
+            case!("ledger-lost-late-elsewhere"),
+            SimTime::ZERO + SimDuration::millis(500),
+        ),
+        (
+            case!("ledger-lost-untold"),
+            SimTime::ZERO + SimDuration::secs(21),
+        ),
     ] {
         let report = play(preset);
-        let lost = report.timeline.ledger().anomalies().of(AnomalyKind::LostWrite).expect("a loss");
+        let lost = report
+            .timeline
+            .ledger()
+            .anomalies()
+            .of(AnomalyKind::LostWrite)
+            .expect("a loss");
         assert!(lost.count == 1 && lost.first.at.at < by, "{lost:?}");
     }
 }
@@ -240,7 +318,13 @@ fn a_write_is_lost_in_the_step_that_removes_its_last_useful_copy() {
 fn a_rollback_also_takes_the_writes_that_the_ledger_has_forgotten() {
     let timeline = play(case!("ledger-rollback-forgets")).timeline;
     let outcomes = timeline.ledger().write_outcomes(timeline.simulation());
-    assert_eq!(outcomes, WriteOutcomeCounts { rolled_back: 141, ..WriteOutcomeCounts::default() });
+    assert_eq!(
+        outcomes,
+        WriteOutcomeCounts {
+            rolled_back: 141,
+            ..WriteOutcomeCounts::default()
+        }
+    );
 }
 
 #[test]
@@ -253,7 +337,11 @@ fn the_order_of_writes_is_judged_after_a_lost_disk_under_a_wrong_clock_and_at_a_
 #[test]
 fn the_probes_of_many_monitors_do_not_keep_a_run_from_settling() {
     assert!(
-        play(case!("monitors-and-a-cut-link")).timeline.position().at < SimTime::ZERO + SimDuration::secs(1)
+        play(case!("monitors-and-a-cut-link"))
+            .timeline
+            .position()
+            .at
+            < SimTime::ZERO + SimDuration::secs(1)
     );
 }
 
@@ -261,5 +349,8 @@ fn the_probes_of_many_monitors_do_not_keep_a_run_from_settling() {
 fn a_write_that_only_an_expired_hint_kept_is_not_blamed_on_a_disk() {
     let timeline = play(case!("ledger-never-stored")).timeline;
     let losses = timeline.ledger().losses(timeline.simulation());
-    assert_eq!(losses.iter().map(|loss| loss.reason).collect::<Vec<_>>(), [LossReason::NeverStored]);
+    assert_eq!(
+        losses.iter().map(|loss| loss.reason).collect::<Vec<_>>(),
+        [LossReason::NeverStored]
+    );
 }

@@ -60,16 +60,22 @@ fn who_was_far_ahead_stays_cut_off_though_its_clock_is_corrected() {
 #[test]
 fn without_a_bound_one_clock_drags_all_along() {
     let report = play(&phone("hlc", "    claim: converged\n"));
-    assert_eq!(everywhere(report.timeline.simulation(), "note"), ["corrected"]);
+    assert_eq!(
+        everywhere(report.timeline.simulation(), "note"),
+        ["corrected"]
+    );
 }
 
 #[test]
 fn a_bound_survives_saving_the_session() {
     let before = Arc::new(scenario(&phone("{hlc: {max_drift: 5min}}", "")));
     let timeline = laggard::lab::Timeline::new(Arc::clone(&before), before.seed);
-    let text =
-        encode_session(&before, before.seed, timeline.log(), timeline.position()).expect("it can be saved");
+    let text = encode_session(&before, before.seed, timeline.log(), timeline.position())
+        .expect("it can be saved");
     let after = Arc::new(Scenario::from_text("saved", text.as_bytes()).expect("a session"));
     assert_eq!(after.settings, before.settings);
-    assert_ne!(after.settings.clocks, scenario(&phone("hlc", "")).settings.clocks);
+    assert_ne!(
+        after.settings.clocks,
+        scenario(&phone("hlc", "")).settings.clocks
+    );
 }

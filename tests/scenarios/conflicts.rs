@@ -45,7 +45,12 @@ fn with_one_stamp(writes: &[Draw], latencies: [u64; 3], seed: u64) -> RunReport 
             "  - pause: {pause}ms\n  - write: {{by: c{index}, at: {at}, key: x, value: {value}, stamp: 5s}}\n"
         )
     };
-    let script = writes.iter().enumerate().map(step).collect::<Vec<_>>().concat();
+    let script = writes
+        .iter()
+        .enumerate()
+        .map(step)
+        .collect::<Vec<_>>()
+        .concat();
     let client = |index| format!("  - {{name: c{index}}}\n");
     let clients = (0..writes.len()).map(client).collect::<Vec<_>>().concat();
     let [ab, bc, ac] = latencies;
@@ -116,7 +121,9 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
                     level,
                     wait: None,
                 };
-                simulation.apply(&Command::Submit(ask), &mut facts).expect("accepted");
+                simulation
+                    .apply(&Command::Submit(ask), &mut facts)
+                    .expect("accepted");
             }
             let later = simulation.position().at + SimDuration::secs(1);
             simulation.advance_to(later, &mut facts);
@@ -134,8 +141,9 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
 
 /// A vector as Figure 3 writes it.
 fn clock(vector: &VersionVector) -> String {
-    let entries =
-        vector.entries().map(|(node, counter)| format!("{}{counter}", ["x", "y", "z"][node.index()]));
+    let entries = vector
+        .entries()
+        .map(|(node, counter)| format!("{}{counter}", ["x", "y", "z"][node.index()]));
     entries.collect::<Vec<_>>().join(",")
 }
 
@@ -185,12 +193,24 @@ expect:
                 _ => None,
             })
             .collect();
-        assert_eq!(clocks, ["D1[x1]", "D2[x2]", "D3[x2,y1]", "D4[x2,z1]", "D5[x3,y1,z1]"]);
-        let last = report.timeline.journal().facts().rev().find_map(|fact| match &fact.kind {
-            EventKind::Accepted { version, .. } => Some(clock(&version.context)),
-            _ => None,
-        });
-        assert_eq!(last.as_deref(), Some("x2,y1,z1"), "what the reconciling client had read");
+        assert_eq!(
+            clocks,
+            ["D1[x1]", "D2[x2]", "D3[x2,y1]", "D4[x2,z1]", "D5[x3,y1,z1]"]
+        );
+        let last = report
+            .timeline
+            .journal()
+            .facts()
+            .rev()
+            .find_map(|fact| match &fact.kind {
+                EventKind::Accepted { version, .. } => Some(clock(&version.context)),
+                _ => None,
+            });
+        assert_eq!(
+            last.as_deref(),
+            Some("x2,y1,z1"),
+            "what the reconciling client had read"
+        );
     }
 }
 
@@ -256,7 +276,10 @@ expect:
   - lost_writes: 0
 "
     ));
-    assert_eq!(everywhere(report.timeline.simulation(), "cart"), ["{cup, pen}"]);
+    assert_eq!(
+        everywhere(report.timeline.simulation(), "cart"),
+        ["{cup, pen}"]
+    );
 }
 
 #[test]
@@ -278,7 +301,10 @@ expect:
   - lost_writes: 1
 "
     ));
-    assert_eq!(everywhere(report.timeline.simulation(), "cart"), ["book pen cup"]);
+    assert_eq!(
+        everywhere(report.timeline.simulation(), "cart"),
+        ["book pen cup"]
+    );
 }
 
 // 9. The sibling sequence of §3: v1 with nothing seen, v2 with nothing seen, v3 on top of v1, v4 on top of v2. One
@@ -313,8 +339,13 @@ script:
     for logged in report.timeline.log() {
         let mut facts = Vec::new();
         simulation.advance_to(logged.at.at, &mut facts);
-        simulation.apply(&logged.command, &mut facts).expect("accepted");
-        if facts.iter().any(|fact| matches!(fact.kind, EventKind::Accepted { .. })) {
+        simulation
+            .apply(&logged.command, &mut facts)
+            .expect("accepted");
+        if facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::Accepted { .. }))
+        {
             after.push(values(at(&simulation, "a", "k")));
         }
     }
@@ -336,7 +367,15 @@ fn scenario_09_one_vector_for_all_siblings_explodes() {
 #[test]
 fn scenario_09_dotted_version_vectors_keep_two() {
     let after = in_turn("{kind: dotted}");
-    assert_eq!(after, [vec!["v1"], vec!["v1", "v2"], vec!["v2", "v3"], vec!["v3", "v4"]]);
+    assert_eq!(
+        after,
+        [
+            vec!["v1"],
+            vec!["v1", "v2"],
+            vec!["v2", "v3"],
+            vec!["v3", "v4"]
+        ]
+    );
 }
 
 // 10. Vector truncation: V = {n1..n10}, V' = V + n11 minus n1 ⇒ V' ∥ V.
@@ -378,10 +417,15 @@ fn scenario_10_a_truncated_clock_makes_a_false_conflict() {
             let report = eleven_in_a_row(&format!("{{kind: {kind}{truncate}}}"));
             let simulation = report.timeline.simulation();
             assert_eq!(everywhere(simulation, "k"), expected, "{kind}{truncate}");
-            let last = report.timeline.journal().facts().rev().find_map(|fact| match &fact.kind {
-                EventKind::Accepted { version, .. } => Some(version.clone()),
-                _ => None,
-            });
+            let last = report
+                .timeline
+                .journal()
+                .facts()
+                .rev()
+                .find_map(|fact| match &fact.kind {
+                    EventKind::Accepted { version, .. } => Some(version.clone()),
+                    _ => None,
+                });
             last.expect("a write").history()
         };
         let whole = check("", &["from-n11"]);

@@ -4,7 +4,10 @@
 use std::sync::Arc;
 
 use laggard::{
-    action::{CausalContext, ClientOperation, Command, ConsistencyLevel, HintRules, KeyOperation, NodeFault},
+    action::{
+        CausalContext, ClientOperation, Command, ConsistencyLevel, HintRules, KeyOperation,
+        NodeFault,
+    },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::Value,
     lab::{CommandSource, Timeline},
@@ -16,7 +19,14 @@ use crate::support::{at, play, values};
 
 #[test]
 fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
-    for (asked, silent) in [("a", "c"), ("a", "b"), ("b", "a"), ("c", "b"), ("c", "a"), ("b", "c")] {
+    for (asked, silent) in [
+        ("a", "c"),
+        ("a", "b"),
+        ("b", "a"),
+        ("c", "b"),
+        ("c", "a"),
+        ("b", "c"),
+    ] {
         play(&format!(
             "title: Scenario 1
 cluster: {{replicas: [a, b, c], replication: {{leaderless: {{n: 3, write: two, read: two}}}}}}
@@ -77,12 +87,22 @@ expect:
   - refused: 1
 ",
     );
-    let answers = report.timeline.journal().facts().filter_map(|fact| match &fact.kind {
-        EventKind::Answered { outcome, .. } => Some(outcome.clone()),
-        _ => None,
-    });
+    let answers = report
+        .timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| match &fact.kind {
+            EventKind::Answered { outcome, .. } => Some(outcome.clone()),
+            _ => None,
+        });
     let answers: Vec<OperationOutcome> = answers.collect();
-    assert_eq!(answers[0], OperationOutcome::Unavailable { required: 2, alive: 1 });
+    assert_eq!(
+        answers[0],
+        OperationOutcome::Unavailable {
+            required: 2,
+            alive: 1
+        }
+    );
     assert!(answers[1].is_ok());
 }
 
@@ -102,20 +122,32 @@ impl Live {
         scenario.initial = vec![(X, Value::Number(1))];
         let replay_every = SimDuration::secs(5);
         if let Some(rules) = scenario.settings.leaderless_mut() {
-            rules.hints = Some(HintRules { replay_every, ..HintRules::default() });
+            rules.hints = Some(HintRules {
+                replay_every,
+                ..HintRules::default()
+            });
         }
         let timeline = Timeline::new(Arc::new(scenario), Seed(1));
         let owners: Vec<NodeId> = timeline.simulation().owners(X).collect();
-        let outside = (0..4).map(NodeId).find(|node| !owners.contains(node)).expect("three of four");
-        Self { timeline, names: [owners[0], owners[1], owners[2], outside] }
+        let outside = (0..4)
+            .map(NodeId)
+            .find(|node| !owners.contains(node))
+            .expect("three of four");
+        Self {
+            timeline,
+            names: [owners[0], owners[1], owners[2], outside],
+        }
     }
 
     fn give(&mut self, command: Command) {
-        self.timeline.apply(command, CommandSource::Program).expect("accepted");
+        self.timeline
+            .apply(command, CommandSource::Program)
+            .expect("accepted");
     }
 
     fn pass(&mut self, seconds: u64) {
-        self.timeline.advance_to(self.timeline.position().at + SimDuration::secs(seconds));
+        self.timeline
+            .advance_to(self.timeline.position().at + SimDuration::secs(seconds));
     }
 
     fn ask(&mut self, at: NodeId, act: KeyOperation, level: ConsistencyLevel) -> OperationOutcome {
@@ -129,15 +161,23 @@ impl Live {
             wait: None,
         }));
         self.pass(3);
-        let answer = self.timeline.journal().facts().find_map(|fact| match &fact.kind {
-            EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
-            _ => None,
-        });
+        let answer = self
+            .timeline
+            .journal()
+            .facts()
+            .find_map(|fact| match &fact.kind {
+                EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
+                _ => None,
+            });
         answer.expect("answered in time")
     }
 
     fn write_any(&mut self) -> OperationOutcome {
-        let act = KeyOperation::Write { value: Value::Number(2), context: CausalContext::None, stamp: None };
+        let act = KeyOperation::Write {
+            value: Value::Number(2),
+            context: CausalContext::None,
+            stamp: None,
+        };
         self.ask(self.names[3], act, ConsistencyLevel::Any)
     }
 
@@ -161,14 +201,30 @@ fn scenario_05_any_takes_a_write_that_nobody_can_read_until_it_is_handed_back() 
         live.give(Command::Fault(NodeFault::Crash, node));
     }
     assert!(live.write_any().is_ok(), "a hint is enough");
-    assert_eq!(live.read_one(), OperationOutcome::Unavailable { required: 1, alive: 0 });
+    assert_eq!(
+        live.read_one(),
+        OperationOutcome::Unavailable {
+            required: 1,
+            alive: 0
+        }
+    );
     // Just after D has looked who is back, so that the read comes before the next look.
-    live.timeline.advance_to(laggard::base::SimTime(SimDuration::millis(10_100).0));
+    live.timeline
+        .advance_to(laggard::base::SimTime(SimDuration::millis(10_100).0));
     live.give(Command::Fault(NodeFault::Restart, a));
-    assert_eq!(found(&live.read_one()), ["1"], "before the hint is handed back");
+    assert_eq!(
+        found(&live.read_one()),
+        ["1"],
+        "before the hint is handed back"
+    );
     live.pass(10);
     assert_eq!(found(&live.read_one()), ["2"], "after");
-    assert_eq!(live.timeline.ledger().lost_writes(live.timeline.simulation()), 0);
+    assert_eq!(
+        live.timeline
+            .ledger()
+            .lost_writes(live.timeline.simulation()),
+        0
+    );
 }
 
 #[test]
@@ -179,9 +235,20 @@ fn scenario_05_if_who_keeps_the_hint_dies_an_acknowledged_write_is_lost_and_the_
         live.give(Command::Fault(NodeFault::Crash, node));
     }
     assert!(live.write_any().is_ok());
-    assert_eq!(live.timeline.ledger().lost_writes(live.timeline.simulation()), 0, "it may come back");
+    assert_eq!(
+        live.timeline
+            .ledger()
+            .lost_writes(live.timeline.simulation()),
+        0,
+        "it may come back"
+    );
     live.give(Command::Fault(NodeFault::Destroy, d));
-    assert_eq!(live.timeline.ledger().lost_writes(live.timeline.simulation()), 1);
+    assert_eq!(
+        live.timeline
+            .ledger()
+            .lost_writes(live.timeline.simulation()),
+        1
+    );
     for node in [a, b, c] {
         live.give(Command::Fault(NodeFault::Restart, node));
     }
@@ -223,7 +290,11 @@ expect:
   - refused: 0
 "
     ));
-    assert_eq!(values(at(report.timeline.simulation(), "c", "x")), ["3"], "never rolled back");
+    assert_eq!(
+        values(at(report.timeline.simulation(), "c", "x")),
+        ["3"],
+        "never rolled back"
+    );
 }
 
 #[test]
@@ -244,13 +315,23 @@ expect:
   - {{replica: f, key: x, holds: 4}}
 "
     ));
-    let answers = report.timeline.journal().facts().filter_map(|fact| match &fact.kind {
-        EventKind::Answered { outcome, .. } => Some(outcome.clone()),
-        _ => None,
-    });
+    let answers = report
+        .timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| match &fact.kind {
+            EventKind::Answered { outcome, .. } => Some(outcome.clone()),
+            _ => None,
+        });
     let refused = answers.into_iter().find(|outcome| !outcome.is_ok());
     // Five of six are up, and yet: of us's three only one is.
-    assert_eq!(refused, Some(OperationOutcome::Unavailable { required: 2, alive: 1 }));
+    assert_eq!(
+        refused,
+        Some(OperationOutcome::Unavailable {
+            required: 2,
+            alive: 1
+        })
+    );
 }
 
 #[test]

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use laggard::{
-    action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, SessionGuarantee},
+    action::{
+        ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, SessionGuarantee,
+    },
     base::{ClientId, KeyId, NodeId, RunPosition, SimDuration, SimTime},
     check::Verdict,
     data::Value,
@@ -57,20 +59,37 @@ fn ann() -> ClientSpec {
 }
 
 fn names(timeline: &Timeline) -> Vec<String> {
-    timeline.simulation().view().clients.iter().map(|client| client.name.to_string()).collect()
+    timeline
+        .simulation()
+        .view()
+        .clients
+        .iter()
+        .map(|client| client.name.to_string())
+        .collect()
 }
 
 fn log(timeline: &Timeline) -> Vec<String> {
     let narrator = Narrator { timeline };
-    timeline.journal().facts().filter_map(|fact| narrator.line(fact)).map(|line| line.text).collect()
+    timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| narrator.line(fact))
+        .map(|line| line.text)
+        .collect()
 }
 
 /// ann joins after 100 ms, writes, and reads.
 fn joined() -> Timeline {
     let mut timeline = timeline();
     timeline.advance_to(SimTime::ZERO + SimDuration::millis(100));
-    for command in [Command::Join(ann()), write(1, "green"), ask(1, KeyOperation::Read)] {
-        timeline.apply(command, CommandSource::Program).expect("she may");
+    for command in [
+        Command::Join(ann()),
+        write(1, "green"),
+        ask(1, KeyOperation::Read),
+    ] {
+        timeline
+            .apply(command, CommandSource::Program)
+            .expect("she may");
     }
     timeline.advance_to(SimTime::ZERO + SimDuration::secs(1));
     timeline
@@ -81,9 +100,18 @@ fn who_joins_writes_and_is_told_of_by_name() {
     let timeline = joined();
     assert_eq!(names(&timeline), ["eve", "ann"]);
     let log = log(&timeline);
-    assert!(log.iter().any(|line| line.starts_with("ann joined: at oslo")), "{log:?}");
-    assert!(log.iter().any(|line| line.starts_with("ann wrote")), "{log:?}");
-    let promised = timeline.ledger().guarantee(SessionGuarantee::ReadYourWrites, Some(ClientId(1)));
+    assert!(
+        log.iter()
+            .any(|line| line.starts_with("ann joined: at oslo")),
+        "{log:?}"
+    );
+    assert!(
+        log.iter().any(|line| line.starts_with("ann wrote")),
+        "{log:?}"
+    );
+    let promised = timeline
+        .ledger()
+        .guarantee(SessionGuarantee::ReadYourWrites, Some(ClientId(1)));
     assert!(promised.holds(), "{promised:?}");
 }
 
@@ -91,27 +119,47 @@ fn who_joins_writes_and_is_told_of_by_name() {
 fn before_they_joined_nobody_knows_them_and_after_it_everybody_does_again() {
     let mut timeline = joined();
     let end = timeline.position();
-    timeline.seek(RunPosition { step: 0, at: SimTime::ZERO });
+    timeline.seek(RunPosition {
+        step: 0,
+        at: SimTime::ZERO,
+    });
     assert_eq!(names(&timeline), ["eve"]);
     timeline.seek(end);
     assert_eq!(names(&timeline), ["eve", "ann"]);
     for _ in 0..3 {
         timeline.undo().expect("she did three things");
     }
-    assert_eq!(names(&timeline), ["eve"], "the last to be undone is that she joined");
-    assert!(timeline.apply(write(1, "red"), CommandSource::Program).is_err(), "nobody there asks nothing");
+    assert_eq!(
+        names(&timeline),
+        ["eve"],
+        "the last to be undone is that she joined"
+    );
+    assert!(
+        timeline
+            .apply(write(1, "red"), CommandSource::Program)
+            .is_err(),
+        "nobody there asks nothing"
+    );
 }
 
 #[test]
 fn a_session_is_saved_with_those_who_joined_it() {
     let timeline = joined();
     let scenario = timeline.simulation().scenario();
-    let text =
-        encode_session(scenario, timeline.seed(), timeline.log(), timeline.position()).expect("it has words");
+    let text = encode_session(
+        scenario,
+        timeline.seed(),
+        timeline.log(),
+        timeline.position(),
+    )
+    .expect("it has words");
     let again = Scenario::from_text("saved", text.as_bytes()).expect("it can be read");
     let report = laggard::lab::run(&Arc::new(again), timeline.seed(), |_, _| {});
     assert_eq!(names(&report.timeline), ["eve", "ann"]);
-    assert_eq!(log(&report.timeline)[..log(&timeline).len()], log(&timeline));
+    assert_eq!(
+        log(&report.timeline)[..log(&timeline).len()],
+        log(&timeline)
+    );
 }
 
 #[test]
@@ -125,9 +173,22 @@ fn a_script_lets_somebody_join_and_then_ask() {
 #[test]
 fn nobody_joins_under_a_name_that_is_taken_or_none() {
     let mut timeline = timeline();
-    let mut join =
-        |name: &str| timeline.apply(Command::Join(ClientSpec::new(name, NodeId(0))), CommandSource::Program);
-    for name in ["eve", "oslo", "", "  ", "two\nlines", "\u{202e}nna", "\u{200b}", &"long".repeat(9)] {
+    let mut join = |name: &str| {
+        timeline.apply(
+            Command::Join(ClientSpec::new(name, NodeId(0))),
+            CommandSource::Program,
+        )
+    };
+    for name in [
+        "eve",
+        "oslo",
+        "",
+        "  ",
+        "two\nlines",
+        "\u{202e}nna",
+        "\u{200b}",
+        &"long".repeat(9),
+    ] {
         assert!(join(name).is_err(), "{name:?}");
     }
     for number in 1..1_000 {
@@ -136,9 +197,14 @@ fn nobody_joins_under_a_name_that_is_taken_or_none() {
     let refused = join("one more").expect_err("a thousand are there");
     assert!(refused.to_string().contains("1000"), "{refused}");
     assert_eq!(timeline.simulation().clients().len(), 1_000);
-    timeline.apply(Command::Leave(ClientId(7)), CommandSource::Program).expect("anybody may");
     timeline
-        .apply(Command::Join(ClientSpec::new("Zoë 7", NodeId(0))), CommandSource::Program)
+        .apply(Command::Leave(ClientId(7)), CommandSource::Program)
+        .expect("anybody may");
+    timeline
+        .apply(
+            Command::Join(ClientSpec::new("Zoë 7", NodeId(0))),
+            CommandSource::Program,
+        )
         .expect("both are free again");
 }
 
@@ -156,21 +222,37 @@ fn who_leaves_asks_and_hears_nothing_more_and_an_undo_brings_them_back() {
             wait: None,
         }
     };
-    for command in [Command::Join(ann()), Command::Submit(all), Command::Leave(ClientId(1))] {
-        timeline.apply(command, CommandSource::Program).expect("she may");
+    for command in [
+        Command::Join(ann()),
+        Command::Submit(all),
+        Command::Leave(ClientId(1)),
+    ] {
+        timeline
+            .apply(command, CommandSource::Program)
+            .expect("she may");
     }
-    let answer =
-        |timeline: &Timeline| timeline.history().operations.iter().next().and_then(|it| it.answer.clone());
+    let answer = |timeline: &Timeline| {
+        timeline
+            .history()
+            .operations
+            .iter()
+            .next()
+            .and_then(|it| it.answer.clone())
+    };
     assert_eq!(answer(&timeline), Some(OperationOutcome::ClientLeft));
-    let refused =
-        timeline.apply(ask(1, KeyOperation::Read), CommandSource::Program).expect_err("she is gone");
+    let refused = timeline
+        .apply(ask(1, KeyOperation::Read), CommandSource::Program)
+        .expect_err("she is gone");
     assert_eq!(refused.to_string(), "ann has left");
     assert_eq!(log(&timeline).last().map(String::as_str), Some("ann left"));
     let last = timeline.apply(Command::Leave(ClientId(0)), CommandSource::Program);
     assert!(last.is_err(), "somebody has to stay");
     timeline.undo().expect("she left");
     timeline.advance_to(SimTime::ZERO + SimDuration::secs(1));
-    assert!(matches!(answer(&timeline), Some(OperationOutcome::Found(_))), "she hears it after all");
+    assert!(
+        matches!(answer(&timeline), Some(OperationOutcome::Found(_))),
+        "she hears it after all"
+    );
 }
 
 #[test]
@@ -183,20 +265,35 @@ fn whoever_takes_the_name_of_somebody_who_left_is_judged_alone() {
              - join: {{name: ann, at: bergen}}\n  - read: {{by: ann, at: bergen, key: x}}\n{between}  \
              - read: {{by: ann, at: oslo, key: x}}\nexpect:\n  - {{read: last, returns: 1}}\n"
         );
-        let verdict = play(&text).timeline.ledger().guarantee(SessionGuarantee::MonotonicReads, None);
-        assert_eq!(matches!(verdict, Verdict::Violated(_)), !is_new, "{verdict:?}");
+        let verdict = play(&text)
+            .timeline
+            .ledger()
+            .guarantee(SessionGuarantee::MonotonicReads, None);
+        assert_eq!(
+            matches!(verdict, Verdict::Violated(_)),
+            !is_new,
+            "{verdict:?}"
+        );
         let scenario = Arc::new(scenario(&text));
         let told = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Csv)
             .text(ExportFormat::Csv, None)
             .expect("a history");
-        assert_eq!(told.contains(",ann#2,"), is_new, "nor does anybody else take them for one: {told}");
+        assert_eq!(
+            told.contains(",ann#2,"),
+            is_new,
+            "nor does anybody else take them for one: {told}"
+        );
     }
 }
 
 #[test]
 fn a_script_names_nobody_who_has_left() {
-    let text =
-        format!("{PRESET}script:\n  - join: {{name: ann}}\n  - leave: ann\n  - read: {{by: ann, key: x}}\n");
+    let text = format!(
+        "{PRESET}script:\n  - join: {{name: ann}}\n  - leave: ann\n  - read: {{by: ann, key: x}}\n"
+    );
     let problems = Scenario::from_text("gone", text.as_bytes()).expect_err("she is gone");
-    assert!(problems.list()[0].message.contains("has left by then"), "{problems:?}");
+    assert!(
+        problems.list()[0].message.contains("has left by then"),
+        "{problems:?}"
+    );
 }

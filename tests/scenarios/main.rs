@@ -29,6 +29,9 @@ fn every_scenario_is_found_by_its_number() {
     ];
     for number in 1..=18 {
         let name = format!("#[test]\nfn scenario_{number:02}_");
-        assert!(sources.iter().any(|source| source.contains(&name)), "nothing is named scenario_{number:02}");
+        assert!(
+            sources.iter().any(|source| source.contains(&name)),
+            "nothing is named scenario_{number:02}"
+        );
     }
 }

@@ -3,8 +3,8 @@
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation, LevelError,
-        NodeFault, ReadConsistency,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation,
+        LevelError, NodeFault, ReadConsistency,
     },
     base::{ClientId, KeyId, OperationId, SimTime},
     lab::CommandSource,
@@ -62,7 +62,11 @@ fn a_strong_write_waits_for_every_region_and_others_do_not() {
         let begun = run.0.position().at;
         let op = run.write("u1", 7, CausalContext::Last);
         run.pass(1_000);
-        assert!(write.contains(&took(&run, begun, op)), "{level}: {} ms", took(&run, begun, op));
+        assert!(
+            write.contains(&took(&run, begun, op)),
+            "{level}: {} ms",
+            took(&run, begun, op)
+        );
         assert_eq!(everywhere(run.0.simulation(), "x"), ["7"]);
     }
 }
@@ -74,14 +78,20 @@ fn a_far_reader_sees_what_the_level_promises() {
     let mut run = Run::of(&one_log("level: strong"));
     let write = run.write("u1", 7, CausalContext::Last);
     run.pass(50);
-    let (strong, eventual) =
-        (run.read("e2", ReadConsistency::Strong), run.read("e3", ReadConsistency::Eventual));
+    let (strong, eventual) = (
+        run.read("e2", ReadConsistency::Strong),
+        run.read("e3", ReadConsistency::Eventual),
+    );
     while run.outcome(write).is_none() {
         run.pass(1);
     }
     let after = run.read("e4", ReadConsistency::Strong);
     run.pass(500);
-    assert_eq!(run.found(strong).expect("answered"), ["old"], "the write was not acknowledged yet");
+    assert_eq!(
+        run.found(strong).expect("answered"),
+        ["old"],
+        "the write was not acknowledged yet"
+    );
     assert_eq!(run.found(eventual).expect("answered"), ["old"]);
     assert_eq!(run.found(after).expect("answered"), ["7"]);
 }
@@ -96,7 +106,10 @@ fn a_session_reads_its_own_write_in_the_far_region() {
     while run.outcome(write).is_none() {
         run.pass(1);
     }
-    assert!((160..=170).contains(&took(&run, begun, write)), "there and back");
+    assert!(
+        (160..=170).contains(&took(&run, begun, write)),
+        "there and back"
+    );
     for place in ["e1", "e2", "e3", "e4"] {
         let read = run.read(place, ReadConsistency::Session);
         run.pass(300);
@@ -109,24 +122,38 @@ fn a_session_reads_its_own_write_in_the_far_region() {
 fn a_bounded_account_holds_writes_back_after_k_versions() {
     let rules = "level: bounded_staleness, bound: {versions: 5, time: 1h}";
     let mut run = Run::of(&one_log(rules));
-    let shape = PartitionShape::Groups(vec![["u1", "u2", "u3", "u4"].map(|name| run.node(name)).to_vec()]);
+    let shape = PartitionShape::Groups(vec![
+        ["u1", "u2", "u3", "u4"].map(|name| run.node(name)).to_vec(),
+    ]);
     run.give(Command::Partition { name: None, shape });
     let mut outcomes = Vec::new();
     for value in 0..8 {
         let op = run.write("u1", value, CausalContext::Last);
         run.pass(100);
-        outcomes
-            .push(matches!(run.outcome(op).expect("answered").1, OperationOutcome::Throttled { region: 1 }));
+        outcomes.push(matches!(
+            run.outcome(op).expect("answered").1,
+            OperationOutcome::Throttled { region: 1 }
+        ));
     }
-    assert_eq!(outcomes, [false, false, false, false, false, true, true, true]);
+    assert_eq!(
+        outcomes,
+        [false, false, false, false, false, true, true, true]
+    );
     let far = run.read("e1", ReadConsistency::Bounded);
     run.pass(100);
-    assert_eq!(run.found(far).expect("available"), ["old"], "five versions behind, and no more");
+    assert_eq!(
+        run.found(far).expect("available"),
+        ["old"],
+        "five versions behind, and no more"
+    );
     run.give(Command::Heal(HealTarget::All));
     run.pass(10_000);
     let op = run.write("u1", 9, CausalContext::Last);
     run.pass(1_000);
-    assert!(matches!(run.outcome(op).expect("answered").1, OperationOutcome::Written(_)));
+    assert!(matches!(
+        run.outcome(op).expect("answered").1,
+        OperationOutcome::Written(_)
+    ));
     assert_eq!(everywhere(run.0.simulation(), "x"), ["9"]);
 }
 
@@ -135,17 +162,25 @@ fn a_bounded_account_holds_writes_back_after_k_versions() {
 fn a_bounded_account_holds_writes_back_after_t() {
     let rules = "level: bounded_staleness, bound: {versions: 1000, time: 3s}";
     let mut run = Run::of(&one_log(rules));
-    let shape = PartitionShape::Groups(vec![["u1", "u2", "u3", "u4"].map(|name| run.node(name)).to_vec()]);
+    let shape = PartitionShape::Groups(vec![
+        ["u1", "u2", "u3", "u4"].map(|name| run.node(name)).to_vec(),
+    ]);
     run.give(Command::Partition { name: None, shape });
     let mut held_back = None;
     for value in 0..50 {
         let begun = run.0.position().at;
         let op = run.write("u1", value, CausalContext::Last);
         run.pass(100);
-        if matches!(run.outcome(op).expect("answered").1, OperationOutcome::Throttled { .. }) {
+        if matches!(
+            run.outcome(op).expect("answered").1,
+            OperationOutcome::Throttled { .. }
+        ) {
             held_back = held_back.or(Some(begun));
         } else {
-            assert_eq!(held_back, None, "once is for ever while the partition lasts");
+            assert_eq!(
+                held_back, None,
+                "once is for ever while the partition lasts"
+            );
         }
     }
     assert_eq!(held_back, Some(SimTime(3_000_000_000)));
@@ -163,9 +198,20 @@ fn a_read_may_not_ask_for_more_than_the_account_pays_for() {
         level: Some(ConsistencyLevel::Fresh(level)),
         wait: None,
     };
-    let strong = run.0.apply(Command::Submit(ask(ReadConsistency::Strong)), CommandSource::Program);
-    assert_eq!(strong, Err(LevelError::StrongerThanAccount(ReadConsistency::Session).into()));
-    run.0.apply(Command::Submit(ask(ReadConsistency::Eventual)), CommandSource::Program).expect("weaker");
+    let strong = run.0.apply(
+        Command::Submit(ask(ReadConsistency::Strong)),
+        CommandSource::Program,
+    );
+    assert_eq!(
+        strong,
+        Err(LevelError::StrongerThanAccount(ReadConsistency::Session).into())
+    );
+    run.0
+        .apply(
+            Command::Submit(ask(ReadConsistency::Eventual)),
+            CommandSource::Program,
+        )
+        .expect("weaker");
 }
 
 /// With one log nothing is ever lost between regions, whoever writes.
@@ -181,7 +227,11 @@ script:
 expect: [converged, {lost_writes: 0}]
 ",
     );
-    assert_eq!(everywhere(play(&yaml).timeline.simulation(), "x"), ["bob"], "the far one comes later");
+    assert_eq!(
+        everywhere(play(&yaml).timeline.simulation(), "x"),
+        ["bob"],
+        "the far one comes later"
+    );
 }
 
 /// A leader of the write region crashes: another is elected there, and the far region goes on with it.
@@ -195,12 +245,18 @@ fn a_new_leader_of_the_write_region_feeds_the_others() {
     run.pass(20_000);
     let op = run.write("u2", 2, CausalContext::Last);
     run.pass(5_000);
-    assert!(matches!(run.outcome(op).expect("answered").1, OperationOutcome::Written(_)));
+    assert!(matches!(
+        run.outcome(op).expect("answered").1,
+        OperationOutcome::Written(_)
+    ));
     assert_eq!(values(at(run.0.simulation(), "e3", "x")), ["2"]);
     let op = run.write("e3", 3, CausalContext::Last);
     run.pass(5_000);
     assert!(
-        matches!(run.outcome(op).expect("answered").1, OperationOutcome::Written(_)),
+        matches!(
+            run.outcome(op).expect("answered").1,
+            OperationOutcome::Written(_)
+        ),
         "relayed to the new leader"
     );
     run.give(Command::Fault(NodeFault::Restart, old));

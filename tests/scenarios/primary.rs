@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode, HealTarget,
-        KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy, PromotionMethod, Protocol,
-        ReadPreference, ReplicaWait,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode,
+        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
+        PromotionMethod, Protocol, ReadPreference, ReplicaWait,
     },
     base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, WriteId},
     data::{ConflictResolution, Value},
@@ -35,23 +35,32 @@ fn set_of(count: usize, change: impl FnOnce(&mut PrimaryPolicy)) -> Timeline {
     scenario.clients = vec![ClientSpec::new("you", A)];
     scenario.network.change(
         LinkSelector::All,
-        &LinkChange::Delay(laggard::net::LatencyDistribution::Fixed(SimDuration::millis(20))),
+        &LinkChange::Delay(laggard::net::LatencyDistribution::Fixed(
+            SimDuration::millis(20),
+        )),
     );
     Timeline::new(Arc::new(scenario), Seed(42))
 }
 
 fn sentinels(policy: &mut PrimaryPolicy) {
     let places = vec![A, B, C];
-    policy.failover =
-        FailoverMode::Monitors(MonitorRules { down_after: SimDuration::secs(5), quorum: 2, nodes: places });
+    policy.failover = FailoverMode::Monitors(MonitorRules {
+        down_after: SimDuration::secs(5),
+        quorum: 2,
+        nodes: places,
+    });
 }
 
 fn elections(policy: &mut PrimaryPolicy) {
-    policy.failover = FailoverMode::Members { timeout: PrimaryPolicy::ELECTION_TIMEOUT };
+    policy.failover = FailoverMode::Members {
+        timeout: PrimaryPolicy::ELECTION_TIMEOUT,
+    };
 }
 
 fn give(timeline: &mut Timeline, command: Command) {
-    timeline.apply(command, CommandSource::Program).expect("accepted");
+    timeline
+        .apply(command, CommandSource::Program)
+        .expect("accepted");
 }
 
 fn pass(timeline: &mut Timeline, millis: u64) {
@@ -59,7 +68,13 @@ fn pass(timeline: &mut Timeline, millis: u64) {
 }
 
 fn cut_off(timeline: &mut Timeline, node: NodeId) {
-    give(timeline, Command::Partition { name: None, shape: PartitionShape::Isolate(node) });
+    give(
+        timeline,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(node),
+        },
+    );
 }
 
 fn heal(timeline: &mut Timeline) {
@@ -75,7 +90,11 @@ fn begin(
     wait: Option<ReplicaWait>,
 ) -> OperationId {
     let op = timeline.simulation().next_op();
-    let act = KeyOperation::Write { value: Value::Number(value), context: CausalContext::Last, stamp: None };
+    let act = KeyOperation::Write {
+        value: Value::Number(value),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     give(
         timeline,
         Command::Submit(ClientOperation {
@@ -91,10 +110,13 @@ fn begin(
 }
 
 fn answer(timeline: &Timeline, mine: OperationId) -> Option<OperationOutcome> {
-    timeline.journal().facts().find_map(|fact| match &fact.kind {
-        EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
-        _ => None,
-    })
+    timeline
+        .journal()
+        .facts()
+        .find_map(|fact| match &fact.kind {
+            EventKind::Answered { op, outcome } if *op == mine => Some(outcome.clone()),
+            _ => None,
+        })
 }
 
 /// Writes and gives the answer, which must come within `millis`.
@@ -125,7 +147,10 @@ fn read(timeline: &mut Timeline, at: NodeId) -> OperationOutcome {
 
 #[expect(clippy::unnecessary_wraps, reason = "as an `Ask` has it")]
 fn waits(replicas: u16, millis: u64) -> Option<ReplicaWait> {
-    Some(ReplicaWait { replicas, timeout: SimDuration::millis(millis) })
+    Some(ReplicaWait {
+        replicas,
+        timeout: SimDuration::millis(millis),
+    })
 }
 
 fn held(timeline: &Timeline, node: NodeId) -> Option<i64> {
@@ -140,7 +165,10 @@ fn held(timeline: &Timeline, node: NodeId) -> Option<i64> {
 }
 
 fn member(timeline: &Timeline, node: NodeId) -> MemberView {
-    timeline.simulation().view().replicas[node.index()].member.clone().expect("a member")
+    timeline.simulation().view().replicas[node.index()]
+        .member
+        .clone()
+        .expect("a member")
 }
 
 fn role(timeline: &Timeline, node: NodeId) -> MemberRole {
@@ -148,18 +176,26 @@ fn role(timeline: &Timeline, node: NodeId) -> MemberRole {
 }
 
 fn news(timeline: &Timeline) -> Vec<(NodeId, ReplicationEvent)> {
-    let news = timeline.journal().facts().filter_map(|fact| match &fact.kind {
-        EventKind::Replication { node, news } => Some((*node, *news)),
-        _ => None,
-    });
+    let news = timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| match &fact.kind {
+            EventKind::Replication { node, news } => Some((*node, *news)),
+            _ => None,
+        });
     news.collect()
 }
 
 fn discarded(timeline: &Timeline, at: NodeId, reason: DiscardReason) -> Vec<WriteId> {
-    let facts = timeline.journal().facts().filter_map(|fact| match &fact.kind {
-        EventKind::Discarded { node, write, why, .. } if *node == at && *why == reason => Some(*write),
-        _ => None,
-    });
+    let facts = timeline
+        .journal()
+        .facts()
+        .filter_map(|fact| match &fact.kind {
+            EventKind::Discarded {
+                node, write, why, ..
+            } if *node == at && *why == reason => Some(*write),
+            _ => None,
+        });
     facts.collect()
 }
 
@@ -176,7 +212,17 @@ fn scenario_11_wait_counts_the_replicas_that_have_the_write() {
     let op = begin(&mut timeline, A, 2, None, waits(1, 0));
     pass(&mut timeline, 100);
     let outcome = answer(&timeline, op).expect("one replica, one round trip");
-    assert!(matches!(outcome, OperationOutcome::Waited { replicas: 1, wanted: 1, .. }), "{outcome:?}");
+    assert!(
+        matches!(
+            outcome,
+            OperationOutcome::Waited {
+                replicas: 1,
+                wanted: 1,
+                ..
+            }
+        ),
+        "{outcome:?}"
+    );
     assert!(outcome.is_ok());
 }
 
@@ -188,7 +234,17 @@ fn scenario_11_wait_for_more_than_there_are_returns_the_count_after_its_timeout(
     assert_eq!(answer(&timeline, op), None, "it waits its whole second");
     pass(&mut timeline, 2);
     let outcome = answer(&timeline, op).expect("the second is over");
-    assert!(matches!(outcome, OperationOutcome::Waited { replicas: 1, wanted: 2, .. }), "{outcome:?}");
+    assert!(
+        matches!(
+            outcome,
+            OperationOutcome::Waited {
+                replicas: 1,
+                wanted: 2,
+                ..
+            }
+        ),
+        "{outcome:?}"
+    );
 }
 
 #[test]
@@ -198,13 +254,30 @@ fn scenario_11_a_paused_replica_is_not_counted_and_nothing_is_undone() {
     let op = begin(&mut timeline, A, 2, None, waits(1, 1_000));
     pass(&mut timeline, 1_001);
     let outcome = answer(&timeline, op).expect("the second is over");
-    assert!(matches!(outcome, OperationOutcome::Waited { replicas: 0, wanted: 1, .. }), "{outcome:?}");
-    assert_eq!((held(&timeline, A), held(&timeline, B)), (Some(2), None), "the write is kept");
+    assert!(
+        matches!(
+            outcome,
+            OperationOutcome::Waited {
+                replicas: 0,
+                wanted: 1,
+                ..
+            }
+        ),
+        "{outcome:?}"
+    );
+    assert_eq!(
+        (held(&timeline, A), held(&timeline, B)),
+        (Some(2), None),
+        "the write is kept"
+    );
     give(&mut timeline, Command::Fault(NodeFault::Thaw, B));
     let op = begin(&mut timeline, A, 3, None, waits(1, 1_000));
     pass(&mut timeline, 100);
     let outcome = answer(&timeline, op).expect("one round trip");
-    assert!(matches!(outcome, OperationOutcome::Waited { replicas: 1, .. }), "{outcome:?}");
+    assert!(
+        matches!(outcome, OperationOutcome::Waited { replicas: 1, .. }),
+        "{outcome:?}"
+    );
     assert_eq!(held(&timeline, B), Some(3));
     assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 0);
 }
@@ -218,7 +291,10 @@ fn wait_without_a_timeout_waits_for_ever() {
     assert_eq!(answer(&timeline, op), None, "an hour is not for ever");
     heal(&mut timeline);
     pass(&mut timeline, 5_000);
-    assert!(matches!(answer(&timeline, op), Some(OperationOutcome::Waited { replicas: 1, .. })));
+    assert!(matches!(
+        answer(&timeline, op),
+        Some(OperationOutcome::Waited { replicas: 1, .. })
+    ));
 }
 
 #[test]
@@ -232,7 +308,10 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
     let mut last_heard = None;
     for second in 1..=15 {
         // How long ago an offset was last heard is what decides, not how long ago the partition was made.
-        let lag = timeline.simulation().view().replicas[B.index()].member.clone().and_then(|m| m.lag);
+        let lag = timeline.simulation().view().replicas[B.index()]
+            .member
+            .clone()
+            .and_then(|m| m.lag);
         let outcome = write_within(&mut timeline, A, second, 0);
         let lag = lag.expect("known to the primary");
         if lag <= SimDuration::secs(10) {
@@ -241,20 +320,32 @@ fn scenario_12_an_isolated_primary_accepts_until_the_lag_is_too_long() {
         } else {
             assert_eq!(
                 outcome,
-                OperationOutcome::NoReplicas { good: 0, required: 1 },
+                OperationOutcome::NoReplicas {
+                    good: 0,
+                    required: 1
+                },
                 "second {second}, lag {lag}"
             );
             assert!(outcome.is_refusal());
         }
         pass(&mut timeline, 1_000);
     }
-    assert!(last_heard.is_some_and(|lag| lag > SimDuration::secs(8)), "it went on accepting for a while");
+    assert!(
+        last_heard.is_some_and(|lag| lag > SimDuration::secs(8)),
+        "it went on accepting for a while"
+    );
     let kept = held(&timeline, A);
-    assert!(kept.is_some_and(|kept| (9..=11).contains(&kept)), "{kept:?}");
+    assert!(
+        kept.is_some_and(|kept| (9..=11).contains(&kept)),
+        "{kept:?}"
+    );
     heal(&mut timeline);
     // The connection is late once more, about as long as the cut took.
     pass(&mut timeline, 15_000);
-    assert!(write(&mut timeline, A, 100).is_ok(), "a replica is good again");
+    assert!(
+        write(&mut timeline, A, 100).is_ok(),
+        "a replica is good again"
+    );
     assert_eq!(held(&timeline, B), Some(100));
 }
 
@@ -266,7 +357,11 @@ fn scenario_18_a_write_of_one_member_is_rolled_back_after_a_failover() {
     cut_off(&mut timeline, A);
     let lonely = written(&write(&mut timeline, A, 2));
     pass(&mut timeline, 30_000);
-    assert_eq!(role(&timeline, A), MemberRole::Replica { of: None }, "it cannot see a majority");
+    assert_eq!(
+        role(&timeline, A),
+        MemberRole::Replica { of: None },
+        "it cannot see a majority"
+    );
     let risen: Vec<NodeId> = timeline.simulation().primaries().collect();
     assert_eq!(risen.len(), 1);
     assert_ne!(risen[0], A);
@@ -274,10 +369,18 @@ fn scenario_18_a_write_of_one_member_is_rolled_back_after_a_failover() {
     heal(&mut timeline);
     pass(&mut timeline, 10_000);
     assert_eq!(discarded(&timeline, A, DiscardReason::RolledBack), [lonely]);
-    assert_eq!(member(&timeline, A).rolled_back, (1, vec![lonely]), "it is in the rollback file");
+    assert_eq!(
+        member(&timeline, A).rolled_back,
+        (1, vec![lonely]),
+        "it is in the rollback file"
+    );
     assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(3); 3]);
     let losses = timeline.ledger().losses(timeline.simulation());
-    assert_eq!(losses.iter().map(|loss| loss.write).collect::<Vec<_>>(), [lonely], "acknowledged, and lost");
+    assert_eq!(
+        losses.iter().map(|loss| loss.write).collect::<Vec<_>>(),
+        [lonely],
+        "acknowledged, and lost"
+    );
 }
 
 #[test]
@@ -304,11 +407,21 @@ fn scenario_18_a_timeout_of_the_write_concern_undoes_nothing() {
     let op = begin(&mut timeline, A, 2, Some(ConsistencyLevel::Quorum), None);
     pass(&mut timeline, 2_100);
     let outcome = answer(&timeline, op).expect("its client has given up");
-    assert_eq!(outcome, OperationOutcome::TimedOut { received: 1, required: 2 });
+    assert_eq!(
+        outcome,
+        OperationOutcome::TimedOut {
+            received: 1,
+            required: 2
+        }
+    );
     give(&mut timeline, Command::Fault(NodeFault::Thaw, B));
     give(&mut timeline, Command::Fault(NodeFault::Thaw, C));
     pass(&mut timeline, 2_000);
-    assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(2); 3], "visible all the same");
+    assert_eq!(
+        [A, B, C].map(|node| held(&timeline, node)),
+        [Some(2); 3],
+        "visible all the same"
+    );
 }
 
 #[test]
@@ -320,17 +433,30 @@ fn a_promotion_by_hand_lets_the_others_go_on_where_they_stopped() {
     pass(&mut timeline, 3_000);
     assert_eq!(role(&timeline, B), MemberRole::Primary);
     assert_eq!(role(&timeline, A), MemberRole::Replica { of: Some(B) });
-    let full = news(&timeline)
-        .iter()
-        .any(|(_, news)| matches!(news, ReplicationEvent::Resynced { how: Resync::Full, .. }));
-    assert!(!full, "the id before the promotion is good for what was shared: {:?}", news(&timeline));
+    let full = news(&timeline).iter().any(|(_, news)| {
+        matches!(
+            news,
+            ReplicationEvent::Resynced {
+                how: Resync::Full,
+                ..
+            }
+        )
+    });
+    assert!(
+        !full,
+        "the id before the promotion is good for what was shared: {:?}",
+        news(&timeline)
+    );
     assert!(write(&mut timeline, B, 3).is_ok());
     assert_eq!([A, B, C].map(|node| held(&timeline, node)), [Some(3); 3]);
 }
 
 #[test]
 fn what_a_connection_has_lost_for_good_is_sent_again_from_the_backlog_or_in_full() {
-    for (backlog, expected) in [(1 << 20, Resync::Partial { missed: 500 }), (300, Resync::Full)] {
+    for (backlog, expected) in [
+        (1 << 20, Resync::Partial { missed: 500 }),
+        (300, Resync::Full),
+    ] {
         let mut timeline = set_of(2, |policy| policy.backlog = backlog);
         cut_off(&mut timeline, B);
         for value in 1..=5 {
@@ -354,7 +480,13 @@ fn what_a_connection_has_lost_for_good_is_sent_again_from_the_backlog_or_in_full
 fn a_lost_packet_is_a_late_one() {
     let mut timeline = set_of(2, |_| {});
     let loss = laggard::base::Probability::percent(40);
-    give(&mut timeline, Command::SetLink { scope: LinkSelector::All, change: LinkChange::Loss(loss) });
+    give(
+        &mut timeline,
+        Command::SetLink {
+            scope: LinkSelector::All,
+            change: LinkChange::Loss(loss),
+        },
+    );
     for value in 1..=40 {
         assert!(write_within(&mut timeline, A, value, 50).is_ok());
     }
@@ -362,13 +494,22 @@ fn a_lost_packet_is_a_late_one() {
     pass(&mut timeline, 300_000);
     assert_eq!(held(&timeline, B), Some(40));
     assert_eq!(timeline.ledger().tally.lost, 0);
-    assert!(news(&timeline).is_empty(), "the connection stood: {:?}", news(&timeline));
+    assert!(
+        news(&timeline).is_empty(),
+        "the connection stood: {:?}",
+        news(&timeline)
+    );
 }
 
 #[test]
 fn writes_that_come_to_a_replica_are_refused_or_passed_on() {
-    let mut timeline = set_of(2, |policy| policy.writes_elsewhere = NonPrimaryWrites::Refuse);
-    assert_eq!(write(&mut timeline, B, 2), OperationOutcome::NotPrimary { primary: Some(A) });
+    let mut timeline = set_of(2, |policy| {
+        policy.writes_elsewhere = NonPrimaryWrites::Refuse;
+    });
+    assert_eq!(
+        write(&mut timeline, B, 2),
+        OperationOutcome::NotPrimary { primary: Some(A) }
+    );
     assert_eq!(timeline.ledger().tally.refused, 1);
     let mut timeline = set_of(2, |_| {});
     assert!(write(&mut timeline, B, 2).is_ok());
@@ -376,7 +517,13 @@ fn writes_that_come_to_a_replica_are_refused_or_passed_on() {
     cut_off(&mut timeline, B);
     let op = begin(&mut timeline, B, 3, None, None);
     pass(&mut timeline, 2_100);
-    assert_eq!(answer(&timeline, op), Some(OperationOutcome::TimedOut { received: 0, required: 1 }));
+    assert_eq!(
+        answer(&timeline, op),
+        Some(OperationOutcome::TimedOut {
+            received: 0,
+            required: 1
+        })
+    );
 }
 
 #[test]
@@ -386,15 +533,24 @@ fn a_read_from_a_replica_may_be_stale_and_one_from_the_primary_is_not() {
         assert!(write(&mut timeline, A, 1).is_ok());
         give(
             &mut timeline,
-            Command::Partition { name: None, shape: PartitionShape::OneWay { from: A, to: B } },
+            Command::Partition {
+                name: None,
+                shape: PartitionShape::OneWay { from: A, to: B },
+            },
         );
         assert!(write(&mut timeline, A, 2).is_ok());
         let outcome = {
             heal(&mut timeline);
             read(&mut timeline, B)
         };
-        let OperationOutcome::Found(held) = outcome else { panic!("{outcome:?}") };
-        assert_eq!(held.versions()[0].value, Value::Number(found), "{reads_from:?}");
+        let OperationOutcome::Found(held) = outcome else {
+            panic!("{outcome:?}")
+        };
+        assert_eq!(
+            held.versions()[0].value,
+            Value::Number(found),
+            "{reads_from:?}"
+        );
         assert_eq!(timeline.ledger().tally.stale_reads, u64::from(found == 1));
     }
 }
@@ -402,7 +558,9 @@ fn a_read_from_a_replica_may_be_stale_and_one_from_the_primary_is_not() {
 #[test]
 fn without_a_journal_a_restarted_primary_takes_its_replicas_back_with_it() {
     let snapshots = |policy: &mut PrimaryPolicy| {
-        policy.durability = Durability::Snapshot { every: SimDuration::secs(3_600) };
+        policy.durability = Durability::Snapshot {
+            every: SimDuration::secs(3_600),
+        };
     };
     let mut timeline = set_of(2, snapshots);
     let lost = written(&write(&mut timeline, A, 2));
@@ -410,7 +568,11 @@ fn without_a_journal_a_restarted_primary_takes_its_replicas_back_with_it() {
     assert_eq!(held(&timeline, B), Some(2));
     give(&mut timeline, Command::Fault(NodeFault::Crash, A));
     assert_eq!(discarded(&timeline, A, DiscardReason::Crashed), [lost]);
-    assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 0, "the replica has it");
+    assert_eq!(
+        timeline.ledger().lost_writes(timeline.simulation()),
+        0,
+        "the replica has it"
+    );
     give(&mut timeline, Command::Fault(NodeFault::Restart, A));
     pass(&mut timeline, 5_000);
     assert_eq!([A, B].map(|node| held(&timeline, node)), [None; 2]);
@@ -421,5 +583,9 @@ fn without_a_journal_a_restarted_primary_takes_its_replicas_back_with_it() {
     give(&mut timeline, Command::Fault(NodeFault::Crash, A));
     give(&mut timeline, Command::Fault(NodeFault::Restart, A));
     pass(&mut timeline, 5_000);
-    assert_eq!([A, B].map(|node| held(&timeline, node)), [Some(2); 2], "a journal keeps everything");
+    assert_eq!(
+        [A, B].map(|node| held(&timeline, node)),
+        [Some(2); 2],
+        "a journal keeps everything"
+    );
 }

@@ -16,7 +16,12 @@ const SEEDS: u64 = 20;
 
 fn play(yaml: &str, seed: u64) -> RunReport {
     let report = lab::run(&Arc::new(scenario(yaml)), Seed(seed), |_, _| {});
-    assert_eq!(report.exit_code(), 0, "seed {seed} of\n{yaml}\n{:#?}", report.findings);
+    assert_eq!(
+        report.exit_code(),
+        0,
+        "seed {seed} of\n{yaml}\n{:#?}",
+        report.findings
+    );
     report
 }
 
@@ -51,9 +56,10 @@ as_the_real_one! {
 fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
     let facts = report.timeline.journal().facts();
     let of = |what: &EventKind| match what {
-        EventKind::Replication { node: at, news: ReplicationEvent::Resynced { how, .. } } if *at == node => {
-            Some(*how)
-        }
+        EventKind::Replication {
+            node: at,
+            news: ReplicationEvent::Resynced { how, .. },
+        } if *at == node => Some(*how),
         _ => None,
     };
     facts.filter_map(|fact| of(&fact.kind)).collect()
@@ -63,8 +69,16 @@ fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
 fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_connection_lives() {
     let (r1, r2) = (NodeId(0), NodeId(1));
     for (preset, node, expected) in [
-        (include_str!("../cases/append-only-restart.yaml"), r2, &[Resync::Full][..]),
-        (include_str!("../cases/idle-old-primary.yaml"), r1, &[Resync::Full]),
+        (
+            include_str!("../cases/append-only-restart.yaml"),
+            r2,
+            &[Resync::Full][..],
+        ),
+        (
+            include_str!("../cases/idle-old-primary.yaml"),
+            r1,
+            &[Resync::Full],
+        ),
         (include_str!("../cases/late-after-a-cut.yaml"), r2, &[]),
     ] {
         for seed in 0..SEEDS {
@@ -82,14 +96,31 @@ fn redis_writers_wait_up_to_a_second_for_the_next_word_of_who_takes_over() {
         let rises = |what: &EventKind| {
             matches!(
                 what,
-                EventKind::Replication { node: NodeId(1), news: ReplicationEvent::BecamePrimary { .. } }
+                EventKind::Replication {
+                    node: NodeId(1),
+                    news: ReplicationEvent::BecamePrimary { .. }
+                }
             )
         };
-        let at = report.timeline.journal().facts().find(|fact| rises(&fact.kind)).map(|fact| fact.at.at);
+        let at = report
+            .timeline
+            .journal()
+            .facts()
+            .find(|fact| rises(&fact.kind))
+            .map(|fact| fact.at.at);
         at.expect("r2 becomes primary").since(SimTime::ZERO)
     };
     let times: Vec<SimDuration> = (0..SEEDS).map(took_over).collect();
-    assert!(times.iter().any(|time| *time < SimDuration::millis(400)), "{times:?}");
-    assert!(times.iter().any(|time| *time > SimDuration::millis(800)), "{times:?}");
-    assert!(times.iter().all(|time| *time < SimDuration::millis(1_300)), "{times:?}");
+    assert!(
+        times.iter().any(|time| *time < SimDuration::millis(400)),
+        "{times:?}"
+    );
+    assert!(
+        times.iter().any(|time| *time > SimDuration::millis(800)),
+        "{times:?}"
+    );
+    assert!(
+        times.iter().all(|time| *time < SimDuration::millis(1_300)),
+        "{times:?}"
+    );
 }

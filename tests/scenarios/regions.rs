@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation, LevelError,
-        ReadConsistency, WritePrecondition,
+        CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation,
+        LevelError, ReadConsistency, WritePrecondition,
     },
     base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime},
     data::Value,
@@ -79,7 +79,11 @@ expect: [converged, {lost_writes: 0}, {refused: 1}]
 ",
     );
     let report = play(&yaml);
-    assert_eq!(everywhere(report.timeline.simulation(), "lock"), ["ann"], "ann stands at the leader");
+    assert_eq!(
+        everywhere(report.timeline.simulation(), "lock"),
+        ["ann"],
+        "ann stands at the leader"
+    );
 }
 
 /// What a partition held back arrives once it is healed, none of it twice, and nothing but the item-level losers is
@@ -137,7 +141,11 @@ expect: [converged]
     };
     assert_eq!(winner("2s", "1s"), ["ann"]);
     assert_eq!(winner("1s", "2s"), ["bob"]);
-    assert_eq!(winner("1s", "1s"), ["bob"], "the larger value, as our tie goes");
+    assert_eq!(
+        winner("1s", "1s"),
+        ["bob"],
+        "the larger value, as our tie goes"
+    );
 }
 
 /// A timeline that is driven by hand.
@@ -150,15 +158,22 @@ impl Run {
     }
 
     pub(crate) fn give(&mut self, command: Command) {
-        self.0.apply(command, CommandSource::Program).expect("accepted");
+        self.0
+            .apply(command, CommandSource::Program)
+            .expect("accepted");
     }
 
     pub(crate) fn pass(&mut self, millis: u64) {
-        self.0.advance_to(self.0.position().at + SimDuration::millis(millis));
+        self.0
+            .advance_to(self.0.position().at + SimDuration::millis(millis));
     }
 
     pub(crate) fn node(&self, name: &str) -> NodeId {
-        self.0.simulation().scenario().node_named(name).expect("a replica")
+        self.0
+            .simulation()
+            .scenario()
+            .node_named(name)
+            .expect("a replica")
     }
 
     pub(crate) fn ask(
@@ -182,7 +197,15 @@ impl Run {
     }
 
     pub(crate) fn write(&mut self, place: &str, value: i64, context: CausalContext) -> OperationId {
-        self.ask(place, KeyOperation::Write { value: Value::Number(value), context, stamp: None }, None)
+        self.ask(
+            place,
+            KeyOperation::Write {
+                value: Value::Number(value),
+                context,
+                stamp: None,
+            },
+            None,
+        )
     }
 
     pub(crate) fn read(&mut self, place: &str, level: ReadConsistency) -> OperationId {
@@ -191,7 +214,9 @@ impl Run {
 
     pub(crate) fn outcome(&self, mine: OperationId) -> Option<(SimTime, OperationOutcome)> {
         self.0.journal().facts().find_map(|fact| match &fact.kind {
-            EventKind::Answered { op, outcome } if *op == mine => Some((fact.at.at, outcome.clone())),
+            EventKind::Answered { op, outcome } if *op == mine => {
+                Some((fact.at.at, outcome.clone()))
+            }
             _ => None,
         })
     }
@@ -205,7 +230,10 @@ impl Run {
 
     pub(crate) fn leads(&self, name: &str) -> bool {
         let node = self.node(name);
-        let member = self.0.simulation().view().replicas[node.index()].member.clone().expect("a member");
+        let member = self.0.simulation().view().replicas[node.index()]
+            .member
+            .clone()
+            .expect("a member");
         member.role == MemberRole::Primary
     }
 }
@@ -216,7 +244,10 @@ fn a_strong_read_sees_its_own_region_only() {
     let mut run = Run::of(TABLES);
     run.write("u1", 7, CausalContext::Last);
     run.pass(10);
-    let (strong, far) = (run.read("u2", ReadConsistency::Strong), run.read("e2", ReadConsistency::Strong));
+    let (strong, far) = (
+        run.read("u2", ReadConsistency::Strong),
+        run.read("e2", ReadConsistency::Strong),
+    );
     run.pass(10);
     assert_eq!(run.found(strong).expect("answered"), ["7"]);
     assert_eq!(run.found(far).expect("answered"), ["old"]);
@@ -232,7 +263,10 @@ fn a_strong_read_sees_its_own_region_only() {
 fn eventual_reads_pick_any_replica_of_the_region() {
     let mut run = Run::of(TABLES);
     let isolated = run.node("u3");
-    run.give(Command::Partition { name: None, shape: PartitionShape::Link(run.node("u1"), isolated) });
+    run.give(Command::Partition {
+        name: None,
+        shape: PartitionShape::Link(run.node("u1"), isolated),
+    });
     run.write("u1", 7, CausalContext::Last);
     run.pass(20);
     let mut seen = Vec::new();
@@ -245,7 +279,10 @@ fn eventual_reads_pick_any_replica_of_the_region() {
         assert_eq!(run.found(strong).expect("a majority is there"), ["7"]);
     }
     let stale = seen.iter().filter(|value| *value == "old").count();
-    assert!((3..=17).contains(&stale), "about a third goes to u3: {stale} of 30");
+    assert!(
+        (3..=17).contains(&stale),
+        "about a third goes to u3: {stale} of 30"
+    );
 }
 
 /// A leader partitioned from its region answers no strong read, though it does not know yet that another leads.
@@ -253,17 +290,30 @@ fn eventual_reads_pick_any_replica_of_the_region() {
 fn an_isolated_leader_answers_no_strong_read() {
     let mut run = Run::of(TABLES);
     let old = run.node("u1");
-    run.give(Command::Partition { name: None, shape: PartitionShape::Isolate(old) });
+    run.give(Command::Partition {
+        name: None,
+        shape: PartitionShape::Isolate(old),
+    });
     let blind = run.read("u1", ReadConsistency::Strong);
     run.pass(30_000);
-    assert!(matches!(run.outcome(blind), Some((_, OperationOutcome::TimedOut { .. }))));
+    assert!(matches!(
+        run.outcome(blind),
+        Some((_, OperationOutcome::TimedOut { .. }))
+    ));
     assert!(!run.leads("u1"), "it stepped down");
     assert!(run.leads("u2") || run.leads("u3"));
     let write = run.write("u2", 8, CausalContext::Last);
     run.pass(100);
-    assert!(matches!(run.outcome(write), Some((_, OperationOutcome::Written(_)))));
+    assert!(matches!(
+        run.outcome(write),
+        Some((_, OperationOutcome::Written(_)))
+    ));
     run.pass(5_000);
-    assert_eq!(values(at(run.0.simulation(), "e1", "x")), ["8"], "the new leader is connected to eu");
+    assert_eq!(
+        values(at(run.0.simulation(), "e1", "x")),
+        ["8"],
+        "the new leader is connected to eu"
+    );
     run.give(Command::Heal(HealTarget::All));
     run.pass(40_000);
     assert_eq!(everywhere(run.0.simulation(), "x"), ["8"]);
@@ -274,13 +324,21 @@ fn an_isolated_leader_answers_no_strong_read() {
 fn a_write_without_a_majority_does_not_leave_its_region() {
     let mut run = Run::of(TABLES);
     let shape = PartitionShape::Groups(vec![
-        vec![run.node("u1"), run.node("e1"), run.node("e2"), run.node("e3")],
+        vec![
+            run.node("u1"),
+            run.node("e1"),
+            run.node("e2"),
+            run.node("e3"),
+        ],
         vec![run.node("u2"), run.node("u3")],
     ]);
     run.give(Command::Partition { name: None, shape });
     let write = run.write("u1", 9, CausalContext::Last);
     run.pass(4_000);
-    assert!(matches!(run.outcome(write), Some((_, OperationOutcome::TimedOut { .. }))));
+    assert!(matches!(
+        run.outcome(write),
+        Some((_, OperationOutcome::TimedOut { .. }))
+    ));
     assert_eq!(values(at(run.0.simulation(), "u1", "x")), ["9"]);
     assert_eq!(values(at(run.0.simulation(), "e1", "x")), ["old"]);
     run.pass(30_000);
@@ -297,7 +355,11 @@ fn a_write_without_a_majority_does_not_leave_its_region() {
 fn a_version_that_was_read_can_be_held_on_to() {
     let mut run = Run::of(TABLES);
     let provided = CausalContext::Conditional(WritePrecondition::LastRead);
-    let act = KeyOperation::Write { value: Value::Number(1), context: provided.clone(), stamp: None };
+    let act = KeyOperation::Write {
+        value: Value::Number(1),
+        context: provided.clone(),
+        stamp: None,
+    };
     let ask = |client, act| ClientOperation {
         client,
         node: None,
@@ -306,20 +368,33 @@ fn a_version_that_was_read_can_be_held_on_to() {
         level: None,
         wait: None,
     };
-    let early = run.0.apply(Command::Submit(ask(ClientId(0), act.clone())), CommandSource::Program);
+    let early = run.0.apply(
+        Command::Submit(ask(ClientId(0), act.clone())),
+        CommandSource::Program,
+    );
     assert_eq!(early, Err(CommandError::NoKnownVersion));
     run.read("u1", ReadConsistency::Strong);
     run.pass(10);
     let first = run.write("u1", 1, provided.clone());
     run.pass(10);
-    assert!(matches!(run.outcome(first), Some((_, OperationOutcome::Written(_)))));
+    assert!(matches!(
+        run.outcome(first),
+        Some((_, OperationOutcome::Written(_)))
+    ));
     // Another client of the region writes; the first has not seen it.
-    let other = KeyOperation::Write { value: Value::Number(2), context: CausalContext::Last, stamp: None };
+    let other = KeyOperation::Write {
+        value: Value::Number(2),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     run.give(Command::Submit(ask(ClientId(2), other)));
     run.pass(10);
     let second = run.write("u1", 3, provided);
     run.pass(10);
-    assert!(matches!(run.outcome(second), Some((_, OperationOutcome::ConditionFailed { found: Some(_) }))));
+    assert!(matches!(
+        run.outcome(second),
+        Some((_, OperationOutcome::ConditionFailed { found: Some(_) }))
+    ));
     assert_eq!(values(at(run.0.simulation(), "u1", "x")), ["2"]);
 }
 
@@ -334,22 +409,47 @@ fn levels_of_other_protocols_are_refused() {
         level,
         wait: None,
     };
-    let mut refused =
-        |act, level| run.0.apply(Command::Submit(ask(act, Some(level))), CommandSource::Program);
-    assert_eq!(refused(KeyOperation::Read, ConsistencyLevel::Quorum), Err(LevelError::FreshnessOnly.into()));
+    let mut refused = |act, level| {
+        run.0.apply(
+            Command::Submit(ask(act, Some(level))),
+            CommandSource::Program,
+        )
+    };
     assert_eq!(
-        refused(KeyOperation::Read, ConsistencyLevel::Fresh(ReadConsistency::Session)),
+        refused(KeyOperation::Read, ConsistencyLevel::Quorum),
+        Err(LevelError::FreshnessOnly.into())
+    );
+    assert_eq!(
+        refused(
+            KeyOperation::Read,
+            ConsistencyLevel::Fresh(ReadConsistency::Session)
+        ),
         Err(LevelError::NoSuchLevel(ReadConsistency::Session).into())
     );
-    let write = KeyOperation::Write { value: Value::Number(1), context: CausalContext::Last, stamp: None };
-    assert_eq!(refused(write, ConsistencyLevel::One), Err(LevelError::WritesByMajority.into()));
-    let mut plain = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
-    let mut refused = |act, level| plain.apply(Command::Submit(ask(act, level)), CommandSource::Program);
+    let write = KeyOperation::Write {
+        value: Value::Number(1),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     assert_eq!(
-        refused(KeyOperation::Read, Some(ConsistencyLevel::Fresh(ReadConsistency::Strong))),
+        refused(write, ConsistencyLevel::One),
+        Err(LevelError::WritesByMajority.into())
+    );
+    let mut plain = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
+    let mut refused =
+        |act, level| plain.apply(Command::Submit(ask(act, level)), CommandSource::Program);
+    assert_eq!(
+        refused(
+            KeyOperation::Read,
+            Some(ConsistencyLevel::Fresh(ReadConsistency::Strong))
+        ),
         Err(LevelError::NoSuchLevel(ReadConsistency::Strong).into())
     );
     let context = CausalContext::Conditional(WritePrecondition::Absent);
-    let write = KeyOperation::Write { value: Value::Number(1), context, stamp: None };
+    let write = KeyOperation::Write {
+        value: Value::Number(1),
+        context,
+        stamp: None,
+    };
     assert_eq!(refused(write, None), Err(CommandError::NoConditionalWrites));
 }

@@ -31,7 +31,9 @@ fn run(yaml: &str) -> (Vec<Fact>, Timeline) {
     for step in &scenario.script {
         match &step.action {
             StepAction::Do(command) | StepAction::Request { command, .. } => {
-                timeline.apply(command.clone(), CommandSource::Program).expect("accepted");
+                timeline
+                    .apply(command.clone(), CommandSource::Program)
+                    .expect("accepted");
             }
             StepAction::Pause(span) => {
                 timeline.advance_to(timeline.position().at + *span);
@@ -51,7 +53,9 @@ fn answers(facts: &[Fact]) -> Vec<OperationOutcome> {
 }
 
 fn verdict(timeline: &Timeline, guarantee: SessionGuarantee) -> Verdict {
-    timeline.ledger().guarantee(guarantee, timeline.simulation().client_named("s"))
+    timeline
+        .ledger()
+        .guarantee(guarantee, timeline.simulation().client_named("s"))
 }
 
 /// Scenario 13: x=2 on a only; a session reads at a, then at b.
@@ -72,14 +76,21 @@ fn scenario_13_reading_at_a_then_at_b_goes_back_in_time() {
 #[test]
 fn scenario_13_with_the_guarantee_b_is_not_eligible() {
     let (facts, timeline) = run(&preset(", guarantees: [monotonic_reads]", A_THEN_B));
-    assert_eq!(answers(&facts).last(), Some(&OperationOutcome::NotFresh(SessionGuarantee::MonotonicReads)));
-    assert!(!matches!(verdict(&timeline, SessionGuarantee::MonotonicReads), Verdict::Violated(_)));
+    assert_eq!(
+        answers(&facts).last(),
+        Some(&OperationOutcome::NotFresh(
+            SessionGuarantee::MonotonicReads
+        ))
+    );
+    assert!(!matches!(
+        verdict(&timeline, SessionGuarantee::MonotonicReads),
+        Verdict::Violated(_)
+    ));
 }
 
 #[test]
 fn scenario_13_redirected_the_read_finds_a_and_waiting_it_finds_b_caught_up() {
-    let expect =
-        "expect:\n  - {read: last, returns: 2}\n  - {upholds: monotonic_reads, by: s}\n  - {refused: 0}\n";
+    let expect = "expect:\n  - {read: last, returns: 2}\n  - {upholds: monotonic_reads, by: s}\n  - {refused: 0}\n";
     let rules = ", guarantees: [monotonic_reads], when_unable: redirect";
     play(&preset(rules, &format!("{A_THEN_B}{expect}")));
     // Waiting pays where something brings what is missing.
@@ -91,17 +102,36 @@ fn scenario_13_redirected_the_read_finds_a_and_waiting_it_finds_b_caught_up() {
 ";
     let (facts, timeline) = {
         let rules = ", guarantees: [monotonic_reads], when_unable: wait";
-        let text = slow.replace("  - until: {read: last, returns: 2}\n", "  - pause: 200ms\n");
+        let text = slow.replace(
+            "  - until: {read: last, returns: 2}\n",
+            "  - pause: 200ms\n",
+        );
         run(&preset(rules, &text))
     };
-    let last =
-        facts.iter().rev().find(|fact| matches!(fact.kind, EventKind::Answered { .. })).expect("an answer");
+    let last = facts
+        .iter()
+        .rev()
+        .find(|fact| matches!(fact.kind, EventKind::Answered { .. }))
+        .expect("an answer");
     assert!(
-        matches!(&last.kind, EventKind::Answered { outcome: OperationOutcome::Found(_), .. }),
+        matches!(
+            &last.kind,
+            EventKind::Answered {
+                outcome: OperationOutcome::Found(_),
+                ..
+            }
+        ),
         "{last:?}"
     );
-    assert_eq!(last.at.at.0, 80_000_000, "served the moment that the copy arrives");
-    assert!(facts.iter().any(|fact| matches!(fact.kind, EventKind::Deferred { .. })));
+    assert_eq!(
+        last.at.at.0, 80_000_000,
+        "served the moment that the copy arrives"
+    );
+    assert!(
+        facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::Deferred { .. }))
+    );
     assert!(verdict(&timeline, SessionGuarantee::MonotonicReads).holds());
 }
 
@@ -121,10 +151,14 @@ const REPLY: &str = "script:
 #[test]
 fn scenario_14_a_reply_shows_without_its_post() {
     let (facts, timeline) = run(&preset("", REPLY));
-    let Verdict::Violated(evidence) = verdict(&timeline, SessionGuarantee::WritesFollowReads) else {
+    let Verdict::Violated(evidence) = verdict(&timeline, SessionGuarantee::WritesFollowReads)
+    else {
         panic!("c holds Q without P");
     };
-    let times: Vec<u64> = evidence.iter().map(|seen| seen.at.at.0 / 1_000_000).collect();
+    let times: Vec<u64> = evidence
+        .iter()
+        .map(|seen| seen.at.at.0 / 1_000_000)
+        .collect();
     assert_eq!(times, [180, 300], "it comes to c, and is read there");
     let found: Vec<usize> = answers(&facts)
         .iter()
@@ -145,24 +179,30 @@ fn scenario_14_with_the_guarantee_the_reply_waits_for_the_post() {
     assert_eq!(facts.iter().filter(|fact| held_back(fact)).count(), 1);
     let view = timeline.simulation().view();
     assert_eq!(view.replicas[2].held_back.len(), 1, "it waits at c, unseen");
-    assert!(timeline.simulation().settled(), "what waits changes nothing by itself");
+    assert!(
+        timeline.simulation().settled(),
+        "what waits changes nothing by itself"
+    );
     assert!(!timeline.simulation().converged());
-    assert_eq!(timeline.ledger().lost_writes(timeline.simulation()), 0, "a write that waits is not lost");
+    assert_eq!(
+        timeline.ledger().lost_writes(timeline.simulation()),
+        0,
+        "a write that waits is not lost"
+    );
 }
 
 #[test]
 fn scenario_14_once_the_post_comes_the_reply_shows_at_once() {
-    let healed = "cluster: {replicas: [a, b, c], replication: {leaderless: {anti_entropy: {every: 100ms}}}}";
+    let healed =
+        "cluster: {replicas: [a, b, c], replication: {leaderless: {anti_entropy: {every: 100ms}}}}";
     let rules = ", guarantees: [writes_follow_reads]";
     let yaml = preset(rules, REPLY).replace("cluster: {replicas: [a, b, c]}", healed);
     let (facts, timeline) = run(&format!("{yaml}  - heal: all\n  - pause: 2s\n"));
     assert!(timeline.simulation().converged());
     assert!(verdict(&timeline, SessionGuarantee::WritesFollowReads).holds());
-    assert!(
-        facts
-            .iter()
-            .all(|fact| !matches!(fact.kind, EventKind::Dropped { .. }) || fact.at.at.0 < 1_000_000_000)
-    );
+    assert!(facts.iter().all(
+        |fact| !matches!(fact.kind, EventKind::Dropped { .. }) || fact.at.at.0 < 1_000_000_000
+    ));
 }
 
 /// Scenario 15: s writes x at a, then y at b; c shows y, not x.
@@ -194,12 +234,21 @@ fn scenario_15_with_the_guarantee_never() {
 fn scenario_15_a_replica_that_lacks_the_first_write_does_not_take_the_second() {
     let isolated = X_THEN_Y.replace("partition: {from: a, to: c}", "isolate: a");
     let (facts, _) = run(&preset(", guarantees: [monotonic_writes]", &isolated));
-    assert_eq!(answers(&facts).last(), Some(&OperationOutcome::NotFresh(SessionGuarantee::MonotonicWrites)));
+    assert_eq!(
+        answers(&facts).last(),
+        Some(&OperationOutcome::NotFresh(
+            SessionGuarantee::MonotonicWrites
+        ))
+    );
     // Redirected, it goes back to where the first is.
     let rules = ", guarantees: [monotonic_writes], when_unable: redirect";
     let (facts, timeline) = run(&preset(rules, &isolated));
     assert!(answers(&facts).iter().all(OperationOutcome::is_ok));
-    assert!(facts.iter().any(|fact| matches!(fact.kind, EventKind::Redirected { .. })));
+    assert!(
+        facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::Redirected { .. }))
+    );
     assert!(verdict(&timeline, SessionGuarantee::MonotonicWrites).holds());
 }
 
@@ -254,8 +303,13 @@ fn the_same_fast_clock_loses_the_correction_without_hybrid_stamps() {
     let upto = text.find("  - predict").expect("a question");
     let physical = text[..upto].replace("  clocks: hlc\n", "");
     assert_ne!(physical, text[..upto]);
-    play(&format!("{physical}  - until: converged\nexpect:\n  - lost_writes: 1\n"));
-    play(&format!("{}  - until: converged\nexpect:\n  - lost_writes: 0\n", &text[..upto]));
+    play(&format!(
+        "{physical}  - until: converged\nexpect:\n  - lost_writes: 1\n"
+    ));
+    play(&format!(
+        "{}  - until: converged\nexpect:\n  - lost_writes: 0\n",
+        &text[..upto]
+    ));
 }
 
 /// Terry et al. 1994, §4: a session that one server remembers is lost with the server, and a token is not.
@@ -273,10 +327,17 @@ fn a_sticky_session_breaks_with_its_server_and_a_token_does_not() {
         )
     };
     let (_, sticky) = run(&story(", guarantees: [read_your_writes], by: sticky"));
-    assert!(matches!(verdict(&sticky, SessionGuarantee::ReadYourWrites), Verdict::Violated(_)));
+    assert!(matches!(
+        verdict(&sticky, SessionGuarantee::ReadYourWrites),
+        Verdict::Violated(_)
+    ));
     let rules = ", route: sticky, guarantees: [read_your_writes], when_unable: wait";
     let (facts, token) = run(&story(rules));
-    assert!(facts.iter().any(|fact| matches!(fact.kind, EventKind::SessionMoved { .. })));
+    assert!(
+        facts
+            .iter()
+            .any(|fact| matches!(fact.kind, EventKind::SessionMoved { .. }))
+    );
     assert!(verdict(&token, SessionGuarantee::ReadYourWrites).holds());
 }
 
@@ -292,7 +353,10 @@ expect:
   - {read: last, returns: 2}
   - {upholds: read_your_writes, by: s}
 ";
-    play(&preset(", guarantees: [read_your_writes], by: quorum", story));
+    play(&preset(
+        ", guarantees: [read_your_writes], by: quorum",
+        story,
+    ));
 }
 
 #[test]
@@ -309,10 +373,17 @@ fn routes_go_where_they_say() {
     let reads = read.repeat(4);
     assert_eq!(asked("", &reads), [0, 0, 0, 0]);
     assert_eq!(asked(", route: round_robin", &reads), [0, 1, 2, 0]);
-    assert_eq!(asked(", route: round_robin", &format!("  - crash: b\n{reads}")), [0, 2, 0, 2]);
+    assert_eq!(
+        asked(", route: round_robin", &format!("  - crash: b\n{reads}")),
+        [0, 2, 0, 2]
+    );
     let outage = format!("{read}  - crash: a\n{read}  - restart: a\n{read}");
     assert_eq!(asked(", route: nearest", &outage), [0, 1, 0]);
-    assert_eq!(asked(", route: sticky", &outage), [0, 1, 1], "bound anew, it stays there");
+    assert_eq!(
+        asked(", route: sticky", &outage),
+        [0, 1, 1],
+        "bound anew, it stays there"
+    );
     let random = asked(", route: random", &read.repeat(12));
     assert!((0..3).all(|node| random.contains(&node)), "{random:?}");
 }

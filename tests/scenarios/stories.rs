@@ -29,44 +29,79 @@ fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
 /// Every claim, answer and expectation must hold.
 fn passing_runs(preset: &str) -> Vec<RunReport> {
     let check = |report: &RunReport| {
-        assert_eq!(report.exit_code(), 0, "{:?}\n{preset}\n{:#?}", report.timeline.seed(), report.findings);
+        assert_eq!(
+            report.exit_code(),
+            0,
+            "{:?}\n{preset}\n{:#?}",
+            report.timeline.seed(),
+            report.findings
+        );
     };
     runs(preset).inspect(check).collect()
 }
 
 fn count_events(report: &RunReport, is_meant: impl Fn(&ReplicationEvent) -> bool) -> usize {
     let facts = report.timeline.journal().facts();
-    facts.filter(|fact| matches!(&fact.kind, EventKind::Replication { news, .. } if is_meant(news))).count()
+    facts
+        .filter(|fact| matches!(&fact.kind, EventKind::Replication { news, .. } if is_meant(news)))
+        .count()
 }
 
 fn outcomes(report: &RunReport) -> Vec<Option<OperationOutcome>> {
-    report.timeline.history().operations.iter().map(|operation| operation.answer.clone()).collect()
+    report
+        .timeline
+        .history()
+        .operations
+        .iter()
+        .map(|operation| operation.answer.clone())
+        .collect()
 }
 
 fn errors(preset: &str) -> Option<String> {
-    Scenario::from_text("preset", preset.as_bytes()).err().map(|errors| errors.to_string())
+    Scenario::from_text("preset", preset.as_bytes())
+        .err()
+        .map(|errors| errors.to_string())
 }
 
 #[test]
 fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
-    let cases =
-        [MAJORITY_READ, DELAYED_REQUEST, HALF_A_SWITCH, SINCE, READ_ONLY, CONDITIONAL_DELETE, SLOW_RESYNC];
+    let cases = [
+        MAJORITY_READ,
+        DELAYED_REQUEST,
+        HALF_A_SWITCH,
+        SINCE,
+        READ_ONLY,
+        CONDITIONAL_DELETE,
+        SLOW_RESYNC,
+    ];
     for report in cases.into_iter().flat_map(passing_runs) {
         let (timeline, seed) = (&report.timeline, report.timeline.seed());
-        let saved =
-            lab::encode_session(timeline.simulation().scenario(), seed, timeline.log(), timeline.end());
-        let loaded = Arc::new(
-            Scenario::from_text("saved", saved.expect("a saved session").as_bytes()).expect("a session"),
+        let saved = lab::encode_session(
+            timeline.simulation().scenario(),
+            seed,
+            timeline.log(),
+            timeline.end(),
         );
-        assert_eq!(outcomes(&lab::run(&loaded, seed, |_, _| {})), outcomes(&report));
+        let loaded = Arc::new(
+            Scenario::from_text("saved", saved.expect("a saved session").as_bytes())
+                .expect("a session"),
+        );
+        assert_eq!(
+            outcomes(&lab::run(&loaded, seed, |_, _| {})),
+            outcomes(&report)
+        );
     }
 }
 
 #[test]
 fn a_step_comes_its_span_after_the_labelled_one_whenever_that_was() {
     for start in ["0", "1400ms", "20s"] {
-        for report in passing_runs(&SINCE.replace("script:", &format!("script:\n  - pause: {start}"))) {
-            let [.., isolate, heal] = report.timeline.log() else { panic!("two commands") };
+        for report in
+            passing_runs(&SINCE.replace("script:", &format!("script:\n  - pause: {start}")))
+        {
+            let [.., isolate, heal] = report.timeline.log() else {
+                panic!("two commands")
+            };
             assert_eq!(heal.at.at.since(isolate.at.at), SimDuration::millis(4_300));
         }
     }
@@ -87,13 +122,19 @@ fn steps_that_cannot_be_meant_are_errors() {
         "{delete: {key: x, if_version: last}}",
         "{set: {access: read_only}}",
     ] {
-        assert!(errors(&format!("{{title: T, script: [{script}]}}")).is_some(), "{script}");
+        assert!(
+            errors(&format!("{{title: T, script: [{script}]}}")).is_some(),
+            "{script}"
+        );
     }
 }
 
 #[test]
 fn only_the_choices_that_describe_the_outcome_are_right_answers() {
-    let (read, write) = ("read: {key: x, level: all}", "write: {key: x, value: 2, level: all}");
+    let (read, write) = (
+        "read: {key: x, level: all}",
+        "write: {key: x, value: 2, level: all}",
+    );
     let count = "increment: {key: likes, level: all}";
     for (fault, operation, right) in [
         ("pause: 0", read, &["1"][..]),
@@ -109,7 +150,8 @@ fn only_the_choices_that_describe_the_outcome_are_right_answers() {
                 "{{title: T, data: {{x: 1, likes: {{counter: 0}}}}, script: [{{{fault}}}, \
                  {{predict: Q, choices: {{a: {choice}, b: other}}}}, {{{operation}, answer: a}}]}}"
             );
-            let passes = errors(&preset).is_none() && runs(&preset).all(|report| report.exit_code() == 0);
+            let passes =
+                errors(&preset).is_none() && runs(&preset).all(|report| report.exit_code() == 0);
             assert_eq!(passes, right.contains(&choice), "{preset}");
         }
     }
@@ -118,7 +160,11 @@ fn only_the_choices_that_describe_the_outcome_are_right_answers() {
 #[test]
 fn a_local_read_returns_the_write_that_is_rolled_back() {
     let local = MAJORITY_READ.replace("level: majority", "level: one");
-    passing_runs(&local.replacen("returns: 7", "returns: 8", 1).replace("upholds", "violated"));
+    passing_runs(
+        &local
+            .replacen("returns: 7", "returns: 8", 1)
+            .replace("upholds", "violated"),
+    );
 }
 
 #[test]
@@ -150,25 +196,37 @@ script:
 
 #[test]
 fn the_help_for_a_read_level_under_a_primary_names_levels_that_are_accepted() {
-    let with = |level: &str| errors(&MAJORITY_READ.replace("level: majority", &format!("level: {level}")));
+    let with =
+        |level: &str| errors(&MAJORITY_READ.replace("level: majority", &format!("level: {level}")));
     for refused in ["quorum", "all", "2", "local_quorum", "strong"] {
         let text = with(refused).expect("an error");
         for accepted in ["majority", "one"] {
-            assert!(text.contains(&format!("`{accepted}`")) && with(accepted).is_none(), "{text}");
+            assert!(
+                text.contains(&format!("`{accepted}`")) && with(accepted).is_none(),
+                "{text}"
+            );
         }
     }
 }
 
 #[test]
 fn without_a_pre_vote_one_bad_link_deposes_the_primary_again_and_again() {
-    let elections =
-        |report: &RunReport| count_events(report, |it| matches!(it, ReplicationEvent::BecamePrimary { .. }));
+    let elections = |report: &RunReport| {
+        count_events(report, |it| {
+            matches!(it, ReplicationEvent::BecamePrimary { .. })
+        })
+    };
     for report in passing_runs(HALF_A_SWITCH) {
         assert!(elections(&report) >= 8, "{}", elections(&report));
     }
     for report in runs(&HALF_A_SWITCH.replace("pre_vote: false", "pre_vote: true")) {
         assert_eq!(elections(&report), 0);
-        assert!(outcomes(&report).iter().flatten().all(OperationOutcome::is_ok));
+        assert!(
+            outcomes(&report)
+                .iter()
+                .flatten()
+                .all(OperationOutcome::is_ok)
+        );
     }
 }
 
@@ -181,8 +239,9 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
                  [{{isolate: c}}, {{write: {{key: x, value: 1}}}}, {{heal: all, after: 25s}}, {{pause: 40s}}]}}"
             );
             for report in passing_runs(&preset) {
-                let elections =
-                    count_events(&report, |it| matches!(it, ReplicationEvent::BecamePrimary { .. }));
+                let elections = count_events(&report, |it| {
+                    matches!(it, ReplicationEvent::BecamePrimary { .. })
+                });
                 assert_eq!(elections == 0, pre_vote, "{preset}");
             }
         }
@@ -192,7 +251,13 @@ fn without_a_pre_vote_a_member_that_returns_deposes_the_leader() {
 #[test]
 fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
     for report in passing_runs(SLOW_RESYNC) {
-        assert_eq!(count_events(&report, |it| matches!(it, ReplicationEvent::StartedFullResync { .. })), 3);
+        assert_eq!(
+            count_events(&report, |it| matches!(
+                it,
+                ReplicationEvent::StartedFullResync { .. }
+            )),
+            3
+        );
     }
 }
 
@@ -200,14 +265,24 @@ fn repeated_requests_for_a_full_resync_begin_no_second_copy() {
 fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeout() {
     let (head, _) = DELAYED_REQUEST.split_once("  - message").expect("a step");
     for replication in ["primary: {timeout: 5s}", "chain: {}"] {
-        let head =
-            head.replace("primary: {timeout: 60s}", replication).replace("latency: 1s", "latency: 10ms");
-        let end = |value| format!("expect: [converged, {{replica: dns, key: endpoint, holds: {value}}}]");
+        let head = head
+            .replace("primary: {timeout: 60s}", replication)
+            .replace("latency: 1s", "latency: 10ms");
+        let end =
+            |value| format!("expect: [converged, {{replica: dns, key: endpoint, holds: {value}}}]");
         let times_out = "  - until: {timed_out: 1}\n";
-        passing_runs(&format!("{head}  - message: {{number: 0, do: drop}}\n{times_out}{}", end("plan-100")));
-        let (hold, deliver) =
-            ("  - message: {number: 0, do: hold}\n", "  - message: {number: 0, do: deliver}\n");
-        passing_runs(&format!("{head}{hold}{times_out}{deliver}  - pause: 1s\n{}", end("plan-101")));
+        passing_runs(&format!(
+            "{head}  - message: {{number: 0, do: drop}}\n{times_out}{}",
+            end("plan-100")
+        ));
+        let (hold, deliver) = (
+            "  - message: {number: 0, do: hold}\n",
+            "  - message: {number: 0, do: deliver}\n",
+        );
+        passing_runs(&format!(
+            "{head}{hold}{times_out}{deliver}  - pause: 1s\n{}",
+            end("plan-101")
+        ));
     }
 }
 
@@ -217,8 +292,13 @@ fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
     use MessageKind::{Forward, ForwardReply, RequestVote, Vote};
     let try_faults = |message: laggard::sim::MessageView| {
         for fault in [Deliver, Drop, Duplicate, Delay(SimDuration::secs(1)), Hold] {
-            let result =
-                simulation.clone().apply(&Command::Message { id: message.id, fault }, &mut Vec::new());
+            let result = simulation.clone().apply(
+                &Command::Message {
+                    id: message.id,
+                    fault,
+                },
+                &mut Vec::new(),
+            );
             let expected = match message.kind {
                 Forward | ForwardReply | RequestVote | Vote if fault == Duplicate => {
                     Err(CommandError::NoDuplicates)
@@ -236,7 +316,10 @@ fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
 #[test]
 fn only_messages_of_the_replication_connection_refuse_to_be_late() {
     let mut kinds = BTreeSet::new();
-    for replication in ["primary: {acks: majority, election: {timeout: 3s}}", "chain: {}"] {
+    for replication in [
+        "primary: {acks: majority, election: {timeout: 3s}}",
+        "chain: {}",
+    ] {
         let preset = format!(
             "{{title: T, cluster: {{replication: {{{replication}}}}}, script: \
              [{{write: {{key: x, value: 1, at: b}}}}, {{crash: a, after: 1s}}, {{pause: 8s}}]}}"
@@ -249,7 +332,12 @@ fn only_messages_of_the_replication_connection_refuse_to_be_late() {
             }
         }
     }
-    for kind in [MessageKind::ForwardReply, MessageKind::Vote, MessageKind::Stream, MessageKind::Write] {
+    for kind in [
+        MessageKind::ForwardReply,
+        MessageKind::Vote,
+        MessageKind::Stream,
+        MessageKind::Write,
+    ] {
         assert!(kinds.contains(&kind), "{kinds:?}");
     }
 }

@@ -27,24 +27,43 @@ pub(crate) fn play(yaml: &str) -> RunReport {
 
 /// What a replica holds of the key, as sorted text.
 pub(crate) fn values(held: &KeyState) -> Vec<String> {
-    let mut values: Vec<String> = held.versions().iter().map(|version| version.value.to_string()).collect();
+    let mut values: Vec<String> = held
+        .versions()
+        .iter()
+        .map(|version| version.value.to_string())
+        .collect();
     values.sort();
     values
 }
 
 pub(crate) fn at<'a>(simulation: &'a Simulation, replica: &str, key: &str) -> &'a KeyState {
-    let node = simulation.scenario().node_named(replica).expect("a replica");
-    let key = simulation.keys().iter().position(|name| &**name == key).expect("a key");
+    let node = simulation
+        .scenario()
+        .node_named(replica)
+        .expect("a replica");
+    let key = simulation
+        .keys()
+        .iter()
+        .position(|name| &**name == key)
+        .expect("a key");
     simulation.held(node, KeyId(u32::try_from(key).expect("few")))
 }
 
 /// What every replica holds of the key; they must agree.
 pub(crate) fn everywhere(simulation: &Simulation, key: &str) -> Vec<String> {
-    let names: Vec<String> =
-        simulation.scenario().replicas.iter().map(|replica| replica.name.to_string()).collect();
+    let names: Vec<String> = simulation
+        .scenario()
+        .replicas
+        .iter()
+        .map(|replica| replica.name.to_string())
+        .collect();
     let first = values(at(simulation, &names[0], key));
     for name in &names {
-        assert_eq!(values(at(simulation, name, key)), first, "{name} holds the same of {key}");
+        assert_eq!(
+            values(at(simulation, name, key)),
+            first,
+            "{name} holds the same of {key}"
+        );
     }
     first
 }

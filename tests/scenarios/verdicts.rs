@@ -29,7 +29,12 @@ fn runs(yaml: &str) -> impl Iterator<Item = Timeline> {
     let scenario = Arc::new(scenario(yaml));
     (1..=20).map(move |seed| {
         let report = lab::run(&scenario, Seed(seed), |_, _| {});
-        assert_eq!(report.exit_code(), 0, "seed {seed} of {yaml}: {:#?}", report.findings);
+        assert_eq!(
+            report.exit_code(),
+            0,
+            "seed {seed} of {yaml}: {:#?}",
+            report.findings
+        );
         report.timeline
     })
 }
@@ -39,7 +44,10 @@ fn play_all(yaml: &str) {
 }
 
 fn breaches(run: &Timeline, guarantee: SessionGuarantee) -> u64 {
-    run.ledger().anomalies().of(AnomalyKind::Broken(guarantee)).map_or(0, |all| all.count)
+    run.ledger()
+        .anomalies()
+        .of(AnomalyKind::Broken(guarantee))
+        .map_or(0, |all| all.count)
 }
 
 fn verdict(run: &Timeline, subject: VerdictSubject) -> Verdict {
@@ -48,7 +56,10 @@ fn verdict(run: &Timeline, subject: VerdictSubject) -> Verdict {
         run.ledger(),
         run.simulation(),
     );
-    all.into_iter().find(|judged| judged.subject == subject).expect("judged").verdict
+    all.into_iter()
+        .find(|judged| judged.subject == subject)
+        .expect("judged")
+        .verdict
 }
 
 fn is_violated(run: &Timeline, subject: VerdictSubject) -> bool {
@@ -69,8 +80,12 @@ fn a_read_of_the_newer_value_after_an_older_one_breaks_nothing() {
 fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
     for replication in ["leaderless: {n: 3}", "primary: {reads_from: any}"] {
         let round = |value| {
-            let reads = ["b", "c", "b"].map(|at| format!("read: {{by: ann, key: x, at: {at}}}, pause: 70ms"));
-            format!("write: {{by: shop, key: x, value: {value}}}, {}", reads.join(", "))
+            let reads = ["b", "c", "b"]
+                .map(|at| format!("read: {{by: ann, key: x, at: {at}}}, pause: 70ms"));
+            format!(
+                "write: {{by: shop, key: x, value: {value}}}, {}",
+                reads.join(", ")
+            )
         };
         let script: Vec<String> = (1..=40).map(round).collect();
         let preset = format!(
@@ -82,7 +97,9 @@ fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
         for run in runs(&preset) {
             let (mut newest, mut went_back) = (Value::Number(0), 0);
             for operation in run.history().operations.iter() {
-                let Some(OperationOutcome::Found(held)) = &operation.answer else { continue };
+                let Some(OperationOutcome::Found(held)) = &operation.answer else {
+                    continue;
+                };
                 let value = held.versions()[0].value.clone();
                 went_back += u64::from(value < newest);
                 newest = newest.max(value);
@@ -103,38 +120,64 @@ fn a_replica_without_the_initial_value_misses_it() {
             (staleness.versions, staleness.since, staleness.missing),
             (1, SimTime::ZERO, vec![WriteId(0)])
         );
-        assert_eq!((&*story.traces[0].value, story.traces[0].coordinator), ("old", None));
+        assert_eq!(
+            (&*story.traces[0].value, story.traces[0].coordinator),
+            ("old", None)
+        );
     }
 }
 
 /// What a run says about staleness, guarantees and models.
 fn judgement(run: &Timeline) -> (Vec<u64>, Vec<bool>) {
     let (ledger, simulation) = (run.ledger(), run.simulation());
-    let behind = |node| ledger.staleness(X, simulation.held(node, X), simulation).map_or(0, |it| it.versions);
-    let counts = [ledger.tally.stale_reads, breaches(run, MonotonicReads), breaches(run, WritesFollowReads)];
-    let models = [PRAM, VerdictSubject::Linearizable, VerdictSubject::Atomicity(X)];
+    let behind = |node| {
+        ledger
+            .staleness(X, simulation.held(node, X), simulation)
+            .map_or(0, |it| it.versions)
+    };
+    let counts = [
+        ledger.tally.stale_reads,
+        breaches(run, MonotonicReads),
+        breaches(run, WritesFollowReads),
+    ];
+    let models = [
+        PRAM,
+        VerdictSubject::Linearizable,
+        VerdictSubject::Atomicity(X),
+    ];
     (
-        counts.into_iter().chain(simulation.owners(X).map(behind)).collect(),
+        counts
+            .into_iter()
+            .chain(simulation.owners(X).map(behind))
+            .collect(),
         models.map(|it| is_violated(run, it)).into(),
     )
 }
 
 #[test]
 fn an_initial_value_is_judged_like_a_write_that_every_replica_has() {
-    let reads =
-        "read: {by: ann, key: x, at: a}, read: {by: ann, key: x, at: b}, read: {by: ann, key: x, at: c}";
+    let reads = "read: {by: ann, key: x, at: a}, read: {by: ann, key: x, at: b}, read: {by: ann, key: x, at: c}";
     for (cluster, script) in [
         ("{}", "destroy: b, restart: b"),
         ("{conflicts: siblings}", "destroy: b, restart: b"),
         ("{conflicts: winner}", "destroy: b, restart: b"),
-        ("{}", "destroy: a, destroy: b, destroy: c, restart: a, restart: b, restart: c"),
-        ("{}", "destroy: b, write: {by: bob, key: x, value: new}, pause: 1s, restart: b"),
+        (
+            "{}",
+            "destroy: a, destroy: b, destroy: c, restart: a, restart: b, restart: c",
+        ),
+        (
+            "{}",
+            "destroy: b, write: {by: bob, key: x, value: new}, pause: 1s, restart: b",
+        ),
         (
             "{}",
             "read: {by: ann, key: x}, destroy: b, restart: b, write: {by: ann, key: y, value: 1}, pause: 1s",
         ),
         ("{replication: {leaderless: {n: 1}}}", "set: {n: 3}"),
-        ("{replication: {primary: {reads_from: any}}}", "isolate: b, destroy: b, restart: b"),
+        (
+            "{replication: {primary: {reads_from: any}}}",
+            "isolate: b, destroy: b, restart: b",
+        ),
     ] {
         let preset = |data: &str, first: &str| {
             format!(
@@ -142,10 +185,15 @@ fn an_initial_value_is_judged_like_a_write_that_every_replica_has() {
                  script: [{first} pause: 1s, {script}, {reads}]"
             )
         };
-        let (given, written) =
-            (preset("data: {x: old}", ""), preset("", "write: {by: bob, key: x, value: old},"));
+        let (given, written) = (
+            preset("data: {x: old}", ""),
+            preset("", "write: {by: bob, key: x, value: old},"),
+        );
         for (given, written) in runs(&given).zip(runs(&written)) {
-            assert!(is_violated(&given, VerdictSubject::Linearizable), "{script}");
+            assert!(
+                is_violated(&given, VerdictSubject::Linearizable),
+                "{script}"
+            );
             assert_eq!(judgement(&given), judgement(&written), "{cluster} {script}");
         }
     }
@@ -167,13 +215,20 @@ fn a_promoted_replica_is_stale_until_the_write_that_it_lacks_is_gone_everywhere(
     let read = "  - read: {by: bob, key: issue}\n";
     for failover in ["failover: {after: 1s}", "election: members"] {
         let preset = preset.replace("failover: {after: 1s}", failover);
-        play_all(&format!("{preset}  - pause: 20s\n{read}expect: [stale_reads: 3, lost_writes: 0]"));
-        play_all(&format!("{preset}  - crash: east\n{read}expect: [stale_reads: 3]"));
+        play_all(&format!(
+            "{preset}  - pause: 20s\n{read}expect: [stale_reads: 3, lost_writes: 0]"
+        ));
+        play_all(&format!(
+            "{preset}  - crash: east\n{read}expect: [stale_reads: 3]"
+        ));
         play_all(&format!(
             "{preset}  - destroy: east\n  - pause: 20s\n{read}expect: [stale_reads: 2, lost_writes: 1]"
         ));
-        let rolled_back = "  - write: {by: bob, key: other, value: 1}\n  - heal: all\n  - pause: 20s\n";
-        play_all(&format!("{preset}{rolled_back}{read}expect: [stale_reads: 2, lost_writes: 1]"));
+        let rolled_back =
+            "  - write: {by: bob, key: other, value: 1}\n  - heal: all\n  - pause: 20s\n";
+        play_all(&format!(
+            "{preset}{rolled_back}{read}expect: [stale_reads: 2, lost_writes: 1]"
+        ));
     }
 }
 
@@ -182,14 +237,22 @@ fn writes_at_one_instant_are_concurrent_unless_one_client_made_both() {
     let preset = case!("writes-at-one-instant");
     let by = |first: &str, second: &str| {
         let clients = "clients: [{name: ann, at: a}, {name: bob, at: b}]\nscript:";
-        let preset = preset.replace("script:", clients).replace("read: {", "read: {by: bob, ");
+        let preset = preset
+            .replace("script:", clients)
+            .replace("read: {", "read: {by: bob, ");
         preset
             .replace("value: 2", &format!("value: 2, by: {first}"))
             .replace("value: 1", &format!("value: 1, by: {second}"))
     };
     for run in runs(preset).chain(runs(&by("ann", "bob"))) {
         assert_eq!(verdict(&run, VerdictSubject::Linearizable), Verdict::Holds);
-        assert_eq!((run.ledger().tally.stale_reads, breaches(&run, ReadYourWrites)), (0, 0));
+        assert_eq!(
+            (
+                run.ledger().tally.stale_reads,
+                breaches(&run, ReadYourWrites)
+            ),
+            (0, 0)
+        );
     }
     for run in runs(&by("bob", "bob")) {
         assert!(is_violated(&run, VerdictSubject::Linearizable) && is_violated(&run, PRAM));
@@ -208,31 +271,45 @@ fn a_read_at_the_instant_of_an_acknowledgement_is_stale_and_not_linearizable() {
 
 #[test]
 fn couchdb_ends_as_pouchdb_does() {
-    for preset in [case!("couch-first-value"), case!("couch-same-edit"), case!("couch-which-losers")] {
+    for preset in [
+        case!("couch-first-value"),
+        case!("couch-same-edit"),
+        case!("couch-which-losers"),
+    ] {
         for run in runs(preset) {
             assert_eq!(run.ledger().lost_writes(run.simulation()), 0, "{preset}");
         }
     }
     for run in runs(case!("couch-delete-of-nothing")) {
-        let answers = run.history().operations.iter().map(|operation| &operation.answer);
-        assert_eq!(answers.filter(|answer| **answer == Some(OperationOutcome::NotFound)).count(), 2);
+        let answers = run
+            .history()
+            .operations
+            .iter()
+            .map(|operation| &operation.answer);
+        assert_eq!(
+            answers
+                .filter(|answer| **answer == Some(OperationOutcome::NotFound))
+                .count(),
+            2
+        );
     }
 }
 
 #[test]
 fn a_replica_does_not_lack_the_loser_that_it_keeps() {
     let lacks = |value| format!("not: {{replica: a, key: note, lacks: {value}}}");
-    play_all(
-        &case!("couch-which-losers")
-            .replace("expect: [", &format!("expect: [{}, {}, ", lacks("A"), lacks("B"))),
-    );
+    play_all(&case!("couch-which-losers").replace(
+        "expect: [",
+        &format!("expect: [{}, {}, ", lacks("A"), lacks("B")),
+    ));
 }
 
 #[test]
 fn every_database_of_couchdb_has_every_document() {
-    for (preset, copies, note) in
-        [(case!("couch-two-databases"), 2, "milk and eggs"), (case!("couch-four-databases"), 4, "milk")]
-    {
+    for (preset, copies, note) in [
+        (case!("couch-two-databases"), 2, "milk and eggs"),
+        (case!("couch-four-databases"), 4, "milk"),
+    ] {
         for run in runs(preset) {
             assert_eq!(run.simulation().owners(X).count(), copies);
             assert_eq!(everywhere(run.simulation(), "note"), [note]);
@@ -243,9 +320,13 @@ fn every_database_of_couchdb_has_every_document() {
 #[test]
 fn a_default_n_above_the_number_of_replicas_is_all_of_them_and_a_written_one_is_refused() {
     for system in ["dynamo", "cassandra", "riak", "couchdb"] {
-        let preset = |more: &str| format!("{{title: T, system: {system}, cluster: {{replicas: 2{more}}}}}");
+        let preset =
+            |more: &str| format!("{{title: T, system: {system}, cluster: {{replicas: 2{more}}}}}");
         assert_eq!(scenario(&preset("")).settings.copies, 2, "{system}");
         let written = preset(", replication: {leaderless: {n: 3}}");
-        assert!(Scenario::from_text("test", written.as_bytes()).is_err(), "{system}");
+        assert!(
+            Scenario::from_text("test", written.as_bytes()).is_err(),
+            "{system}"
+        );
     }
 }

@@ -25,9 +25,16 @@ fn the_screen_looks_as_its_file_says_unless_environment_or_flags_say_otherwise()
         !String::from_utf8_lossy(pty.look().raw()).contains("\x1b[?1000h"),
         "the mouse is the terminal's"
     );
-    let pty = start(configured("config-flags", file, &["--glyphs", "unicode", "--mouse"]), 80, 24);
+    let pty = start(
+        configured("config-flags", file, &["--glyphs", "unicode", "--mouse"]),
+        80,
+        24,
+    );
     assert!(!plain(&pty.look()), "{}", pty.look().text());
-    assert!(String::from_utf8_lossy(pty.look().raw()).contains("\x1b[?1000h"), "the mouse is ours");
+    assert!(
+        String::from_utf8_lossy(pty.look().raw()).contains("\x1b[?1000h"),
+        "the mouse is ours"
+    );
     let mut command = configured("config-environment", file, &[]);
     command.env("LAGGARD_GLYPHS", "unicode");
     let pty = start(command, 80, 24);
@@ -47,25 +54,42 @@ fn says(terminal: &super::Terminal, words: &str) -> bool {
 
 /// Whether anything was drawn in that colour.
 fn draws(terminal: &super::Terminal, colour: &str) -> bool {
-    ["m", ";"].into_iter().any(|end| says(terminal, &format!("{colour}{end}")))
+    ["m", ";"]
+        .into_iter()
+        .any(|end| says(terminal, &format!("{colour}{end}")))
 }
 
 fn asked(arguments: &[&str]) -> super::Pty {
     let pty = start(with(arguments), 80, 24);
-    pty.wait("the question", |terminal| terminal.raw().windows(QUESTION.len()).any(|part| part == QUESTION));
+    pty.wait("the question", |terminal| {
+        terminal
+            .raw()
+            .windows(QUESTION.len())
+            .any(|part| part == QUESTION)
+    });
     let raw = String::from_utf8_lossy(pty.look().raw()).into_owned();
-    assert!(raw.find("\x1b[?2026h") < raw.find("\x1b]11;?"), "the picture comes first");
+    assert!(
+        raw.find("\x1b[?2026h") < raw.find("\x1b]11;?"),
+        "the picture comes first"
+    );
     pty
 }
 
 /// None of the answer has come through as a key.
 fn untouched(pty: &mut super::Pty) {
-    assert!(!pty.look().text().contains("does nothing here"), "{}", pty.look().text());
+    assert!(
+        !pty.look().text().contains("does nothing here"),
+        "{}",
+        pty.look().text()
+    );
     super::answered(pty);
     pty.send("\x1b");
     pty.wait_text("reads 0");
     let text = pty.look().text();
-    assert!(text.contains("writes 0") && !text.contains("CONVERGED  all 3 replicas hold green"), "{text}");
+    assert!(
+        text.contains("writes 0") && !text.contains("CONVERGED  all 3 replicas hold green"),
+        "{text}"
+    );
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
@@ -140,7 +164,9 @@ fn the_mouse_is_given_back_and_taken_by_the_palette() {
         let before = pty.look().raw().len();
         pty.send(format!(":mouse {word}\r"));
         pty.wait_text(&format!("mouse {word}:"));
-        pty.wait(switch, |terminal| String::from_utf8_lossy(&terminal.raw()[before..]).contains(switch));
+        pty.wait(switch, |terminal| {
+            String::from_utf8_lossy(&terminal.raw()[before..]).contains(switch)
+        });
     }
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
@@ -155,7 +181,9 @@ fn y_hands_the_chosen_line_to_the_terminal() {
     pty.send("\r");
     pty.wait_text("copied the command");
     // laggard quorum --seed
-    pty.wait("the request", |terminal| says(terminal, "\x1b]52;c;bGFnZ2FyZCBxdW9ydW0gLS1zZWVk"));
+    pty.wait("the request", |terminal| {
+        says(terminal, "\x1b]52;c;bGFnZ2FyZCBxdW9ydW0gLS1zZWVk")
+    });
     pty.send("y");
     pty.wait_text("copied the line of");
     pty.send("q");

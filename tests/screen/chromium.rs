@@ -26,22 +26,58 @@ impl Browser {
     pub(super) fn phone(profile: &Path) -> Option<Self> {
         let names = ["chromium", "chromium-browser", "google-chrome", "chrome"];
         let folders: Vec<PathBuf> = env::split_paths(&env::var_os("PATH")?).collect();
-        let file = names
-            .iter()
-            .find_map(|name| folders.iter().map(|folder| folder.join(name)).find(|file| file.is_file()))?;
+        let file = names.iter().find_map(|name| {
+            folders
+                .iter()
+                .map(|folder| folder.join(name))
+                .find(|file| file.is_file())
+        })?;
         // It takes orders from its third file and answers in its fourth.
         let mut command = Command::new("sh");
-        command.args(["-c", "exec \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1", "sh"]).arg(file);
-        command.args(["--headless", "--remote-debugging-pipe", "--disable-gpu", "--no-first-run"]);
-        command.args(["--disable-background-networking", "--disable-component-update", "--disable-sync"]);
+        command
+            .args([
+                "-c",
+                "exec \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1",
+                "sh",
+            ])
+            .arg(file);
+        command.args([
+            "--headless",
+            "--remote-debugging-pipe",
+            "--disable-gpu",
+            "--no-first-run",
+        ]);
+        command.args([
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
+        ]);
         command.args(["--no-proxy-server", "--no-sandbox"]);
-        command.arg(format!("--user-data-dir={}", profile.display())).arg("about:blank");
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("a shell");
-        let (orders, answers) = (child.stdin.take().expect("a pipe"), child.stdout.take().expect("a pipe"));
+        command
+            .arg(format!("--user-data-dir={}", profile.display()))
+            .arg("about:blank");
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("a shell");
+        let (orders, answers) = (
+            child.stdin.take().expect("a pipe"),
+            child.stdout.take().expect("a pipe"),
+        );
         let answers = BufReader::new(answers);
-        let mut browser = Self { child, orders, answers, session: None, number: 0 };
+        let mut browser = Self {
+            child,
+            orders,
+            answers,
+            session: None,
+            number: 0,
+        };
         let targets = browser.call("Target.getTargets", &json!({}));
-        let page = targets["targetInfos"].as_array()?.iter().find(|target| target["type"] == "page")?;
+        let page = targets["targetInfos"]
+            .as_array()?
+            .iter()
+            .find(|target| target["type"] == "page")?;
         let attached = json!({"targetId": page["targetId"], "flatten": true});
         let session = browser.call("Target.attachToTarget", &attached);
         browser.session = session["sessionId"].as_str().map(str::to_owned);
@@ -100,7 +136,10 @@ impl Browser {
     /// Waits until the page shows this text.
     #[track_caller]
     pub(super) fn wait_text(&mut self, text: &str) {
-        self.wait(&format!("document.body.innerText.includes({})", json!(text)));
+        self.wait(&format!(
+            "document.body.innerText.includes({})",
+            json!(text)
+        ));
     }
 
     /// Presses the button or the link that has this text.
@@ -108,18 +147,30 @@ impl Browser {
     pub(super) fn press(&mut self, text: &str) {
         let text = json!(text);
         let shown = "button => button.checkVisibility() && button.textContent.trim() ===";
-        self.wait(&format!("[...document.querySelectorAll('button')].some({shown} {text})"));
-        self.run(&format!("[...document.querySelectorAll('button')].find({shown} {text}).click()"));
+        self.wait(&format!(
+            "[...document.querySelectorAll('button')].some({shown} {text})"
+        ));
+        self.run(&format!(
+            "[...document.querySelectorAll('button')].find({shown} {text}).click()"
+        ));
     }
 
     /// Saves what the page looks like.
     pub(super) fn picture(&mut self, file: &Path) {
         let picture = self.call("Page.captureScreenshot", &json!({"format": "png"}));
         let mut command = Command::new("base64");
-        let decoder = command.arg("-d").stdin(Stdio::piped()).stdout(File::create(file).expect("writable"));
+        let decoder = command
+            .arg("-d")
+            .stdin(Stdio::piped())
+            .stdout(File::create(file).expect("writable"));
         let mut decoder = decoder.spawn().expect("base64");
         let text = picture["data"].as_str().expect("a picture");
-        decoder.stdin.take().expect("a pipe").write_all(text.as_bytes()).expect("it is read");
+        decoder
+            .stdin
+            .take()
+            .expect("a pipe")
+            .write_all(text.as_bytes())
+            .expect("it is read");
         assert!(decoder.wait().expect("an end").success());
     }
 

@@ -47,16 +47,31 @@ fn scanned(terminal: &Terminal) -> Option<String> {
     const PIXELS: usize = 4;
     let half = |x: usize, half: usize| {
         let place = |place: usize| u16::try_from(place).expect("a small screen");
-        let cell = terminal.screen().cell(place(half / 2), place(x)).expect("a cell");
+        let cell = terminal
+            .screen()
+            .cell(place(half / 2), place(x))
+            .expect("a cell");
         let is_upper = half.is_multiple_of(2) && cell.contents() == "▀";
-        let colour = if is_upper == cell.inverse() { cell.bgcolor() } else { cell.fgcolor() };
+        let colour = if is_upper == cell.inverse() {
+            cell.bgcolor()
+        } else {
+            cell.fgcolor()
+        };
         // All else on the screen is dark.
-        if colour == vt100::Color::Idx(231) { 255 } else { 0 }
+        if colour == vt100::Color::Idx(231) {
+            255
+        } else {
+            0
+        }
     };
     let mut seen = rqrr::PreparedImage::prepare_from_greyscale(80 * PIXELS, 48 * PIXELS, |x, y| {
         half(x / PIXELS, y / PIXELS)
     });
-    seen.detect_grids().first()?.decode().ok().map(|(_, text)| text)
+    seen.detect_grids()
+        .first()?
+        .decode()
+        .ok()
+        .map(|(_, text)| text)
 }
 
 /// Runs a test again in a network of its own, where that may be made; whether this is in there.
@@ -69,16 +84,27 @@ fn is_inside(test: &str) -> bool {
         command.args(["-rn", "sh", "-c", &format!("{NETWORK} && {script}"), "sh"]);
         command
     };
-    if !inside("true").output().is_ok_and(|made| made.status.success()) {
+    if !inside("true")
+        .output()
+        .is_ok_and(|made| made.status.success())
+    {
         skip("no network of its own may be made here: does a phone find its way?");
         return false;
     }
     let mut again = inside("exec \"$@\"");
-    again.arg(env::current_exe().expect("a path")).args(["--exact", test, "--nocapture"]);
+    again
+        .arg(env::current_exe().expect("a path"))
+        .args(["--exact", test, "--nocapture"]);
     let run = again.env(INSIDE, "1").output().expect("a test");
     let told = String::from_utf8_lossy(&run.stderr);
-    told.lines().filter_map(|line| line.strip_prefix("skipped: ")).for_each(skip);
-    assert!(run.status.success(), "{}{told}", String::from_utf8_lossy(&run.stdout));
+    told.lines()
+        .filter_map(|line| line.strip_prefix("skipped: "))
+        .for_each(skip);
+    assert!(
+        run.status.success(),
+        "{}{told}",
+        String::from_utf8_lossy(&run.stdout)
+    );
     false
 }
 
@@ -96,8 +122,13 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     let mut screen = laggard(&["--serve=lan", preset.to_str().expect("UTF-8")]);
     screen.send("J");
     let mut address = String::new();
-    screen.wait("a code that can be read", |terminal| scanned(terminal).map(|read| address = read).is_some());
-    assert!(address.starts_with("HTTP://10.1.2.3:8080/?code="), "{address}");
+    screen.wait("a code that can be read", |terminal| {
+        scanned(terminal).map(|read| address = read).is_some()
+    });
+    assert!(
+        address.starts_with("HTTP://10.1.2.3:8080/?code="),
+        "{address}"
+    );
     phone.open(&address);
     joins_and_reads(&mut phone, &screen);
     takes_part_in_the_story(&mut phone, &mut screen);
@@ -109,7 +140,10 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     phone.wait_text("trying again");
     phone.lose_network(&json!(false));
     phone.wait("document.getElementById('lost').hidden");
-    assert_eq!(phone.run("document.getElementById('me').textContent"), "@Ada");
+    assert_eq!(
+        phone.run("document.getElementById('me').textContent"),
+        "@Ada"
+    );
 
     screen.send("D");
     phone.wait_text("You were taken out of the class");
@@ -126,7 +160,10 @@ fn leaves(phone: &mut Browser) {
     assert_eq!(frame, "0px");
     phone.press("leave the class");
     phone.press("stay");
-    assert_eq!(phone.run("fetch('/class', {method: 'POST', body: '{}'}).then(answer => answer.status)"), 200);
+    assert_eq!(
+        phone.run("fetch('/class', {method: 'POST', body: '{}'}).then(answer => answer.status)"),
+        200
+    );
     phone.press("leave the class");
     phone.press("yes, leave");
 }
@@ -137,26 +174,46 @@ fn no_terminal_gets_the_admin_code_and_a_private_file_has_it() {
         return;
     }
     for (arguments, keys, last) in [
-        (&["--serve=lan", "lesson-quorum"][..], "J\r", "copied the admin code"),
+        (
+            &["--serve=lan", "lesson-quorum"][..],
+            "J\r",
+            "copied the admin code",
+        ),
         (&["serve", "user-profile", "lan"], "", "admin code"),
     ] {
         let state = folder("admin-code");
         let mut command = with(arguments);
         command.env("XDG_STATE_HOME", &state);
         let mut pty = Pty::start(command, 200, 40);
-        pty.wait("the start", |terminal| terminal.text().contains(if keys.is_empty() { last } else { "t=" }));
+        pty.wait("the start", |terminal| {
+            terminal
+                .text()
+                .contains(if keys.is_empty() { last } else { "t=" })
+        });
         pty.send(keys);
         pty.wait_text(last);
         let file = state.join("laggard/admin-code-8080");
         let code = fs::read_to_string(&file).expect("a file with the code");
-        assert_eq!(fs::metadata(&file).expect("a file").permissions().mode() & 0o077, 0);
+        assert_eq!(
+            fs::metadata(&file).expect("a file").permissions().mode() & 0o077,
+            0
+        );
         let mut stream = TcpStream::connect("10.1.2.3:8080").expect("a server");
-        let head =
-            format!("Host: 10.1.2.3:8080\r\nConnection: close\r\nAuthorization: Bearer {}", code.trim());
+        let head = format!(
+            "Host: 10.1.2.3:8080\r\nConnection: close\r\nAuthorization: Bearer {}",
+            code.trim()
+        );
         write!(stream, "GET /state HTTP/1.1\r\n{head}\r\n\r\n").expect("sent");
-        assert!(io::read_to_string(stream).expect("an answer").starts_with("HTTP/1.1 200"));
+        assert!(
+            io::read_to_string(stream)
+                .expect("an answer")
+                .starts_with("HTTP/1.1 200")
+        );
         // All bytes, also those above the screen, which Ctrl-Z and the end uncover.
-        assert!(!String::from_utf8_lossy(pty.look().raw()).contains(code.trim()), "{arguments:?}");
+        assert!(
+            !String::from_utf8_lossy(pty.look().raw()).contains(code.trim()),
+            "{arguments:?}"
+        );
         pty.signal(Signal::KILL);
         pty.wait_exit();
     }
@@ -176,8 +233,16 @@ fn joins_and_reads(phone: &mut Browser, screen: &Pty) {
     phone.wait_text("written at");
     phone.press("read");
     phone.wait_text("read at");
-    assert_eq!(phone.run("document.getElementById('value').textContent"), "blue", "news take long here");
-    assert_eq!(phone.run("document.documentElement.scrollWidth"), 360, "nothing reaches beyond the page");
+    assert_eq!(
+        phone.run("document.getElementById('value').textContent"),
+        "blue",
+        "news take long here"
+    );
+    assert_eq!(
+        phone.run("document.documentElement.scrollWidth"),
+        360,
+        "nothing reaches beyond the page"
+    );
     if env::var_os("UPDATE_DOCS").is_some() {
         phone.picture(&Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/pictures/phone.png"));
     }
@@ -194,7 +259,9 @@ fn takes_part_in_the_story(phone: &mut Browser, screen: &mut Pty) {
     phone.wait("document.getElementById('own-value').textContent === 'nothing'");
     for value in ["green", "blue"] {
         phone.press("read");
-        phone.wait(&format!("document.getElementById('value').textContent === '{value}'"));
+        phone.wait(&format!(
+            "document.getElementById('value').textContent === '{value}'"
+        ));
     }
 }
 
@@ -206,7 +273,10 @@ fn votes(phone: &mut Browser, screen: &mut Pty) {
     phone.wait_text("You said: blue. You can still change it.");
     screen.wait_text("1 of 1 phones have voted");
     let told = phone.run("document.body.innerText").to_string();
-    assert!(!told.contains("was"), "before the answer nothing is told: {told}");
+    assert!(
+        !told.contains("was"),
+        "before the answer nothing is told: {told}"
+    );
     screen.send("\r");
     phone.wait_text("It was: ");
     phone.wait_text("You read: blue. True was: green.");
@@ -235,8 +305,19 @@ fn the_code_in_the_gallery_can_be_scanned() {
     let drawn = browser.run(&format!("var svg = {picture}; {PIXELS}"));
     let width = usize::try_from(drawn[0].as_u64().expect("a width")).expect("a small picture");
     let pixels = drawn[1].as_str().expect("pixels").as_bytes();
-    let bright = |x, y| if pixels[y * width + x] == b'w' { 255 } else { 0 };
+    let bright = |x, y| {
+        if pixels[y * width + x] == b'w' {
+            255
+        } else {
+            0
+        }
+    };
     let mut seen = rqrr::PreparedImage::prepare_from_greyscale(width, pixels.len() / width, bright);
-    let (_, text) = seen.detect_grids().first().expect("a code").decode().expect("a code that can be read");
+    let (_, text) = seen
+        .detect_grids()
+        .first()
+        .expect("a code")
+        .decode()
+        .expect("a code that can be read");
     assert_eq!(text, "HTTP://192.168.1.5:8080/?code=K7QM");
 }

@@ -16,7 +16,11 @@ fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
 
 fn see_a_stale_read(pty: &mut Pty) {
     for title in ["1 oslo", "2 lima", "3 tokyo"] {
-        assert!(holds(&pty.look(), title, "blue"), "{title}:\n{}", pty.look().text());
+        assert!(
+            holds(&pty.look(), title, "blue"),
+            "{title}:\n{}",
+            pty.look().text()
+        );
     }
     // Slow enough that the busiest machine presses the keys before the message arrives.
     pty.send("<<<<");
@@ -30,13 +34,20 @@ fn see_a_stale_read(pty: &mut Pty) {
     });
     pty.send("2r");
     pty.wait("a stale read that stops the clock", |terminal| {
-        shows(terminal, &["PAUSED", "a stale read stopped the clock", "e: why"])
-            && card(terminal, "2 lima").contains("STALE -1")
+        shows(
+            terminal,
+            &["PAUSED", "a stale read stopped the clock", "e: why"],
+        ) && card(terminal, "2 lima").contains("STALE -1")
     });
     pty.send("e");
     pty.wait("the reason", |terminal| {
-        shows(terminal, &["lima is STALE: 1 version behind", "misses green (w1), acknowledged at oslo"])
-            && shows(terminal, &["What will fix it", "on its way"])
+        shows(
+            terminal,
+            &[
+                "lima is STALE: 1 version behind",
+                "misses green (w1), acknowledged at oslo",
+            ],
+        ) && shows(terminal, &["What will fix it", "on its way"])
     });
 }
 
@@ -57,13 +68,23 @@ fn press_until(pty: &mut Pty, key: &str, mut wanted: impl FnMut(&Terminal) -> bo
 fn see_all_agree(pty: &mut Pty) {
     // Event by event: Lima is nearer than Tokyo.
     press_until(pty, ".", |terminal| holds(terminal, "2 lima", "green"));
-    assert!(holds(&pty.look(), "3 tokyo", "blue"), "{}", pty.look().text());
+    assert!(
+        holds(&pty.look(), "3 tokyo", "blue"),
+        "{}",
+        pty.look().text()
+    );
     pty.send(">>>>>>>>>");
     pty.wait_text("speed ×20");
     pty.send("g");
-    pty.wait("agreement", |terminal| shows(terminal, &["CONVERGED", "PAUSED"]));
+    pty.wait("agreement", |terminal| {
+        shows(terminal, &["CONVERGED", "PAUSED"])
+    });
     for title in ["1 oslo", "2 lima", "3 tokyo"] {
-        assert!(holds(&pty.look(), title, "green"), "{title}:\n{}", pty.look().text());
+        assert!(
+            holds(&pty.look(), title, "green"),
+            "{title}:\n{}",
+            pty.look().text()
+        );
     }
 }
 
@@ -72,20 +93,31 @@ fn see_a_write_lost(pty: &mut Pty) -> (String, String) {
     pty.send("1p");
     pty.wait_text("oslo | all others");
     pty.send("w");
-    pty.wait("a write in Oslo", |terminal| card(terminal, "1 oslo").contains("w2"));
+    pty.wait("a write in Oslo", |terminal| {
+        card(terminal, "1 oslo").contains("w2")
+    });
     // There stands somebody else.
     pty.send("3w");
-    pty.wait("a write in Tokyo", |terminal| card(terminal, "3 tokyo").contains("w3"));
+    pty.wait("a write in Tokyo", |terminal| {
+        card(terminal, "3 tokyo").contains("w3")
+    });
     let dropped = value(&pty.look(), "1 oslo");
     let survivor = value(&pty.look(), "3 tokyo");
     pty.send(" ");
-    pty.wait("messages dead at the partition", |terminal| number_before(terminal, " died at it") >= 3);
+    pty.wait("messages dead at the partition", |terminal| {
+        number_before(terminal, " died at it") >= 3
+    });
     pty.send("P");
     pty.wait("no partition", |terminal| !shows(terminal, &["all others"]));
     pty.send("g");
-    pty.wait("agreement", |terminal| shows(terminal, &["CONVERGED", "RUN", "1 write LOST"]));
+    pty.wait("agreement", |terminal| {
+        shows(terminal, &["CONVERGED", "RUN", "1 write LOST"])
+    });
     let text = pty.look().text();
-    let obituary = text.lines().find(|line| line.contains("LOST to ")).unwrap_or_default();
+    let obituary = text
+        .lines()
+        .find(|line| line.contains("LOST to "))
+        .unwrap_or_default();
     for word in [
         &*format!("{dropped} (w2) LOST"), // The clock stood while both wrote.
         &*format!("{survivor} (w3)"),
@@ -101,7 +133,10 @@ fn step_back_to_the_start(pty: &mut Pty) {
         press_until(pty, ",", |terminal| shows(terminal, &[stage]));
     }
     assert!(
-        shows(&pty.look(), &["PAST", "CONVERGED", "blue", "nothing has happened yet"]),
+        shows(
+            &pty.look(),
+            &["PAST", "CONVERGED", "blue", "nothing has happened yet"]
+        ),
         "{}",
         pty.look().text()
     );
@@ -110,14 +145,26 @@ fn step_back_to_the_start(pty: &mut Pty) {
 fn branch_and_return(pty: &mut Pty, survivor: &str) {
     pty.send("1w");
     pty.wait_text("a new branch starts here");
-    assert!(holds(&pty.look(), "1 oslo", "green"), "{}", pty.look().text());
+    assert!(
+        holds(&pty.look(), "1 oslo", "green"),
+        "{}",
+        pty.look().text()
+    );
     pty.send("B");
-    pty.wait("the old future", |terminal| shows(terminal, &["Branches", "parted at", "went on to"]));
+    pty.wait("the old future", |terminal| {
+        shows(terminal, &["Branches", "parted at", "went on to"])
+    });
     pty.send("\r");
     pty.wait("the old future again", |terminal| {
-        ["1 oslo", "2 lima", "3 tokyo"].iter().all(|title| holds(terminal, title, survivor))
+        ["1 oslo", "2 lima", "3 tokyo"]
+            .iter()
+            .all(|title| holds(terminal, title, survivor))
     });
-    assert!(shows(&pty.look(), &["CONVERGED", "1 write LOST"]), "{}", pty.look().text());
+    assert!(
+        shows(&pty.look(), &["CONVERGED", "1 write LOST"]),
+        "{}",
+        pty.look().text()
+    );
 }
 
 #[test]
@@ -132,5 +179,7 @@ fn keys_typed_ahead_are_judged_by_what_the_keys_before_them_did() {
     pty.wait_text("latency ×5:");
     // Two writes are two values.
     pty.send(" 1w2w");
-    pty.wait("two writes", |terminal| shows(terminal, &["green", "red", "w2"]));
+    pty.wait("two writes", |terminal| {
+        shows(terminal, &["green", "red", "w2"])
+    });
 }

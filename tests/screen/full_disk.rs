@@ -20,16 +20,24 @@ fn with_little_room(folder: &Path, blocks: u32) -> Pty {
 }
 
 fn files(folder: &Path) -> Vec<String> {
-    let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry"));
+    let entries = fs::read_dir(folder)
+        .expect("a folder")
+        .map(|entry| entry.expect("an entry"));
     let files = entries.filter(|entry| entry.path().is_file());
-    files.map(|file| file.file_name().to_string_lossy().into_owned()).collect()
+    files
+        .map(|file| file.file_name().to_string_lossy().into_owned())
+        .collect()
 }
 
 /// The warning stays whatever is answered meanwhile, and goes with Esc.
 fn heed(pty: &mut Pty, warning: &str) {
     pty.wait_text(warning);
     answered(pty);
-    assert!(shows(&pty.look(), &[warning, "Esc close"]), "{}", pty.look().text());
+    assert!(
+        shows(&pty.look(), &[warning, "Esc close"]),
+        "{}",
+        pty.look().text()
+    );
     pty.send("\x1b");
     pty.wait("the warning's end", |terminal| !shows(terminal, &[warning]));
 }
@@ -39,19 +47,37 @@ fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
     let folder = folder("full-disk");
     let mut pty = with_little_room(&folder, 0);
     pty.send(" s");
-    heed(&mut pty, "not saved: file size limit reached (laggard-favorite-color.yaml)");
+    heed(
+        &mut pty,
+        "not saved: file size limit reached (laggard-favorite-color.yaml)",
+    );
     pty.send("S");
-    heed(&mut pty, "not saved: file size limit reached (laggard-favorite-color-");
+    heed(
+        &mut pty,
+        "not saved: file size limit reached (laggard-favorite-color-",
+    );
     pty.send("\x13");
-    heed(&mut pty, "not saved: file size limit reached (laggard-favorite-color.cast)");
+    heed(
+        &mut pty,
+        "not saved: file size limit reached (laggard-favorite-color.cast)",
+    );
     pty.send("w");
-    heed(&mut pty, "a kill would lose the last commands: file size limit reached");
+    heed(
+        &mut pty,
+        "a kill would lose the last commands: file size limit reached",
+    );
     // It is known by now; and each of several is heeded by itself.
     pty.send("wsS");
     heed(&mut pty, "(laggard-favorite-color.yaml)");
-    heed(&mut pty, "not saved: file size limit reached (laggard-favorite-color-");
+    heed(
+        &mut pty,
+        "not saved: file size limit reached (laggard-favorite-color-",
+    );
     pty.wait_text("w write");
-    assert_eq!((files(&folder), files(&folder.join("state/laggard"))), (Vec::new(), Vec::new()));
+    assert_eq!(
+        (files(&folder), files(&folder.join("state/laggard"))),
+        (Vec::new(), Vec::new())
+    );
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
@@ -64,9 +90,16 @@ fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
     pty.send("\x13");
     pty.wait_text("recording laggard-favorite-color.cast");
     pty.send("<<<<w");
-    heed(&mut pty, "the recording ended: file size limit reached (laggard-fav");
+    heed(
+        &mut pty,
+        "the recording ended: file size limit reached (laggard-fav",
+    );
     let cast = fs::read_to_string(folder.join("laggard-favorite-color.cast")).expect("a recording");
-    assert!(cast.ends_with('\n') && cast.len() <= 32 * 512, "{} bytes", cast.len());
+    assert!(
+        cast.ends_with('\n') && cast.len() <= 32 * 512,
+        "{} bytes",
+        cast.len()
+    );
     let pictures: Result<Vec<(f64, String, String)>, _> =
         cast.lines().skip(1).map(serde_json::from_str).collect();
     assert!(pictures.expect("whole lines").len() > 1);
@@ -78,14 +111,21 @@ fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
 /// A command without a screen, where no file may be longer than `blocks`.
 fn run_with_room(folder: &Path, blocks: &str, arguments: &str) -> Output {
     let line = format!("ulimit -f {blocks}; exec '{LAGGARD}' {arguments}");
-    Command::new("sh").args(["-c", &line]).current_dir(folder).output().expect("a shell")
+    Command::new("sh")
+        .args(["-c", &line])
+        .current_dir(folder)
+        .output()
+        .expect("a shell")
 }
 
 #[test]
 fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
     let replacing =
         ["csv", "html", "svg", "cast"].map(|format| format!("export quorum --format {format} -o"));
-    let replacing = replacing.iter().map(String::as_str).chain(["handout quorum -o"]);
+    let replacing = replacing
+        .iter()
+        .map(String::as_str)
+        .chain(["handout quorum -o"]);
     for command in replacing.chain(["new"]) {
         let (folder, arguments) = (folder("full-disk-command"), format!("{command} out.yaml"));
         let fails = |blocks| {
@@ -95,18 +135,31 @@ fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
         };
         // No room at all, and room for the beginning.
         assert_eq!([fails("0"), fails("1")].concat(), [""; 0], "{command}");
-        assert!(run_with_room(&folder, "unlimited", &arguments).status.success(), "{command}");
+        assert!(
+            run_with_room(&folder, "unlimited", &arguments)
+                .status
+                .success(),
+            "{command}"
+        );
         let whole = fs::read(folder.join("out.yaml")).expect("a file");
         assert_eq!(fails("1"), ["out.yaml"], "{command}");
-        assert!(fs::read(folder.join("out.yaml")).expect("a file") == whole, "{command}");
+        assert!(
+            fs::read(folder.join("out.yaml")).expect("a file") == whole,
+            "{command}"
+        );
     }
 }
 
 #[test]
 fn a_replaced_file_keeps_its_permissions_and_a_link_or_a_pipe_stays_what_it_is() {
     let folder = folder("replaced-file");
-    let export =
-        |to: &str| run_with_room(&folder, "unlimited", &format!("export quorum --format csv -o {to}"));
+    let export = |to: &str| {
+        run_with_room(
+            &folder,
+            "unlimited",
+            &format!("export quorum --format csv -o {to}"),
+        )
+    };
     let (link, file) = (folder.join("link"), folder.join("file"));
     symlink("file", &link).expect("a link");
     symlink("/dev/stdout", folder.join("pipe")).expect("a link");
@@ -115,6 +168,12 @@ fn a_replaced_file_keeps_its_permissions_and_a_link_or_a_pipe_stays_what_it_is()
     fs::write(&file, "old").expect("a file");
     fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).expect("a file");
     assert!(export("link").status.success() && link.is_symlink());
-    assert_eq!(fs::metadata(&file).expect("a file").permissions().mode() & 0o777, 0o640);
-    assert_eq!([fs::read(&file).expect("a file"), export("pipe").stdout], [whole.clone(), whole]);
+    assert_eq!(
+        fs::metadata(&file).expect("a file").permissions().mode() & 0o777,
+        0o640
+    );
+    assert_eq!(
+        [fs::read(&file).expect("a file"), export("pipe").stdout],
+        [whole.clone(), whole]
+    );
 }

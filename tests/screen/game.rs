@@ -21,7 +21,13 @@ fn answer(pty: &mut Pty, steps: &[(&str, &str)]) {
 }
 
 fn win_first_level(pty: &mut Pty) {
-    answer(pty, &[("Begin the story", "\r"), ("Let it happen", &format!("{DOWN}\r"))]);
+    answer(
+        pty,
+        &[
+            ("Begin the story", "\r"),
+            ("Let it happen", &format!("{DOWN}\r")),
+        ],
+    );
     pty.wait_text("You won with 1 move");
 }
 
@@ -51,7 +57,9 @@ fn the_first_level_is_won_and_cured_and_the_next_start_knows_it() {
 fn a_damaged_file_of_progress_is_reported_and_left_alone() {
     let state = folder("game-damaged");
     let file = state.join("laggard/play.json");
-    fs::create_dir_all(state.join("laggard")).and_then(|()| fs::write(&file, "{\"old")).expect("a file");
+    fs::create_dir_all(state.join("laggard"))
+        .and_then(|()| fs::write(&file, "{\"old"))
+        .expect("a file");
     let mut pty = play(&["1"], &state);
     win_first_level(&mut pty);
     pty.wait_text("damaged");
@@ -63,17 +71,36 @@ fn enter_takes_the_move_that_most_phones_vote_for() {
     let mut pty = play(&["1", "--class=127.0.0.1:0"], &folder("game-class"));
     pty.wait_text("Joined: 0");
     let text = pty.look().text();
-    let address = text.split_whitespace().find(|word| word.starts_with("127.0.0.1:")).expect("an address");
+    let address = text
+        .split_whitespace()
+        .find(|word| word.starts_with("127.0.0.1:"))
+        .expect("an address");
     let cookies = ["ada", "ben", "cyn"].map(|name| {
-        let (_, answer) =
-            request(address, "POST /join", "", &format!("{{\"name\": \"{name}\"}}")).expect("an answer");
-        let cookie = answer.lines().find_map(|line| line.strip_prefix("set-cookie: ")).expect("a cookie");
-        format!("Cookie: {}\r\n", cookie.split(';').next().unwrap_or_default())
+        let (_, answer) = request(
+            address,
+            "POST /join",
+            "",
+            &format!("{{\"name\": \"{name}\"}}"),
+        )
+        .expect("an answer");
+        let cookie = answer
+            .lines()
+            .find_map(|line| line.strip_prefix("set-cookie: "))
+            .expect("a cookie");
+        format!(
+            "Cookie: {}\r\n",
+            cookie.split(';').next().unwrap_or_default()
+        )
     });
     answer(&mut pty, &[("Joined: 3", "\r"), ("Begin the story", "\r")]);
     pty.wait_text("Let it happen");
     for (cookie, choice) in cookies.iter().zip([1, 0, 1]) {
-        let voted = request(address, "POST /vote", cookie, &format!("{{\"choice\": {choice}}}"));
+        let voted = request(
+            address,
+            "POST /vote",
+            cookie,
+            &format!("{{\"choice\": {choice}}}"),
+        );
         assert_eq!(voted.map(|(status, _)| status), Some(200));
     }
     answer(&mut pty, &[("2 votes", "\r")]);

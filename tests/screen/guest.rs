@@ -10,7 +10,9 @@ use std::{
 
 use rustix::process::Signal;
 
-use crate::{LAGGARD, Pty, Terminal, WHILE, answered, folder, in_a_shell, laggard, shows, start, with};
+use crate::{
+    LAGGARD, Pty, Terminal, WHILE, answered, folder, in_a_shell, laggard, shows, start, with,
+};
 
 fn check_key_quits(key: &str) {
     let mut pty = laggard(&[]);
@@ -39,7 +41,11 @@ fn a_panic_is_printed_on_the_restored_terminal() {
     pty.send("\x1b[24~");
     assert_eq!(pty.wait_exit(), 101);
     pty.assert_restored();
-    assert!(pty.look().text().contains("a panic was asked for"), "{}", pty.look().text());
+    assert!(
+        pty.look().text().contains("a panic was asked for"),
+        "{}",
+        pty.look().text()
+    );
 }
 
 /// In the middle of an animation.
@@ -76,9 +82,11 @@ fn every_other_deadly_signal_gives_the_terminal_back_too() {
 
 #[test]
 fn a_terminal_that_cannot_draw_is_told_of_plain_lines_and_not_touched() {
-    for (terminal, why) in
-        [(Some("dumb"), "(TERM=dumb)"), (Some(""), "TERM does not say"), (None, "TERM does not say")]
-    {
+    for (terminal, why) in [
+        (Some("dumb"), "(TERM=dumb)"),
+        (Some(""), "TERM does not say"),
+        (None, "TERM does not say"),
+    ] {
         let mut command = with(&["quorum"]);
         command.env_remove("TERM");
         command.env_remove("TERM_PROGRAM");
@@ -88,7 +96,10 @@ fn a_terminal_that_cannot_draw_is_told_of_plain_lines_and_not_touched() {
         let pty = Pty::start(command, 80, 24);
         assert_eq!(pty.wait_exit(), 2);
         let told = String::from_utf8_lossy(pty.look().raw()).into_owned();
-        assert!(told.contains(why) && told.contains("`laggard --linear [PRESET]`"), "{told}");
+        assert!(
+            told.contains(why) && told.contains("`laggard --linear [PRESET]`"),
+            "{told}"
+        );
         assert!(!told.contains('\x1b'), "{told:?}");
     }
     // One that says in another way what it can.
@@ -102,11 +113,15 @@ fn a_terminal_that_cannot_draw_is_told_of_plain_lines_and_not_touched() {
 fn control_z_returns_to_the_shell_and_fg_repaints() {
     let mut pty = in_a_shell(LAGGARD);
     pty.send("\x1a");
-    pty.wait("the shell", |terminal| !terminal.alternate() && shows(terminal, &["Stopped"]));
+    pty.wait("the shell", |terminal| {
+        !terminal.alternate() && shows(terminal, &["Stopped"])
+    });
     pty.assert_restored();
     let before = pty.look().raw().len();
     pty.send("fg\n");
-    pty.wait("the grid", |terminal| terminal.alternate() && shows(terminal, &["CONVERGED", "1 oslo"]));
+    pty.wait("the grid", |terminal| {
+        terminal.alternate() && shows(terminal, &["CONVERGED", "1 oslo"])
+    });
     assert!(pty.is_raw());
     assert!(String::from_utf8_lossy(&pty.look().raw()[before..]).contains("\x1b[2J"));
     pty.send("w");
@@ -114,7 +129,9 @@ fn control_z_returns_to_the_shell_and_fg_repaints() {
     pty.send("q");
     // The shell's third prompt: by then the program is gone, not only its picture.
     let prompts = |terminal: &Terminal| terminal.text().matches("ready>").count();
-    pty.wait("the shell", |terminal| !terminal.alternate() && prompts(terminal) == 3);
+    pty.wait("the shell", |terminal| {
+        !terminal.alternate() && prompts(terminal) == 3
+    });
     pty.assert_restored();
 }
 
@@ -122,7 +139,9 @@ fn control_z_returns_to_the_shell_and_fg_repaints() {
 fn a_terminal_resized_while_the_program_was_stopped_is_drawn_at_its_new_size() {
     let mut pty = in_a_shell(LAGGARD);
     pty.send("\x1a");
-    pty.wait("the shell", |terminal| !terminal.alternate() && shows(terminal, &["Stopped"]));
+    pty.wait("the shell", |terminal| {
+        !terminal.alternate() && shows(terminal, &["Stopped"])
+    });
     pty.resize(47, 13);
     pty.send("fg\n");
     pty.wait_text("this is 47x13");
@@ -141,7 +160,8 @@ fn a_program_stopped_from_outside_repaints_when_continued() {
     let before = pty.look().raw().len();
     pty.signal(Signal::STOP);
     pty.signal(Signal::CONT);
-    let again = |terminal: &Terminal| String::from_utf8_lossy(&terminal.raw()[before..]).into_owned();
+    let again =
+        |terminal: &Terminal| String::from_utf8_lossy(&terminal.raw()[before..]).into_owned();
     pty.wait("the whole picture", |terminal| {
         let again = again(terminal);
         again.contains("\x1b[?1049h") && again.contains("\x1b[2J") && again.contains("oslo")
@@ -153,7 +173,9 @@ fn a_program_stopped_from_outside_repaints_when_continued() {
 fn a_hung_up_terminal_ends_the_program() {
     let pty = in_a_shell(&format!("sh -c 'echo pid $$.; exec \"$0\"' '{LAGGARD}'"));
     let told = String::from_utf8_lossy(pty.look().raw()).into_owned();
-    let pids = told.split("pid ").filter_map(|after| after.split('.').next()?.parse::<i32>().ok());
+    let pids = told
+        .split("pid ")
+        .filter_map(|after| after.split('.').next()?.parse::<i32>().ok());
     let pid = pids.last().expect("a process");
     pty.signal(Signal::KILL);
     // Its terminal is gone, so the process itself must be watched.
@@ -167,13 +189,19 @@ fn a_hung_up_terminal_ends_the_program() {
 /// A zombie nobody collects counts as ended.
 #[cfg(target_os = "linux")]
 fn has_ended(pid: i32) -> bool {
-    fs::read_to_string(format!("/proc/{pid}/stat"))
-        .map_or(true, |stat| stat.rsplit(") ").next().is_some_and(|state| state.starts_with('Z')))
+    fs::read_to_string(format!("/proc/{pid}/stat")).map_or(true, |stat| {
+        stat.rsplit(") ")
+            .next()
+            .is_some_and(|state| state.starts_with('Z'))
+    })
 }
 
 #[test]
 fn without_a_terminal_the_program_names_run_and_ends_with_2() {
-    let output = Command::new(LAGGARD).stdin(Stdio::null()).output().expect("a program");
+    let output = Command::new(LAGGARD)
+        .stdin(Stdio::null())
+        .output()
+        .expect("a program");
     assert_eq!(output.status.code(), Some(2));
     assert!(output.stdout.is_empty());
     let text = String::from_utf8_lossy(&output.stderr).into_owned();
@@ -184,11 +212,19 @@ fn without_a_terminal_the_program_names_run_and_ends_with_2() {
 fn every_picture_is_wrapped_in_synchronized_output() {
     let mut pty = laggard(&[]);
     pty.send(">>>>w");
-    pty.wait("agreement", |terminal| shows(terminal, &["CONVERGED", "green"]));
+    pty.wait("agreement", |terminal| {
+        shows(terminal, &["CONVERGED", "green"])
+    });
     pty.send("q");
     pty.wait_exit();
     let terminal = pty.look();
-    let count = |marker: &[u8]| terminal.raw().windows(marker.len()).filter(|bytes| *bytes == marker).count();
+    let count = |marker: &[u8]| {
+        terminal
+            .raw()
+            .windows(marker.len())
+            .filter(|bytes| *bytes == marker)
+            .count()
+    };
     // The way out ends it once more, in case a picture was cut short.
     assert_eq!(count(b"\x1b[?2026h") + 1, count(b"\x1b[?2026l"));
 }
@@ -218,7 +254,9 @@ fn a_settled_program_writes_no_byte_and_never_wakes_though_its_clock_runs() {
     let mut pty = laggard(&[]);
     check_idle(&pty);
     pty.send(">>>>>>w");
-    pty.wait("the end of it", |terminal| shows(terminal, &["CONVERGED", "green", "in flight 0", "RUN"]));
+    pty.wait("the end of it", |terminal| {
+        shows(terminal, &["CONVERGED", "green", "in flight 0", "RUN"])
+    });
     check_idle(&pty);
 }
 
@@ -226,10 +264,13 @@ fn a_settled_program_writes_no_byte_and_never_wakes_though_its_clock_runs() {
 #[cfg(target_os = "linux")]
 fn context_switches(pty: &Pty) -> u64 {
     let tasks = fs::read_dir(format!("/proc/{}/task", pty.pid())).expect("a process");
-    let statuses = tasks.filter_map(|task| fs::read_to_string(task.ok()?.path().join("status")).ok());
+    let statuses =
+        tasks.filter_map(|task| fs::read_to_string(task.ok()?.path().join("status")).ok());
     let count = |status: String| {
         let lines = status.lines().filter(|line| line.contains("ctxt_switches"));
-        lines.filter_map(|line| line.split_whitespace().nth(1)?.parse::<u64>().ok()).sum::<u64>()
+        lines
+            .filter_map(|line| line.split_whitespace().nth(1)?.parse::<u64>().ok())
+            .sum::<u64>()
     };
     statuses.map(count).sum()
 }

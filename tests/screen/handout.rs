@@ -18,8 +18,10 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
         return skip("no Chromium on the PATH: can the run on a handout be dragged through?");
     };
     let page = folder.join("lesson.html");
-    let written =
-        Command::new(LAGGARD).args(["handout", "replicas", "--format", "html", "-o"]).arg(&page).status();
+    let written = Command::new(LAGGARD)
+        .args(["handout", "replicas", "--format", "html", "-o"])
+        .arg(&page)
+        .status();
     assert!(written.expect("a program").success());
     browser.lose_network(&json!(true));
 
@@ -29,7 +31,8 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
     // Where it asks, the picture does not answer.
     browser.run("location.hash = '#t=2.5s'");
     browser.wait(&format!("!{SEEN}.includes('STALE')"));
-    browser.wait("document.querySelector('#story .now').textContent.includes('What does Cleo read')");
+    browser
+        .wait("document.querySelector('#story .now').textContent.includes('What does Cleo read')");
     browser.run("location.hash = '#t=1s'");
     browser.wait(&format!("{SEEN}.includes('STALE')"));
     browser.wait("document.getElementById('clock').textContent === '1.00s'");
@@ -38,7 +41,9 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
       slider.value = slider.max;
       slider.dispatchEvent(new Event('input'));";
     browser.run(&format!("{{{drag}}}"));
-    browser.wait("location.hash === '#t=' + document.getElementById('time').dataset.names.split(' ').pop()");
+    browser.wait(
+        "location.hash === '#t=' + document.getElementById('time').dataset.names.split(' ').pop()",
+    );
     browser.wait(&format!("{SEEN}.includes('CONVERGED')"));
 
     let answer = "document.querySelector('.answer').checkVisibility()";

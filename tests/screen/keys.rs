@@ -16,7 +16,12 @@ use table::{
 
 /// Whether the last picture has come whole. Between two the terminal may be asked something.
 fn is_whole(terminal: &Terminal) -> bool {
-    let last = |marker: &[u8]| terminal.raw().windows(marker.len()).rposition(|part| part == marker);
+    let last = |marker: &[u8]| {
+        terminal
+            .raw()
+            .windows(marker.len())
+            .rposition(|part| part == marker)
+    };
     last(b"\x1b[?2026l") > last(b"\x1b[?2026h")
 }
 
@@ -34,25 +39,41 @@ fn see(pty: &mut Pty, what: &str, keys: &str, effect: Effect) {
     let keys = bytes(keys);
     match effect {
         Effect::Shows(words) => {
-            wait(pty, &format!("{what}: a screen without {words:?}"), |t| !has_line(&t.text(), words));
+            wait(pty, &format!("{what}: a screen without {words:?}"), |t| {
+                !has_line(&t.text(), words)
+            });
             pty.send(keys);
-            wait(pty, &format!("{what}: {words:?}"), |t| has_line(&t.text(), words));
+            wait(pty, &format!("{what}: {words:?}"), |t| {
+                has_line(&t.text(), words)
+            });
         }
         Effect::Hides(words) => {
-            wait(pty, &format!("{what}: a screen with {words:?}"), |t| has_line(&t.text(), words));
+            wait(pty, &format!("{what}: a screen with {words:?}"), |t| {
+                has_line(&t.text(), words)
+            });
             pty.send(keys);
-            wait(pty, &format!("{what}: no {words:?}"), |t| !has_line(&t.text(), words));
+            wait(pty, &format!("{what}: no {words:?}"), |t| {
+                !has_line(&t.text(), words)
+            });
         }
         Effect::Redraws | Effect::Copies => {
-            let marker = if matches!(effect, Effect::Copies) { "\x1b]52;c;" } else { "\x1b[2J" };
+            let marker = if matches!(effect, Effect::Copies) {
+                "\x1b]52;c;"
+            } else {
+                "\x1b[2J"
+            };
             let before = pty.look().raw().len();
             pty.send(keys);
-            wait(pty, what, |t| String::from_utf8_lossy(&t.raw()[before..]).contains(marker));
+            wait(pty, what, |t| {
+                String::from_utf8_lossy(&t.raw()[before..]).contains(marker)
+            });
         }
         Effect::Moves(columns) => {
             let before = column(&pty.look());
             pty.send(keys);
-            wait(pty, &format!("{what}: {columns} columns"), |t| column(t) == before + columns);
+            wait(pty, &format!("{what}: {columns} columns"), |t| {
+                column(t) == before + columns
+            });
         }
     }
 }
@@ -77,7 +98,10 @@ fn arguments(opens: Opens, folder: &Path) -> (Vec<&'static str>, &'static str) {
         Opens::BuiltIn(name) => (vec![name, "--motion", "off"], "RUN"),
         Opens::History(text) => {
             file("history.edn", text);
-            (vec!["judge", "history.edn", "--model", "register", "--screen"], "VIOLATED")
+            (
+                vec!["judge", "history.edn", "--model", "register", "--screen"],
+                "VIOLATED",
+            )
         }
     }
 }
@@ -94,8 +118,18 @@ fn play(name: &str, scene: &Scene) {
     for row in scene.rows {
         match *row {
             Row::Lead(keys, effect) => see(&mut pty, &format!("{keys:?}"), keys, effect),
-            Row::Press { layer, action, chord, effect } => {
-                see(&mut pty, &format!("{action} ({chord} in {layer:?})"), &keys_of(chord), effect);
+            Row::Press {
+                layer,
+                action,
+                chord,
+                effect,
+            } => {
+                see(
+                    &mut pty,
+                    &format!("{action} ({chord} in {layer:?})"),
+                    &keys_of(chord),
+                    effect,
+                );
             }
         }
     }
@@ -105,9 +139,13 @@ fn play(name: &str, scene: &Scene) {
 fn open(pty: &mut Pty, ending: &Ending, folder: &Path) {
     let (arguments, ready) = arguments(ending.opens, folder);
     pty.send(format!("'{LAGGARD}' {}\n", arguments.join(" ")));
-    wait(pty, "the first picture", |t| t.alternate() && shows(t, &[ready]));
+    wait(pty, "the first picture", |t| {
+        t.alternate() && shows(t, &[ready])
+    });
     pty.send(bytes(ending.keys));
-    wait(pty, &format!("{:?}", ending.layer), |t| shows(t, &[ending.up]));
+    wait(pty, &format!("{:?}", ending.layer), |t| {
+        shows(t, &[ending.up])
+    });
 }
 
 #[test]
@@ -119,13 +157,19 @@ fn every_layer_can_be_left_for_the_shell_for_good_or_for_a_while() {
             open(&mut pty, ending, &folder);
             if round == 0 {
                 pty.send(bytes(&keys_of("Ctrl-Z")));
-                pty.wait("the shell", |t| !t.alternate() && has_line(&t.text(), &["Stopped"]));
+                pty.wait("the shell", |t| {
+                    !t.alternate() && has_line(&t.text(), &["Stopped"])
+                });
                 pty.send("fg\n");
-                wait(&pty, "the layer again", |t| t.alternate() && shows(t, &[ending.up]));
+                wait(&pty, "the layer again", |t| {
+                    t.alternate() && shows(t, &[ending.up])
+                });
             }
             pty.send(bytes(&keys_of(chord)));
             // What is typed before the shell has its terminal back is lost.
-            pty.wait("the shell's prompt", |t| !t.alternate() && t.text().trim_end().ends_with("ready>"));
+            pty.wait("the shell's prompt", |t| {
+                !t.alternate() && t.text().trim_end().ends_with("ready>")
+            });
             pty.send("echo left with $?.\n");
             let status = u8::from(matches!(ending.opens, Opens::History(_)));
             let left = format!("left with {status}.");

@@ -31,7 +31,10 @@ script:
 fn command(folder: &Path, address: &str, limits: &str) -> CommandBuilder {
     std::fs::write(folder.join("kills.yaml"), PRESET).expect("a file");
     let mut command = in_terminal("sh");
-    command.args(["-c", &format!("{limits} exec '{LAGGARD}' --serve={address} kills.yaml")]);
+    command.args([
+        "-c",
+        &format!("{limits} exec '{LAGGARD}' --serve={address} kills.yaml"),
+    ]);
     command.cwd(folder);
     command.env("XDG_STATE_HOME", folder.join("state"));
     command
@@ -39,9 +42,12 @@ fn command(folder: &Path, address: &str, limits: &str) -> CommandBuilder {
 
 /// The port stays the same after a kill. An address of its own on the loopback keeps other tests from taking it meanwhile.
 fn free_address(host: u8) -> String {
-    let listener =
-        TcpListener::bind(format!("127.0.34.{host}:0")).or_else(|_| TcpListener::bind("127.0.0.1:0"));
-    listener.and_then(|listener| listener.local_addr()).expect("a port").to_string()
+    let listener = TcpListener::bind(format!("127.0.34.{host}:0"))
+        .or_else(|_| TcpListener::bind("127.0.0.1:0"));
+    listener
+        .and_then(|listener| listener.local_addr())
+        .expect("a port")
+        .to_string()
 }
 
 fn resume(folder: &Path, address: &str) -> Pty {
@@ -60,7 +66,9 @@ fn kill(pty: &Pty) {
 fn written(address: &str) -> BTreeSet<String> {
     let (_, history) = request(address, "GET /history?format=csv", "", "").expect("a history");
     let acknowledged = history.lines().filter(|line| line.contains(",ok,written,"));
-    acknowledged.filter_map(|line| line.split(',').nth(4).map(str::to_owned)).collect()
+    acknowledged
+        .filter_map(|line| line.split(',').nth(4).map(str::to_owned))
+        .collect()
 }
 
 #[test]
@@ -75,7 +83,12 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
             let (sender, address) = (sender.clone(), address.clone());
             thread::spawn(move || {
                 for value in (0..).map(|number| format!("r{round}c{client}n{number}")) {
-                    match request(&address, &format!("PUT /kv/k{client}?client=c{client}"), "", &value) {
+                    match request(
+                        &address,
+                        &format!("PUT /kv/k{client}?client=c{client}"),
+                        "",
+                        &value,
+                    ) {
                         Some((200, _)) => drop(sender.send(value)),
                         Some(_) => {}
                         None => return,
@@ -87,8 +100,11 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
         // The hand presses keys that the screen answers, and keys that the kill interrupts.
         pty.send(format!("W\x15hand{round}\r"));
         if round % 4 == 0 {
-            let is_stored = |line: &str| line.contains("CONVERGED") && line.contains(&format!("hand{round}"));
-            pty.wait("the write by hand", |terminal| terminal.text().lines().any(is_stored));
+            let is_stored =
+                |line: &str| line.contains("CONVERGED") && line.contains(&format!("hand{round}"));
+            pty.wait("the write by hand", |terminal| {
+                terminal.text().lines().any(is_stored)
+            });
             // The next request comes after the acknowledgement, which takes a millisecond more.
             request(&address, "GET /kv/x", "", "").expect("an answer");
             acknowledged.insert(format!("hand{round}"));
@@ -98,7 +114,10 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
         acknowledged.extend(answers);
         pty = resume(&folder, &address);
         if round % 10 == 0 || round + 1 == runs(8, 200) {
-            let missing: Vec<_> = acknowledged.difference(&written(&address)).cloned().collect();
+            let missing: Vec<_> = acknowledged
+                .difference(&written(&address))
+                .cloned()
+                .collect();
             assert!(
                 missing.is_empty(),
                 "after kill {round}, {missing:?} of {} are missing",
@@ -114,7 +133,11 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
 fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
     let (folder, address) = (folder("kills-full-disk"), free_address(2));
     let pty = start(command(&folder, &address, "ulimit -f 128;"), 120, 36);
-    let put = |number: usize| request(&address, "PUT /kv/k", "", &format!("v{number}")).expect("an answer").0;
+    let put = |number: usize| {
+        request(&address, "PUT /kv/k", "", &format!("v{number}"))
+            .expect("an answer")
+            .0
+    };
     let confirmed = (0..10_000).take_while(|number| put(*number) == 200).count();
     assert!((20..1_000).contains(&confirmed), "{confirmed}");
     assert_eq!(put(confirmed), 507);
@@ -126,7 +149,10 @@ fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
     );
     kill(&pty);
     let _pty = resume(&folder, &address);
-    assert_eq!(written(&address), (0..confirmed).map(|number| format!("v{number}")).collect());
+    assert_eq!(
+        written(&address),
+        (0..confirmed).map(|number| format!("v{number}")).collect()
+    );
 }
 
 #[test]
@@ -134,27 +160,57 @@ fn names_votes_own_keys_and_the_story_come_back() {
     let (folder, address) = (folder("kills-class"), free_address(3));
     let mut pty = start(command(&folder, &address, ""), 120, 36);
     let join = |name: &str| {
-        let (_, answer) =
-            request(&address, "POST /join", "", &format!(r#"{{"name": "{name}"}}"#)).expect("an answer");
-        let cookie =
-            answer.split_once("set-cookie: ").expect("a cookie").1.split(';').next().unwrap_or_default();
+        let (_, answer) = request(
+            &address,
+            "POST /join",
+            "",
+            &format!(r#"{{"name": "{name}"}}"#),
+        )
+        .expect("an answer");
+        let cookie = answer
+            .split_once("set-cookie: ")
+            .expect("a cookie")
+            .1
+            .split(';')
+            .next()
+            .unwrap_or_default();
         format!("Cookie: {cookie}\r\n")
     };
     let vote = |cookie: &str, choice: usize| {
-        request(&address, "POST /vote", cookie, &format!(r#"{{"choice": {choice}}}"#)).expect("an answer").0
+        request(
+            &address,
+            "POST /vote",
+            cookie,
+            &format!(r#"{{"choice": {choice}}}"#),
+        )
+        .expect("an answer")
+        .0
     };
     let (ada, ben) = (join("Ada"), join("Ben"));
-    assert_eq!(request(&address, "POST /class", &ada, "{}").expect("an answer").0, 200);
+    assert_eq!(
+        request(&address, "POST /class", &ada, "{}")
+            .expect("an answer")
+            .0,
+        200
+    );
     pty.send("n");
     pty.wait_text("Welcome.");
     pty.send("n");
     pty.wait_text("What does a read return?");
     pty.send("b7");
     pty.wait("seven hands", |terminal| {
-        terminal.text().lines().any(|line| line.contains("other") && line.contains(" 7"))
+        terminal
+            .text()
+            .lines()
+            .any(|line| line.contains("other") && line.contains(" 7"))
     });
     assert_eq!(vote(&ada, 0), 200);
-    assert_eq!(request(&address, "POST /class", &ada, r#"{"write": "mauve"}"#).expect("an answer").0, 200);
+    assert_eq!(
+        request(&address, "POST /class", &ada, r#"{"write": "mauve"}"#)
+            .expect("an answer")
+            .0,
+        200
+    );
     kill(&pty);
 
     let mut pty = start(command(&folder, &address, ""), 120, 36);
@@ -170,17 +226,36 @@ fn names_votes_own_keys_and_the_story_come_back() {
 
 #[test]
 fn a_phone_stays_in_although_the_new_program_has_another_code() {
-    let (folder, port) =
-        (folder("kills-code"), free_address(5).rsplit(':').next().map(str::to_owned).expect("a port"));
+    let (folder, port) = (
+        folder("kills-code"),
+        free_address(5)
+            .rsplit(':')
+            .next()
+            .map(str::to_owned)
+            .expect("a port"),
+    );
     let address = format!("127.0.34.5:{port}");
     let open = |code: &str| {
-        start(command(&folder, &format!("0.0.0.0:{port} --host=127.0.0.1 --code={code}"), ""), 120, 36)
+        start(
+            command(
+                &folder,
+                &format!("0.0.0.0:{port} --host=127.0.0.1 --code={code}"),
+                "",
+            ),
+            120,
+            36,
+        )
     };
     let pty = open("FIRST");
     let (_, joined) =
         request(&address, "POST /join?code=FIRST", "", r#"{"name": "Ada"}"#).expect("an answer");
-    let token =
-        joined.split_once("set-cookie: laggard=").expect("a cookie").1.split(';').next().unwrap_or_default();
+    let token = joined
+        .split_once("set-cookie: laggard=")
+        .expect("a cookie")
+        .1
+        .split(';')
+        .next()
+        .unwrap_or_default();
     let cookies = format!("Cookie: code=FIRST; laggard={token}\r\n");
     let ask = |body: &str| request(&address, "POST /class", &cookies, body).expect("an answer");
     assert_eq!(ask(r#"{"write": "green"}"#).0, 200);
@@ -193,7 +268,12 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
     pty.send(" ");
     let (status, read) = ask("{}");
     assert!(status == 200 && read.contains("green"), "{read}");
-    assert_eq!(request(&address, "GET /kv/x", "Cookie: code=FIRST\r\n", "").expect("an answer").0, 401);
+    assert_eq!(
+        request(&address, "GET /kv/x", "Cookie: code=FIRST\r\n", "")
+            .expect("an answer")
+            .0,
+        401
+    );
 }
 
 #[test]

@@ -25,7 +25,9 @@ fn leave(pty: &mut Pty) {
 
 /// The picture once it has this text and the other is not in it.
 fn has_without(pty: &Pty, text: &str, other: &str) {
-    pty.wait(text, |terminal| terminal.text().contains(text) && !terminal.text().contains(other));
+    pty.wait(text, |terminal| {
+        terminal.text().contains(text) && !terminal.text().contains(other)
+    });
 }
 
 #[test]
@@ -39,7 +41,10 @@ fn a_course_goes_on_next_week_at_the_same_question() {
     pty.send("n");
     pty.wait_text("PREDICT");
     has_without(&notes, "Most say a", "Carol writes 200");
-    assert!(!pty.look().text().contains("Most say a"), "the class sees no notes");
+    assert!(
+        !pty.look().text().contains("Most say a"),
+        "the class sees no notes"
+    );
     leave(&mut pty);
     notes.wait_text("left here");
     leave(&mut notes);
@@ -60,14 +65,21 @@ fn a_course_goes_on_next_week_at_the_same_question() {
 fn a_later_lesson_can_have_measured_latencies() {
     let folder = folder("measured-lesson");
     fs::write(folder.join("ms.txt"), "20\n30\n40\n".repeat(50)).expect("a file");
-    for (name, latency) in [("first", "1ms"), ("second", "{measured: {file: ms.txt, unit: ms}}")] {
+    for (name, latency) in [
+        ("first", "1ms"),
+        ("second", "{measured: {file: ms.txt, unit: ms}}"),
+    ] {
         let lesson = format!(
             "{{title: The {name} title, lesson: {{minutes: 1, predict: little, rule: None.}}, network: {{latency: {latency}}}, \
              script: [{{say: All agree., claim: converged}}]}}"
         );
         fs::write(folder.join(format!("{name}.yaml")), lesson).expect("a file");
     }
-    let mut pty = start(at_home(&folder, &["lesson", "first.yaml", "second.yaml"]), 80, 24);
+    let mut pty = start(
+        at_home(&folder, &["lesson", "first.yaml", "second.yaml"]),
+        80,
+        24,
+    );
     for text in ["All agree.", "n: the next lesson", "The second title"] {
         pty.send("n");
         pty.wait_text(text);
@@ -77,15 +89,19 @@ fn a_later_lesson_can_have_measured_latencies() {
 #[test]
 fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
     let folder = folder("changed-lesson");
-    let made =
-        std::process::Command::new(crate::LAGGARD).args(["new", "photo"]).current_dir(&folder).output();
+    let made = std::process::Command::new(crate::LAGGARD)
+        .args(["new", "photo"])
+        .current_dir(&folder)
+        .output();
     assert!(made.expect("a program").status.success());
     let mut pty = start(at_home(&folder, &["lesson", "photo.yaml"]), 80, 24);
     pty.send("n");
     pty.wait_text("Mia's photo shows a cat.");
     leave(&mut pty);
     let file = folder.join("photo.yaml");
-    let text = fs::read_to_string(&file).expect("the lesson").replace("shows a cat", "shows a hat");
+    let text = fs::read_to_string(&file)
+        .expect("the lesson")
+        .replace("shows a cat", "shows a hat");
     fs::write(&file, text).expect("writable");
 
     let mut pty = Pty::start(at_home(&folder, &["lesson"]), 80, 24);
@@ -106,7 +122,11 @@ fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
 #[test]
 fn a_file_may_list_a_course() {
     let folder = folder("listed");
-    fs::write(folder.join("monday.txt"), "# for the second year\n3\ncap  # CAP\n").expect("a file");
+    fs::write(
+        folder.join("monday.txt"),
+        "# for the second year\n3\ncap  # CAP\n",
+    )
+    .expect("a file");
     let mut pty = start(at_home(&folder, &["lesson", "monday.txt"]), 80, 24);
     pty.wait_text("How many copies?");
     leave(&mut pty);
@@ -118,7 +138,11 @@ const BETWEEN: [&str; 2] = ["go on with the story", "running until this step is 
 /// Goes on to the next sentence, question or last page, by `n` or with an answer, and lets the story take its time.
 fn go_on(pty: &mut Pty, answer: &str) {
     let before = pty.look().text();
-    pty.send(if before.contains("v: second vote") { answer } else { "n" });
+    pty.send(if before.contains("v: second vote") {
+        answer
+    } else {
+        "n"
+    });
     let head = |text: &str| text.lines().skip(1).take(2).collect::<String>();
     pty.wait("the next thought", |terminal| {
         let text = terminal.text();
@@ -130,8 +154,12 @@ fn go_on(pty: &mut Pty, answer: &str) {
 /// What the clock of the screen shows, in seconds.
 fn clock(terminal: &Terminal) -> f64 {
     let text = terminal.text();
-    let shown = text.split_once("t=").and_then(|(_, rest)| rest.split_once('s'));
-    shown.and_then(|(seconds, _)| seconds.parse().ok()).unwrap_or(0.0)
+    let shown = text
+        .split_once("t=")
+        .and_then(|(_, rest)| rest.split_once('s'));
+    shown
+        .and_then(|(seconds, _)| seconds.parse().ok())
+        .unwrap_or(0.0)
 }
 
 /// Presses the keys that reach a goal, each when the one before has done something.
@@ -151,7 +179,9 @@ fn reach(pty: &mut Pty, keys: &str) {
         }
         // A command counts as an action, whatever else it does.
         if key.is_alphabetic() {
-            pty.wait("an action less", |terminal| terminal.text().lines().nth(2) != before.lines().nth(2));
+            pty.wait("an action less", |terminal| {
+                terminal.text().lines().nth(2) != before.lines().nth(2)
+            });
         }
     }
     pty.wait("the goal", reached);
@@ -167,9 +197,20 @@ fn each_lesson_is_walked_and_its_goal_reached_by_keys() {
         let mut pty = start(at_home(&home, &["lesson", &number.to_string()]), 80, 24);
         let mut presses = 0;
         while !pty.look().text().contains(": the end") {
-            go_on(&mut pty, if number.is_multiple_of(2) { "a+\r" } else { "b+\r" });
+            go_on(
+                &mut pty,
+                if number.is_multiple_of(2) {
+                    "a+\r"
+                } else {
+                    "b+\r"
+                },
+            );
             presses += 1;
-            assert!(presses <= 12, "lesson {number} takes more presses:\n{}", pty.look().text());
+            assert!(
+                presses <= 12,
+                "lesson {number} takes more presses:\n{}",
+                pty.look().text()
+            );
         }
         pty.send("\r");
         pty.wait_text("left   n: a hint");

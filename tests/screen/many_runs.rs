@@ -12,6 +12,9 @@ fn a_table_of_cures_keeps_every_line_of_figures_whole_at_80_columns() {
         let (table, _) = printed.split_once("To paste").expect("a table");
         // The line of progress is erased before the table begins.
         let table = table.rsplit("\x1b[K").next().unwrap_or_default();
-        assert!(table.contains("p99") && table.lines().all(|line| line.chars().count() <= 80), "{table}");
+        assert!(
+            table.contains("p99") && table.lines().all(|line| line.chars().count() <= 80),
+            "{table}"
+        );
     }
 }

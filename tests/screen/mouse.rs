@@ -41,12 +41,21 @@ fn cards_hints_and_the_timeline_take_clicks() {
     click(&mut pty, "e why?");
     pty.wait_text("why? lima");
     click(&mut pty, "Space run");
-    pty.wait("time goes on", |t| shows(t, &["RUN"]) && !shows(t, &["t=0.0"]));
+    pty.wait("time goes on", |t| {
+        shows(t, &["RUN"]) && !shows(t, &["t=0.0"])
+    });
     pty.send(">>>>>> ");
     answered(&mut pty);
     pty.send("\x1b");
-    pty.wait("the timeline", |t| shows(t, &["PAUSED", "\n 0 "]) && !shows(t, &["why? lima"]));
-    let bar = pty.look().text().lines().position(|line| line.starts_with(" 0 ")).expect("a bar");
+    pty.wait("the timeline", |t| {
+        shows(t, &["PAUSED", "\n 0 "]) && !shows(t, &["why? lima"])
+    });
+    let bar = pty
+        .look()
+        .text()
+        .lines()
+        .position(|line| line.starts_with(" 0 "))
+        .expect("a bar");
     click_at(&mut pty, (4, bar));
     pty.wait("the past", |t| shows(t, &["PAST"]));
     click_at(&mut pty, (71, bar));
@@ -59,19 +68,27 @@ fn the_wheel_scrolls_events_lists_and_operations() {
     pty.send(" wwwwwwwwwwwwwwwwwwwwwwwwwwwwww");
     pty.wait_text("(w30)");
     wheel(&mut pty, DOWN, 1);
-    pty.wait("older events", |t| shows(t, &["(w27)"]) && !shows(t, &["(w30)"]));
+    pty.wait("older events", |t| {
+        shows(t, &["(w27)"]) && !shows(t, &["(w30)"])
+    });
     wheel(&mut pty, UP, 1);
     pty.wait("the newest", |t| shows(t, &["(w30)"]));
     pty.send("?");
     pty.wait_text("▸ 1-9");
     wheel(&mut pty, DOWN, 2);
-    pty.wait("further down", |t| shows(t, &["Help"]) && !shows(t, &["▸ 1-9"]));
+    pty.wait("further down", |t| {
+        shows(t, &["Help"]) && !shows(t, &["▸ 1-9"])
+    });
     wheel(&mut pty, UP, 2);
     pty.wait_text("▸ 1-9");
     pty.send("\x1b");
     pty.wait("no help", |t| !shows(t, &["Help: type"]));
     pty.send("\t\t\t");
-    let chosen = |t: &Terminal, word: &str| t.text().lines().any(|l| l.starts_with('▸') && l.contains(word));
+    let chosen = |t: &Terminal, word: &str| {
+        t.text()
+            .lines()
+            .any(|l| l.starts_with('▸') && l.contains(word))
+    };
     pty.wait("the table", |t| chosen(t, " w30 "));
     wheel(&mut pty, UP, 1);
     pty.wait("three up", |t| chosen(t, " w27 "));

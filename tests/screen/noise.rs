@@ -11,10 +11,14 @@ fn a_terminal_too_small_is_told_the_size_needed_and_shows_the_grid_once_it_has_i
     let pty = Pty::start(with(&[]), 20, 5);
     pty.wait_text("laggard needs 60x18");
     pty.resize(80, 24);
-    pty.wait("the grid", |terminal| shows(terminal, &["CONVERGED", "1 oslo", "3 tokyo"]));
+    pty.wait("the grid", |terminal| {
+        shows(terminal, &["CONVERGED", "1 oslo", "3 tokyo"])
+    });
     pty.resize(1, 1);
     pty.resize(60, 18);
-    pty.wait("the list", |terminal| shows(terminal, &["CONVERGED", "oslo", "tokyo"]));
+    pty.wait("the list", |terminal| {
+        shows(terminal, &["CONVERGED", "oslo", "tokyo"])
+    });
 }
 
 #[test]
@@ -27,7 +31,9 @@ fn a_resize_storm_ends_with_a_picture_of_the_last_size() {
     pty.resize(47, 9);
     pty.wait_text("this is 47x9");
     pty.resize(110, 34);
-    pty.wait("the grid", |terminal| shows(terminal, &["1 oslo", "green", "seed 1"]));
+    pty.wait("the grid", |terminal| {
+        shows(terminal, &["1 oslo", "green", "seed 1"])
+    });
 }
 
 /// A reproducible stream of numbers.
@@ -76,10 +82,16 @@ fn check_noise(name: &str, seed: u64, but: &[u8]) {
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
     // Sessions, pictures and recordings are what keys ask for; nothing else is left behind.
-    let left = fs::read_dir(&folder).expect("a folder").map(|file| file.expect("a file").file_name());
-    let left: Vec<String> = left.map(|name| name.to_string_lossy().into_owned()).collect();
+    let left = fs::read_dir(&folder)
+        .expect("a folder")
+        .map(|file| file.expect("a file").file_name());
+    let left: Vec<String> = left
+        .map(|name| name.to_string_lossy().into_owned())
+        .collect();
     let endings = [".yaml", ".svg", ".cast"];
-    let asked = |name: &String| name.starts_with("laggard-") && endings.iter().any(|end| name.ends_with(end));
+    let asked = |name: &String| {
+        name.starts_with("laggard-") && endings.iter().any(|end| name.ends_with(end))
+    };
     assert!(left.iter().all(asked), "{left:?}");
 }
 
@@ -120,12 +132,17 @@ fn sessions_of_noise_end_as_they_should_in_bounded_memory() {
         let mut command = with(&[preset]);
         command.cwd(&folder);
         command.env("XDG_STATE_HOME", folder.join("state"));
-        let (width, height) = (80 + u16::from(noise.byte()) / 2, 24 + u16::from(noise.byte()) / 8);
+        let (width, height) = (
+            80 + u16::from(noise.byte()) / 2,
+            24 + u16::from(noise.byte()) / 8,
+        );
         let mut pty = start(command, width, height);
         let but: &[u8] = if session % 2 == 0 { b"?:" } else { b"\r" };
         let keys: Vec<u8> = KEYS.bytes().filter(|key| !but.contains(key)).collect();
         for burst in 0..40 {
-            let keys: Vec<u8> = (0..12).map(|_| keys[usize::from(noise.byte()) % keys.len()]).collect();
+            let keys: Vec<u8> = (0..12)
+                .map(|_| keys[usize::from(noise.byte()) % keys.len()])
+                .collect();
             let asked = Instant::now();
             pty.send(&keys);
             pty.send("\x1b\x1b\x1b");
@@ -139,10 +156,18 @@ fn sessions_of_noise_end_as_they_should_in_bounded_memory() {
             ));
         }
         let status = fs::read_to_string(format!("/proc/{}/status", pty.pid())).unwrap_or_default();
-        let peak = status
-            .lines()
-            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().split(' ').next()?.parse().ok());
-        assert!(peak.unwrap_or(0) < 300_000, "session {session} of {preset} takes {peak:?} kB");
+        let peak = status.lines().find_map(|line| {
+            line.strip_prefix("VmHWM:")?
+                .trim()
+                .split(' ')
+                .next()?
+                .parse()
+                .ok()
+        });
+        assert!(
+            peak.unwrap_or(0) < 300_000,
+            "session {session} of {preset} takes {peak:?} kB"
+        );
         pty.send("\x03");
         assert_eq!(pty.wait_exit(), 0, "session {session} of {preset}");
         pty.assert_restored();
@@ -161,7 +186,9 @@ fn an_unfinished_escape_sequence_does_not_freeze_the_screen() {
     // a sequence.
     pty.send([b'l'; 1000]);
     pty.send("\x1b[");
-    pty.wait("the message's arrival", |terminal| shows(terminal, &["CONVERGED", "green"]));
+    pty.wait("the message's arrival", |terminal| {
+        shows(terminal, &["CONVERGED", "green"])
+    });
 }
 
 #[test]
@@ -191,7 +218,9 @@ fn what_only_looks_like_the_beginning_of_a_sequence_takes_no_key_away() {
         answered(&mut pty);
         // Away with the answer, so that the next is a new one.
         pty.send("2");
-        pty.wait("no answer", |terminal| !shows(terminal, &["does nothing here"]));
+        pty.wait("no answer", |terminal| {
+            !shows(terminal, &["does nothing here"])
+        });
     }
     pty.send("\x1b[<w");
     pty.wait_text("user123 wrote");

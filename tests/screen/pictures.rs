@@ -22,22 +22,32 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
     // A picture is recorded right after it is shown: once later keys are answered, it has been.
     answered(&mut pty);
     let files = || {
-        let names = fs::read_dir(&folder).expect("a folder").map(|file| file.expect("a file").path());
+        let names = fs::read_dir(&folder)
+            .expect("a folder")
+            .map(|file| file.expect("a file").path());
         let mut names: Vec<_> = names.collect();
         names.sort();
         names
     };
     // Before it is stopped, as after a kill, what was recorded is whole.
-    let cast = files().into_iter().find(|name| name.extension().is_some_and(|ending| ending == "cast"));
+    let cast = files()
+        .into_iter()
+        .find(|name| name.extension().is_some_and(|ending| ending == "cast"));
     let cast = cast.expect("a recording");
     let recorded = fs::read(&cast).expect("a recording");
     // The picture of the last key may be being written at this very moment.
-    let whole = recorded.iter().rposition(|byte| *byte == b'\n').expect("a line");
+    let whole = recorded
+        .iter()
+        .rposition(|byte| *byte == b'\n')
+        .expect("a line");
     let recorded = String::from_utf8(recorded[..whole].to_vec()).expect("text");
     for line in recorded.lines() {
         serde_json::from_str::<serde_json::Value>(line).expect("each line is JSON");
     }
-    assert!(recorded.contains("\"version\":2") && recorded.contains("DIVERGED"), "{recorded}");
+    assert!(
+        recorded.contains("\"version\":2") && recorded.contains("DIVERGED"),
+        "{recorded}"
+    );
     // It plays: what it wrote, written to another terminal, shows the same.
     let side = |cells| std::num::NonZero::new(cells).expect("a size above zero");
     let mut parser = vt100::Parser::new(side(24), side(80), 0);
@@ -47,15 +57,24 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
             parser.process(event[2].as_str().expect("text").as_bytes());
         }
     }
-    assert!(parser.screen().contents().contains("DIVERGED"), "{}", parser.screen().contents());
+    assert!(
+        parser.screen().contents().contains("DIVERGED"),
+        "{}",
+        parser.screen().contents()
+    );
     pty.send("\x13");
     pty.wait_text("recorded laggard-favorite-color.cast");
     let pictures = files();
-    let pictures: Vec<_> =
-        pictures.iter().filter(|name| name.extension().is_some_and(|ending| ending == "svg")).collect();
+    let pictures: Vec<_> = pictures
+        .iter()
+        .filter(|name| name.extension().is_some_and(|ending| ending == "svg"))
+        .collect();
     assert_eq!(pictures.len(), 2, "{pictures:?}");
     let picture = fs::read_to_string(pictures[0]).expect("text");
-    assert!(picture.starts_with("<svg ") && picture.contains("CONVERGED"), "{picture}");
+    assert!(
+        picture.starts_with("<svg ") && picture.contains("CONVERGED"),
+        "{picture}"
+    );
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
 }
@@ -97,8 +116,12 @@ fn a_recording_is_of_the_version_that_was_chosen() {
         pty.wait_text("recorded laggard-");
         pty.send("q");
         assert_eq!(pty.wait_exit(), 0);
-        let files = fs::read_dir(&folder).expect("a folder").map(|file| file.expect("a file").path());
-        let texts: Vec<String> = files.map(|file| fs::read_to_string(file).expect("text")).collect();
+        let files = fs::read_dir(&folder)
+            .expect("a folder")
+            .map(|file| file.expect("a file").path());
+        let texts: Vec<String> = files
+            .map(|file| fs::read_to_string(file).expect("text"))
+            .collect();
         assert!(texts.iter().any(|text| text.contains(header)), "{texts:?}");
     }
 }

@@ -9,12 +9,24 @@ use std::{
 use crate::{laggard, shows};
 
 /// The status and the whole answer; `None` if the server is gone. Each of the `headers` ends with CR LF.
-pub(super) fn request(address: &str, request: &str, headers: &str, body: &str) -> Option<(u16, String)> {
+pub(super) fn request(
+    address: &str,
+    request: &str,
+    headers: &str,
+    body: &str,
+) -> Option<(u16, String)> {
     let mut stream = TcpStream::connect(address).ok()?;
     // Generous: it only ends tests that fail.
-    stream.set_read_timeout(Some(Duration::from_secs(120))).ok()?;
-    let head = format!("Host: {address}\r\nConnection: close\r\nContent-Length: {}", body.len());
-    stream.write_all(format!("{request} HTTP/1.1\r\n{headers}{head}\r\n\r\n{body}").as_bytes()).ok()?;
+    stream
+        .set_read_timeout(Some(Duration::from_secs(120)))
+        .ok()?;
+    let head = format!(
+        "Host: {address}\r\nConnection: close\r\nContent-Length: {}",
+        body.len()
+    );
+    stream
+        .write_all(format!("{request} HTTP/1.1\r\n{headers}{head}\r\n\r\n{body}").as_bytes())
+        .ok()?;
     let mut answer = String::new();
     stream.read_to_string(&mut answer).ok()?;
     Some((answer.get(9..12)?.parse().ok()?, answer))
@@ -29,19 +41,32 @@ fn a_stale_read_from_outside_does_not_stop_the_clock_and_a_key_does() {
     let mut pty = laggard(&["--serve", "user-profile"]);
     pty.wait_text("http://127.0.0.1:");
     let text = pty.look().text();
-    let address =
-        text.split_once("http://").expect("it is told").1.split_whitespace().next().unwrap_or_default();
+    let address = text
+        .split_once("http://")
+        .expect("it is told")
+        .1
+        .split_whitespace()
+        .next()
+        .unwrap_or_default();
     let profile = "/users/user123/profile";
-    let put = ask(address, &format!("PUT {profile}?at=oslo"), r#"{"favorite_color":"green"}"#);
+    let put = ask(
+        address,
+        &format!("PUT {profile}?at=oslo"),
+        r#"{"favorite_color":"green"}"#,
+    );
     assert_eq!(put, 200);
     let get = format!("GET {profile}?at=lima");
     for _ in 0..3 {
         assert_eq!(ask(address, &get, ""), 200);
     }
     pty.send(" ");
-    pty.wait("the clock stands", |terminal| shows(terminal, &["PAUSED", "anyone"]));
+    pty.wait("the clock stands", |terminal| {
+        shows(terminal, &["PAUSED", "anyone"])
+    });
     assert_eq!(ask(address, &get, ""), 503);
     pty.send(" ");
-    pty.wait("the clock runs, the address stays", |terminal| shows(terminal, &["RUN", address, "reads 3"]));
+    pty.wait("the clock runs, the address stays", |terminal| {
+        shows(terminal, &["RUN", address, "reads 3"])
+    });
     assert_eq!(ask(address, &get, ""), 200);
 }

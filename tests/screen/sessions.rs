@@ -20,7 +20,10 @@ fn at_home(folder: &Path, arguments: &[&str]) -> CommandBuilder {
 
 fn journals(folder: &Path) -> Vec<PathBuf> {
     let found = fs::read_dir(folder.join("state/laggard"));
-    found.map_or_else(|_| Vec::new(), |found| found.flatten().map(|entry| entry.path()).collect())
+    found.map_or_else(
+        |_| Vec::new(),
+        |found| found.flatten().map(|entry| entry.path()).collect(),
+    )
 }
 
 /// Three replicas, stopped at the start: green at the first, the second isolated, a new key at the third.
@@ -56,12 +59,25 @@ fn s_saves_a_preset_that_does_it_all_again_and_writes_over_nothing() {
         .filter(|p| p.is_file())
         .collect();
     assert_eq!(saved.len(), 2, "{saved:?}");
-    let texts: Vec<String> = saved.iter().map(|path| fs::read_to_string(path).expect("a preset")).collect();
+    let texts: Vec<String> = saved
+        .iter()
+        .map(|path| fs::read_to_string(path).expect("a preset"))
+        .collect();
     assert_eq!(texts[0], texts[1]);
-    for words in ["# A saved session", "value: green", "partition: {around: ", "new_key: line", "step: "] {
+    for words in [
+        "# A saved session",
+        "value: green",
+        "partition: {around: ",
+        "new_key: line",
+        "step: ",
+    ] {
         assert!(texts[0].contains(words), "{words}: {}", texts[0]);
     }
-    let mut pty = start(at_home(&folder, &[saved[0].to_str().expect("a path")]), 80, 24);
+    let mut pty = start(
+        at_home(&folder, &[saved[0].to_str().expect("a path")]),
+        80,
+        24,
+    );
     pty.wait_text("this saved session");
     pty.send("\x1b[F");
     pty.wait_text("▲ green");
@@ -81,7 +97,11 @@ fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     beside.wait_text("nothing to resume");
     pty.signal(Signal::KILL);
     pty.wait_exit();
-    fs::write(folder.join("state/laggard/session-999.journal"), b"\xff\x00{: [").expect("a file");
+    fs::write(
+        folder.join("state/laggard/session-999.journal"),
+        b"\xff\x00{: [",
+    )
+    .expect("a file");
     for keys in ["q", "W\x03", "q"] {
         let mut pty = start(at_home(&folder, &["quorum"]), 80, 24);
         pty.wait_text("U resumes the last session");

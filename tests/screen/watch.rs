@@ -25,7 +25,9 @@ fn watching(folder: &Path, arguments: &[&str]) -> Pty {
 }
 
 fn journals(folder: &Path) -> usize {
-    fs::read_dir(folder.join("state/laggard")).expect("a folder").count()
+    fs::read_dir(folder.join("state/laggard"))
+        .expect("a folder")
+        .count()
 }
 
 #[test]
@@ -40,12 +42,18 @@ fn each_save_shows_the_edited_sentence_and_a_mistake_stays_until_it_is_gone() {
     pty.wait_text("Now all know.");
     fs::write(folder.join("new"), STORY.replace("Now all", "All three")).expect("a file");
     fs::rename(folder.join("new"), &file).expect("a new name");
-    pty.wait("the new words", |terminal| shows(terminal, &["All three know.", "PAUSED", "(2/3)"]));
+    pty.wait("the new words", |terminal| {
+        shows(terminal, &["All three know.", "PAUSED", "(2/3)"])
+    });
     fs::write(&file, STORY.replace("latency", "latncy")).expect("a file");
-    pty.wait("the error", |terminal| shows(terminal, &["mine.yaml:3:", "`latency`", "All three know."]));
+    pty.wait("the error", |terminal| {
+        shows(terminal, &["mine.yaml:3:", "`latency`", "All three know."])
+    });
     fs::remove_file(&file).expect("a file");
     fs::write(&file, STORY.replace("holds: ida", "holds: free")).expect("a file");
-    pty.wait("the claim", |terminal| shows(terminal, &["line 9:"]) && !shows(terminal, &["latncy"]));
+    pty.wait("the claim", |terminal| {
+        shows(terminal, &["line 9:"]) && !shows(terminal, &["latncy"])
+    });
     pty.send("q");
     assert_eq!((pty.wait_exit(), journals(&folder)), (0, 1));
     fs::write(&file, STORY.replace("Now all", "At last all")).expect("a file");
@@ -69,28 +77,56 @@ fn a_command_that_makes_no_sense_any_more_is_told_and_its_journal_stays() {
     pty.send(" 3c");
     pty.wait_text("crashed");
     save("cork, ams, oslo");
-    pty.wait("the same crash", |terminal| shows(terminal, &["oslo", "cork crashed"]));
+    pty.wait("the same crash", |terminal| {
+        shows(terminal, &["oslo", "cork crashed"])
+    });
     assert_eq!(journals(&folder), 1);
     save("rome, ams, oslo");
-    pty.wait("the lost crash", |terminal| shows(terminal, &["rome", "your crash", "cork"]));
+    pty.wait("the lost crash", |terminal| {
+        shows(terminal, &["rome", "your crash", "cork"])
+    });
     pty.send("1c");
     pty.wait_text("rome crashed");
-    assert_eq!(String::from_utf8_lossy(pty.look().raw()).matches("note: ").count(), 1);
+    assert_eq!(
+        String::from_utf8_lossy(pty.look().raw())
+            .matches("note: ")
+            .count(),
+        1
+    );
     pty.send("q");
     assert_eq!((pty.wait_exit(), journals(&folder)), (0, 2));
 }
 
 #[test]
 fn only_a_file_can_be_watched() {
-    let link = Command::new(LAGGARD).args(["link", "quorum"]).output().expect("a program").stdout;
+    let link = Command::new(LAGGARD)
+        .args(["link", "quorum"])
+        .output()
+        .expect("a program")
+        .stdout;
     let link = String::from_utf8_lossy(&link);
     let link = link.trim();
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/presets/quorum.yaml");
-    for words in [&[][..], &["quorum"], &["-"], &[link], &["lesson"], &["lesson", "2"], &[file, "--linear"]] {
+    for words in [
+        &[][..],
+        &["quorum"],
+        &["-"],
+        &[link],
+        &["lesson"],
+        &["lesson", "2"],
+        &[file, "--linear"],
+    ] {
         let input = fs::File::open(file).expect("a preset");
-        let output =
-            Command::new(LAGGARD).args(words).arg("--watch").stdin(input).output().expect("a program");
+        let output = Command::new(LAGGARD)
+            .args(words)
+            .arg("--watch")
+            .stdin(input)
+            .output()
+            .expect("a program");
         assert_eq!(output.status.code(), Some(2), "{words:?}");
-        assert!(String::from_utf8_lossy(&output.stderr).contains("--watch"), "{words:?}");
+        assert!(
+            String::from_utf8_lossy(&output.stderr).contains("--watch"),
+            "{words:?}"
+        );
     }
 }

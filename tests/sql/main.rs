@@ -9,8 +9,11 @@ mod postgres_failover;
 mod support;
 
 /// Each system: its name in tests, its name in `docs/systems.md`, its last rule, and its last rule about read replicas.
-const SYSTEMS: [(&str, &str, u32, u32); 3] =
-    [("postgres", "PostgreSQL ", 40, 37), ("patroni", "P", 16, 16), ("mariadb", "MariaDB ", 38, 32)];
+const SYSTEMS: [(&str, &str, u32, u32); 3] = [
+    ("postgres", "PostgreSQL ", 40, 37),
+    ("patroni", "P", 16, 16),
+    ("mariadb", "MariaDB ", 38, 32),
+];
 
 /// The numbers of the lines that begin like `- **MariaDB 5.**` or `- **MariaDB 33 to 38.**`.
 fn simplified_rules(system: &str) -> Vec<u32> {
@@ -20,7 +23,11 @@ fn simplified_rules(system: &str) -> Vec<u32> {
         let (first, last) = rules.split_once(" to ").unwrap_or((rules, rules));
         Some(first.parse::<u32>().ok()?..=last.parse().ok()?)
     };
-    include_str!("../../docs/systems.md").lines().filter_map(numbers).flatten().collect()
+    include_str!("../../docs/systems.md")
+        .lines()
+        .filter_map(numbers)
+        .flatten()
+        .collect()
 }
 
 #[test]
@@ -38,12 +45,26 @@ fn every_rule_has_a_test_or_is_listed_as_simplified() {
         for number in 1..=last {
             let name = format!("#[test]\nfn {prefix}_{number:02}_");
             if number <= last_modelled {
-                assert!(sources.iter().any(|source| source.contains(&name)), "{system}{number} has no test");
+                assert!(
+                    sources.iter().any(|source| source.contains(&name)),
+                    "{system}{number} has no test"
+                );
             } else {
-                assert!(simplified.contains(&number), "docs/systems.md does not list {system}{number}");
+                assert!(
+                    simplified.contains(&number),
+                    "docs/systems.md does not list {system}{number}"
+                );
             }
         }
-        incomplete.extend(simplified.into_iter().filter(|it| *it <= last_modelled).map(|it| (system, it)));
+        incomplete.extend(
+            simplified
+                .into_iter()
+                .filter(|it| *it <= last_modelled)
+                .map(|it| (system, it)),
+        );
     }
-    assert!(incomplete.len() <= 6, "too many rules lack a part: {incomplete:?}");
+    assert!(
+        incomplete.len() <= 6,
+        "too many rules lack a part: {incomplete:?}"
+    );
 }

@@ -9,8 +9,8 @@ use laggard::{
 };
 
 use super::support::{
-    DB1, DB2, TestCluster, assert_all_within, assert_within, check_retransmissions, current_after_cut,
-    percentage, seconds,
+    DB1, DB2, TestCluster, assert_all_within, assert_within, check_retransmissions,
+    current_after_cut, percentage, seconds,
 };
 
 pub(crate) fn mariadb(settings: &str) -> TestCluster {
@@ -45,7 +45,10 @@ fn mariadb_02_a_replica_gives_up_a_minute_after_the_last_data_or_heartbeat() {
         cluster.insert_everywhere();
         cluster.wait(idle);
         cluster.isolate(DB2);
-        assert_within(cluster.until_event(DB2, "timed_out"), gives_up - 0.1..=gives_up);
+        assert_within(
+            cluster.until_event(DB2, "timed_out"),
+            gives_up - 0.1..=gives_up,
+        );
         assert_eq!(cluster.handshakes, [(cluster.now(), DB2)]);
     }
 }
@@ -55,7 +58,10 @@ fn mariadb_03_a_replica_tries_for_a_minute_and_rests_for_a_minute() {
     let first = [60.0, 61.0, 62.0, 63.0, 64.0, 65.0, 67.0, 71.0, 79.0, 95.0];
     let tries = [first, first.map(|at| at + 120.0)].concat();
     for pair in tries.windows(2) {
-        assert_within(current_after_cut(mariadb(""), pair[0] + 0.2), pair[1] - 0.1..=pair[1] + 0.1);
+        assert_within(
+            current_after_cut(mariadb(""), pair[0] + 0.2),
+            pair[1] - 0.1..=pair[1] + 0.1,
+        );
     }
 }
 
@@ -105,7 +111,8 @@ fn mariadb_05_after_two_minutes_at_twenty_writes_a_second_the_buffer_matters_in_
         }
         cluster.now() - 120.0
     };
-    let (usual, delayed): (Vec<f64>, Vec<f64>) = (0..30).map(current_after).partition(|after| *after < 75.0);
+    let (usual, delayed): (Vec<f64>, Vec<f64>) =
+        (0..30).map(current_after).partition(|after| *after < 75.0);
     assert_all_within(&usual, 59.9..=64.0);
     assert_all_within(&delayed, 89.0..=94.0);
     assert!(usual.len() > delayed.len());
@@ -116,9 +123,15 @@ fn mariadb_06_a_semi_synchronous_replica_waits_until_its_old_connection_is_reset
     for (cut, reset) in [(70.0, 107.0), (90.0, 107.0), (120.0, 213.0)] {
         let mut cluster = busy("semi_sync: after_commit");
         cluster.cut_for(DB1, cut);
-        assert_within(cut + cluster.until_current(DB2), reset * 0.99..=reset * 1.05);
+        assert_within(
+            cut + cluster.until_current(DB2),
+            reset * 0.99..=reset * 1.05,
+        );
     }
-    assert_within(current_after_cut(mariadb("semi_sync: after_commit"), 70.0) - 70.0, 0.9..=10.0);
+    assert_within(
+        current_after_cut(mariadb("semi_sync: after_commit"), 70.0) - 70.0,
+        0.9..=10.0,
+    );
 }
 
 #[test]
@@ -158,17 +171,26 @@ fn mariadb_09_a_replica_whose_logs_are_purged_has_old_data_for_ever() {
     cluster.wait(3_000.0);
     let view = cluster.view(DB2);
     assert_eq!(
-        (view.receiver, view.fault.map(ReplicationFault::mariadb_code)),
+        (
+            view.receiver,
+            view.fault.map(ReplicationFault::mariadb_code)
+        ),
         (ReceiverState::Idle, Some(1236))
     );
-    assert_eq!((cluster.read(DB2, old.row), seconds_behind(&cluster)), (Some(old.value), None));
+    assert_eq!(
+        (cluster.read(DB2, old.row), seconds_behind(&cluster)),
+        (Some(old.value), None)
+    );
 }
 
 #[test]
 fn mariadb_10_seconds_behind_master_is_zero_for_a_minute_of_a_partition_and_then_null() {
     let mut cluster = busy("");
     cluster.isolate(DB2);
-    assert_within(cluster.until(|it| seconds_behind(it) != Some(0.0)), 59.9..=60.0);
+    assert_within(
+        cluster.until(|it| seconds_behind(it) != Some(0.0)),
+        59.9..=60.0,
+    );
     for _ in 0..150 {
         assert_eq!(seconds_behind(&cluster), None);
         cluster.wait(1.0);
@@ -181,7 +203,10 @@ fn mariadb_11_seconds_behind_master_is_zero_after_a_reconnection_until_the_first
     cluster.cut_for(DB1, 70.0);
     cluster.until_event(DB2, "connected");
     assert_within(cluster.missing_at(DB2).len(), 1_400..=1_700);
-    assert_within(cluster.until(|it| seconds_behind(it) != Some(0.0)), 9.0..=38.0);
+    assert_within(
+        cluster.until(|it| seconds_behind(it) != Some(0.0)),
+        9.0..=38.0,
+    );
     assert_within(seconds_behind(&cluster), Some(105.0)..=Some(112.0));
 }
 
@@ -192,7 +217,10 @@ fn mariadb_12_seconds_behind_master_is_null_while_either_thread_stands_still() {
         let mut cluster = busy("");
         cluster.admin(DB2, pause);
         cluster.wait(10.0);
-        assert_eq!((seconds_behind(&cluster), cluster.missing_at(DB2).len()), (None, 200));
+        assert_eq!(
+            (seconds_behind(&cluster), cluster.missing_at(DB2).len()),
+            (None, 200)
+        );
         cluster.admin(DB2, resume);
         assert_within(cluster.until_current(DB2), 0.0..=0.4);
         assert_eq!(seconds_behind(&cluster), Some(0.0));
@@ -234,8 +262,15 @@ fn mariadb_14_a_replica_answers_reads_however_old_it_is() {
 #[test]
 fn mariadb_15_a_healthy_replica_is_current_at_once_and_yet_too_late_for_the_first_read() {
     assert_within(mariadb("").stale_percentage(DB2, 0.0), 58.0..=72.0);
-    assert_within(mariadb("semi_sync: after_commit").stale_percentage(DB2, 0.0), 7.5..=20.0);
-    for (lag, current) in [(0.000_6, 50.0..=100.0), (0.001, 90.0..=100.0), (0.022, 98.5..=99.9)] {
+    assert_within(
+        mariadb("semi_sync: after_commit").stale_percentage(DB2, 0.0),
+        7.5..=20.0,
+    );
+    for (lag, current) in [
+        (0.000_6, 50.0..=100.0),
+        (0.001, 90.0..=100.0),
+        (0.022, 98.5..=99.9),
+    ] {
         let mut cluster = mariadb("");
         let row = cluster.new_row();
         let in_time = percentage(|| {
@@ -260,6 +295,12 @@ fn mariadb_16_clients_wait_for_a_frozen_server_and_fail_at_once_at_a_killed_one(
     let under_way = cluster.insert(DB1);
     cluster.fault(NodeFault::Crash, DB1);
     let later = cluster.insert(DB1);
-    assert_eq!(cluster.answer(under_way.op), Some(&OperationOutcome::CoordinatorCrashed));
-    assert_eq!(cluster.answer(later.op), Some(&OperationOutcome::CoordinatorDown));
+    assert_eq!(
+        cluster.answer(under_way.op),
+        Some(&OperationOutcome::CoordinatorCrashed)
+    );
+    assert_eq!(
+        cluster.answer(later.op),
+        Some(&OperationOutcome::CoordinatorDown)
+    );
 }

@@ -12,8 +12,8 @@ use laggard::{
 use super::{
     mariadb::{mariadb, seconds_behind},
     support::{
-        DB1, DB2, DB3, IMPATIENT, SubmittedWrite, TestCluster, assert_within, check_statement_limit,
-        over_seeds,
+        DB1, DB2, DB3, IMPATIENT, SubmittedWrite, TestCluster, assert_within,
+        check_statement_limit, over_seeds,
     },
 };
 
@@ -22,7 +22,10 @@ const AFTER_SYNC: &str = "semi_sync: after_sync";
 const NOT_REACHED: OperationOutcome = OperationOutcome::Sql(SqlError::PositionNotReached);
 
 fn replication_error(cluster: &TestCluster, server: NodeId) -> Option<u16> {
-    cluster.view(server).fault.map(ReplicationFault::mariadb_code)
+    cluster
+        .view(server)
+        .fault
+        .map(ReplicationFault::mariadb_code)
 }
 
 /// A cluster whose primary is cut off, and a write that it has just been given.
@@ -70,7 +73,10 @@ fn mariadb_18_after_the_fall_back_nobody_waits_until_a_replica_has_everything() 
         assert!(cluster.is_confirmed(unprotected));
         cluster.heal();
         assert_within(cluster.until_event(DB1, "semi_sync_resumed"), resumes);
-        assert_eq!(cluster.view(DB2).received.max(cluster.view(DB3).received), 3);
+        assert_eq!(
+            cluster.view(DB2).received.max(cluster.view(DB3).received),
+            3
+        );
         let protected = cluster.insert(DB1);
         assert!(!cluster.is_confirmed(protected));
     }
@@ -81,7 +87,10 @@ fn mariadb_19_others_see_a_waiting_commit_only_with_after_commit() {
     for (settings, is_seen) in [(AFTER_COMMIT, true), (AFTER_SYNC, false)] {
         let (mut cluster, write) = write_alone(settings);
         cluster.wait(3.0);
-        assert_eq!((cluster.answer(write.op), cluster.shows(DB1, write)), (None, is_seen));
+        assert_eq!(
+            (cluster.answer(write.op), cluster.shows(DB1, write)),
+            (None, is_seen)
+        );
     }
 }
 
@@ -101,10 +110,19 @@ fn mariadb_21_a_kill_during_the_wait_loses_no_confirmed_write() {
     for (settings, seen_then_gone) in [(AFTER_COMMIT, 1), (AFTER_SYNC, 0)] {
         let (mut cluster, _) = write_alone(settings);
         cluster.wait(3.0);
-        let seen: Vec<_> =
-            cluster.writes.iter().copied().filter(|write| cluster.shows(DB1, *write)).collect();
+        let seen: Vec<_> = cluster
+            .writes
+            .iter()
+            .copied()
+            .filter(|write| cluster.shows(DB1, *write))
+            .collect();
         fail_over(&mut cluster);
-        assert_eq!(seen.iter().filter(|write| !cluster.shows(DB2, **write)).count(), seen_then_gone);
+        assert_eq!(
+            seen.iter()
+                .filter(|write| !cluster.shows(DB2, **write))
+                .count(),
+            seen_then_gone
+        );
         assert_eq!(cluster.missing_at(DB2).len(), 0);
     }
 }
@@ -129,7 +147,10 @@ fn mariadb_23_the_restarted_old_primary_shows_rows_that_nobody_acknowledged() {
         cluster.fault(NodeFault::Restart, DB1);
         cluster.until_event(DB1, "ready");
         assert!(!cluster.is_confirmed(write));
-        assert_eq!((cluster.read(DB1, write.row), cluster.read(DB2, write.row)), (Some(write.value), None));
+        assert_eq!(
+            (cluster.read(DB1, write.row), cluster.read(DB2, write.row)),
+            (Some(write.value), None)
+        );
     }
 }
 
@@ -139,7 +160,10 @@ fn mariadb_24_killing_the_query_ends_the_wait_with_ok_and_a_time_limit_does_not(
     let row = cluster.new_row();
     cluster.write_as(IMPATIENT, Some(DB1), row);
     cluster.wait(6.0);
-    assert_eq!((cluster.view(DB1).waiting_commits, cluster.read(DB1, row)), (2, None));
+    assert_eq!(
+        (cluster.view(DB1).waiting_commits, cluster.read(DB1, row)),
+        (2, None)
+    );
     cluster.admin(DB1, AdminTask::Cancel);
     assert!(cluster.is_confirmed(killed) && cluster.shows(DB1, killed));
     let terminated = cluster.insert(DB1);
@@ -150,7 +174,10 @@ fn mariadb_24_killing_the_query_ends_the_wait_with_ok_and_a_time_limit_does_not(
 
 #[test]
 fn mariadb_24_max_statement_time_ends_the_wait_for_a_row_and_not_that_for_a_replica() {
-    check_statement_limit(mariadb(&format!("{AFTER_SYNC}, max_statement_time: 3s")), "1969");
+    check_statement_limit(
+        mariadb(&format!("{AFTER_SYNC}, max_statement_time: 3s")),
+        "1969",
+    );
 }
 
 #[test]
@@ -159,7 +186,10 @@ fn mariadb_25_a_replica_takes_writes_unless_it_is_read_only() {
         let mut cluster = mariadb(settings);
         let write = cluster.insert(DB2);
         cluster.insert_everywhere();
-        assert_eq!((cluster.error_code(write.op), cluster.shows(DB2, write)), (error, error.is_none()));
+        assert_eq!(
+            (cluster.error_code(write.op), cluster.shows(DB2, write)),
+            (error, error.is_none())
+        );
         assert_eq!(cluster.read(DB1, write.row), None);
     }
 }
@@ -175,9 +205,15 @@ fn mariadb_26_a_colliding_insert_stops_replication_for_good() {
         cluster.fault(NodeFault::Stop, DB2);
         cluster.fault(NodeFault::Restart, DB2);
         cluster.wait(1_000.0);
-        assert_eq!((replication_error(&cluster, DB2), seconds_behind(&cluster)), (Some(1062), None));
+        assert_eq!(
+            (replication_error(&cluster, DB2), seconds_behind(&cluster)),
+            (Some(1062), None)
+        );
         assert_eq!(cluster.view(DB2).receiver, ReceiverState::Streaming);
-        assert_eq!((cluster.read(DB2, local.row), cluster.read(DB2, later.row)), (Some(local.value), None));
+        assert_eq!(
+            (cluster.read(DB2, local.row), cluster.read(DB2, later.row)),
+            (Some(local.value), None)
+        );
     }
 }
 
@@ -193,7 +229,10 @@ fn mariadb_27_with_row_an_update_mends_a_changed_row_and_stops_at_a_missing_one(
     let later = cluster.insert(DB1);
     cluster.wait(100.0);
     assert_eq!(replication_error(&cluster, DB2), Some(1032));
-    assert_eq!((cluster.read(DB2, row), cluster.read(DB2, later.row)), (None, None));
+    assert_eq!(
+        (cluster.read(DB2, row), cluster.read(DB2, later.row)),
+        (None, None)
+    );
 }
 
 #[test]
@@ -203,7 +242,10 @@ fn mariadb_28_with_mixed_a_missing_row_stays_missing_and_nothing_stops() {
     cluster.delete(DB2, row);
     cluster.write(DB1, row);
     cluster.insert_everywhere();
-    assert_eq!((cluster.read(DB2, row), replication_error(&cluster, DB2)), (None, None));
+    assert_eq!(
+        (cluster.read(DB2, row), replication_error(&cluster, DB2)),
+        (None, None)
+    );
 }
 
 #[test]
@@ -233,8 +275,8 @@ fn mariadb_30_waiting_for_a_write_fails_at_the_server_that_made_it() {
             fail_over(&mut cluster);
         }
         let write = cluster.write_as(IMPATIENT, Some(primary), row);
-        let reads =
-            [primary, DB3].map(|server| cluster.submit((IMPATIENT, Some(server)), row, KeyOperation::Read));
+        let reads = [primary, DB3]
+            .map(|server| cluster.submit((IMPATIENT, Some(server)), row, KeyOperation::Read));
         cluster.wait(6.0);
         assert_eq!(
             (cluster.answer(reads[0]), cluster.found(reads[1])),
@@ -245,8 +287,11 @@ fn mariadb_30_waiting_for_a_write_fails_at_the_server_that_made_it() {
 
 #[test]
 fn mariadb_31_the_old_primary_rejoins_with_its_extra_row_unless_a_guard_stops_it() {
-    for (mode, error) in [("slave_pos", None), ("gtid_strict_mode", Some(1950)), ("current_pos", Some(1236))]
-    {
+    for (mode, error) in [
+        ("slave_pos", None),
+        ("gtid_strict_mode", Some(1950)),
+        ("current_pos", Some(1236)),
+    ] {
         let (mut cluster, extra) = write_alone(&format!("rejoin: {mode}"));
         fail_over(&mut cluster);
         cluster.fault(NodeFault::Restart, DB1);
@@ -254,7 +299,10 @@ fn mariadb_31_the_old_primary_rejoins_with_its_extra_row_unless_a_guard_stops_it
         cluster.repoint(DB1, AdminTask::Follow, DB2);
         let new = cluster.insert(DB2);
         cluster.wait(1.0);
-        assert_eq!((replication_error(&cluster, DB1), cluster.shows(DB1, new)), (error, error.is_none()));
+        assert_eq!(
+            (replication_error(&cluster, DB1), cluster.shows(DB1, new)),
+            (error, error.is_none())
+        );
         assert_eq!(cluster.read(DB1, extra.row), Some(extra.value));
         cluster.write(DB2, extra.row);
         cluster.wait(1.0);
@@ -265,6 +313,7 @@ fn mariadb_31_the_old_primary_rejoins_with_its_extra_row_unless_a_guard_stops_it
 #[test]
 fn mariadb_32_a_replica_shows_commits_in_the_order_of_its_primary() {
     over_seeds(|seed| {
-        TestCluster::new("mariadb", "apply: {uniform: {min: 0ms, max: 50ms}}", seed).check_commit_order();
+        TestCluster::new("mariadb", "apply: {uniform: {min: 0ms, max: 50ms}}", seed)
+            .check_commit_order();
     });
 }

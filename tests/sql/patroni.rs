@@ -11,8 +11,8 @@ use laggard::{
 };
 
 use super::support::{
-    BALANCED, DB1, DB2, DB3, SERVERS, SubmittedWrite, TestCluster, assert_all_within, assert_spread_over,
-    assert_within, largest, over_seeds,
+    BALANCED, DB1, DB2, DB3, SERVERS, SubmittedWrite, TestCluster, assert_all_within,
+    assert_spread_over, assert_within, largest, over_seeds,
 };
 
 const REWIND: &str = "use_pg_rewind: true";
@@ -46,7 +46,9 @@ fn balancer_outage(cluster: &TestCluster) -> f64 {
 }
 
 fn successor(cluster: &TestCluster) -> Option<NodeId> {
-    [DB2, DB3].into_iter().find(|server| cluster.view(*server).role == SqlRole::Primary)
+    [DB2, DB3]
+        .into_iter()
+        .find(|server| cluster.view(*server).role == SqlRole::Primary)
 }
 
 /// The confirmed writes that the successor of `db1` lacks.
@@ -84,7 +86,10 @@ fn patroni_01_a_failover_takes_the_rest_of_the_lock_and_two_seconds() {
         direct_outage(&cluster)
     });
     assert_all_within(&outages, 22.0..=32.3 + INTERVAL);
-    assert!(outages.iter().any(|it| *it < 25.0) && largest(&outages) > 29.0, "{outages:?}");
+    assert!(
+        outages.iter().any(|it| *it < 25.0) && largest(&outages) > 29.0,
+        "{outages:?}"
+    );
 }
 
 #[test]
@@ -125,7 +130,10 @@ fn patroni_03_a_killed_database_starts_again_and_the_balancer_never_notices() {
         let mut cluster = busy("", seed);
         cluster.admin(DB1, AdminTask::KillDatabase);
         cluster.wait(60.0);
-        assert_eq!((successor(&cluster), cluster.times_of(DB1, "withdrawn")), (None, vec![]));
+        assert_eq!(
+            (successor(&cluster), cluster.times_of(DB1, "withdrawn")),
+            (None, vec![])
+        );
         assert_eq!(cluster.missing_at(DB1).len(), 0);
         direct_outage(&cluster)
     });
@@ -140,8 +148,15 @@ fn patroni_04_without_its_patroni_a_primary_goes_on_beside_the_new_one() {
         cluster.admin(DB1, AdminTask::KillPatroni);
         assert_within(cluster.until(|it| successor(it).is_some()), 22.0..=33.0);
         cluster.wait(20.0);
-        assert_within(cluster.longest_outage(|write| write.server == Some(DB1)), 0.0..=INTERVAL + 0.01);
-        assert!(SERVERS.iter().all(|server| cluster.view(*server).follows != Some(DB1)));
+        assert_within(
+            cluster.longest_outage(|write| write.server == Some(DB1)),
+            0.0..=INTERVAL + 0.01,
+        );
+        assert!(
+            SERVERS
+                .iter()
+                .all(|server| cluster.view(*server).follows != Some(DB1))
+        );
         assert_within(lost_writes(&cluster).len(), 100..=115);
         cluster.admin(DB1, AdminTask::StartPatroni);
         cluster.until_event(DB1, "demoted")
@@ -159,7 +174,10 @@ fn patroni_05_a_frozen_primary_that_wakes_confirms_writes_which_are_lost() {
         assert!(cluster.is_confirmed(queued));
         assert_within(cluster.until_event(DB1, "demoted"), 0.2..=0.5);
         cluster.wait(60.0);
-        assert_eq!(SERVERS.map(|server| cluster.read(server, queued.row)), [None; 3]);
+        assert_eq!(
+            SERVERS.map(|server| cluster.read(server, queued.row)),
+            [None; 3]
+        );
     });
 }
 
@@ -214,10 +232,16 @@ fn patroni_06_while_all_of_etcd_is_down_nobody_writes() {
         for server in SERVERS {
             cluster.admin(server, AdminTask::HealEtcd);
         }
-        let primary =
-            |it: &TestCluster| SERVERS.into_iter().find(|one| it.view(*one).role == SqlRole::Primary);
+        let primary = |it: &TestCluster| {
+            SERVERS
+                .into_iter()
+                .find(|one| it.view(*one).role == SqlRole::Primary)
+        };
         assert_within(cluster.until(|it| primary(it).is_some()), 0.0..=2.0);
-        assert_eq!(primary(&cluster).map(|server| cluster.missing_at(server).len()), Some(0));
+        assert_eq!(
+            primary(&cluster).map(|server| cluster.missing_at(server).len()),
+            Some(0)
+        );
     });
 }
 
@@ -229,7 +253,10 @@ fn patroni_07_the_clean_stop_of_an_isolated_primary_lasts_until_its_standbys_tim
         cluster.wait(26.0);
         let read = cluster.begin_read(DB1, cluster.writes[0].row);
         assert_eq!(cluster.error_code(read), Some("57P03"));
-        assert_within(26.0 + cluster.until_event(DB1, "database_stopped"), 59.0..=60.0);
+        assert_within(
+            26.0 + cluster.until_event(DB1, "database_stopped"),
+            59.0..=60.0,
+        );
     });
 }
 
@@ -240,7 +267,10 @@ fn patroni_08_the_isolated_primary_returns_as_a_standby_of_nobody_with_its_lost_
         let dropped = lost_writes(&cluster);
         let (first, last) = (dropped[0], dropped[dropped.len() - 1]);
         assert_within(last.at - first.at, 10.0 - 2.0 * INTERVAL..=25.0);
-        assert_all_within(&cluster.times_of(DB1, "ready"), first.at + 59.0..=first.at + 70.0);
+        assert_all_within(
+            &cluster.times_of(DB1, "ready"),
+            first.at + 59.0..=first.at + 70.0,
+        );
         let view = cluster.view(DB1);
         assert_eq!((view.role, view.follows), (SqlRole::Standby, None));
         assert_eq!(cluster.read(DB1, last.row), Some(last.value));
@@ -256,7 +286,10 @@ fn patroni_09_the_balancer_offers_every_standby_that_runs() {
     cluster.fault(NodeFault::Crash, successor(&cluster).expect("a failover"));
     cluster.wait(50.0);
     let read = cluster.submit((BALANCED, None), cluster.writes[0].row, KeyOperation::Read);
-    assert_eq!(cluster.answer(read), Some(&OperationOutcome::Sql(SqlError::NoServer)));
+    assert_eq!(
+        cluster.answer(read),
+        Some(&OperationOutcome::Sql(SqlError::NoServer))
+    );
 }
 
 #[test]
@@ -273,8 +306,14 @@ fn patroni_09_the_check_of_the_lag_needs_etcd() {
     };
     let (lag, link) = ("replica_lag: 1MB", || PartitionShape::Link(DB1, DB3));
     assert_eq!(over_seeds(|seed| is_offered(seed, "", link())), [true; 12]);
-    assert_eq!(over_seeds(|seed| is_offered(seed, lag, link())), [false; 12]);
-    assert_eq!(over_seeds(|seed| is_offered(seed, lag, PartitionShape::Isolate(DB3))), [true; 12]);
+    assert_eq!(
+        over_seeds(|seed| is_offered(seed, lag, link())),
+        [false; 12]
+    );
+    assert_eq!(
+        over_seeds(|seed| is_offered(seed, lag, PartitionShape::Isolate(DB3))),
+        [true; 12]
+    );
 }
 
 #[test]
@@ -301,11 +340,18 @@ fn patroni_10_a_standby_may_take_over_within_a_mebibyte_of_the_position_in_etcd(
         cluster.until_current(DB2);
     });
     let unnoticed = over_seeds(|seed| successor(&crash_behind(seed, "20MB", 5.0)).is_some());
-    assert!(unnoticed.contains(&true) && unnoticed.contains(&false), "{unnoticed:?}");
+    assert!(
+        unnoticed.contains(&true) && unnoticed.contains(&false),
+        "{unnoticed:?}"
+    );
 }
 
 /// `behind` misses the last write of `db1`, whose host then goes.
-fn crash_with_one_behind(patroni: &str, behind: NodeId, seed: u64) -> (TestCluster, SubmittedWrite) {
+fn crash_with_one_behind(
+    patroni: &str,
+    behind: NodeId,
+    seed: u64,
+) -> (TestCluster, SubmittedWrite) {
     let mut cluster = quiet(patroni, "", seed);
     cluster.partition(PartitionShape::Link(DB1, behind));
     let write = cluster.insert(DB1);
@@ -399,33 +445,52 @@ fn patroni_14_with_a_rewind_the_old_primary_returns_without_its_lost_writes() {
 #[test]
 fn patroni_15_without_a_rewind_the_old_primary_shows_lost_writes_until_a_new_copy() {
     let mut cluster = isolate_primary("", 1);
-    let (lost, leader) = (lost_writes(&cluster)[0], successor(&cluster).expect("a failover"));
+    let (lost, leader) = (
+        lost_writes(&cluster)[0],
+        successor(&cluster).expect("a failover"),
+    );
     cluster.stop_writing();
     cluster.heal();
     let new = cluster.insert(leader);
     cluster.wait(1_000.0);
-    assert_eq!((cluster.read(DB1, lost.row), cluster.read(DB1, new.row)), (Some(lost.value), None));
+    assert_eq!(
+        (cluster.read(DB1, lost.row), cluster.read(DB1, new.row)),
+        (Some(lost.value), None)
+    );
     assert!(cluster.run.offered(ServerPool::Replica).contains(&DB1));
     cluster.repoint(DB1, AdminTask::Copy, leader);
     cluster.until_event(DB1, "ready");
-    assert_eq!((cluster.read(DB1, lost.row), cluster.read(DB1, new.row)), (None, Some(new.value)));
+    assert_eq!(
+        (cluster.read(DB1, lost.row), cluster.read(DB1, new.row)),
+        (None, Some(new.value))
+    );
 }
 
 #[test]
 fn patroni_16_a_switchover_loses_nothing() {
     over_seeds(|seed| {
         let mut cluster = switch_over(seed);
-        assert_eq!((successor(&cluster), lost_writes(&cluster).len()), (Some(DB2), 0));
+        assert_eq!(
+            (successor(&cluster), lost_writes(&cluster).len()),
+            (Some(DB2), 0)
+        );
         assert_within(direct_outage(&cluster), 2.7..=3.1 + INTERVAL);
         let begun = cluster.times_of(DB1, "demoted")[0];
         assert_all_within(&cluster.times_of(DB1, "ready"), begun + 7.0..=begun + 11.0);
-        assert_all_within(&[DB1, DB3].map(|server| cluster.until_current(server)), 0.0..=0.1);
+        assert_all_within(
+            &[DB1, DB3].map(|server| cluster.until_current(server)),
+            0.0..=0.1,
+        );
     });
 }
 
 #[test]
 fn patroni_16_a_switchover_closes_the_session_of_a_waiting_commit() {
-    let mut cluster = quiet("synchronous_mode: on", "synchronous_commit: remote_apply, apply: 1s", 1);
+    let mut cluster = quiet(
+        "synchronous_mode: on",
+        "synchronous_commit: remote_apply, apply: 1s",
+        1,
+    );
     let write = cluster.insert(DB1);
     cluster.promote(DB2);
     cluster.wait(0.1);

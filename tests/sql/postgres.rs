@@ -7,9 +7,9 @@ use laggard::{
 };
 
 use super::support::{
-    BALANCED, DB1, DB2, DB3, IMPATIENT, ROUND_TRIP, TestCluster, assert_all_within, assert_spread_over,
-    assert_within, check_retransmissions, check_statement_limit, current_after_cut, duration, largest,
-    over_seeds, percentage,
+    BALANCED, DB1, DB2, DB3, IMPATIENT, ROUND_TRIP, TestCluster, assert_all_within,
+    assert_spread_over, assert_within, check_retransmissions, check_statement_limit,
+    current_after_cut, duration, largest, over_seeds, percentage,
 };
 
 pub(crate) const ANY_ONE: &str = "synchronous_standby_names: 'ANY 1 (db2, db3)'";
@@ -72,9 +72,19 @@ fn postgres_04_both_sides_give_up_after_a_minute_and_the_standby_asks_anew() {
     let cut = cluster.now();
     cluster.cut_for(DB2, 61.0);
     assert_all_within(&cluster.times_of(DB2, "timed_out"), cut + 59.9..=cut + 60.0);
-    assert_all_within(&cluster.times_of(DB1, "dropped_standby"), cut + 59.9..=cut + 60.0);
-    for pair in [60.0, 61.0, 62.0, 63.0, 64.0, 65.0, 67.0, 71.0, 79.0, 95.0, 127.0].windows(2) {
-        assert_within(current_after_cut(postgres("", 1), pair[0] + 0.2), pair[1] - 0.1..=pair[1] + 0.1);
+    assert_all_within(
+        &cluster.times_of(DB1, "dropped_standby"),
+        cut + 59.9..=cut + 60.0,
+    );
+    for pair in [
+        60.0, 61.0, 62.0, 63.0, 64.0, 65.0, 67.0, 71.0, 79.0, 95.0, 127.0,
+    ]
+    .windows(2)
+    {
+        assert_within(
+            current_after_cut(postgres("", 1), pair[0] + 0.2),
+            pair[1] - 0.1..=pair[1] + 0.1,
+        );
     }
 }
 
@@ -82,15 +92,27 @@ fn postgres_04_both_sides_give_up_after_a_minute_and_the_standby_asks_anew() {
 fn postgres_04_linux_before_6_5_doubles_its_pauses_from_the_start() {
     for pair in [60.0, 61.0, 63.0, 67.0, 75.0, 91.0, 123.0].windows(2) {
         let cluster = postgres("tcp_syn_linear_timeouts: 0", 1);
-        assert_within(current_after_cut(cluster, pair[0] + 0.2), pair[1] - 0.1..=pair[1] + 0.1);
+        assert_within(
+            current_after_cut(cluster, pair[0] + 0.2),
+            pair[1] - 0.1..=pair[1] + 0.1,
+        );
     }
 }
 
 #[test]
 fn postgres_05_without_a_route_to_the_host_a_standby_tries_every_five_seconds() {
-    for (cut, current) in [(20.0, 26.5), (62.0, 65.0), (69.5, 70.0), (81.0, 85.0), (119.0, 120.0)] {
+    for (cut, current) in [
+        (20.0, 26.5),
+        (62.0, 65.0),
+        (69.5, 70.0),
+        (81.0, 85.0),
+        (119.0, 120.0),
+    ] {
         let cluster = postgres("no_route_to_host: true", 1);
-        assert_within(current_after_cut(cluster, cut), current - 0.2..=current + 0.2);
+        assert_within(
+            current_after_cut(cluster, cut),
+            current - 0.2..=current + 0.2,
+        );
     }
 }
 
@@ -102,7 +124,10 @@ fn postgres_05_a_refused_standby_tries_again_after_five_seconds() {
             cluster.fault(fault, DB1);
             cluster.wait(down);
             cluster.fault(NodeFault::Restart, DB1);
-            assert_within(down + cluster.until_event(DB2, "connected"), next_try..=next_try + 0.1);
+            assert_within(
+                down + cluster.until_event(DB2, "connected"),
+                next_try..=next_try + 0.1,
+            );
         }
     }
 }
@@ -137,7 +162,10 @@ fn postgres_07_a_frozen_standby_is_current_as_soon_as_it_wakes() {
 
 #[test]
 fn postgres_08_a_restarted_standby_is_current_at_its_first_answer_unless_it_is_cut_off() {
-    for (fault, start) in [(NodeFault::Stop, 0.05..=0.16), (NodeFault::Crash, 0.2..=0.5)] {
+    for (fault, start) in [
+        (NodeFault::Stop, 0.05..=0.16),
+        (NodeFault::Crash, 0.2..=0.5),
+    ] {
         for is_cut_off in [false, true] {
             let mut cluster = postgres("", 1);
             let old = cluster.insert_everywhere();
@@ -151,7 +179,10 @@ fn postgres_08_a_restarted_standby_is_current_at_its_first_answer_unless_it_is_c
             let early = cluster.begin_read(DB2, old.row);
             assert_eq!(cluster.error_code(early), Some("57P03"));
             assert_within(cluster.until_event(DB2, "ready"), start.clone());
-            assert_eq!(cluster.read(DB2, old.row), Some(if is_cut_off { old.value } else { new.value }));
+            assert_eq!(
+                cluster.read(DB2, old.row),
+                Some(if is_cut_off { old.value } else { new.value })
+            );
         }
     }
 }
@@ -175,7 +206,11 @@ fn postgres_09_most_reads_right_after_an_asynchronous_commit_are_stale() {
 
 #[test]
 fn postgres_10_only_remote_apply_makes_the_confirming_standby_current() {
-    for (level, stale) in [("remote_write", 56.0..=100.0), ("on", 3.0..=14.0), ("remote_apply", 0.0..=0.0)] {
+    for (level, stale) in [
+        ("remote_write", 56.0..=100.0),
+        ("on", 3.0..=14.0),
+        ("remote_apply", 0.0..=0.0),
+    ] {
         let mut cluster = postgres(&format!("{FIRST_ONE}, synchronous_commit: {level}"), 1);
         assert_within(cluster.stale_percentage(DB2, 0.0), stale);
     }
@@ -184,9 +219,15 @@ fn postgres_10_only_remote_apply_makes_the_confirming_standby_current() {
 #[test]
 fn postgres_11_any_one_promises_nothing_for_a_given_standby() {
     let mut cluster = postgres(&format!("{ANY_ONE}, synchronous_commit: remote_apply"), 1);
-    assert_all_within(&[DB2, DB3].map(|standby| cluster.stale_percentage(standby, 0.0)), 6.0..=26.0);
+    assert_all_within(
+        &[DB2, DB3].map(|standby| cluster.stale_percentage(standby, 0.0)),
+        6.0..=26.0,
+    );
     let change = LinkChange::Delay(LatencyDistribution::Fixed(duration(0.005_1)));
-    cluster.apply(&Command::SetLink { scope: LinkSelector::Between(DB1, DB3), change });
+    cluster.apply(&Command::SetLink {
+        scope: LinkSelector::Between(DB1, DB3),
+        change,
+    });
     assert_within(cluster.stale_percentage(DB3, 0.0), 96.0..=100.0);
 }
 
@@ -199,12 +240,18 @@ fn postgres_12_with_the_level_off_a_standby_waits_for_the_disk_of_the_primary() 
         cluster.until_shown(DB2, write)
     });
     assert_all_within(&lags, 0.0..=0.4);
-    assert!(lags.iter().any(|lag| *lag < 0.1) && largest(&lags) > 0.2, "{lags:?}");
+    assert!(
+        lags.iter().any(|lag| *lag < 0.1) && largest(&lags) > 0.2,
+        "{lags:?}"
+    );
 }
 
 #[test]
 fn postgres_13_a_standby_can_be_ahead_of_the_readers_of_its_primary() {
-    let mut cluster = postgres("synchronous_standby_names: 'ANY 2 (*)', synchronous_commit: remote_apply", 1);
+    let mut cluster = postgres(
+        "synchronous_standby_names: 'ANY 2 (*)', synchronous_commit: remote_apply",
+        1,
+    );
     let row = cluster.new_row();
     let older_at_primary = percentage(|| {
         cluster.wait(0.05);
@@ -222,7 +269,9 @@ fn postgres_13_two_readers_can_see_two_asynchronous_writes_in_opposite_orders() 
     cluster.keep_writing(Some(DB1), 0.001);
     cluster.until(|it| {
         let only_at = |here, there, write| it.shows(here, write) && !it.shows(there, write);
-        it.writes.windows(2).any(|pair| only_at(DB2, DB1, pair[0]) && only_at(DB1, DB2, pair[1]))
+        it.writes
+            .windows(2)
+            .any(|pair| only_at(DB2, DB1, pair[0]) && only_at(DB1, DB2, pair[1]))
     });
 }
 
@@ -282,7 +331,9 @@ fn postgres_16_monitoring_shows_no_lag_in_the_first_minute_of_a_partition() {
     for _ in 0..59 {
         cluster.wait(1.0);
         let view = cluster.view(DB2);
-        let Some(MonitoredLag::Of(lag)) = view.monitored_lag else { panic!("{view:?}") };
+        let Some(MonitoredLag::Of(lag)) = view.monitored_lag else {
+            panic!("{view:?}")
+        };
         assert_within(lag, duration(0.001)..=duration(0.004));
         assert_eq!(view.received, view.applied);
     }
@@ -310,7 +361,10 @@ fn postgres_17_a_waiting_commit_shows_only_at_standbys_and_holds_its_row() {
     cluster.isolate(DB2);
     let (first, second) = (cluster.write(DB1, old.row), cluster.write(DB1, old.row));
     cluster.wait(9.9);
-    assert_eq!((cluster.answer(first.op), cluster.answer(second.op)), (None, None));
+    assert_eq!(
+        (cluster.answer(first.op), cluster.answer(second.op)),
+        (None, None)
+    );
     assert_eq!(cluster.read(DB1, old.row), Some(old.value));
     assert_eq!(cluster.read(DB3, old.row), Some(first.value));
     cluster.wait(0.2);
@@ -325,10 +379,19 @@ fn postgres_18_a_cancel_makes_a_waiting_commit_a_success_and_a_time_limit_does_n
     let mut cluster = postgres(ONLY_DB2, 1);
     cluster.isolate(DB2);
     let row = cluster.new_row();
-    let (abandoned, cancelled) = (cluster.write_as(IMPATIENT, Some(DB1), row), cluster.insert(DB1));
+    let (abandoned, cancelled) = (
+        cluster.write_as(IMPATIENT, Some(DB1), row),
+        cluster.insert(DB1),
+    );
     cluster.wait(10.0);
-    assert!(matches!(cluster.answer(abandoned.op), Some(OperationOutcome::TimedOut { .. })));
-    assert_eq!((cluster.view(DB1).waiting_commits, cluster.read(DB1, row)), (2, None));
+    assert!(matches!(
+        cluster.answer(abandoned.op),
+        Some(OperationOutcome::TimedOut { .. })
+    ));
+    assert_eq!(
+        (cluster.view(DB1).waiting_commits, cluster.read(DB1, row)),
+        (2, None)
+    );
     cluster.admin(DB1, AdminTask::Cancel);
     assert!(cluster.is_confirmed(cancelled) && cluster.shows(DB1, cancelled));
     assert_eq!(cluster.times_of(DB1, "commit_cancelled").len(), 2);
@@ -340,7 +403,10 @@ fn postgres_18_a_cancel_makes_a_waiting_commit_a_success_and_a_time_limit_does_n
 
 #[test]
 fn postgres_18_statement_timeout_ends_the_wait_for_a_row_and_not_that_for_a_standby() {
-    check_statement_limit(postgres(&format!("{ONLY_DB2}, statement_timeout: 3s"), 1), "57014");
+    check_statement_limit(
+        postgres(&format!("{ONLY_DB2}, statement_timeout: 3s"), 1),
+        "57014",
+    );
 }
 
 #[test]
@@ -351,11 +417,18 @@ fn postgres_19_a_restart_shows_a_commit_that_nobody_confirmed() {
         let write = cluster.insert(DB1);
         cluster.wait(1.0);
         cluster.fault(fault, DB1);
-        assert!(cluster.answer(write.op).is_some_and(OperationOutcome::is_uncertain));
+        assert!(
+            cluster
+                .answer(write.op)
+                .is_some_and(OperationOutcome::is_uncertain)
+        );
         assert_eq!(cluster.error_code(write.op), code);
         cluster.fault(NodeFault::Restart, DB1);
         cluster.until_event(DB1, "ready");
-        assert_eq!((cluster.read(DB1, write.row), cluster.read(DB2, write.row)), (Some(write.value), None));
+        assert_eq!(
+            (cluster.read(DB1, write.row), cluster.read(DB2, write.row)),
+            (Some(write.value), None)
+        );
     }
 }
 
@@ -400,7 +473,10 @@ fn postgres_22_without_the_only_synchronous_standby_writes_hang_for_ever() {
         cluster.fault(fault, DB2);
         let write = cluster.insert(DB1);
         cluster.wait(3_000.0);
-        assert_eq!((cluster.read(DB1, write.row), cluster.answer(write.op)), (None, None));
+        assert_eq!(
+            (cluster.read(DB1, write.row), cluster.answer(write.op)),
+            (None, None)
+        );
     }
 }
 

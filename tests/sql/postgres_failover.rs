@@ -9,8 +9,8 @@ use laggard::{
 use super::{
     postgres::{ANY_ONE, busy, postgres},
     support::{
-        DB1, DB2, DB3, SubmittedWrite, TestCluster, assert_all_within, assert_spread_over, assert_within,
-        current_after_cut, duration, largest, over_seeds,
+        DB1, DB2, DB3, SubmittedWrite, TestCluster, assert_all_within, assert_spread_over,
+        assert_within, current_after_cut, duration, largest, over_seeds,
     },
 };
 
@@ -44,7 +44,10 @@ fn gets_new_writes(cluster: &mut TestCluster, server: NodeId) -> bool {
 }
 
 fn begin_query(cluster: &mut TestCluster, span: f64) {
-    let order = AdminOrder { duration: Some(duration(span)), ..AdminTask::LongQuery.into() };
+    let order = AdminOrder {
+        duration: Some(duration(span)),
+        ..AdminTask::LongQuery.into()
+    };
     cluster.apply(&Command::Admin(DB2, order));
 }
 
@@ -56,7 +59,12 @@ fn postgres_24_the_level_off_loses_the_last_writes_even_if_the_primary_returns()
         promote(&mut cluster, DB2);
         cluster.fault(NodeFault::Restart, DB1);
         cluster.until_event(DB1, "ready");
-        [DB1, DB2].map(|server| cluster.missing_at(server).first().map_or(0.0, |write| 1.0 - write.at))
+        [DB1, DB2].map(|server| {
+            cluster
+                .missing_at(server)
+                .first()
+                .map_or(0.0, |write| 1.0 - write.at)
+        })
     });
     for (index, longest) in [0.3, 0.4].into_iter().enumerate() {
         let lost: Vec<f64> = windows.iter().map(|window| window[index]).collect();
@@ -82,7 +90,10 @@ fn postgres_24_an_idle_primary_keeps_even_its_last_write() {
 
 #[test]
 fn postgres_25_an_asynchronous_standby_lacks_a_few_writes_or_all_since_its_partition() {
-    for settings in [String::new(), format!("{ANY_ONE}, synchronous_commit: local")] {
+    for settings in [
+        String::new(),
+        format!("{ANY_ONE}, synchronous_commit: local"),
+    ] {
         let mut cluster = postgres(&settings, 1);
         cluster.insert_everywhere();
         cluster.isolate(DB3);
@@ -100,14 +111,24 @@ fn postgres_25_an_asynchronous_standby_lacks_a_few_writes_or_all_since_its_parti
 #[test]
 fn postgres_26_synchronous_commits_survive_only_at_the_standby_that_confirmed_them() {
     for level in ["remote_write", "on", "remote_apply"] {
-        let mut cluster = postgres(&format!("{ANY_ONE}, synchronous_commit: {level}, apply: 20ms"), 1);
+        let mut cluster = postgres(
+            &format!("{ANY_ONE}, synchronous_commit: {level}, apply: 20ms"),
+            1,
+        );
         cluster.isolate(DB3);
         kill_under_load(&mut cluster);
         promote(&mut cluster, DB2);
         promote(&mut cluster, DB3);
-        let confirmed = cluster.writes.iter().filter(|write| cluster.is_confirmed(**write)).count();
+        let confirmed = cluster
+            .writes
+            .iter()
+            .filter(|write| cluster.is_confirmed(**write))
+            .count();
         assert_within(confirmed, 480..=500);
-        assert_eq!([DB2, DB3].map(|server| cluster.missing_at(server).len()), [0, confirmed]);
+        assert_eq!(
+            [DB2, DB3].map(|server| cluster.missing_at(server).len()),
+            [0, confirmed]
+        );
     }
 }
 
@@ -129,7 +150,10 @@ fn postgres_28_a_standby_changes_sides_only_if_told_or_if_the_address_moves() {
     let mut cluster = postgres("", 1);
     fork(&mut cluster);
     assert!(!gets_new_writes(&mut cluster, DB3));
-    assert_eq!((cluster.view(DB1).role, cluster.view(DB3).follows), (SqlRole::Primary, Some(DB1)));
+    assert_eq!(
+        (cluster.view(DB1).role, cluster.view(DB3).follows),
+        (SqlRole::Primary, Some(DB1))
+    );
 
     for (is_told, follows_after) in [(true, 0.1..=0.21), (false, 2.5..=3.2)] {
         assert_spread_over(follows_after, |seed| {
@@ -160,7 +184,10 @@ fn postgres_29_a_note_of_the_old_primary_strands_a_standby_that_is_told_late() {
     };
     assert_eq!(over_seeds(|seed| follows(seed, 0.0, 0.0)), [true; 12]);
     let in_between = over_seeds(|seed| follows(seed, 0.0, 7.0));
-    assert!(in_between.contains(&true) && in_between.contains(&false), "{in_between:?}");
+    assert!(
+        in_between.contains(&true) && in_between.contains(&false),
+        "{in_between:?}"
+    );
     assert_eq!(over_seeds(|seed| follows(seed, 0.0, 15.0)), [false; 12]);
     assert_eq!(over_seeds(|seed| follows(seed, 15.0, 15.0)), [true; 12]);
 }
@@ -171,8 +198,19 @@ fn postgres_30_a_stranded_standby_shows_lost_rows_for_ever_and_does_not_start_ag
     let lost = fork(&mut cluster);
     cluster.repoint(DB3, AdminTask::Follow, DB2);
     assert!(!gets_new_writes(&mut cluster, DB3));
-    let tries: Vec<f64> = cluster.handshakes.iter().filter(|it| it.1 == DB3).map(|it| it.0).collect();
-    assert_all_within(&tries.windows(2).map(|pair| pair[1] - pair[0]).collect::<Vec<_>>(), 5.0..=5.1);
+    let tries: Vec<f64> = cluster
+        .handshakes
+        .iter()
+        .filter(|it| it.1 == DB3)
+        .map(|it| it.0)
+        .collect();
+    assert_all_within(
+        &tries
+            .windows(2)
+            .map(|pair| pair[1] - pair[0])
+            .collect::<Vec<_>>(),
+        5.0..=5.1,
+    );
     cluster.wait(3_000.0);
     assert_eq!(cluster.read(DB3, lost.row), Some(lost.value));
     assert_eq!(cluster.view(DB3).fault, Some(ReplicationFault::Diverged));
@@ -196,16 +234,26 @@ fn postgres_31_an_old_primary_follows_after_a_clean_stop_and_seldom_after_a_cras
         cluster.fault(NodeFault::Restart, DB1);
         gets_new_writes(&mut cluster, DB1)
     };
-    assert_eq!(over_seeds(|seed| follows(NodeFault::Stop, seed)), [true; 12]);
+    assert_eq!(
+        over_seeds(|seed| follows(NodeFault::Stop, seed)),
+        [true; 12]
+    );
     // With 95 % confidence, 6 of 20 are 12 to 54 of 100.
-    assert_within((0..100).filter(|seed| follows(NodeFault::Crash, *seed)).count(), 12..=54);
+    assert_within(
+        (0..100)
+            .filter(|seed| follows(NodeFault::Crash, *seed))
+            .count(),
+        12..=54,
+    );
 }
 
 #[test]
 fn postgres_32_a_rewind_drops_lost_writes_if_the_log_reaches_back() {
-    for (settings, works) in
-        [("", true), ("write_size: 80MB", false), ("write_size: 80MB, wal_keep_size: 512MB", true)]
-    {
+    for (settings, works) in [
+        ("", true),
+        ("write_size: 80MB", false),
+        ("write_size: 80MB, wal_keep_size: 512MB", true),
+    ] {
         let mut cluster = postgres(settings, 1);
         let lost = fork(&mut cluster);
         cluster.repoint(DB1, AdminTask::Rewind, DB2);
@@ -239,14 +287,21 @@ fn postgres_33_a_long_query_stops_replay_for_thirty_seconds_at_most() {
         begin_query(&mut cluster, query);
         cluster.admin(DB1, AdminTask::Vacuum);
         let write = cluster.insert(DB1);
-        assert_within(cluster.until_shown(DB2, write), stands_still..=stands_still + 0.1);
+        assert_within(
+            cluster.until_shown(DB2, write),
+            stands_still..=stands_still + 0.1,
+        );
         assert_eq!(cluster.times_of(DB2, "query_cancelled").len(), cancelled);
     }
 }
 
 /// Updates one row ten times a second for `span` seconds.
 fn update_hot_row(cluster: &mut TestCluster, span: u32) {
-    let row = if let Some(first) = cluster.writes.first() { first.row } else { cluster.new_row() };
+    let row = if let Some(first) = cluster.writes.first() {
+        first.row
+    } else {
+        cluster.new_row()
+    };
     for _ in 0..span * 10 {
         cluster.write(DB1, row);
         cluster.wait(0.1);
@@ -286,7 +341,10 @@ fn postgres_36_without_a_slot_a_short_partition_can_strand_a_standby() {
     cluster.stop_writing();
     cluster.wait(1_000.0);
     let view = cluster.view(DB2);
-    assert_eq!((view.applied, view.fault), (before, Some(ReplicationFault::LogRemoved)));
+    assert_eq!(
+        (view.applied, view.fault),
+        (before, Some(ReplicationFault::LogRemoved))
+    );
     assert_eq!(cluster.read(DB2, cluster.writes[0].row), Some(1));
     assert_eq!(cluster.missing_at(DB3).len(), 0);
 }

@@ -4,8 +4,8 @@ use std::{collections::BTreeMap, fmt::Debug, ops::RangeInclusive, sync::Arc, tim
 
 use laggard::{
     action::{
-        AdminOrder, AdminTask, CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
-        PromotionMethod,
+        AdminOrder, AdminTask, CausalContext, ClientOperation, Command, HealTarget, KeyOperation,
+        NodeFault, PromotionMethod,
     },
     base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime},
     data::{KeyState, Value},
@@ -39,7 +39,12 @@ pub(crate) fn seconds(nanos: u64) -> f64 {
 }
 
 pub(crate) fn duration(seconds: f64) -> SimDuration {
-    SimDuration(Duration::from_secs_f64(seconds).as_nanos().try_into().expect("a short time"))
+    SimDuration(
+        Duration::from_secs_f64(seconds)
+            .as_nanos()
+            .try_into()
+            .expect("a short time"),
+    )
 }
 
 #[track_caller]
@@ -51,7 +56,10 @@ pub(crate) fn assert_within<T: PartialOrd + Debug>(value: T, range: RangeInclusi
 pub(crate) fn assert_all_within<T: PartialOrd + Debug>(values: &[T], range: RangeInclusive<T>) {
     let (least, most) = range.into_inner();
     let is_within = |value: &T| least <= *value && *value <= most;
-    assert!(!values.is_empty() && values.iter().all(is_within), "{values:?} is not in {least:?}..={most:?}");
+    assert!(
+        !values.is_empty() && values.iter().all(is_within),
+        "{values:?} is not in {least:?}..={most:?}"
+    );
 }
 
 /// The results of `run` for twelve seeds.
@@ -62,10 +70,16 @@ pub(crate) fn over_seeds<T>(run: impl FnMut(u64) -> T) -> Vec<T> {
 /// The results for forty seeds lie in the measured range, and reach its first and its last quarter.
 #[track_caller]
 pub(crate) fn assert_spread_over(range: RangeInclusive<f64>, run: impl FnMut(u64) -> f64) {
-    let (values, (least, most)) = ((1..=40).map(run).collect::<Vec<_>>(), range.clone().into_inner());
+    let (values, (least, most)) = (
+        (1..=40).map(run).collect::<Vec<_>>(),
+        range.clone().into_inner(),
+    );
     assert_all_within(&values, range);
     let quarter = (most - least) / 4.0;
-    assert!(values.iter().any(|it| *it < least + quarter) && largest(&values) > most - quarter, "{values:?}");
+    assert!(
+        values.iter().any(|it| *it < least + quarter) && largest(&values) > most - quarter,
+        "{values:?}"
+    );
 }
 
 pub(crate) fn largest(values: &[f64]) -> f64 {
@@ -106,7 +120,13 @@ pub(crate) struct TestCluster {
 }
 
 fn number(held: &KeyState) -> Option<i64> {
-    held.versions().iter().find_map(|it| if let Value::Number(value) = it.value { Some(value) } else { None })
+    held.versions().iter().find_map(|it| {
+        if let Value::Number(value) = it.value {
+            Some(value)
+        } else {
+            None
+        }
+    })
 }
 
 /// Commands.
@@ -136,12 +156,22 @@ impl TestCluster {
             let at = seconds(at.at.0);
             match kind {
                 EventKind::Answered { op, outcome } => {
-                    assert!(self.answers.insert(op, (at, outcome)).is_none(), "a second answer");
+                    assert!(
+                        self.answers.insert(op, (at, outcome)).is_none(),
+                        "a second answer"
+                    );
                 }
-                EventKind::Replication { node, news: ReplicationEvent::Sql(event) } => {
+                EventKind::Replication {
+                    node,
+                    news: ReplicationEvent::Sql(event),
+                } => {
                     self.events.push((at, node, event));
                 }
-                EventKind::Sent { from, kind: MessageKind::Connect, .. } => self.handshakes.push((at, from)),
+                EventKind::Sent {
+                    from,
+                    kind: MessageKind::Connect,
+                    ..
+                } => self.handshakes.push((at, from)),
                 _ => {}
             }
         }
@@ -150,7 +180,9 @@ impl TestCluster {
     #[track_caller]
     pub(crate) fn apply(&mut self, command: &Command) {
         let mut facts = Vec::new();
-        self.run.apply(command, &mut facts).expect("a possible command");
+        self.run
+            .apply(command, &mut facts)
+            .expect("a possible command");
         self.record(facts);
     }
 
@@ -167,7 +199,13 @@ impl TestCluster {
     /// `follow`, `rewind` or `copy`.
     #[track_caller]
     pub(crate) fn repoint(&mut self, server: NodeId, task: AdminTask, primary: NodeId) {
-        self.apply(&Command::Admin(server, AdminOrder { primary: Some(primary), ..task.into() }));
+        self.apply(&Command::Admin(
+            server,
+            AdminOrder {
+                primary: Some(primary),
+                ..task.into()
+            },
+        ));
     }
 
     #[track_caller]
@@ -207,7 +245,14 @@ impl TestCluster {
         action: KeyOperation,
     ) -> OperationId {
         let op = self.run.next_op();
-        self.apply(&Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None }));
+        self.apply(&Command::Submit(ClientOperation {
+            client,
+            node,
+            key,
+            action,
+            level: None,
+            wait: None,
+        }));
         op
     }
 
@@ -218,10 +263,19 @@ impl TestCluster {
         row: KeyId,
     ) -> SubmittedWrite {
         let value = self.writes.last().map_or(1, |last| last.value + 1);
-        let action =
-            KeyOperation::Write { value: Value::Number(value), context: CausalContext::None, stamp: None };
+        let action = KeyOperation::Write {
+            value: Value::Number(value),
+            context: CausalContext::None,
+            stamp: None,
+        };
         let op = self.submit((client, server), row, action);
-        let write = SubmittedWrite { op, row, value, at: self.now(), server };
+        let write = SubmittedWrite {
+            op,
+            row,
+            value,
+            at: self.now(),
+            server,
+        };
         self.writes.push(write);
         write
     }
@@ -244,8 +298,11 @@ impl TestCluster {
     }
 
     pub(crate) fn delete(&mut self, server: NodeId, row: KeyId) {
-        let action =
-            KeyOperation::Write { value: Value::Tombstone, context: CausalContext::None, stamp: None };
+        let action = KeyOperation::Write {
+            value: Value::Tombstone,
+            context: CausalContext::None,
+            stamp: None,
+        };
         self.submit((PATIENT, Some(server)), row, action);
     }
 
@@ -281,7 +338,11 @@ impl TestCluster {
 
     /// Performs the next event or steady write. Returns false, with the clock at `limit`, if there is none until then.
     fn step(&mut self, limit: SimTime) -> bool {
-        let writer = self.writers.iter_mut().filter(|writer| writer.next <= limit).min_by_key(|it| it.next);
+        let writer = self
+            .writers
+            .iter_mut()
+            .filter(|writer| writer.next <= limit)
+            .min_by_key(|it| it.next);
         let until = writer.as_ref().map_or(limit, |writer| writer.next);
         if self.run.next_at().is_some_and(|at| at <= until) {
             let mut facts = Vec::new();
@@ -335,7 +396,9 @@ impl TestCluster {
     pub(crate) fn until_event(&mut self, server: NodeId, name: &str) -> f64 {
         let seen = self.events.len();
         self.until(|it| {
-            it.events[seen..].iter().any(|(_, node, event)| *node == server && event.name() == name)
+            it.events[seen..]
+                .iter()
+                .any(|(_, node, event)| *node == server && event.name() == name)
         })
     }
 
@@ -355,8 +418,15 @@ impl TestCluster {
     pub(crate) fn check_commit_order(&mut self) {
         self.keep_writing(Some(DB1), 0.001);
         self.until(|it| {
-            let shown: Vec<bool> = it.writes.iter().map(|write| it.shows(DB2, *write)).collect();
-            assert!(shown.is_sorted_by(|earlier, later| earlier >= later), "{shown:?}");
+            let shown: Vec<bool> = it
+                .writes
+                .iter()
+                .map(|write| it.shows(DB2, *write))
+                .collect();
+            assert!(
+                shown.is_sorted_by(|earlier, later| earlier >= later),
+                "{shown:?}"
+            );
             shown.get(100) == Some(&true)
         });
         self.stop_writing();
@@ -388,12 +458,17 @@ impl TestCluster {
 
     /// The SQLSTATE or the error number that an operation has got.
     pub(crate) fn error_code(&self, op: OperationId) -> Option<&'static str> {
-        let OperationOutcome::Sql(error) = self.answer(op)? else { return None };
+        let OperationOutcome::Sql(error) = self.answer(op)? else {
+            return None;
+        };
         error.code(self.run.settings().sql()?.dialect)
     }
 
     pub(crate) fn confirmed_at(&self, write: SubmittedWrite) -> Option<f64> {
-        self.answers.get(&write.op).filter(|(_, outcome)| outcome.is_ok()).map(|(at, _)| *at)
+        self.answers
+            .get(&write.op)
+            .filter(|(_, outcome)| outcome.is_ok())
+            .map(|(at, _)| *at)
     }
 
     pub(crate) fn is_confirmed(&self, write: SubmittedWrite) -> bool {
@@ -402,32 +477,57 @@ impl TestCluster {
 
     /// The confirmed writes that `server` does not show. Each write must have a row of its own.
     pub(crate) fn missing_at(&self, server: NodeId) -> Vec<SubmittedWrite> {
-        self.writes.iter().copied().filter(|it| self.is_confirmed(*it) && !self.shows(server, *it)).collect()
+        self.writes
+            .iter()
+            .copied()
+            .filter(|it| self.is_confirmed(*it) && !self.shows(server, *it))
+            .collect()
     }
 
     /// The longest time until now without an OK for the writes that `counts` selects.
     pub(crate) fn longest_outage(&self, counts: impl Fn(&SubmittedWrite) -> bool) -> f64 {
-        let confirmed = self.writes.iter().filter(|it| counts(it)).filter_map(|it| self.confirmed_at(*it));
+        let confirmed = self
+            .writes
+            .iter()
+            .filter(|it| counts(it))
+            .filter_map(|it| self.confirmed_at(*it));
         let mut times: Vec<f64> = confirmed.chain([self.now()]).collect();
         times.sort_by(f64::total_cmp);
-        times.windows(2).map(|pair| pair[1] - pair[0]).reduce(f64::max).expect("a confirmed write")
+        times
+            .windows(2)
+            .map(|pair| pair[1] - pair[0])
+            .reduce(f64::max)
+            .expect("a confirmed write")
     }
 
     /// The times of the events of `server` with this [`SqlEvent::name`].
     pub(crate) fn times_of(&self, server: NodeId, name: &str) -> Vec<f64> {
-        let events = self.events.iter().filter(|(_, node, event)| *node == server && event.name() == name);
+        let events = self
+            .events
+            .iter()
+            .filter(|(_, node, event)| *node == server && event.name() == name);
         events.map(|(at, ..)| *at).collect()
     }
 }
 
 /// A connection survives a short partition, and data flow again 0.21 s × (2ⁿ − 1) after the first lost packet.
 pub(crate) fn check_retransmissions(system: &str) {
-    for (cut, resumes) in [(1.0, 1.5), (2.0, 3.15), (5.0, 6.5), (10.0, 13.2), (20.0, 26.7), (50.0, 53.6)] {
+    for (cut, resumes) in [
+        (1.0, 1.5),
+        (2.0, 3.15),
+        (5.0, 6.5),
+        (10.0, 13.2),
+        (20.0, 26.7),
+        (50.0, 53.6),
+    ] {
         let mut cluster = TestCluster::new(system, "", 1);
         cluster.insert_everywhere();
         cluster.keep_writing(Some(DB1), 0.1);
         cluster.cut_for(DB2, cut);
-        assert_within(cut + cluster.until_current(DB2), resumes * 0.96..=resumes * 1.02);
+        assert_within(
+            cut + cluster.until_current(DB2),
+            resumes * 0.96..=resumes * 1.02,
+        );
         assert_eq!(cluster.handshakes, []);
     }
 }
@@ -437,7 +537,10 @@ pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
     let row = cluster.insert_everywhere().row;
     cluster.isolate(DB1);
     let (commit, blocked) = (cluster.write(DB1, row), cluster.write(DB1, row));
-    assert_within(cluster.until(|it| it.answer(blocked.op).is_some()), 2.99..=3.01);
+    assert_within(
+        cluster.until(|it| it.answer(blocked.op).is_some()),
+        2.99..=3.01,
+    );
     assert_eq!(cluster.error_code(blocked.op), Some(code));
     cluster.wait(2.0);
     assert_eq!(cluster.answer(commit.op), None);

@@ -13,7 +13,10 @@ use ratatui::style::Style;
 /// Runs until it is told to end; never returns.
 pub(crate) fn main() -> ! {
     let mut guard = TerminalGuard::enter(MouseCapture::On).expect("a terminal");
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_time()
+        .build()
+        .expect("a runtime");
     let status = runtime.block_on(run(&mut guard));
     drop(guard);
     process::exit(i32::from(status))

@@ -74,7 +74,9 @@ pub(crate) struct Pty {
 impl Pty {
     /// Starts `command` in a terminal of this size.
     pub(crate) fn start(command: CommandBuilder, width: u16, height: u16) -> Self {
-        let pair = native_pty_system().openpty(pty_size(width, height)).expect("a pseudo-terminal");
+        let pair = native_pty_system()
+            .openpty(pty_size(width, height))
+            .expect("a pseudo-terminal");
         let modes_before = modes(&*pair.master);
         let mut output = pair.master.try_clone_reader().expect("a reader");
         let keyboard = pair.master.take_writer().expect("a writer");
@@ -82,7 +84,13 @@ impl Pty {
         let pid = i32::try_from(child.process_id().expect("a process")).expect("a small number");
         let parser = vt100::Parser::new(side(height), side(width), 0);
         let terminal = Arc::new((
-            Mutex::new(Terminal { parser, raw: Vec::new(), drawn: 0, exit: None, drained: false }),
+            Mutex::new(Terminal {
+                parser,
+                raw: Vec::new(),
+                drawn: 0,
+                exit: None,
+                drained: false,
+            }),
             Condvar::new(),
         ));
         let shared = Arc::clone(&terminal);
@@ -113,12 +121,20 @@ impl Pty {
             shared.1.notify_all();
         });
         let pid = Pid::from_raw(pid).expect("not zero");
-        Self { terminal, master: pair.master, keyboard, pid, modes_before }
+        Self {
+            terminal,
+            master: pair.master,
+            keyboard,
+            pid,
+            modes_before,
+        }
     }
 
     /// Types.
     pub(crate) fn send(&mut self, keys: impl AsRef<[u8]>) {
-        self.keyboard.write_all(keys.as_ref()).expect("the terminal takes keys");
+        self.keyboard
+            .write_all(keys.as_ref())
+            .expect("the terminal takes keys");
         self.keyboard.flush().expect("the terminal takes keys");
     }
 
@@ -129,7 +145,9 @@ impl Pty {
 
     /// Tells only the program of a new size.
     pub(crate) fn set_size(&self, width: u16, height: u16) {
-        self.master.resize(pty_size(width, height)).expect("a new size");
+        self.master
+            .resize(pty_size(width, height))
+            .expect("a new size");
     }
 
     /// Sends a signal to the program.
@@ -173,7 +191,9 @@ impl Pty {
     /// program wrote on its way out may still lie in the kernel.
     #[track_caller]
     pub(crate) fn wait_exit(&self) -> u32 {
-        self.wait("the end", |terminal| terminal.exit.is_some() && terminal.drained);
+        self.wait("the end", |terminal| {
+            terminal.exit.is_some() && terminal.drained
+        });
         self.look().exit.expect("it has ended")
     }
 
@@ -181,7 +201,11 @@ impl Pty {
     #[track_caller]
     pub(crate) fn assert_restored(&self) {
         self.wait("the main screen", |terminal| !terminal.alternate());
-        assert_eq!(modes(&*self.master), self.modes_before, "the line discipline");
+        assert_eq!(
+            modes(&*self.master),
+            self.modes_before,
+            "the line discipline"
+        );
         let terminal = self.look();
         let screen = terminal.screen();
         assert!(!screen.hide_cursor(), "the cursor is hidden");
@@ -202,7 +226,12 @@ impl Pty {
 /// Nothing outlives its test.
 impl Drop for Pty {
     fn drop(&mut self) {
-        if self.terminal.0.lock().is_ok_and(|terminal| terminal.exit.is_none()) {
+        if self
+            .terminal
+            .0
+            .lock()
+            .is_ok_and(|terminal| terminal.exit.is_none())
+        {
             let _ = kill_process(self.pid, Signal::KILL);
         }
     }
@@ -210,7 +239,9 @@ impl Drop for Pty {
 
 /// Where the marker stands for the last time.
 fn last(bytes: &[u8], marker: &[u8]) -> Option<usize> {
-    bytes.windows(marker.len()).rposition(|found| found == marker)
+    bytes
+        .windows(marker.len())
+        .rposition(|found| found == marker)
 }
 
 fn modes(master: &dyn MasterPty) -> String {
@@ -218,7 +249,12 @@ fn modes(master: &dyn MasterPty) -> String {
 }
 
 fn pty_size(width: u16, height: u16) -> PtySize {
-    PtySize { rows: height, cols: width, pixel_width: 0, pixel_height: 0 }
+    PtySize {
+        rows: height,
+        cols: width,
+        pixel_width: 0,
+        pixel_height: 0,
+    }
 }
 
 fn side(length: u16) -> NonZeroU16 {

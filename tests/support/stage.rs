@@ -40,7 +40,10 @@ pub(crate) fn wall_ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
 }
 
-#[expect(clippy::disallowed_methods, reason = "the test's clock, which is paused")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the test's clock, which is paused"
+)]
 fn wall() -> Instant {
     Instant::now()
 }
@@ -53,17 +56,37 @@ impl Stage {
     pub(crate) fn with(scenario: Scenario, first_stale_read: StaleReadAction) -> Self {
         let (handle, task) = spawn(
             Arc::new(scenario),
-            LaboratoryOptions { seed: Seed(42), first_stale_read, clock: ClockState::Running },
+            LaboratoryOptions {
+                seed: Seed(42),
+                first_stale_read,
+                clock: ClockState::Running,
+            },
         );
-        Self { handle, task, begun: wall() }
+        Self {
+            handle,
+            task,
+            begun: wall(),
+        }
     }
 
-    pub(crate) fn with_journal(scenario: Scenario, folder: &JournalFolder, class: &Arc<Classroom>) -> Self {
+    pub(crate) fn with_journal(
+        scenario: Scenario,
+        folder: &JournalFolder,
+        class: &Arc<Classroom>,
+    ) -> Self {
         let (seed, first_stale_read) = (Seed(42), StaleReadAction::Ignore);
-        let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Running };
+        let start = LaboratoryOptions {
+            seed,
+            first_stale_read,
+            clock: ClockState::Running,
+        };
         let journal = JournalWriter::new(Some(folder.clone()), Arc::clone(class));
         let (handle, task) = spawn_with_journal(Arc::new(scenario), start, journal);
-        Self { handle, task, begun: wall() }
+        Self {
+            handle,
+            task,
+            begun: wall(),
+        }
     }
 
     pub(crate) fn send(&self, request: LaboratoryRequest) {
@@ -78,12 +101,19 @@ impl Stage {
     }
 
     pub(crate) async fn give(&mut self, command: Command) -> Arc<Snapshot> {
-        self.ask(LaboratoryRequest::Execute(vec![command], CommandSource::Program)).await
+        self.ask(LaboratoryRequest::Execute(
+            vec![command],
+            CommandSource::Program,
+        ))
+        .await
     }
 
     /// The next snapshot that is published.
     pub(crate) async fn next(&mut self) -> Arc<Snapshot> {
-        timeout(NEVER, self.handle.snapshots.changed()).await.expect("a snapshot").expect("an actor");
+        timeout(NEVER, self.handle.snapshots.changed())
+            .await
+            .expect("a snapshot")
+            .expect("an actor");
         self.latest()
     }
 
@@ -111,7 +141,8 @@ impl Stage {
         self.handle.snapshots.mark_unchanged();
         let end = wall() + span;
         let mut count = 0;
-        while let Ok(changed) = tokio::time::timeout_at(end, self.handle.snapshots.changed()).await {
+        while let Ok(changed) = tokio::time::timeout_at(end, self.handle.snapshots.changed()).await
+        {
             changed.expect("an actor");
             count += 1;
         }
@@ -138,7 +169,11 @@ pub(crate) fn ask(at: u16, act: KeyOperation, level: Option<ConsistencyLevel>) -
 pub(crate) fn write(at: u16, value: &str) -> Command {
     ask(
         at,
-        KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None },
+        KeyOperation::Write {
+            value: Value::text(value),
+            context: CausalContext::Last,
+            stamp: None,
+        },
         None,
     )
 }
@@ -187,15 +222,23 @@ pub(crate) fn scripted(deeds: impl IntoIterator<Item = StepAction>) -> Scenario 
 
 pub(crate) fn held(snapshot: &Snapshot, node: usize) -> String {
     let held = &snapshot.view.replicas[node].held[0];
-    held.versions().iter().map(|version| version.value.to_string()).collect::<Vec<_>>().join("+")
+    held.versions()
+        .iter()
+        .map(|version| version.value.to_string())
+        .collect::<Vec<_>>()
+        .join("+")
 }
 
 pub(crate) fn all_held(snapshot: &Snapshot) -> String {
-    (0..snapshot.view.replicas.len()).map(|node| held(snapshot, node)).collect::<Vec<_>>().join(" ")
+    (0..snapshot.view.replicas.len())
+        .map(|node| held(snapshot, node))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// Event lines, oldest first: `80ms n2 has x=jam (w1)`.
 pub(crate) fn lines(snapshot: &Snapshot) -> Vec<String> {
-    let line = |event: &laggard::lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
+    let line =
+        |event: &laggard::lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
     snapshot.events.iter().rev().map(line).collect()
 }

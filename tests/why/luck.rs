@@ -39,7 +39,8 @@ fn curves(preset: &str) -> Vec<(Timeline, LuckCurve)> {
 /// Ann writes x once, and Ben reads it at the other replica two seconds later. Writes of y are noise.
 fn one_message(network: &str) -> String {
     let noise = |from: u32| {
-        (from..from + 15).map(|it| format!("  - {{after: 50ms, write: {{by: eve, key: y, value: {it}}}}}\n"))
+        (from..from + 15)
+            .map(|it| format!("  - {{after: 50ms, write: {{by: eve, key: y, value: {it}}}}}\n"))
     };
     let (before, between) = (noise(0).collect::<String>(), noise(15).collect::<String>());
     format!(
@@ -58,19 +59,42 @@ script:
 #[test]
 fn the_turning_point_is_the_step_that_sent_the_deciding_message() {
     // The message misses the read with these probabilities, in percent.
-    for (network, odds) in
-        [("{latency: 10ms, loss: 30%}", 30), ("{latency: {uniform: {min: 1s, max: 3s}}}", 50)]
-    {
+    for (network, odds) in [
+        ("{latency: 10ms, loss: 30%}", 30),
+        ("{latency: {uniform: {min: 1s, max: 3s}}}", 50),
+    ] {
         for (line, curve) in curves(&one_message(network)) {
-            let missed = line.ledger().anomalies().iter().next_back().and_then(|anomaly| anomaly.write);
+            let missed = line
+                .ledger()
+                .anomalies()
+                .iter()
+                .next_back()
+                .and_then(|anomaly| anomaly.write);
             let sends = |kind: &EventKind| matches!(kind, EventKind::Sent { carries, .. } | EventKind::Dropped { carries, .. } if *carries == missed);
-            let sent = line.journal().facts().find(|fact| sends(&fact.kind)).expect("the write is sent").at;
+            let sent = line
+                .journal()
+                .facts()
+                .find(|fact| sends(&fact.kind))
+                .expect("the write is sent")
+                .at;
             assert_eq!(curve.turning_point(), Some(sent), "{network}");
             for moment in &curve.moments {
-                let (expected, margin) = if moment.at < Some(sent) { (odds, 15) } else { (100, 0) };
-                assert!(moment.returns().abs_diff(expected) <= margin, "{network}: {moment:?}");
+                let (expected, margin) = if moment.at < Some(sent) {
+                    (odds, 15)
+                } else {
+                    (100, 0)
+                };
+                assert!(
+                    moment.returns().abs_diff(expected) <= margin,
+                    "{network}: {moment:?}"
+                );
             }
-            let anomaly = line.ledger().anomalies().iter().next_back().expect("an anomaly");
+            let anomaly = line
+                .ledger()
+                .anomalies()
+                .iter()
+                .next_back()
+                .expect("an anomaly");
             assert_eq!(survey(&line, anomaly, 7), curve, "in other slices");
         }
     }
@@ -78,8 +102,13 @@ fn the_turning_point_is_the_step_that_sent_the_deciding_message() {
 
 #[test]
 fn luck_that_cannot_change_the_anomaly_makes_no_turning_point() {
-    for (_, curve) in curves(&one_message("{latency: {uniform: {min: 3s, max: 9s}}, loss: 30%}")) {
-        assert!(matches!(curve.finding(), LuckFinding::Always { since: None, .. }), "{curve:?}");
+    for (_, curve) in curves(&one_message(
+        "{latency: {uniform: {min: 3s, max: 9s}}, loss: 30%}",
+    )) {
+        assert!(
+            matches!(curve.finding(), LuckFinding::Always { since: None, .. }),
+            "{curve:?}"
+        );
         assert_eq!(curve.turning_point(), None);
     }
 }
@@ -99,7 +128,11 @@ script:
   - {at: 3s, read: {by: ben, key: x}}
 ";
     for (_, curve) in curves(preset) {
-        assert_eq!(curve.turning_point(), Some(RunPosition::default()), "{curve:?}");
+        assert_eq!(
+            curve.turning_point(),
+            Some(RunPosition::default()),
+            "{curve:?}"
+        );
     }
 }
 
@@ -116,20 +149,52 @@ script:
   - {at: 10s, write: {by: ann, key: x, value: 1}}
 ";
     let mut line = Timeline::new(scenario(preset), Seed(1));
-    let give = |line: &mut Timeline, command| line.apply(command, CommandSource::Program).expect("possible");
+    let give = |line: &mut Timeline, command| {
+        line.apply(command, CommandSource::Program)
+            .expect("possible");
+    };
     let write = runs(preset).next().expect("a run").log()[0].clone();
     line.advance_to(write.at.at);
     give(&mut line, write.command);
-    let id = line.simulation().messages().find(|it| !it.kind.is_gossip()).expect("the write").id;
-    give(&mut line, Command::Message { id, fault: MessageFault::Drop });
+    let id = line
+        .simulation()
+        .messages()
+        .find(|it| !it.kind.is_gossip())
+        .expect("the write")
+        .id;
+    give(
+        &mut line,
+        Command::Message {
+            id,
+            fault: MessageFault::Drop,
+        },
+    );
     line.advance_to(write.at.at + SimDuration::millis(2_001));
     let (client, key, action) = (ClientId(1), KeyId(0), KeyOperation::Read);
     give(
         &mut line,
-        Command::Submit(ClientOperation { client, node: None, key, action, level: None, wait: None }),
+        Command::Submit(ClientOperation {
+            client,
+            node: None,
+            key,
+            action,
+            level: None,
+            wait: None,
+        }),
     );
-    let curve = survey(&line, line.ledger().anomalies().iter().next().expect("a stale read"), 10_000);
-    assert!(matches!(curve.finding(), LuckFinding::Always { .. }), "{curve:?}");
+    let curve = survey(
+        &line,
+        line.ledger()
+            .anomalies()
+            .iter()
+            .next()
+            .expect("a stale read"),
+        10_000,
+    );
+    assert!(
+        matches!(curve.finding(), LuckFinding::Always { .. }),
+        "{curve:?}"
+    );
 }
 
 #[test]
@@ -158,11 +223,19 @@ fn an_anomaly_of_each_preset_returns_with_its_own_luck_and_always_from_its_own_m
         let scenario = Arc::new(Scenario::find(name).expect("built in"));
         let line = lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
         let anomalies = line.ledger().anomalies();
-        let firsts = AnomalyKind::ALL.into_iter().filter_map(|kind| anomalies.of(kind)).map(|it| &it.first);
-        let Some(anomaly) = firsts.filter(|it| it.at.step < 150).max_by_key(|it| it.at) else { continue };
+        let firsts = AnomalyKind::ALL
+            .into_iter()
+            .filter_map(|kind| anomalies.of(kind))
+            .map(|it| &it.first);
+        let Some(anomaly) = firsts.filter(|it| it.at.step < 150).max_by_key(|it| it.at) else {
+            continue;
+        };
         let curve = survey(&line, anomaly, 10_000);
         assert_ne!(curve.finding(), LuckFinding::Unrepeatable, "{name}");
-        let own = curve.moments.last().map(|moment| (moment.at, moment.returns()));
+        let own = curve
+            .moments
+            .last()
+            .map(|moment| (moment.at, moment.returns()));
         assert_eq!(own, Some((Some(anomaly.at), curve.runs)), "{name}");
         count += 1;
     }

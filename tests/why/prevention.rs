@@ -6,7 +6,9 @@ use laggard::{
     check::AnomalyKind,
     lab::{
         Timeline,
-        diagnosis::{ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+        diagnosis::{
+            ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan,
+        },
     },
 };
 
@@ -20,7 +22,12 @@ const FREE: ChangeResult = ChangeResult::Prevented(ChangeCost {
 });
 
 fn about_first(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult {
-    let anomaly = line.ledger().anomalies().iter().find(|anomaly| anomaly.kind == kind).cloned();
+    let anomaly = line
+        .ledger()
+        .anomalies()
+        .iter()
+        .find(|anomaly| anomaly.kind == kind)
+        .cloned();
     let anomaly = anomaly.unwrap_or_else(|| panic!("no {kind:?} under {:?}", line.seed()));
     line.seek(anomaly.at);
     Diagnosis::new(line, &DiagnosisSubject::Anomaly(anomaly)).finish()
@@ -31,7 +38,9 @@ fn about_replica(node: u16, line: &Timeline) -> DiagnosisResult {
 }
 
 fn commands(findings: &DiagnosisResult) -> &[Command] {
-    let Some(RepairPlan::Commands(commands, _)) = &findings.repair else { panic!("{findings:?}") };
+    let Some(RepairPlan::Commands(commands, _)) = &findings.repair else {
+        panic!("{findings:?}")
+    };
     commands
 }
 
@@ -63,8 +72,14 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
             &["durability=journal", "promote_instead_of.r1=r2"],
         ),
         (github, &["priorities.west=0"]),
-        (include_str!("../cases/razorpay-2019.yaml"), &["durability=journal"]),
-        (include_str!("../cases/twilio-2013.yaml"), &["failover.after=1s"]),
+        (
+            include_str!("../cases/razorpay-2019.yaml"),
+            &["durability=journal"],
+        ),
+        (
+            include_str!("../cases/twilio-2013.yaml"),
+            &["failover.after=1s"],
+        ),
         (WRONG_SUCCESSOR, &["promote_instead_of.c=b"]),
     ];
     for (preset, settings) in cases {
@@ -72,8 +87,16 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
         let mut helped = 0;
         for mut line in runs(preset).filter(loses) {
             let findings = about_first(AnomalyKind::LostWrite, &mut line);
-            helped += usize::from(settings.iter().all(|setting| result_of(&findings, setting) == Some(FREE)));
-            for tried in findings.tried.iter().filter(|tried| tried.result != ChangeResult::Refused) {
+            helped += usize::from(
+                settings
+                    .iter()
+                    .all(|setting| result_of(&findings, setting) == Some(FREE)),
+            );
+            for tried in findings
+                .tried
+                .iter()
+                .filter(|tried| tried.result != ChangeResult::Refused)
+            {
                 let is_lost = loses(&run_with(&line, &tried.change));
                 assert_eq!(
                     is_lost,
@@ -90,12 +113,17 @@ fn every_setting_that_keeps_a_write_under_a_primary_is_found() {
 
 #[test]
 fn a_replica_that_is_cut_off_could_have_refused_the_stale_read() {
-    let preset =
-        include_str!("../cases/cut-off-for-hours.yaml").replace("cut_off: refuse", "").replace("3h", "70s");
+    let preset = include_str!("../cases/cut-off-for-hours.yaml")
+        .replace("cut_off: refuse", "")
+        .replace("3h", "70s");
     let preset = preset.replacen("  - read: {by: web, key: stock}\n", "", 1);
     for mut line in runs(&preset) {
         let findings = about_first(AnomalyKind::StaleRead, &mut line);
-        assert_eq!(result_of(&findings, "cut_off=refuse"), Some(ChangeResult::Refused), "{findings:#?}");
+        assert_eq!(
+            result_of(&findings, "cut_off=refuse"),
+            Some(ChangeResult::Refused),
+            "{findings:#?}"
+        );
     }
 }
 
@@ -114,15 +142,21 @@ fn a_setting_that_answers_a_failed_read_has_prevented_the_failure() {
 fn without_a_primary_the_replica_with_the_longest_log_is_to_be_promoted() {
     let (preset, _) = WRONG_SUCCESSOR.split_once("  - crash").expect("a crash");
     for line in runs(&format!("{preset}  - destroy: a\n  - pause: 1s\n")) {
-        assert_eq!(commands(&about_replica(2, &line)), [Command::Promote(NodeId(1), PromotionMethod::Hand)]);
+        assert_eq!(
+            commands(&about_replica(2, &line)),
+            [Command::Promote(NodeId(1), PromotionMethod::Hand)]
+        );
     }
 }
 
 #[test]
 fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_what_ends_it() {
     let preset = include_str!("../cases/conflict-and-its-cure.yaml");
-    for cluster in ["{}", "{conflicts: siblings}", "{replication: {leaderless: {anti_entropy: {every: 1s}}}}"]
-    {
+    for cluster in [
+        "{}",
+        "{conflicts: siblings}",
+        "{replication: {leaderless: {anti_entropy: {every: 1s}}}}",
+    ] {
         for line in runs(&format!("{preset}cluster: {cluster}\n")) {
             for node in 0..3 {
                 let findings = about_replica(node, &line);
@@ -130,7 +164,10 @@ fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_w
                 assert_eq!(commands(&findings)[0], Command::Heal(HealTarget::All));
                 assert_eq!(preventions(&findings).count(), 0, "{findings:#?}");
                 assert_eq!(result_of(&findings, "clocks=hlc"), Some(ChangeResult::Same));
-                assert_eq!(result_of(&findings, "levels=quorum"), Some(ChangeResult::RefusedOneOfTwo));
+                assert_eq!(
+                    result_of(&findings, "levels=quorum"),
+                    Some(ChangeResult::RefusedOneOfTwo)
+                );
             }
         }
     }
@@ -138,13 +175,18 @@ fn no_setting_prevents_a_conflict_by_choosing_its_winner_and_every_side_learns_w
 
 #[test]
 fn a_write_that_waits_for_all_replicas_prevents_the_conflict_with_its_clients_next_one() {
-    let preset =
-        "title: T\nscript: [{write: {key: x, value: 1}}, {write: {key: x, value: 2, at: b, context: none}}]";
+    let preset = "title: T\nscript: [{write: {key: x, value: 1}}, {write: {key: x, value: 2, at: b, context: none}}]";
     for mut line in runs(preset) {
         line.seek_time(laggard::base::SimTime::ZERO);
         let findings = about_replica(1, &line);
-        assert!(findings.conflict_with.is_some() && matches!(findings.repair, Some(RepairPlan::ByItself(_))));
-        assert!(preventions(&findings).any(|change| change.set[0].starts_with("levels=")), "{findings:#?}");
+        assert!(
+            findings.conflict_with.is_some()
+                && matches!(findings.repair, Some(RepairPlan::ByItself(_)))
+        );
+        assert!(
+            preventions(&findings).any(|change| change.set[0].starts_with("levels=")),
+            "{findings:#?}"
+        );
     }
 }
 
@@ -152,7 +194,9 @@ fn a_write_that_waits_for_all_replicas_prevents_the_conflict_with_its_clients_ne
 fn a_replica_that_a_raised_n_added_is_repaired_by_hand() {
     for line in runs(include_str!("../cases/more-copies-live.yaml")) {
         let simulation = line.simulation();
-        let empty = simulation.node_ids().filter(|node| simulation.held(*node, KeyId(0)).is_empty());
+        let empty = simulation
+            .node_ids()
+            .filter(|node| simulation.held(*node, KeyId(0)).is_empty());
         let empty: Vec<NodeId> = empty.collect();
         assert_eq!(empty.len(), 2);
         for node in empty {
@@ -168,9 +212,24 @@ fn a_setting_is_tried_for_the_whole_run_although_the_script_changes_it() {
     let away = "{isolate: c}, {write: {key: x, value: 1}}, {pause: 3s}, {heal: all}, {pause: 20s}";
     let at_once = "{write: {key: x, value: 1}}";
     let cases = [
-        ("leaderless: {anti_entropy: {every: 1s}}", "anti_entropy: off", away, "anti_entropy={every: 1s}"),
-        ("leaderless: {hints: {replay_every: 1s}}", "hints: off", away, "hints={replay_every: 1s}"),
-        ("primary: {reads_from: primary}", "reads_from: any", at_once, "reads_from=primary"),
+        (
+            "leaderless: {anti_entropy: {every: 1s}}",
+            "anti_entropy: off",
+            away,
+            "anti_entropy={every: 1s}",
+        ),
+        (
+            "leaderless: {hints: {replay_every: 1s}}",
+            "hints: off",
+            away,
+            "hints={replay_every: 1s}",
+        ),
+        (
+            "primary: {reads_from: primary}",
+            "reads_from: any",
+            at_once,
+            "reads_from=primary",
+        ),
         ("primary: {acks: 2}", "write: one", at_once, "acks=majority"),
     ];
     for (protocol, set, steps, setting) in cases {
@@ -180,9 +239,17 @@ fn a_setting_is_tried_for_the_whole_run_although_the_script_changes_it() {
         );
         for mut line in runs(&preset) {
             let findings = about_first(AnomalyKind::StaleRead, &mut line);
-            assert_eq!(result_of(&findings, setting), Some(FREE), "{set}: {findings:#?}");
+            assert_eq!(
+                result_of(&findings, setting),
+                Some(FREE),
+                "{set}: {findings:#?}"
+            );
             for change in preventions(&findings) {
-                assert_eq!(run_with(&line, change).ledger().tally.stale_reads, 0, "{change:?}");
+                assert_eq!(
+                    run_with(&line, change).ledger().tally.stale_reads,
+                    0,
+                    "{change:?}"
+                );
             }
         }
     }

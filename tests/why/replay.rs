@@ -5,7 +5,9 @@ use std::sync::Arc;
 use laggard::{
     base::{Seed, SimDuration},
     check::run_history::RunHistory,
-    lab::{ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction},
+    lab::{
+        ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
+    },
     scenario::{PresetChange, Scenario},
 };
 
@@ -19,9 +21,18 @@ fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
 /// The script is over, and the clock stands.
 fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Laboratory {
     let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
-    let mut laboratory =
-        Laboratory::new(Arc::clone(scenario), LaboratoryOptions { seed, first_stale_read, clock });
-    perform(&mut laboratory, LaboratoryRequest::Comparison(Some(CompareWith::Change(change.clone()))));
+    let mut laboratory = Laboratory::new(
+        Arc::clone(scenario),
+        LaboratoryOptions {
+            seed,
+            first_stale_read,
+            clock,
+        },
+    );
+    perform(
+        &mut laboratory,
+        LaboratoryRequest::Comparison(Some(CompareWith::Change(change.clone()))),
+    );
     for _ in &scenario.script {
         perform(&mut laboratory, LaboratoryRequest::NextStep);
         // The other run follows each picture.
@@ -32,8 +43,13 @@ fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Labora
 
 /// When each operation began and ended, and its answer.
 fn operations(history: &RunHistory) -> Vec<String> {
-    let times =
-        history.operations.iter().map(|it| (it.invoked.at.at, it.returned.map(|end| end.at.at), &it.answer));
+    let times = history.operations.iter().map(|it| {
+        (
+            it.invoked.at.at,
+            it.returned.map(|end| end.at.at),
+            &it.answer,
+        )
+    });
     times.map(|operation| format!("{operation:?}")).collect()
 }
 
@@ -61,9 +77,13 @@ script:
 #[test]
 fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_times() {
     // An `until` that ends sooner than on the line is the one thing that the two ways do differently.
-    let github = include_str!("../cases/github-2018.yaml").replace("until: converged", "pause: 20s");
+    let github =
+        include_str!("../cases/github-2018.yaml").replace("until: converged", "pause: 20s");
     let cases = [
-        (include_str!("../cases/replica-cure.yaml"), "cluster.replication.primary.acks=majority"),
+        (
+            include_str!("../cases/replica-cure.yaml"),
+            "cluster.replication.primary.acks=majority",
+        ),
         (&github, "cluster.replication.primary.failover.after=10s"),
         (TWO_CLIENTS, "levels=all"),
         (TWO_CLIENTS, "levels=one"),
@@ -74,7 +94,10 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
         let (scenario, change) = (scenario(preset), PresetChange::new(set, set));
         for seed in seeds() {
             let mut laboratory = played(&scenario, seed, &change);
-            perform(&mut laboratory, LaboratoryRequest::Wait(SimDuration::secs(90)));
+            perform(
+                &mut laboratory,
+                LaboratoryRequest::Wait(SimDuration::secs(90)),
+            );
             let beside = laboratory.snapshot().comparison.expect("a comparison");
             let from_the_beginning = run_with(laboratory.timeline(), &change);
             assert_eq!(
@@ -89,7 +112,11 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
 #[test]
 fn a_command_that_still_waits_beside_the_line_is_counted() {
     let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
-    let mut laboratory = played(&scenario(include_str!("../cases/replica-cure.yaml")), Seed(1), &change);
+    let mut laboratory = played(
+        &scenario(include_str!("../cases/replica-cure.yaml")),
+        Seed(1),
+        &change,
+    );
     let beside = laboratory.snapshot().comparison.expect("a comparison");
     assert_eq!((beside.waiting, beside.other.tally.reads), (1, 0));
 }

@@ -7,7 +7,8 @@ use laggard::{
     lab::{
         Timeline,
         diagnosis::{
-            ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, WriteHistory,
+            ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan,
+            WriteHistory,
         },
     },
     scenario::Scenario,
@@ -33,8 +34,14 @@ script:
 }
 
 fn about_last_anomaly(kind: AnomalyKind, line: &mut Timeline) -> DiagnosisResult {
-    let anomaly =
-        line.ledger().anomalies().iter().rev().find(|it| it.kind == kind).cloned().expect("an anomaly");
+    let anomaly = line
+        .ledger()
+        .anomalies()
+        .iter()
+        .rev()
+        .find(|it| it.kind == kind)
+        .cloned()
+        .expect("an anomaly");
     line.seek(anomaly.at);
     Diagnosis::new(line, &DiagnosisSubject::Anomaly(anomaly)).finish()
 }
@@ -54,19 +61,35 @@ fn each_cure_of_the_saved_profile_has_its_own_price() {
     for system in ["postgres", "mariadb"] {
         for mut line in runs(&saved_profile(system)).take(3) {
             let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut line);
-            let only_load = ChangeCost { reads_at_primary: 1, ..ChangeCost::default() };
+            let only_load = ChangeCost {
+                reads_at_primary: 1,
+                ..ChangeCost::default()
+            };
             assert_eq!(cost_of(&findings, "reads_from=primary"), only_load);
             assert_eq!(cost_of(&findings, "primary_after_write=2s"), only_load);
             let token = cost_of(&findings, "wait_for_own_write=true");
-            assert!(about(token.slowest_read, 280) && token.slowest_write.is_none(), "{token:?}");
+            assert!(
+                about(token.slowest_read, 280) && token.slowest_write.is_none(),
+                "{token:?}"
+            );
             assert_eq!(result_of(&findings, "max_lag=1s"), Some(ChangeResult::Same));
             if system == "postgres" {
-                assert!(about(cost_of(&findings, "synchronous_commit=remote_apply").slowest_write, 400));
+                assert!(about(
+                    cost_of(&findings, "synchronous_commit=remote_apply").slowest_write,
+                    400
+                ));
             } else {
-                assert_eq!(result_of(&findings, "semi_sync=after_sync"), Some(ChangeResult::Same));
+                assert_eq!(
+                    result_of(&findings, "semi_sync=after_sync"),
+                    Some(ChangeResult::Same)
+                );
             }
             for change in preventions(&findings) {
-                assert_eq!(run_with(&line, change).ledger().tally.stale_reads, 0, "{change:?}");
+                assert_eq!(
+                    run_with(&line, change).ledger().tally.stale_reads,
+                    0,
+                    "{change:?}"
+                );
             }
         }
     }
@@ -76,8 +99,13 @@ fn each_cure_of_the_saved_profile_has_its_own_price() {
 fn a_received_write_waits_to_be_applied_and_is_not_on_its_way() {
     let mut line = runs(&saved_profile("postgres")).next().expect("a run");
     about_last_anomaly(AnomalyKind::StaleRead, &mut line);
-    let trace = explain(NodeId(1), KeyId(0), line.simulation(), line.ledger()).traces.remove(0);
-    assert!(trace.in_flight.is_empty() && trace.waits_for.is_some(), "{trace:?}");
+    let trace = explain(NodeId(1), KeyId(0), line.simulation(), line.ledger())
+        .traces
+        .remove(0);
+    assert!(
+        trace.in_flight.is_empty() && trace.waits_for.is_some(),
+        "{trace:?}"
+    );
 }
 
 #[test]
@@ -96,16 +124,31 @@ script:
 ";
     let mut line = runs(preset).next().expect("a run");
     let kind = AnomalyKind::Broken(laggard::action::SessionGuarantee::MonotonicReads);
-    assert_eq!(cost_of(&about_last_anomaly(kind, &mut line), "route=sticky"), ChangeCost::default());
+    assert_eq!(
+        cost_of(&about_last_anomaly(kind, &mut line), "route=sticky"),
+        ChangeCost::default()
+    );
 }
 
 #[test]
 fn the_mildest_order_that_helps_a_standby_is_found() {
     let cases = [
         ("", "{promote: db2}, {pause: 1s}", AdminTask::Follow),
-        ("", "{promote: db2}, {pause: 1s}, {write: {at: db1, key: y, value: 1}}", AdminTask::Rewind),
-        ("", "{admin: {at: db3, do: pause_apply}}", AdminTask::ResumeApply),
-        ("mariadb", "{write: {at: db3, key: y, value: 1}}, {write: {key: y, value: 2}}", AdminTask::Copy),
+        (
+            "",
+            "{promote: db2}, {pause: 1s}, {write: {at: db1, key: y, value: 1}}",
+            AdminTask::Rewind,
+        ),
+        (
+            "",
+            "{admin: {at: db3, do: pause_apply}}",
+            AdminTask::ResumeApply,
+        ),
+        (
+            "mariadb",
+            "{write: {at: db3, key: y, value: 1}}, {write: {key: y, value: 2}}",
+            AdminTask::Copy,
+        ),
     ];
     for (system, steps, task) in cases {
         let preset = format!(
@@ -114,8 +157,12 @@ fn the_mildest_order_that_helps_a_standby_is_found() {
             if system.is_empty() { "postgres" } else { system }
         );
         let line = runs(&preset).next().expect("a run");
-        let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0))).finish().repair;
-        let Some(RepairPlan::Commands(commands, _)) = &repair else { panic!("{steps}: {repair:?}") };
+        let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
+            .finish()
+            .repair;
+        let Some(RepairPlan::Commands(commands, _)) = &repair else {
+            panic!("{steps}: {repair:?}")
+        };
         assert!(
             matches!(commands[..], [Command::Admin(NodeId(2), order)] if order.task == task),
             "{commands:?}"
@@ -128,7 +175,10 @@ fn mysql_gets_the_figures_of_mariadb_and_a_word_about_it() {
     let read = |system| scenario(&format!("{{title: T, system: {system}}}"));
     for (alias, name) in [("mysql", "mariadb"), ("postgresql", "postgres")] {
         assert_eq!(read(alias).settings, read(name).settings);
-        assert_eq!((read(alias).caveat.is_some(), read(name).caveat), (alias == "mysql", None));
+        assert_eq!(
+            (read(alias).caveat.is_some(), read(name).caveat),
+            (alias == "mysql", None)
+        );
     }
 }
 
@@ -136,8 +186,13 @@ fn mysql_gets_the_figures_of_mariadb_and_a_word_about_it() {
 fn a_setting_of_the_system_at_the_top_is_sent_to_its_section() {
     for setting in ["apply: 400ms", "failover: patroni"] {
         let text = format!("title: T\nsystem: postgresql\n{setting}\n");
-        let problem = Scenario::from_text("case.yaml", text.as_bytes()).expect_err("misplaced").to_string();
-        assert!(problem.contains(&format!("{{postgres: {{{setting}}}}}")), "{problem}");
+        let problem = Scenario::from_text("case.yaml", text.as_bytes())
+            .expect_err("misplaced")
+            .to_string();
+        assert!(
+            problem.contains(&format!("{{postgres: {{{setting}}}}}")),
+            "{problem}"
+        );
     }
 }
 
@@ -158,16 +213,21 @@ script:
     for mut line in runs(preset).take(3) {
         assert_eq!(line.ledger().stranded_writes(line.simulation()).len(), 1);
         let findings = about_last_anomaly(AnomalyKind::StaleRead, &mut line);
-        assert_eq!(result_of(&findings, "use_pg_rewind=true"), Some(ChangeResult::Same));
+        assert_eq!(
+            result_of(&findings, "use_pg_rewind=true"),
+            Some(ChangeResult::Same)
+        );
     }
     let line = runs(&saved_profile("postgres")).next().expect("a run");
     assert!(line.ledger().stranded_writes(line.simulation()).is_empty());
 }
 
 fn run_of(system: &str, section: &str, rest: &str) -> Timeline {
-    let cluster = format!("{{replicas: [db1, db2, db3], replication: {{{system}: {{{section}}}}}}}");
-    let preset =
-        format!("{{title: T, cluster: {cluster}, network: {{latency: 1ms}}, data: {{x: 0}}, {rest}}}");
+    let cluster =
+        format!("{{replicas: [db1, db2, db3], replication: {{{system}: {{{section}}}}}}}");
+    let preset = format!(
+        "{{title: T, cluster: {cluster}, network: {{latency: 1ms}}, data: {{x: 0}}, {rest}}}"
+    );
     runs(&preset).next().expect("a run")
 }
 
@@ -180,32 +240,49 @@ fn every_write_that_a_primary_takes_away_is_rolled_back() {
     let overwritten = format!("{writes}, {{write: {{at: db1, key: x, value: 3}}}}");
     for (system, steps) in [("postgres", rewound), ("mariadb", overwritten)] {
         let line = run_of(system, "", &format!("script: [{steps}, {{pause: 5s}}]"));
-        let reasons: Vec<_> =
-            line.ledger().losses(line.simulation()).iter().map(|loss| loss.reason).collect();
+        let reasons: Vec<_> = line
+            .ledger()
+            .losses(line.simulation())
+            .iter()
+            .map(|loss| loss.reason)
+            .collect();
         assert_eq!(reasons, [LossReason::RolledBack; 2], "{system}");
     }
 }
 
 #[test]
 fn neither_a_workload_nor_a_redirection_writes_at_a_replica() {
-    let line = run_of("mariadb", "", "workload: {rate: 10/s, stop: 5s}, script: [{pause: 6s}]");
+    let line = run_of(
+        "mariadb",
+        "",
+        "workload: {rate: 10/s, stop: 5s}, script: [{pause: 6s}]",
+    );
     assert!(line.ledger().tally.writes > 5 && line.simulation().converged());
-    let client = "{name: web, route: random, guarantees: [monotonic_writes], when_unable: redirect}";
-    let steps =
-        "{isolate: db3}, {write: {key: x, value: 1}}, {promote: db3}, {write: {key: x, value: 2}, after: 1s}";
-    let line = run_of("mariadb", "", &format!("clients: [{client}], script: [{steps}]"));
-    assert_eq!((line.ledger().tally.writes, line.ledger().tally.refused), (1, 1));
+    let client =
+        "{name: web, route: random, guarantees: [monotonic_writes], when_unable: redirect}";
+    let steps = "{isolate: db3}, {write: {key: x, value: 1}}, {promote: db3}, {write: {key: x, value: 2}, after: 1s}";
+    let line = run_of(
+        "mariadb",
+        "",
+        &format!("clients: [{client}], script: [{steps}]"),
+    );
+    assert_eq!(
+        (line.ledger().tally.writes, line.ledger().tally.refused),
+        (1, 1)
+    );
 }
 
 #[test]
 fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
     for mode in ["off", "on", "quorum"] {
         let section = format!("failover: patroni, patroni: {{synchronous_mode: {mode}}}");
-        let steps =
-            "{partition: {from: db1, to: db3}}, {write: {key: x, value: 1}}, {promote: db3}, {pause: 200s}";
+        let steps = "{partition: {from: db1, to: db3}}, {write: {key: x, value: 1}}, {promote: db3}, {pause: 200s}";
         let line = run_of("postgres", &section, &format!("script: [{steps}]"));
         assert!(line.simulation().newest_primary().is_some(), "{mode}");
-        assert!(line.ledger().stranded_writes(line.simulation()).is_empty(), "{mode}");
+        assert!(
+            line.ledger().stranded_writes(line.simulation()).is_empty(),
+            "{mode}"
+        );
     }
 }
 
@@ -213,9 +290,17 @@ fn a_switchover_to_a_standby_that_lacks_a_write_does_not_happen() {
 fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
     let writes = ["{write: {key: x, value: 1}}"; 9].join(", ");
     let steps = format!("{{stop: db3}}, {{pause: 1s}}, {writes}, {{restart: db3}}, {{pause: 1s}}");
-    let line = run_of("postgres", "max_wal_size: 300B", &format!("script: [{steps}]"));
-    let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0))).finish().repair;
-    let Some(RepairPlan::Commands(commands, after)) = &repair else { panic!("{repair:?}") };
+    let line = run_of(
+        "postgres",
+        "max_wal_size: 300B",
+        &format!("script: [{steps}]"),
+    );
+    let repair = Diagnosis::new(&line, &DiagnosisSubject::Replica(NodeId(2), KeyId(0)))
+        .finish()
+        .repair;
+    let Some(RepairPlan::Commands(commands, after)) = &repair else {
+        panic!("{repair:?}")
+    };
     assert!(
         matches!(commands[..], [Command::Admin(_, order)] if order.task == AdminTask::Copy),
         "{commands:?}"
@@ -226,21 +311,37 @@ fn a_standby_whose_log_is_gone_needs_a_copy_and_the_time_of_it() {
 #[test]
 fn a_waiting_commit_is_in_a_log() {
     let steps = "{crash: db2}, {write: {key: x, value: 1}}";
-    let line = run_of("postgres", "synchronous_standby_names: db2, apply: 1h", &format!("script: [{steps}]"));
-    let findings = WriteHistory::of(&line, WriteId(1)).expect("a write").findings;
-    assert_eq!(findings.last(), Some(&WriteFinding::Logged(vec![NodeId(0), NodeId(2)])));
+    let line = run_of(
+        "postgres",
+        "synchronous_standby_names: db2, apply: 1h",
+        &format!("script: [{steps}]"),
+    );
+    let findings = WriteHistory::of(&line, WriteId(1))
+        .expect("a write")
+        .findings;
+    assert_eq!(
+        findings.last(),
+        Some(&WriteFinding::Logged(vec![NodeId(0), NodeId(2)]))
+    );
 }
 
 /// Seen on MariaDB 10.11.19, after a clean stop as after a kill.
 #[test]
 fn a_restart_costs_a_mariadb_replica_the_writes_that_it_has_only_received() {
-    let steps =
-        "{write: {key: x, value: 1}}, {pause: 1s}, {destroy: db1}, {stop: db2}, {stop: db3}, {restart: db2}";
-    for (system, section, lost) in
-        [("mariadb", "semi_sync: after_sync", 1), ("postgres", "synchronous_standby_names: db2", 0)]
-    {
-        let line =
-            run_of(system, &format!("{section}, apply: 5s"), &format!("script: [{steps}, {{pause: 9s}}]"));
-        assert_eq!(line.ledger().lost_writes(line.simulation()), lost, "{system}");
+    let steps = "{write: {key: x, value: 1}}, {pause: 1s}, {destroy: db1}, {stop: db2}, {stop: db3}, {restart: db2}";
+    for (system, section, lost) in [
+        ("mariadb", "semi_sync: after_sync", 1),
+        ("postgres", "synchronous_standby_names: db2", 0),
+    ] {
+        let line = run_of(
+            system,
+            &format!("{section}, apply: 5s"),
+            &format!("script: [{steps}, {{pause: 9s}}]"),
+        );
+        assert_eq!(
+            line.ledger().lost_writes(line.simulation()),
+            lost,
+            "{system}"
+        );
     }
 }

@@ -27,16 +27,27 @@ pub(crate) fn runs(preset: &str) -> impl Iterator<Item = Timeline> {
 
 /// As `laggard run --set` plays it.
 pub(crate) fn run_with(line: &Timeline, change: &PresetChange) -> Timeline {
-    let changed = line.simulation().scenario().with_changes(&change.set).expect("a change that fits");
+    let changed = line
+        .simulation()
+        .scenario()
+        .with_changes(&change.set)
+        .expect("a change that fits");
     lab::run(&Arc::new(changed), line.seed(), |_, _| {}).timeline
 }
 
 pub(crate) fn preventions(findings: &DiagnosisResult) -> impl Iterator<Item = &PresetChange> {
-    let prevented = findings.tried.iter().filter(|tried| matches!(tried.result, ChangeResult::Prevented(_)));
+    let prevented = findings
+        .tried
+        .iter()
+        .filter(|tried| matches!(tried.result, ChangeResult::Prevented(_)));
     prevented.map(|tried| &tried.change)
 }
 
 /// The result of the change that ends in this setting.
 pub(crate) fn result_of(findings: &DiagnosisResult, setting: &str) -> Option<ChangeResult> {
-    findings.tried.iter().find(|tried| tried.change.set[0].ends_with(setting)).map(|tried| tried.result)
+    findings
+        .tried
+        .iter()
+        .find(|tried| tried.change.set[0].ends_with(setting))
+        .map(|tried| tried.result)
 }

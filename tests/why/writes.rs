@@ -24,7 +24,10 @@ fn kinds(history: &WriteHistory) -> String {
     let kind = |finding: &WriteFinding| match finding {
         WriteFinding::Initial => "initial".into(),
         WriteFinding::Written { .. } => "written".into(),
-        WriteFinding::Answer { answer: Some((outcome, _)), .. } if outcome.is_ok() => "ok".into(),
+        WriteFinding::Answer {
+            answer: Some((outcome, _)),
+            ..
+        } if outcome.is_ok() => "ok".into(),
         WriteFinding::Answer { .. } => "unconfirmed".into(),
         WriteFinding::Stored(_) => "stored".into(),
         WriteFinding::Read { later_reads, .. } => format!("read:{}", later_reads + 1),
@@ -39,7 +42,12 @@ fn kinds(history: &WriteHistory) -> String {
         WriteFinding::Logged(_) => "logged".to_owned(),
         WriteFinding::HeldNowhere => "gone".to_owned(),
     };
-    history.findings.iter().map(kind).collect::<Vec<_>>().join(" ")
+    history
+        .findings
+        .iter()
+        .map(kind)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
@@ -63,10 +71,22 @@ fn a_write_is_followed_to_whatever_end_it_has() {
             "written ok stored replaced:w4 overtook:true gone",
         ),
         (preset("", "{pause: 1s}"), 0, "written ok stored shown:3"),
-        (preset("data: {x: 0}", "{pause: 1s}"), 0, "initial replaced:w1 gone"),
+        (
+            preset("data: {x: 0}", "{pause: 1s}"),
+            0,
+            "initial replaced:w1 gone",
+        ),
         (preset("", &many), 0, "written ok stored replaced:w1 gone"),
-        (preset("cluster: {conflicts: siblings}", concurrent), 0, "written ok stored shown:3 beside:w1"),
-        (preset("", "{pause: 1s}, {destroy: c}"), 0, "written ok stored DiskLost shown:2"),
+        (
+            preset("cluster: {conflicts: siblings}", concurrent),
+            0,
+            "written ok stored shown:3 beside:w1",
+        ),
+        (
+            preset("", "{pause: 1s}, {destroy: c}"),
+            0,
+            "written ok stored DiskLost shown:2",
+        ),
         (
             preset(unconfirmed, "{isolate: a}, {crash: a}"),
             0,
@@ -75,7 +95,12 @@ fn a_write_is_followed_to_whatever_end_it_has() {
     ];
     for (preset, write, expected) in cases {
         for line in runs(&preset) {
-            assert_eq!(kinds(&history(&line, write)), expected, "{:?}: {preset}", line.seed());
+            assert_eq!(
+                kinds(&history(&line, write)),
+                expected,
+                "{:?}: {preset}",
+                line.seed()
+            );
         }
     }
 }
@@ -89,7 +114,11 @@ fn a_condition_refuses_the_older_write_that_came_later() {
         let other = run_with(&line, change);
         let is_refused =
             |answer: &OperationOutcome| matches!(answer, OperationOutcome::ConditionFailed { .. });
-        let answers = other.history().operations.iter().filter_map(|operation| operation.answer.as_ref());
+        let answers = other
+            .history()
+            .operations
+            .iter()
+            .filter_map(|operation| operation.answer.as_ref());
         assert_eq!(answers.filter(|answer| is_refused(answer)).count(), 1);
         assert!(kinds(&history(&other, 3)).ends_with("shown:3"));
     }
@@ -98,7 +127,10 @@ fn a_condition_refuses_the_older_write_that_came_later() {
 #[test]
 fn a_replica_that_still_misses_the_write_is_explained_after_it() {
     for line in runs("title: T\nscript: [{isolate: c}, {write: {key: x, value: 1}}]") {
-        assert!(matches!(history(&line, 0).subject, Some(DiagnosisSubject::Replica(NodeId(2), _))));
+        assert!(matches!(
+            history(&line, 0).subject,
+            Some(DiagnosisSubject::Replica(NodeId(2), _))
+        ));
     }
 }
 
@@ -115,11 +147,17 @@ fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
             let (mut reached, mut ended) = (Vec::new(), Vec::new());
             for finding in &history.findings {
                 match finding {
-                    WriteFinding::Stored(places) => reached.extend(places.iter().map(|(node, _)| *node)),
+                    WriteFinding::Stored(places) => {
+                        reached.extend(places.iter().map(|(node, _)| *node));
+                    }
                     WriteFinding::Ended(ending, places) => {
                         let is_merged = line.simulation().settings().is_crdt(history.version.key);
-                        assert!(!is_merged || *ending == WriteEnding::DiskLost, "{name}: {history:?}");
-                        let has_lost_disk = |(node, _): &(NodeId, _)| line.ledger().lost_its_disk(*node);
+                        assert!(
+                            !is_merged || *ending == WriteEnding::DiskLost,
+                            "{name}: {history:?}"
+                        );
+                        let has_lost_disk =
+                            |(node, _): &(NodeId, _)| line.ledger().lost_its_disk(*node);
                         assert!(
                             *ending != WriteEnding::DiskLost || places.iter().all(has_lost_disk),
                             "{name}"
@@ -129,8 +167,17 @@ fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
                     _ => {}
                 }
             }
-            let holds = |node| line.simulation().held(node, history.version.key).contains(&history.version);
-            assert!(reached.iter().all(|node| holds(*node) || ended.contains(node)), "{name}: {history:?}");
+            let holds = |node| {
+                line.simulation()
+                    .held(node, history.version.key)
+                    .contains(&history.version)
+            };
+            assert!(
+                reached
+                    .iter()
+                    .all(|node| holds(*node) || ended.contains(node)),
+                "{name}: {history:?}"
+            );
         }
     }
 }

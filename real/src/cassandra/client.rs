@@ -3,7 +3,9 @@
 use std::{net::SocketAddr, time::Duration};
 
 use laggard::{
-    action::{CausalContext, ClientOperation, ClusterSettings, Command, KeyOperation, OperationKind},
+    action::{
+        CausalContext, ClientOperation, ClusterSettings, Command, KeyOperation, OperationKind,
+    },
     base::KeyId,
     data::{Timestamp, Value},
     scenario::{PredictionChoice, Scenario, StepAction},
@@ -20,7 +22,10 @@ use crate::{
 /// its digits.
 pub(super) fn column(scenario: &Scenario, key: KeyId) -> &'static str {
     let is_text = |it: &Value| !it.is_tombstone() && !matches!(it, Value::Number(_));
-    let first = scenario.initial.iter().any(|(it, value)| *it == key && is_text(value));
+    let first = scenario
+        .initial
+        .iter()
+        .any(|(it, value)| *it == key && is_text(value));
     let later = scenario.script.iter().any(|step| match &step.action {
         StepAction::Do(Command::Submit(ClientOperation {
             key: it,
@@ -33,7 +38,11 @@ pub(super) fn column(scenario: &Scenario, key: KeyId) -> &'static str {
 }
 
 pub(super) fn select(scenario: &Scenario, key: KeyId) -> String {
-    format!("SELECT {} FROM lab.data WHERE key = {}", column(scenario, key), name(scenario, key))
+    format!(
+        "SELECT {} FROM lab.data WHERE key = {}",
+        column(scenario, key),
+        name(scenario, key)
+    )
 }
 
 /// `stamp`: in microseconds; `None`: the node's clock.
@@ -43,7 +52,11 @@ pub(super) fn write(scenario: &Scenario, key: KeyId, value: &Value, stamp: Optio
     if value.is_tombstone() {
         return format!("DELETE FROM lab.data{stamp} WHERE key = {key}");
     }
-    let value = if column == "word" { quoted(&value.to_string()) } else { value.to_string() };
+    let value = if column == "word" {
+        quoted(&value.to_string())
+    } else {
+        value.to_string()
+    };
     format!("INSERT INTO lab.data (key, {column}) VALUES ({key}, {value}){stamp}")
 }
 
@@ -60,7 +73,11 @@ pub(super) fn model_value(column: &str, cell: &CellValue) -> String {
     match cell {
         None => PredictionChoice::describe(&[]),
         Some(bytes) if column == "word" => String::from_utf8_lossy(bytes).into_owned(),
-        Some(bytes) => bytes.as_slice().try_into().map_or(0, i64::from_be_bytes).to_string(),
+        Some(bytes) => bytes
+            .as_slice()
+            .try_into()
+            .map_or(0, i64::from_be_bytes)
+            .to_string(),
     }
 }
 
@@ -86,14 +103,21 @@ impl CassandraRequest {
         let stamped = |stamp: &Timestamp| epoch + stamp.time / 1_000;
         let change = match &operation.action {
             KeyOperation::Read => None,
-            KeyOperation::Write { context: CausalContext::Conditional(_), .. } | KeyOperation::Update(_) => {
+            KeyOperation::Write {
+                context: CausalContext::Conditional(_),
+                ..
+            }
+            | KeyOperation::Update(_) => {
                 return Err(StepError::Unsupported(
                     "the model has neither Cassandra's transactions nor its counters",
                 ));
             }
-            KeyOperation::Write { value, stamp, .. } => {
-                Some(write(scenario, operation.key, value, stamp.as_ref().map(stamped)))
-            }
+            KeyOperation::Write { value, stamp, .. } => Some(write(
+                scenario,
+                operation.key,
+                value,
+                stamp.as_ref().map(stamped),
+            )),
         };
         let client = scenario.client(operation.client);
         let (own, usual) = match operation.action.kind() {
@@ -106,28 +130,42 @@ impl CassandraRequest {
             column: column(scenario, operation.key),
             change,
             level: level.ok_or(StepError::Unsupported("Cassandra has no such level"))?,
-            timeout: to_duration(client.and_then(|client| client.timeout).unwrap_or(settings.timeout)),
+            timeout: to_duration(
+                client
+                    .and_then(|client| client.timeout)
+                    .unwrap_or(settings.timeout),
+            ),
         })
     }
 
     pub(super) fn send(&self, at: SocketAddr) -> ServerReply {
         let mut previous = None;
-        let done = CqlConnection::open(at, self.timeout).and_then(|mut connection| match &self.change {
-            None => Ok(RecordedOutcome::Found(model_value(
-                self.column,
-                &connection.query(&self.select, self.level)?,
-            ))),
-            Some(change) => {
-                previous = Some(model_value(self.column, &connection.query(&self.select, NODE_LOCAL)?));
-                connection.query(change, self.level).map(|_| RecordedOutcome::Written)
-            }
-        });
+        let done =
+            CqlConnection::open(at, self.timeout).and_then(|mut connection| match &self.change {
+                None => Ok(RecordedOutcome::Found(model_value(
+                    self.column,
+                    &connection.query(&self.select, self.level)?,
+                ))),
+                Some(change) => {
+                    previous = Some(model_value(
+                        self.column,
+                        &connection.query(&self.select, NODE_LOCAL)?,
+                    ));
+                    connection
+                        .query(change, self.level)
+                        .map(|_| RecordedOutcome::Written)
+                }
+            });
         let outcome = done.unwrap_or_else(|fail| match fail {
             QueryError::Unavailable => RecordedOutcome::Refused("Unavailable".into()),
             QueryError::ConnectionRefused => RecordedOutcome::Refused(NO_SERVER.into()),
             QueryError::Server(why) => RecordedOutcome::Refused(why),
             QueryError::Unknown => RecordedOutcome::Unknown,
         });
-        ServerReply { outcome, value: None, previous }
+        ServerReply {
+            outcome,
+            value: None,
+            previous,
+        }
     }
 }

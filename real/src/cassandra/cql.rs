@@ -25,7 +25,11 @@ pub(super) enum QueryError {
 
 impl From<io::Error> for QueryError {
     fn from(error: io::Error) -> Self {
-        if error.kind() == io::ErrorKind::ConnectionRefused { Self::ConnectionRefused } else { Self::Unknown }
+        if error.kind() == io::ErrorKind::ConnectionRefused {
+            Self::ConnectionRefused
+        } else {
+            Self::Unknown
+        }
     }
 }
 
@@ -126,7 +130,9 @@ fn first_cell(answer: &mut ResponseReader) -> io::Result<CellValue> {
         return Ok(None);
     }
     let length = usize::try_from(answer.int()?.cast_signed()).ok();
-    length.map(|length| Ok(answer.take(length)?.to_vec())).transpose()
+    length
+        .map(|length| Ok(answer.take(length)?.to_vec()))
+        .transpose()
 }
 
 /// The unread part of an answer.
@@ -134,17 +140,26 @@ struct ResponseReader<'a>(&'a [u8]);
 
 impl<'a> ResponseReader<'a> {
     fn take(&mut self, count: usize) -> io::Result<&'a [u8]> {
-        let (taken, rest) = self.0.split_at_checked(count).ok_or(io::ErrorKind::UnexpectedEof)?;
+        let (taken, rest) = self
+            .0
+            .split_at_checked(count)
+            .ok_or(io::ErrorKind::UnexpectedEof)?;
         self.0 = rest;
         Ok(taken)
     }
 
     fn short(&mut self) -> io::Result<u16> {
-        Ok(self.take(2)?.iter().fold(0, |number, byte| number << 8 | u16::from(*byte)))
+        Ok(self
+            .take(2)?
+            .iter()
+            .fold(0, |number, byte| number << 8 | u16::from(*byte)))
     }
 
     fn int(&mut self) -> io::Result<u32> {
-        Ok(self.take(4)?.iter().fold(0, |number, byte| number << 8 | u32::from(*byte)))
+        Ok(self
+            .take(4)?
+            .iter()
+            .fold(0, |number, byte| number << 8 | u32::from(*byte)))
     }
 
     fn text(&mut self) -> io::Result<String> {

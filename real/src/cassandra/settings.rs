@@ -24,19 +24,35 @@ pub(super) fn write(
     let zone = format!("dc={}\nrack=rack\n", zone(scenario, node));
     fs::write(folder.join("cassandra-rackdc.properties"), zone)?;
     let policy = scenario.settings.leaderless().cloned().unwrap_or_default();
-    let (own, told) = (environment.server_address(node, 0).ip(), environment.proxy_address(node, 0).ip());
+    let (own, told) = (
+        environment.server_address(node, 0).ip(),
+        environment.proxy_address(node, 0).ip(),
+    );
     let nodes = scenario.replicas.len();
-    let seeds: Vec<_> =
-        (0..nodes).map(|node| environment.proxy_address(NodeId::at(node), 0).ip().to_string()).collect();
+    let seeds: Vec<_> = (0..nodes)
+        .map(|node| {
+            environment
+                .proxy_address(NodeId::at(node), 0)
+                .ip()
+                .to_string()
+        })
+        .collect();
     let part = (1_i128 << 64) / i128::try_from(nodes).unwrap_or(1);
     let token = i128::from(i64::MIN) + part * i128::from(node.0);
     // Heartbeats come once a second. A silence of phi ln 10 seconds marks a node as down; Cassandra takes 5
     // to 16.
-    let silence = policy.failure_detector.map_or(18.0, |it| to_duration(it.timeout).as_secs_f64());
+    let silence = policy
+        .failure_detector
+        .map_or(18.0, |it| to_duration(it.timeout).as_secs_f64());
     let phi = (silence / std::f64::consts::LN_10).round().clamp(5.0, 16.0);
-    let hints = policy.hints.map_or("hinted_handoff_enabled: false".to_owned(), |hints| {
-        format!("max_hint_window: {}ms", to_duration(hints.window).as_millis())
-    });
+    let hints = policy
+        .hints
+        .map_or("hinted_handoff_enabled: false".to_owned(), |hints| {
+            format!(
+                "max_hint_window: {}ms",
+                to_duration(hints.window).as_millis()
+            )
+        });
     let timeout = to_duration(scenario.settings.timeout).as_millis();
     let yaml = format!(
         "cluster_name: lab\nnum_tokens: 1\ninitial_token: {token}\nauto_bootstrap: false\n\
@@ -57,7 +73,10 @@ pub(super) fn write(
 
 /// The data centre of a node.
 fn zone(scenario: &Scenario, node: NodeId) -> &str {
-    scenario.replicas[node.index()].zone.as_deref().unwrap_or("here")
+    scenario.replicas[node.index()]
+        .zone
+        .as_deref()
+        .unwrap_or("here")
 }
 
 /// Every node has every key.
@@ -65,7 +84,10 @@ pub(super) fn create_keyspace(scenario: &Scenario) -> String {
     let mut copies = BTreeMap::new();
     let nodes = (0..scenario.replicas.len()).map(NodeId::at);
     nodes.for_each(|node| *copies.entry(zone(scenario, node)).or_insert(0) += 1);
-    let copies: Vec<String> = copies.iter().map(|(zone, copies)| format!(", '{zone}': {copies}")).collect();
+    let copies: Vec<String> = copies
+        .iter()
+        .map(|(zone, copies)| format!(", '{zone}': {copies}"))
+        .collect();
     let copies = copies.concat();
     format!(
         "CREATE KEYSPACE IF NOT EXISTS lab WITH replication = {{'class': 'NetworkTopologyStrategy'{copies}}}"
@@ -74,7 +96,10 @@ pub(super) fn create_keyspace(scenario: &Scenario) -> String {
 
 /// The interval at which nodes compact, if the preset shows it.
 pub(super) fn compaction_interval(policy: &LeaderlessPolicy) -> Option<Duration> {
-    policy.tombstones.map(|it| to_duration(it.compact_every)).filter(|every| *every < MAX_COMPACTION_INTERVAL)
+    policy
+        .tombstones
+        .map(|it| to_duration(it.compact_every))
+        .filter(|every| *every < MAX_COMPACTION_INTERVAL)
 }
 
 pub(super) fn create_table(policy: &LeaderlessPolicy) -> String {
@@ -83,9 +108,15 @@ pub(super) fn create_table(policy: &LeaderlessPolicy) -> String {
         Some(SpeculationDelay::After(span)) => format!("{}ms", to_duration(span).as_millis()),
         Some(SpeculationDelay::Percentile(percentile)) => format!("{percentile}p"),
     };
-    let repairs = if policy.read_repair == ReadRepair::Off { "NONE" } else { "BLOCKING" };
+    let repairs = if policy.read_repair == ReadRepair::Off {
+        "NONE"
+    } else {
+        "BLOCKING"
+    };
     let seconds = |span: SimDuration| to_duration(span).as_secs().min(i32::MAX as u64);
-    let grace = policy.tombstones.map_or(i32::MAX as u64, |it| seconds(it.gc_grace));
+    let grace = policy
+        .tombstones
+        .map_or(i32::MAX as u64, |it| seconds(it.gc_grace));
     let mut table = format!(
         "CREATE TABLE IF NOT EXISTS lab.data (key text PRIMARY KEY, number bigint, word text) \
          WITH speculative_retry = '{speculates}' AND read_repair = '{repairs}' AND gc_grace_seconds = {grace}"

@@ -27,7 +27,12 @@ pub(super) struct RedisRequest {
 impl RedisRequest {
     pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, StepError> {
         let key = scenario.keys[operation.key.index()].to_string();
-        let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>();
+        let words = |words: &[&str]| {
+            words
+                .iter()
+                .map(|word| (*word).to_owned())
+                .collect::<Vec<_>>()
+        };
         let command = match &operation.action {
             KeyOperation::Read => words(&["GET", &key]),
             KeyOperation::Write { value, .. } if value.is_tombstone() => words(&["GETDEL", &key]),
@@ -39,18 +44,34 @@ impl RedisRequest {
                 context: CausalContext::Conditional(WritePrecondition::Absent),
                 ..
             } => words(&["SET", &key, &value.to_string(), "NX", "GET"]),
-            KeyOperation::Write { context: CausalContext::Conditional(_), .. } => {
+            KeyOperation::Write {
+                context: CausalContext::Conditional(_),
+                ..
+            } => {
                 return Err(StepError::Unsupported("not written for Redis"));
             }
             KeyOperation::Write { value, .. } => words(&["SET", &key, &value.to_string(), "GET"]),
-            KeyOperation::Update(CrdtUpdate::Increment(by)) => words(&["INCRBY", &key, &by.to_string()]),
-            KeyOperation::Update(CrdtUpdate::Decrement(by)) => words(&["DECRBY", &key, &by.to_string()]),
+            KeyOperation::Update(CrdtUpdate::Increment(by)) => {
+                words(&["INCRBY", &key, &by.to_string()])
+            }
+            KeyOperation::Update(CrdtUpdate::Decrement(by)) => {
+                words(&["DECRBY", &key, &by.to_string()])
+            }
             KeyOperation::Update(_) => return Err(StepError::Unsupported("not written for Redis")),
         };
-        let timeout = scenario.client(operation.client).and_then(|client| client.timeout);
+        let timeout = scenario
+            .client(operation.client)
+            .and_then(|client| client.timeout);
         let timeout = to_duration(timeout.unwrap_or(scenario.settings.timeout));
-        let wait = operation.wait.map(|wait| (wait.replicas, to_duration(wait.timeout)));
-        Ok(Self { action: operation.action.clone(), command, timeout, wait })
+        let wait = operation
+            .wait
+            .map(|wait| (wait.replicas, to_duration(wait.timeout)));
+        Ok(Self {
+            action: operation.action.clone(),
+            command,
+            timeout,
+            wait,
+        })
     }
 
     /// Asks the first of `places`, then each of the others if the previous one is no primary.
@@ -67,9 +88,19 @@ impl RedisRequest {
     }
 
     fn ask(&self, address: SocketAddr) -> ServerReply {
-        let told = |answer| ServerReply { outcome: answer, value: None, previous: None };
+        let told = |answer| ServerReply {
+            outcome: answer,
+            value: None,
+            previous: None,
+        };
         // WAIT without a timeout waits for ever; an hour is as long here.
-        let waits = |time: Duration| if time.is_zero() { Duration::from_secs(3_600) } else { time };
+        let waits = |time: Duration| {
+            if time.is_zero() {
+                Duration::from_secs(3_600)
+            } else {
+                time
+            }
+        };
         let longest = self.timeout + self.wait.map_or(Duration::ZERO, |(_, time)| waits(time));
         let mut connection = match RedisConnection::open(address, longest) {
             Ok(connection) => connection,
@@ -91,22 +122,41 @@ impl RedisRequest {
         let (value, previous) = match (&self.action, &reply) {
             (KeyOperation::Read, reply) => return told(RecordedOutcome::Found(model_value(reply))),
             (KeyOperation::Update(_), reply) => (Some(reply.text()), None),
-            (KeyOperation::Write { context: CausalContext::Conditional(_), .. }, RedisReply::Text(_)) => {
+            (
+                KeyOperation::Write {
+                    context: CausalContext::Conditional(_),
+                    ..
+                },
+                RedisReply::Text(_),
+            ) => {
                 return told(RecordedOutcome::Refused("there was one".into()));
             }
             (KeyOperation::Write { .. }, reply) => (None, Some(model_value(reply))),
         };
-        let outcome = self.wait.map_or(RecordedOutcome::Written, |(replicas, time)| {
-            match connection.call(&["WAIT", &replicas.to_string(), &time.as_millis().to_string()]) {
+        let outcome = self.wait.map_or(
+            RecordedOutcome::Written,
+            |(replicas, time)| match connection.call(&[
+                "WAIT",
+                &replicas.to_string(),
+                &time.as_millis().to_string(),
+            ]) {
                 Ok(RedisReply::Number(replicas)) => RecordedOutcome::Waited(replicas),
                 _ => RecordedOutcome::Unknown,
-            }
-        });
-        ServerReply { outcome, value, previous }
+            },
+        );
+        ServerReply {
+            outcome,
+            value,
+            previous,
+        }
     }
 }
 
 /// A value as the model writes it.
 pub(super) fn model_value(reply: &RedisReply) -> String {
-    if *reply == RedisReply::Nil { PredictionChoice::describe(&[]) } else { reply.text() }
+    if *reply == RedisReply::Nil {
+        PredictionChoice::describe(&[])
+    } else {
+        reply.text()
+    }
 }

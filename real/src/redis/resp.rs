@@ -48,9 +48,11 @@ impl RedisConnection {
             ("+", _) => RedisReply::Text(rest.to_owned()),
             ("-", _) => RedisReply::Error(rest.to_owned()),
             (":", Ok(number)) => RedisReply::Number(number as u64),
-            ("*", Ok(count)) => {
-                RedisReply::List((0..count).map(|_| self.reply()).collect::<io::Result<_>>()?)
-            }
+            ("*", Ok(count)) => RedisReply::List(
+                (0..count)
+                    .map(|_| self.reply())
+                    .collect::<io::Result<_>>()?,
+            ),
             ("$", Ok(length)) => {
                 let mut text = vec![0; length + 2];
                 self.0.read_exact(&mut text)?;
@@ -64,7 +66,10 @@ impl RedisConnection {
 
 /// Sends one command on its own connection; `None` without a reply within a second.
 pub(super) fn send_command(address: SocketAddr, words: &[&str]) -> Option<RedisReply> {
-    RedisConnection::open(address, Duration::from_secs(1)).ok()?.call(words).ok()
+    RedisConnection::open(address, Duration::from_secs(1))
+        .ok()?
+        .call(words)
+        .ok()
 }
 
 impl RedisReply {

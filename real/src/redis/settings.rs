@@ -22,10 +22,18 @@ pub(super) fn write(
     let place = folder.join("sentinel");
     fs::create_dir_all(&place)?;
     let common = |port: u16, folder: &Path| {
-        let (ip, folder) = (environment.server_address(node, port).ip(), folder.display());
-        format!("port {port}\nbind {ip}\nbind-source-addr {ip}\nprotected-mode no\ndir \"{folder}\"\n")
+        let (ip, folder) = (
+            environment.server_address(node, port).ip(),
+            folder.display(),
+        );
+        format!(
+            "port {port}\nbind {ip}\nbind-source-addr {ip}\nprotected-mode no\ndir \"{folder}\"\n"
+        )
     };
-    let (told, primary) = (environment.proxy_address(node, PORT).ip(), policy.groups[0].initial_primary);
+    let (told, primary) = (
+        environment.proxy_address(node, PORT).ip(),
+        policy.groups[0].initial_primary,
+    );
     let first = environment.proxy_address(primary, PORT).ip();
     let server = format!(
         "{}{}{}replica-announce-ip {told}\nreplica-announce-port {PORT}\n\
@@ -33,16 +41,26 @@ pub(super) fn write(
          replica-serve-stale-data {}\nrepl-diskless-sync-delay {}\n",
         common(PORT, folder),
         durability(policy.durability),
-        if node == primary { String::new() } else { format!("replicaof {first} {PORT}\n") },
+        if node == primary {
+            String::new()
+        } else {
+            format!("replicaof {first} {PORT}\n")
+        },
         policy.priority(node),
         policy.backlog,
         policy.min_replicas,
         to_duration(policy.max_lag).as_secs(),
-        if policy.cut_off == DisconnectedReads::Answer { "yes" } else { "no" },
+        if policy.cut_off == DisconnectedReads::Answer {
+            "yes"
+        } else {
+            "no"
+        },
         to_duration(policy.sync_delay).as_secs(),
     );
     fs::write(folder.join("redis.conf"), server)?;
-    let Some(monitors) = policy.monitors() else { return Ok(()) };
+    let Some(monitors) = policy.monitors() else {
+        return Ok(());
+    };
     let sentinel = format!(
         "{}sentinel announce-ip {told}\nsentinel announce-port {SENTINEL_PORT}\n\
          sentinel monitor lab {first} {PORT} {}\nsentinel down-after-milliseconds lab {}\n",
@@ -57,7 +75,10 @@ fn durability(durability: Durability) -> String {
     match durability {
         Durability::Journal => "appendonly yes\nappendfsync always\nsave \"\"\n".to_owned(),
         Durability::Snapshot { every } => {
-            format!("appendonly no\nsave {} 1\n", to_duration(every).as_secs().max(1))
+            format!(
+                "appendonly no\nsave {} 1\n",
+                to_duration(every).as_secs().max(1)
+            )
         }
     }
 }

@@ -42,14 +42,20 @@ impl SqlRequest {
     pub(super) fn new(operation: &ClientOperation, scenario: &Scenario) -> Result<Self, StepError> {
         let written = match &operation.action {
             KeyOperation::Read => None,
-            KeyOperation::Write { context: CausalContext::Conditional(_), .. } | KeyOperation::Update(_) => {
+            KeyOperation::Write {
+                context: CausalContext::Conditional(_),
+                ..
+            }
+            | KeyOperation::Update(_) => {
                 return Err(StepError::Unsupported(
                     "this tool has SQL only for plain reads, writes and deletes",
                 ));
             }
             KeyOperation::Write { value, .. } => Some(value.clone()),
         };
-        let timeout = scenario.client(operation.client).and_then(|client| client.timeout);
+        let timeout = scenario
+            .client(operation.client)
+            .and_then(|client| client.timeout);
         Ok(Self {
             key: operation.key,
             written,
@@ -62,27 +68,37 @@ impl SqlRequest {
         let since = now();
         let query = |sql: &str| sessions.query(sql, self.timeout.saturating_sub(since.elapsed()));
         let answer = match &self.written {
-            None => self.read(database, &query).map(|value| (RecordedOutcome::Found(value), None)),
-            Some(value) => {
-                self.write(database, &query, value).map(|old| (RecordedOutcome::Written, Some(old)))
-            }
+            None => self
+                .read(database, &query)
+                .map(|value| (RecordedOutcome::Found(value), None)),
+            Some(value) => self
+                .write(database, &query, value)
+                .map(|old| (RecordedOutcome::Written, Some(old))),
         };
         let (outcome, previous) = answer.unwrap_or_else(|error| match error {
             SessionError::Failed(text) => (database.failure(&text), None),
             SessionError::TimedOut => (RecordedOutcome::Unknown, None),
         });
-        ServerReply { outcome, value: None, previous }
+        ServerReply {
+            outcome,
+            value: None,
+            previous,
+        }
     }
 
     fn read(&self, database: &dyn SqlDatabase, query: ClientQuery) -> Result<String, SessionError> {
-        let token =
-            self.token.as_ref().and_then(|it| it.lock().unwrap_or_else(PoisonError::into_inner).clone());
+        let token = self
+            .token
+            .as_ref()
+            .and_then(|it| it.lock().unwrap_or_else(PoisonError::into_inner).clone());
         if let Some(token) = token {
             while query(&database.applied_query(&token))?.is_empty() {
                 thread::sleep(Duration::from_millis(5));
             }
         }
-        Ok(model_value(query(&select_statement(self.key))?.get("value")))
+        Ok(model_value(
+            query(&select_statement(self.key))?.get("value"),
+        ))
     }
 
     /// Returns the replaced value.
@@ -92,8 +108,11 @@ impl SqlRequest {
         query: ClientQuery,
         value: &Value,
     ) -> Result<String, SessionError> {
-        let row =
-            database.write(query, self.key, (!value.is_tombstone()).then(|| encode(value)).as_deref())?;
+        let row = database.write(
+            query,
+            self.key,
+            (!value.is_tombstone()).then(|| encode(value)).as_deref(),
+        )?;
         if let Some(token) = &self.token {
             let position = query(database.token_query())?.remove("token");
             *token.lock().unwrap_or_else(PoisonError::into_inner) = position;
@@ -107,15 +126,22 @@ pub(super) fn select_statement(key: KeyId) -> String {
 }
 
 pub(super) fn insert_statement(key: KeyId, value: &Value) -> String {
-    format!("INSERT INTO lab.data (id, value) VALUES ({}, '{}')", key.index(), encode(value))
+    format!(
+        "INSERT INTO lab.data (id, value) VALUES ({}, '{}')",
+        key.index(),
+        encode(value)
+    )
 }
 
 /// `x` and hexadecimal digits. No value of a preset can then be a command of a command-line client.
 fn encode(value: &Value) -> String {
-    value.to_string().bytes().fold("x".to_owned(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
+    value
+        .to_string()
+        .bytes()
+        .fold("x".to_owned(), |mut text, byte| {
+            let _ = write!(text, "{byte:02x}");
+            text
+        })
 }
 
 /// A column's value as the model writes it.
@@ -124,5 +150,11 @@ pub(super) fn model_value(column: Option<&String>) -> String {
         return PredictionChoice::describe(&[]);
     };
     let byte = |at: usize| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-    String::from_utf8_lossy(&(0..digits.len()).step_by(2).filter_map(byte).collect::<Vec<_>>()).into_owned()
+    String::from_utf8_lossy(
+        &(0..digits.len())
+            .step_by(2)
+            .filter_map(byte)
+            .collect::<Vec<_>>(),
+    )
+    .into_owned()
 }

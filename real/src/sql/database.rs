@@ -88,7 +88,12 @@ pub(super) trait SqlDatabase: Debug + Send + Sync {
     fn monitored_lag(&self, standby: &SqlHost, primary: Option<&SqlHost>) -> Option<Duration>;
 
     /// Writes a row, or deletes it. The column `previous` has the replaced value.
-    fn write(&self, query: ClientQuery, key: KeyId, value: Option<&str>) -> Result<SqlRow, SessionError>;
+    fn write(
+        &self,
+        query: ClientQuery,
+        key: KeyId,
+        value: Option<&str>,
+    ) -> Result<SqlRow, SessionError>;
 
     /// The query for the end of a primary's log, in the column `token`.
     fn token_query(&self) -> &'static str;
@@ -101,16 +106,27 @@ pub(super) trait SqlDatabase: Debug + Send + Sync {
 }
 
 /// The first folder that has all these programs: one of `PATH`, or else one of `usual`.
-pub(super) fn find_programs(names: &[&str], usual: impl IntoIterator<Item = PathBuf>) -> Option<PathBuf> {
+pub(super) fn find_programs(
+    names: &[&str],
+    usual: impl IntoIterator<Item = PathBuf>,
+) -> Option<PathBuf> {
     let path = env::var_os("PATH").unwrap_or_default();
-    env::split_paths(&path).chain(usual).find(|folder| names.iter().all(|name| folder.join(name).is_file()))
+    env::split_paths(&path)
+        .chain(usual)
+        .find(|folder| names.iter().all(|name| folder.join(name).is_file()))
 }
 
 /// The first word that begins with a digit in a program's answer to `--version`.
 pub(super) fn version_number(program: &Path) -> String {
-    let output = Command::new(program).arg("--version").output().map(|it| it.stdout).unwrap_or_default();
+    let output = Command::new(program)
+        .arg("--version")
+        .output()
+        .map(|it| it.stdout)
+        .unwrap_or_default();
     let text = String::from_utf8_lossy(&output);
-    let number = text.split([' ', '-', '\n']).find(|word| word.starts_with(|c: char| c.is_ascii_digit()));
+    let number = text
+        .split([' ', '-', '\n'])
+        .find(|word| word.starts_with(|c: char| c.is_ascii_digit()));
     number.unwrap_or("of unknown version").to_owned()
 }
 

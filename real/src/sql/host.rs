@@ -74,7 +74,15 @@ impl<'a> SqlHost<'a> {
         give_to_unprivileged_user(&folder)?;
         let application = Arc::new(SessionPool::new(client(&folder, SqlUser::Application)));
         let administrator = SessionPool::new(client(&folder, SqlUser::Administrator));
-        Ok(Self { node, folder, follows: None, application, administrator, environment, process: None })
+        Ok(Self {
+            node,
+            folder,
+            follows: None,
+            application,
+            administrator,
+            environment,
+            process: None,
+        })
     }
 
     pub(super) fn data_folder(&self) -> PathBuf {
@@ -87,7 +95,8 @@ impl<'a> SqlHost<'a> {
 
     /// The address at which it finds the server that it follows.
     pub(super) fn upstream_address(&self) -> Option<SocketAddr> {
-        self.follows.map(|primary| self.environment.link_address(self.node, primary, PORT))
+        self.follows
+            .map(|primary| self.environment.link_address(self.node, primary, PORT))
     }
 
     pub(super) fn write_data_file(&self, name: &str, text: &str) -> io::Result<()> {
@@ -111,7 +120,11 @@ impl<'a> SqlHost<'a> {
 
     /// The error has the server's output.
     pub(super) fn check_running(&self) -> io::Result<()> {
-        if self.is_running() { Ok(()) } else { Err(io::Error::other(self.log())) }
+        if self.is_running() {
+            Ok(())
+        } else {
+            Err(io::Error::other(self.log()))
+        }
     }
 
     /// Executes statements as the administrator.
@@ -160,7 +173,9 @@ impl<'a> SqlHost<'a> {
 
     pub(super) fn freeze(&self) {
         if let Some(process) = &self.process {
-            self.environment.cleanup.thaw_at_exit(&process.signal_with_children(Signal::STOP));
+            self.environment
+                .cleanup
+                .thaw_at_exit(&process.signal_with_children(Signal::STOP));
         }
     }
 

@@ -16,16 +16,19 @@ use rustix::process::Signal;
 
 use super::{
     database::{
-        ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay, find_programs,
-        version_number,
+        ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay,
+        find_programs, version_number,
     },
     host::{PORT, SqlHost, SqlUser, wait_until},
     session::{SessionError, SqlRow},
 };
 use crate::{model::to_duration, process::run_unprivileged, record::RecordedOutcome};
 
-const SMALL: [&str; 3] =
-    ["--skip-name-resolve", "--innodb-log-file-size=8M", "--innodb-buffer-pool-size=16M"];
+const SMALL: [&str; 3] = [
+    "--skip-name-resolve",
+    "--innodb-log-file-size=8M",
+    "--innodb-buffer-pool-size=16M",
+];
 /// Over TCP a server offers its log and nothing else.
 const SCHEMA: &str = "DELETE FROM mysql.global_priv WHERE host <> 'localhost'; FLUSH PRIVILEGES; \
     CREATE DATABASE lab; CREATE TABLE lab.data (id integer PRIMARY KEY, value text, written_at datetime(6)); \
@@ -55,8 +58,11 @@ pub(super) struct Mariadb {
 impl Mariadb {
     pub(super) fn find() -> Result<Self, String> {
         let advice = "no MariaDB here: on Debian and Ubuntu, apt-get install mariadb-server";
-        let server = find_programs(&["mariadbd"], ["/usr/sbin".into()]).ok_or(advice)?.join("mariadbd");
-        let tools = find_programs(&["mariadb", "mariadb-install-db", "mariadb-dump"], []).ok_or(advice)?;
+        let server = find_programs(&["mariadbd"], ["/usr/sbin".into()])
+            .ok_or(advice)?
+            .join("mariadbd");
+        let tools =
+            find_programs(&["mariadb", "mariadb-install-db", "mariadb-dump"], []).ok_or(advice)?;
         Ok(Self { server, tools })
     }
 
@@ -69,17 +75,35 @@ impl Mariadb {
 
     /// Starts a server. It connects to no new primary yet.
     fn start_process(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
-        let format = if policy.mariadb.binlog_format == BinlogFormat::Row { "ROW" } else { "MIXED" };
+        let format = if policy.mariadb.binlog_format == BinlogFormat::Row {
+            "ROW"
+        } else {
+            "MIXED"
+        };
         let mut server = Command::new(&self.server);
-        server.arg("--no-defaults").args(SMALL).args(folder_options(host)).arg(socket_option(&host.folder));
-        server.args(["--log-bin=binlog", "--relay-log=relay", "--slave-run-triggers-for-rbr=YES"]);
+        server
+            .arg("--no-defaults")
+            .args(SMALL)
+            .args(folder_options(host))
+            .arg(socket_option(&host.folder));
         server.args([
-            format!("--rpl-semi-sync-slave-enabled={}", u8::from(policy.semi_sync != SemiSyncMode::Off)),
+            "--log-bin=binlog",
+            "--relay-log=relay",
+            "--slave-run-triggers-for-rbr=YES",
+        ]);
+        server.args([
+            format!(
+                "--rpl-semi-sync-slave-enabled={}",
+                u8::from(policy.semi_sync != SemiSyncMode::Off)
+            ),
             format!("--bind-address={}", host.address().ip()),
             format!("--port={PORT}"),
             format!("--server-id={}", host.node.index() + 1),
             format!("--binlog-format={format}"),
-            format!("--slave-net-timeout={}", to_duration(policy.receiver_timeout).as_secs()),
+            format!(
+                "--slave-net-timeout={}",
+                to_duration(policy.receiver_timeout).as_secs()
+            ),
         ]);
         if let Some(limit) = policy.statement_timeout {
             server.arg(format!("--max-statement-time={}", limit.as_secs_f64()));
@@ -109,16 +133,25 @@ fn socket_option(folder: &Path) -> OsString {
 
 /// A server that starts removes temporary tables from its `tmpdir`, so no two may share one.
 fn folder_options(host: &SqlHost) -> [OsString; 2] {
-    [path_option("--datadir=", &host.data_folder()), path_option("--tmpdir=", &host.folder)]
+    [
+        path_option("--datadir=", &host.data_folder()),
+        path_option("--tmpdir=", &host.folder),
+    ]
 }
 
 /// A replica acknowledges writes from its next connection on.
 fn begin_acknowledging(host: &SqlHost) -> io::Result<()> {
-    if !host.query("SELECT 1 FROM dual WHERE @@rpl_semi_sync_slave_enabled")?.is_empty() {
+    if !host
+        .query("SELECT 1 FROM dual WHERE @@rpl_semi_sync_slave_enabled")?
+        .is_empty()
+    {
         return Ok(());
     }
     let status = host.query("SET GLOBAL rpl_semi_sync_slave_enabled = ON; SHOW SLAVE STATUS")?;
-    if status.get("Slave_IO_Running").is_some_and(|state| state != "No") {
+    if status
+        .get("Slave_IO_Running")
+        .is_some_and(|state| state != "No")
+    {
         host.query("STOP SLAVE IO_THREAD; START SLAVE IO_THREAD")?;
     }
     Ok(())
@@ -147,11 +180,17 @@ impl SqlDatabase for Mariadb {
 
     fn client(&self, folder: &Path, user: SqlUser) -> Command {
         let mut client = self.tool("mariadb");
-        client.arg(socket_option(folder)).args(["--batch", "--vertical", "--unbuffered", "--skip-reconnect"]);
+        client.arg(socket_option(folder)).args([
+            "--batch",
+            "--vertical",
+            "--unbuffered",
+            "--skip-reconnect",
+        ]);
         client.args(match user {
-            SqlUser::Administrator => {
-                ["--user=root", "--init-command=SET sql_log_bin = 0, max_statement_time = 0"]
-            }
+            SqlUser::Administrator => [
+                "--user=root",
+                "--init-command=SET sql_log_bin = 0, max_statement_time = 0",
+            ],
             SqlUser::Application => ["--user=app", "--database=lab"],
         });
         client
@@ -176,16 +215,27 @@ impl SqlDatabase for Mariadb {
         host.query(&format!(
             "USE lab; {}; SET GLOBAL read_only = {}, GLOBAL rpl_semi_sync_master_timeout = {}, \
              GLOBAL rpl_semi_sync_master_wait_point = {}, GLOBAL rpl_semi_sync_master_enabled = {}",
-            delay_statements(if is_replica { apply_delay(host, policy) } else { Duration::ZERO }),
+            delay_statements(if is_replica {
+                apply_delay(host, policy)
+            } else {
+                Duration::ZERO
+            }),
             is_replica && rules.read_only,
             to_duration(rules.semi_sync_timeout).as_millis(),
-            if policy.semi_sync == SemiSyncMode::AfterSync { "AFTER_SYNC" } else { "AFTER_COMMIT" },
+            if policy.semi_sync == SemiSyncMode::AfterSync {
+                "AFTER_SYNC"
+            } else {
+                "AFTER_COMMIT"
+            },
             !is_replica && policy.semi_sync != SemiSyncMode::Off,
         ))?;
         if policy.semi_sync != SemiSyncMode::Off {
             begin_acknowledging(host)?;
         }
-        let Some(primary) = host.upstream_address().map(|address| address.ip().to_string()) else {
+        let Some(primary) = host
+            .upstream_address()
+            .map(|address| address.ip().to_string())
+        else {
             return Ok(());
         };
         if host.query("SHOW SLAVE STATUS")?.get("Master_Host") != Some(&primary) {
@@ -203,7 +253,9 @@ impl SqlDatabase for Mariadb {
         // The SQL thread comes first: with both threads stopped, a start discards the relay log.
         host.query("START SLAVE SQL_THREAD; STOP SLAVE IO_THREAD")?;
         wait_until(|| {
-            !self.status(host).is_ok_and(|status| status.activity == ReplicationActivity::Applying)
+            !self
+                .status(host)
+                .is_ok_and(|status| status.activity == ReplicationActivity::Applying)
         })?;
         host.query("STOP SLAVE; RESET SLAVE ALL")?;
         self.configure(host, policy)
@@ -222,12 +274,22 @@ impl SqlDatabase for Mariadb {
             "--single-transaction",
             "--master-data",
         ]);
-        let dump =
-            dump.args(["--gtid", "--no-create-info", "--skip-triggers", "--compact", "lab"]).output()?;
+        let dump = dump
+            .args([
+                "--gtid",
+                "--no-create-info",
+                "--skip-triggers",
+                "--compact",
+                "lab",
+            ])
+            .output()?;
         if !dump.status.success() {
             return Err(io::Error::other(String::from_utf8_lossy(&dump.stderr)));
         }
-        host.query(&format!("USE lab;\n{}\nDO 0", String::from_utf8_lossy(&dump.stdout)))?;
+        host.query(&format!(
+            "USE lab;\n{}\nDO 0",
+            String::from_utf8_lossy(&dump.stdout)
+        ))?;
         self.configure(host, policy)
     }
 
@@ -251,7 +313,10 @@ impl SqlDatabase for Mariadb {
         let row = host.query("SHOW MASTER STATUS; SHOW SLAVE STATUS")?;
         let column = |name: &str| row.get(name).map_or("", String::as_str);
         let is_replica = row.contains_key("Master_Host");
-        let applied = (column("Relay_Master_Log_File"), column("Exec_Master_Log_Pos"));
+        let applied = (
+            column("Relay_Master_Log_File"),
+            column("Exec_Master_Log_Pos"),
+        );
         // An IO thread that tries again has an error, too.
         let has_failed = |thread: &str| {
             column(&format!("Slave_{thread}_Running")) == "No"
@@ -266,23 +331,44 @@ impl SqlDatabase for Mariadb {
             ("No", _) | (_, "No") => ReplicationActivity::Paused,
             _ => ReplicationActivity::Waiting,
         };
-        let (file, position) = if is_replica { applied } else { (column("File"), column("Position")) };
+        let (file, position) = if is_replica {
+            applied
+        } else {
+            (column("File"), column("Position"))
+        };
         let log = (!is_replica || column("Slave_IO_Running") == "Yes").then(|| file.to_owned());
-        Ok(ReplicationStatus { log, position: position.parse().unwrap_or(0), activity })
+        Ok(ReplicationStatus {
+            log,
+            position: position.parse().unwrap_or(0),
+            activity,
+        })
     }
 
     fn monitored_lag(&self, standby: &SqlHost, _: Option<&SqlHost>) -> Option<Duration> {
         let row = standby.query("SHOW SLAVE STATUS").ok()?;
-        Some(Duration::from_secs(row.get("Seconds_Behind_Master")?.parse().ok()?))
+        Some(Duration::from_secs(
+            row.get("Seconds_Behind_Master")?.parse().ok()?,
+        ))
     }
 
     /// Looks for the row first, as an application does. Only a plain `INSERT` collides on a replica.
-    fn write(&self, query: ClientQuery, key: KeyId, value: Option<&str>) -> Result<SqlRow, SessionError> {
+    fn write(
+        &self,
+        query: ClientQuery,
+        key: KeyId,
+        value: Option<&str>,
+    ) -> Result<SqlRow, SessionError> {
         let id = key.index();
-        let found = query(&format!("SELECT value AS previous FROM data WHERE id = {id} LOCK IN SHARE MODE"))?;
+        let found = query(&format!(
+            "SELECT value AS previous FROM data WHERE id = {id} LOCK IN SHARE MODE"
+        ))?;
         query(&match value {
-            Some(value) if found.is_empty() => format!("INSERT INTO data VALUES ({id}, '{value}', now(6))"),
-            Some(value) => format!("UPDATE data SET value = '{value}', written_at = now(6) WHERE id = {id}"),
+            Some(value) if found.is_empty() => {
+                format!("INSERT INTO data VALUES ({id}, '{value}', now(6))")
+            }
+            Some(value) => {
+                format!("UPDATE data SET value = '{value}', written_at = now(6) WHERE id = {id}")
+            }
             None => format!("DELETE FROM data WHERE id = {id}"),
         })?;
         Ok(found)
@@ -297,8 +383,13 @@ impl SqlDatabase for Mariadb {
     }
 
     fn failure(&self, text: &str) -> RecordedOutcome {
-        match text.split_once("ERROR ").and_then(|(_, rest)| rest.split_whitespace().next()) {
-            Some(code) if CONNECTION_LOST.contains(&code) => RecordedOutcome::Disconnected(code.to_owned()),
+        match text
+            .split_once("ERROR ")
+            .and_then(|(_, rest)| rest.split_whitespace().next())
+        {
+            Some(code) if CONNECTION_LOST.contains(&code) => {
+                RecordedOutcome::Disconnected(code.to_owned())
+            }
             Some(code) => RecordedOutcome::Refused(code.to_owned()),
             None => RecordedOutcome::Unknown,
         }

@@ -44,22 +44,44 @@ pub(super) struct Patroni<'a> {
 }
 
 fn find_program(name: &str) -> Result<PathBuf, String> {
-    let advice =
-        "`failover: patroni` needs `patroni` (pip install 'patroni[etcd3,psycopg3]') and `etcd` on the PATH";
+    let advice = "`failover: patroni` needs `patroni` (pip install 'patroni[etcd3,psycopg3]') and `etcd` on the PATH";
     Ok(find_programs(&[name], []).ok_or(advice)?.join(name))
 }
 
 pub(super) fn version() -> Result<String, String> {
-    Ok(format!("Patroni {}", version_number(&find_program("patroni")?)))
+    Ok(format!(
+        "Patroni {}",
+        version_number(&find_program("patroni")?)
+    ))
 }
 
 /// It listens at the address of each server, so that a server's link to itself is its link to etcd.
-fn start_etcd(mut etcd: Command, environment: &RunEnvironment, nodes: usize) -> io::Result<Process> {
-    let url =
-        |node: usize, port: u16| format!("http://{}", environment.server_address(NodeId::at(node), port));
-    let clients = (0..nodes).map(|node| url(node, ETCD_PORT)).collect::<Vec<_>>().join(",");
-    etcd.args(["--listen-client-urls", &clients, "--advertise-client-urls", &clients]);
-    etcd.args(["--listen-peer-urls", &url(0, ETCD_PEER_PORT), "--unsafe-no-fsync"]);
+fn start_etcd(
+    mut etcd: Command,
+    environment: &RunEnvironment,
+    nodes: usize,
+) -> io::Result<Process> {
+    let url = |node: usize, port: u16| {
+        format!(
+            "http://{}",
+            environment.server_address(NodeId::at(node), port)
+        )
+    };
+    let clients = (0..nodes)
+        .map(|node| url(node, ETCD_PORT))
+        .collect::<Vec<_>>()
+        .join(",");
+    etcd.args([
+        "--listen-client-urls",
+        &clients,
+        "--advertise-client-urls",
+        &clients,
+    ]);
+    etcd.args([
+        "--listen-peer-urls",
+        &url(0, ETCD_PEER_PORT),
+        "--unsafe-no-fsync",
+    ]);
     etcd.arg("--data-dir").arg(environment.folder.join("etcd"));
     Process::spawn_unprivileged(&etcd, File::create(environment.folder.join("etcd.log"))?)
 }
@@ -78,7 +100,14 @@ impl<'a> Patroni<'a> {
             .listen_by_link(environment, nodes, ETCD_PORT)
             .and_then(|()| start_etcd(etcd, environment, nodes));
         let etcd = started.map_err(|error| format!("etcd did not start: {error}"))?;
-        Ok(Self { program, postgres, rules, environment, favourites, _etcd: etcd })
+        Ok(Self {
+            program,
+            postgres,
+            rules,
+            environment,
+            favourites,
+            _etcd: etcd,
+        })
     }
 
     /// Returns when the host's database answers. The first one becomes the primary.
@@ -146,7 +175,10 @@ postgresql:
 
     /// True if the balancer's check `/replica` gets 200.
     pub(super) fn is_healthy_replica(&self, node: NodeId) -> bool {
-        let lag = self.rules.replica_lag.map_or_else(String::new, |bytes| format!("?lag={bytes}"));
+        let lag = self
+            .rules
+            .replica_lag
+            .map_or_else(String::new, |bytes| format!("?lag={bytes}"));
         let ask = || -> io::Result<bool> {
             let mut stream = TcpStream::connect(self.environment.server_address(node, REST_PORT))?;
             stream.set_read_timeout(Some(Duration::from_secs(3)))?;

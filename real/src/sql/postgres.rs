@@ -16,8 +16,8 @@ use rustix::process::Signal;
 
 use super::{
     database::{
-        ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay, find_programs,
-        version_number,
+        ClientQuery, ReplicationActivity, ReplicationStatus, SqlDatabase, apply_delay,
+        find_programs, version_number,
     },
     host::{PORT, SqlHost, SqlUser, wait_until},
     session::{SessionError, SqlRow},
@@ -61,13 +61,18 @@ pub(super) struct Postgres {
 impl Postgres {
     pub(super) fn find() -> Result<Self, String> {
         // Debian has a folder for each version. The newest comes first.
-        let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+        let versions = fs::read_dir("/usr/lib/postgresql")
+            .into_iter()
+            .flatten()
+            .flatten();
         let mut usual: Vec<PathBuf> = versions.map(|version| version.path().join("bin")).collect();
         usual.sort();
         let names = ["postgres", "initdb", "psql", "pg_basebackup", "pg_rewind"];
         let programs = find_programs(&names, usual.into_iter().rev());
         let advice = "no PostgreSQL here: on Debian and Ubuntu, apt-get install postgresql";
-        Ok(Self { programs: programs.ok_or(advice)? })
+        Ok(Self {
+            programs: programs.ok_or(advice)?,
+        })
     }
 
     fn program(&self, name: &str) -> Command {
@@ -77,7 +82,10 @@ impl Postgres {
 
 /// The connection string for the socket in a host's folder.
 fn socket_connection(folder: &Path) -> String {
-    format!("host='{}' port={PORT} user=lab dbname=postgres", folder.display())
+    format!(
+        "host='{}' port={PORT} user=lab dbname=postgres",
+        folder.display()
+    )
 }
 
 /// The name of a standby in `synchronous_standby_names`. A preset's own names may need quotes.
@@ -92,10 +100,16 @@ fn write_settings(host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
 pub(super) fn all_settings(host: &SqlHost, policy: &SqlPolicy) -> String {
     let rules = &policy.postgres;
     let millis = |span: SimDuration| format!("{}ms", to_duration(span).as_millis());
-    let names: Vec<String> = (0..policy.apply.len()).map(NodeId::at).map(standby_name).collect();
+    let names: Vec<String> = (0..policy.apply.len())
+        .map(NodeId::at)
+        .map(standby_name)
+        .collect();
     let upstream = host.upstream_address().map(|address| {
         let name = standby_name(host.node);
-        format!("host={} port={PORT} user=lab application_name={name}", address.ip())
+        format!(
+            "host={} port={PORT} user=lab application_name={name}",
+            address.ip()
+        )
     });
     let level = match policy.synchronous_commit {
         SynchronousCommit::Off => "off",
@@ -109,23 +123,47 @@ pub(super) fn all_settings(host: &SqlHost, policy: &SqlPolicy) -> String {
         ("port", PORT.to_string()),
         ("unix_socket_directories", host.folder.display().to_string()),
         ("primary_conninfo", upstream.unwrap_or_default()),
-        ("recovery_min_apply_delay", format!("{}ms", apply_delay(host, policy).as_millis())),
+        (
+            "recovery_min_apply_delay",
+            format!("{}ms", apply_delay(host, policy).as_millis()),
+        ),
         ("synchronous_commit", level.to_owned()),
-        ("synchronous_standby_names", rules.standby_names.text(|node| &names[node.index()])),
+        (
+            "synchronous_standby_names",
+            rules.standby_names.text(|node| &names[node.index()]),
+        ),
         ("wal_receiver_timeout", millis(policy.receiver_timeout)),
         ("wal_retrieve_retry_interval", millis(policy.connect_retry)),
         ("wal_sender_timeout", millis(rules.sender_timeout)),
-        ("max_standby_streaming_delay", millis(rules.max_standby_delay)),
-        ("hot_standby_feedback", rules.hot_standby_feedback.to_string()),
-        ("statement_timeout", millis(policy.statement_timeout.unwrap_or(SimDuration::ZERO))),
-        ("lock_timeout", millis(rules.lock_timeout.unwrap_or(SimDuration::ZERO))),
+        (
+            "max_standby_streaming_delay",
+            millis(rules.max_standby_delay),
+        ),
+        (
+            "hot_standby_feedback",
+            rules.hot_standby_feedback.to_string(),
+        ),
+        (
+            "statement_timeout",
+            millis(policy.statement_timeout.unwrap_or(SimDuration::ZERO)),
+        ),
+        (
+            "lock_timeout",
+            millis(rules.lock_timeout.unwrap_or(SimDuration::ZERO)),
+        ),
     ];
-    COMMON_SETTINGS.to_owned() + &settings.map(|(name, value)| format!("{name} = '{value}'\n")).concat()
+    COMMON_SETTINGS.to_owned()
+        + &settings
+            .map(|(name, value)| format!("{name} = '{value}'\n"))
+            .concat()
 }
 
 impl SqlDatabase for Postgres {
     fn version(&self) -> String {
-        format!("PostgreSQL {}", version_number(&self.programs.join("postgres")))
+        format!(
+            "PostgreSQL {}",
+            version_number(&self.programs.join("postgres"))
+        )
     }
 
     fn client(&self, folder: &Path, user: SqlUser) -> Command {
@@ -135,7 +173,13 @@ impl SqlDatabase for Postgres {
             ""
         };
         let mut client = self.program("psql");
-        client.args(["--no-psqlrc", "--quiet", "--no-align", "--expanded", "--field-separator=: "]);
+        client.args([
+            "--no-psqlrc",
+            "--quiet",
+            "--no-align",
+            "--expanded",
+            "--field-separator=: ",
+        ]);
         client.args(["--set=ON_ERROR_STOP=on", "--set=VERBOSITY=sqlstate"]);
         client.arg(format!("{} options='{options}'", socket_connection(folder)));
         client
@@ -146,7 +190,13 @@ impl SqlDatabase for Postgres {
     }
 
     fn create(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
-        let options = ["--username=lab", "--auth=trust", "--no-locale", "--no-sync", "--data-checksums"];
+        let options = [
+            "--username=lab",
+            "--auth=trust",
+            "--no-locale",
+            "--no-sync",
+            "--data-checksums",
+        ];
         run_unprivileged(self.program("initdb").args(options).arg(host.data_folder()))?;
         host.write_data_file("pg_hba.conf", ACCESS_RULES)?;
         self.start(host, policy)?;
@@ -170,7 +220,10 @@ impl SqlDatabase for Postgres {
 
     fn promote(&self, host: &SqlHost, _: &SqlPolicy) -> io::Result<()> {
         host.query("SELECT pg_promote(wait => false)")?;
-        wait_until(|| host.query("SELECT 1 WHERE NOT pg_is_in_recovery()").is_ok_and(|row| !row.is_empty()))
+        wait_until(|| {
+            host.query("SELECT 1 WHERE NOT pg_is_in_recovery()")
+                .is_ok_and(|row| !row.is_empty())
+        })
     }
 
     fn follow(&self, host: &mut SqlHost, policy: &SqlPolicy) -> io::Result<()> {
@@ -184,8 +237,17 @@ impl SqlDatabase for Postgres {
 
     fn copy(&self, host: &mut SqlHost, source: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
         let mut backup = self.program("pg_basebackup");
-        backup.args(["--checkpoint=fast", "--no-sync", "--no-manifest", "--wal-method=fetch"]);
-        backup.arg("--pgdata").arg(host.data_folder()).arg("--dbname").arg(socket_connection(&source.folder));
+        backup.args([
+            "--checkpoint=fast",
+            "--no-sync",
+            "--no-manifest",
+            "--wal-method=fetch",
+        ]);
+        backup
+            .arg("--pgdata")
+            .arg(host.data_folder())
+            .arg("--dbname")
+            .arg(socket_connection(&source.folder));
         run_unprivileged(&backup)?;
         self.start(host, policy)
     }
@@ -194,8 +256,15 @@ impl SqlDatabase for Postgres {
         // Version 15 sees the new timeline only after the first checkpoint on it.
         source.query("CHECKPOINT")?;
         let mut rewind = self.program("pg_rewind");
-        rewind.arg("--no-sync").arg("--target-pgdata").arg(host.data_folder());
-        run_unprivileged(rewind.arg("--source-server").arg(socket_connection(&source.folder)))
+        rewind
+            .arg("--no-sync")
+            .arg("--target-pgdata")
+            .arg(host.data_folder());
+        run_unprivileged(
+            rewind
+                .arg("--source-server")
+                .arg(socket_connection(&source.folder)),
+        )
     }
 
     fn task_statements(&self, task: AdminTask) -> Option<&'static str> {
@@ -214,7 +283,8 @@ impl SqlDatabase for Postgres {
 
     fn status(&self, host: &SqlHost) -> io::Result<ReplicationStatus> {
         let (mut row, log) = (host.query(STATUS_QUERY)?, host.log());
-        let is_stranded = host.follows.is_some() && STRANDED_SIGNS.iter().any(|sign| log.contains(sign));
+        let is_stranded =
+            host.follows.is_some() && STRANDED_SIGNS.iter().any(|sign| log.contains(sign));
         let activity = match row.get("activity").map(String::as_str) {
             _ if is_stranded => ReplicationActivity::Stranded,
             Some("writing") => ReplicationActivity::Writing,
@@ -222,8 +292,15 @@ impl SqlDatabase for Postgres {
             Some("applying") => ReplicationActivity::Applying,
             _ => ReplicationActivity::Waiting,
         };
-        let position = row.get("position").and_then(|it| it.parse().ok()).unwrap_or(0);
-        Ok(ReplicationStatus { log: row.remove("timeline").filter(|it| !it.is_empty()), position, activity })
+        let position = row
+            .get("position")
+            .and_then(|it| it.parse().ok())
+            .unwrap_or(0);
+        Ok(ReplicationStatus {
+            log: row.remove("timeline").filter(|it| !it.is_empty()),
+            position,
+            activity,
+        })
     }
 
     fn monitored_lag(&self, standby: &SqlHost, primary: Option<&SqlHost>) -> Option<Duration> {
@@ -235,7 +312,12 @@ impl SqlDatabase for Postgres {
         Duration::try_from_secs_f64(row.ok()?.get("lag")?.parse().ok()?).ok()
     }
 
-    fn write(&self, query: ClientQuery, key: KeyId, value: Option<&str>) -> Result<SqlRow, SessionError> {
+    fn write(
+        &self,
+        query: ClientQuery,
+        key: KeyId,
+        value: Option<&str>,
+    ) -> Result<SqlRow, SessionError> {
         let id = key.index();
         query(&match value {
             Some(value) => format!(
@@ -255,13 +337,19 @@ impl SqlDatabase for Postgres {
     }
 
     fn failure(&self, text: &str) -> RecordedOutcome {
-        let code = text.split_once("ERROR:").and_then(|(_, rest)| rest.split_whitespace().next());
+        let code = text
+            .split_once("ERROR:")
+            .and_then(|(_, rest)| rest.split_whitespace().next());
         match code {
             Some(code) => RecordedOutcome::Refused(code.to_owned()),
             None if text.contains("57P01") => RecordedOutcome::Disconnected("57P01".into()),
             // Before the session has begun, the client prints no code.
-            None if text.contains("the database system is") => RecordedOutcome::Refused("57P03".into()),
-            None if text.contains("Is the server running") => RecordedOutcome::Refused(NO_SERVER.into()),
+            None if text.contains("the database system is") => {
+                RecordedOutcome::Refused("57P03".into())
+            }
+            None if text.contains("Is the server running") => {
+                RecordedOutcome::Refused(NO_SERVER.into())
+            }
             None => RecordedOutcome::Unknown,
         }
     }

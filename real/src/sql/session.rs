@@ -60,7 +60,10 @@ impl From<io::Error> for SessionError {
 
 impl SessionPool {
     pub(super) fn new(client: Command) -> Self {
-        Self { client, idle: Mutex::default() }
+        Self {
+            client,
+            idle: Mutex::default(),
+        }
     }
 
     fn lock_idle(&self) -> MutexGuard<'_, Vec<SqlSession>> {
@@ -85,10 +88,17 @@ impl SqlSession {
         let (output, writer) = io::pipe()?;
         let mut command = Command::new(client.get_program());
         command.args(client.get_args()).env("LC_ALL", "C");
-        let client = command.stdin(Stdio::piped()).stdout(writer.try_clone()?).stderr(writer).spawn()?;
+        let client = command
+            .stdin(Stdio::piped())
+            .stdout(writer.try_clone()?)
+            .stderr(writer)
+            .spawn()?;
         let (sender, lines) = mpsc::channel();
         thread::spawn(move || {
-            BufReader::new(output).lines().map_while(Result::ok).try_for_each(|line| sender.send(line))
+            BufReader::new(output)
+                .lines()
+                .map_while(Result::ok)
+                .try_for_each(|line| sender.send(line))
         });
         Ok(Self { client, lines })
     }
@@ -99,17 +109,23 @@ impl SqlSession {
             drop(input.write_all(format!("{sql};\nSELECT 1 AS {END_MARK};\n").as_bytes()));
         }
         let column = |line: &String| {
-            line.split_once(": ").map(|(name, value)| (name.trim().to_owned(), value.to_owned()))
+            line.split_once(": ")
+                .map(|(name, value)| (name.trim().to_owned(), value.to_owned()))
         };
         let (since, mut lines) = (now(), Vec::new());
         loop {
-            match self.lines.recv_timeout(timeout.saturating_sub(since.elapsed())) {
+            match self
+                .lines
+                .recv_timeout(timeout.saturating_sub(since.elapsed()))
+            {
                 Ok(line) if line.starts_with(END_MARK) => {
                     return Ok(lines.iter().filter_map(column).collect());
                 }
                 Ok(line) => lines.push(line),
                 Err(RecvTimeoutError::Timeout) => return Err(SessionError::TimedOut),
-                Err(RecvTimeoutError::Disconnected) => return Err(SessionError::Failed(lines.join(" "))),
+                Err(RecvTimeoutError::Disconnected) => {
+                    return Err(SessionError::Failed(lines.join(" ")));
+                }
             }
         }
     }

@@ -11,7 +11,11 @@ use std::{
 };
 
 /// The command that plays a preset; `None`, with a message, without the servers or without `RUNS=all`.
-pub(crate) fn play(system: &str, preset: &str, version: fn() -> Result<String, String>) -> Option<Command> {
+pub(crate) fn play(
+    system: &str,
+    preset: &str,
+    version: fn() -> Result<String, String>,
+) -> Option<Command> {
     let is_there = if runs::runs(0, 1) > 0 {
         version()
     } else {
@@ -31,8 +35,12 @@ pub(crate) fn play(system: &str, preset: &str, version: fn() -> Result<String, S
 
 /// Waits until it says something with `sign`; gives the line.
 pub(crate) fn hear(child: &mut Child, sign: &str) -> String {
-    let told = BufReader::new(child.stderr.as_mut().expect("a pipe")).lines().map_while(Result::ok);
-    told.into_iter().find(|line| line.contains(sign)).expect("it says so")
+    let told = BufReader::new(child.stderr.as_mut().expect("a pipe"))
+        .lines()
+        .map_while(Result::ok);
+    told.into_iter()
+        .find(|line| line.contains(sign))
+        .expect("it says so")
 }
 
 /// Waits for what must come; far longer than it may take, since the machine may have other things to do.

@@ -55,7 +55,11 @@ pub trait ProtocolPolicy {
     }
 
     /// Fails if the protocol has no such `level`. The cluster checks the number of replicas.
-    fn check_level(&self, level: ConsistencyLevel, _operation: OperationKind) -> Result<(), LevelError> {
+    fn check_level(
+        &self,
+        level: ConsistencyLevel,
+        _operation: OperationKind,
+    ) -> Result<(), LevelError> {
         level.reject_freshness()
     }
 

@@ -144,10 +144,12 @@ impl ObjectModel {
 /// `line 3`, or `lines 3-4`.
 impl fmt::Display for SourceLines {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&match self.returned.filter(|returned| *returned != self.invoked) {
-            Some(returned) => format!("lines {}-{returned}", self.invoked),
-            None => format!("line {}", self.invoked),
-        })
+        f.pad(
+            &match self.returned.filter(|returned| *returned != self.invoked) {
+                Some(returned) => format!("lines {}-{returned}", self.invoked),
+                None => format!("line {}", self.invoked),
+            },
+        )
     }
 }
 
@@ -210,7 +212,9 @@ impl fmt::Display for ObjectAction {
         use ObjectAction::{Add, Append, Cas, Read, Remove, Write};
         match self {
             Append(HistoryValue::Text(text)) => write!(f, "{text:?}"),
-            Read(value) | Write(value) | Append(value) | Add(value) | Remove(value) => write!(f, "{value}"),
+            Read(value) | Write(value) | Append(value) | Add(value) | Remove(value) => {
+                write!(f, "{value}")
+            }
             Cas(from, to) => write!(f, "{from} {to}"),
         }
     }
@@ -236,7 +240,11 @@ impl Operation {
     }
 
     fn text_with_verb(&self, verb: &str) -> String {
-        let unknown = if self.returned.is_none() { " (outcome unknown)" } else { "" };
+        let unknown = if self.returned.is_none() {
+            " (outcome unknown)"
+        } else {
+            ""
+        };
         format!("{verb} {}{unknown}", self.action)
     }
 }

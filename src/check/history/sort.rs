@@ -1,8 +1,8 @@
 //! Sorts recorded operations by object, and checks that the model knows each of them.
 
 use super::{
-    History, HistoryOutcome, HistoryValue, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
-    OutcomeCounts, RecordedOperation, SourceLines, shortened,
+    History, HistoryOutcome, HistoryValue, InitialState, ObjectAction, ObjectHistory, ObjectModel,
+    Operation, OutcomeCounts, RecordedOperation, SourceLines, shortened,
 };
 use HistoryValue::Nil;
 use ObjectModel::{CasRegister, Counter, Kv, Register, Set};
@@ -44,27 +44,44 @@ impl History {
                 HistoryOutcome::Fail => counts.failed += 1,
                 HistoryOutcome::Unknown => counts.unknown += 1,
             }
-            let index = *indices.entry(operation.key.clone()).or_insert(objects.len());
+            let index = *indices
+                .entry(operation.key.clone())
+                .or_insert(objects.len());
             if index == objects.len() {
-                objects.push(ObjectHistory { key: operation.key.clone(), operations: Vec::new() });
+                objects.push(ObjectHistory {
+                    key: operation.key.clone(),
+                    operations: Vec::new(),
+                });
             }
             let operations = &mut objects[index].operations;
-            let returned = operation.returned.filter(|_| operation.outcome == HistoryOutcome::Ok);
+            let returned = operation
+                .returned
+                .filter(|_| operation.outcome == HistoryOutcome::Ok);
             match action(model, &operation)?.filter(|_| operation.outcome != HistoryOutcome::Fail) {
-                Some(it) => operations.push(Operation { returned, ..completed(&operation, it) }),
+                Some(it) => operations.push(Operation {
+                    returned,
+                    ..completed(&operation, it)
+                }),
                 None => uninformative.push(operation),
             }
         }
         for object in &mut objects {
             object.operations.sort_by_key(|operation| operation.invoked);
         }
-        Ok(Self { model, initial: initial.into(), objects, uninformative, counts })
+        Ok(Self {
+            model,
+            initial: initial.into(),
+            objects,
+            uninformative,
+            counts,
+        })
     }
 
     /// The operations on `object` that failed, as if they had been done, the latest first.
     pub fn failed<'a>(&'a self, object: &'a ObjectHistory) -> impl Iterator<Item = Operation> + 'a {
         let recorded = self.uninformative.iter().rev();
-        let failed = recorded.filter(|it| it.outcome == HistoryOutcome::Fail && it.key == object.key);
+        let failed =
+            recorded.filter(|it| it.outcome == HistoryOutcome::Fail && it.key == object.key);
         failed.filter_map(|it| Some(completed(it, action(self.model, it).ok()??)))
     }
 }
@@ -73,7 +90,8 @@ impl History {
 /// each is invoked with `[key value]`: a read with `[key nil]`, a `cas` with `[key [old new]]` or `[key old new]`. So one
 /// read that is invoked with nothing rules it out.
 fn has_keys_in_values(recorded: &[RecordedOperation]) -> bool {
-    let is_tuple = |operation: &RecordedOperation| match (&*operation.function, &operation.argument) {
+    let is_tuple = |operation: &RecordedOperation| match (&*operation.function, &operation.argument)
+    {
         ("cas", HistoryValue::List(tuple)) => match &**tuple {
             [_, HistoryValue::List(pair)] => pair.len() == 2,
             other => other.len() == 3,
@@ -81,17 +99,31 @@ fn has_keys_in_values(recorded: &[RecordedOperation]) -> bool {
         (_, HistoryValue::List(tuple)) => tuple.len() == 2,
         _ => false,
     };
-    recorded.iter().all(|operation| operation.key.is_none() && is_tuple(operation))
+    recorded
+        .iter()
+        .all(|operation| operation.key.is_none() && is_tuple(operation))
 }
 
 fn first_error(model: ObjectModel, recorded: &[RecordedOperation]) -> Option<UnsupportedOperation> {
-    recorded.iter().find_map(|operation| action(model, operation).err())
+    recorded
+        .iter()
+        .find_map(|operation| action(model, operation).err())
 }
 
 /// Adds to the help a model that accepts the whole history, or says that none does.
-fn with_fitting_model(error: UnsupportedOperation, recorded: &[RecordedOperation]) -> UnsupportedOperation {
-    let help = match ObjectModel::ALL.into_iter().find(|other| first_error(*other, recorded).is_none()) {
-        Some(other) => format!("`--model {}` reads this history; {}", other.name(), error.help),
+fn with_fitting_model(
+    error: UnsupportedOperation,
+    recorded: &[RecordedOperation],
+) -> UnsupportedOperation {
+    let help = match ObjectModel::ALL
+        .into_iter()
+        .find(|other| first_error(*other, recorded).is_none())
+    {
+        Some(other) => format!(
+            "`--model {}` reads this history; {}",
+            other.name(),
+            error.help
+        ),
         None => format!("{}; no other model reads this history", error.help),
     };
     UnsupportedOperation { help, ..error }
@@ -105,7 +137,10 @@ fn split_key(operation: &mut RecordedOperation) -> ModelResult<()> {
             if tuple.first() == operation.key.as_ref()
                 && (tuple.len() == 2 || tuple.len() == 3 && operation.function == "cas"));
         if !is_keyed {
-            return Err(key_mismatch(operation, operation.key.as_ref().unwrap_or(&Nil)));
+            return Err(key_mismatch(
+                operation,
+                operation.key.as_ref().unwrap_or(&Nil),
+            ));
         }
         operation.result = split_tuple(take(&mut operation.result)).1;
     }
@@ -117,7 +152,11 @@ fn split_tuple(tuple: HistoryValue) -> (Option<HistoryValue>, HistoryValue) {
     match tuple {
         HistoryValue::List(mut tuple) if tuple.len() == 2 || tuple.len() == 3 => {
             let key = tuple.remove(0);
-            let value = if tuple.len() == 1 { tuple.remove(0) } else { HistoryValue::List(tuple) };
+            let value = if tuple.len() == 1 {
+                tuple.remove(0)
+            } else {
+                HistoryValue::List(tuple)
+            };
             (Some(key), value)
         }
         other => (None, other),
@@ -126,21 +165,41 @@ fn split_tuple(tuple: HistoryValue) -> (Option<HistoryValue>, HistoryValue) {
 
 fn key_mismatch(operation: &RecordedOperation, key: &HistoryValue) -> UnsupportedOperation {
     let (shown, returned) = (key.short(), operation.result.short());
-    let message = format!("this operation was invoked with the key {shown} and returned {returned}");
+    let message =
+        format!("this operation was invoked with the key {shown} and returned {returned}");
     let help = match &operation.result {
-        HistoryValue::List(tuple) if tuple.first().is_some_and(|other| other.is_same_number(key)) => {
+        HistoryValue::List(tuple)
+            if tuple.first().is_some_and(|other| other.is_same_number(key)) =>
+        {
             let other = tuple[0].short();
-            format!("{shown} and {other} are two keys, even if they mean one number: write both alike")
+            format!(
+                "{shown} and {other} are two keys, even if they mean one number: write both alike"
+            )
         }
-        _ => "every value of this history is a pair [key value], so a return has the same key".to_owned(),
+        _ => "every value of this history is a pair [key value], so a return has the same key"
+            .to_owned(),
     };
     unsupported(operation, message, help)
 }
 
 fn completed(operation: &RecordedOperation, action: ObjectAction) -> Operation {
-    let RecordedOperation { process, function, invoked, returned, lines, .. } = operation;
+    let RecordedOperation {
+        process,
+        function,
+        invoked,
+        returned,
+        lines,
+        ..
+    } = operation;
     let (process, function) = (process.clone(), function.clone());
-    Operation { process, function, action, invoked: *invoked, returned: *returned, lines: *lines }
+    Operation {
+        process,
+        function,
+        action,
+        invoked: *invoked,
+        returned: *returned,
+        lines: *lines,
+    }
 }
 
 /// The action of an operation, even of a failed one; `None` for a read that never returned.
@@ -162,46 +221,79 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
                 ObjectAction::Cas(pair.remove(0), to)
             }
             other => {
-                let message = format!("a cas is invoked with [old new], and this one with {}", other.short());
-                return Err(unsupported(operation, message, "write the value as [1 2]".to_owned()));
+                let message = format!(
+                    "a cas is invoked with [old new], and this one with {}",
+                    other.short()
+                );
+                return Err(unsupported(
+                    operation,
+                    message,
+                    "write the value as [1 2]".to_owned(),
+                ));
             }
         },
         (Set, "add") => ObjectAction::Add(value()),
         (Set, "remove") => ObjectAction::Remove(value()),
         (Counter, "add") => match value() {
-            amount @ HistoryValue::Integer(number) if (-MAX_AMOUNT..=MAX_AMOUNT).contains(&number) => {
+            amount @ HistoryValue::Integer(number)
+                if (-MAX_AMOUNT..=MAX_AMOUNT).contains(&number) =>
+            {
                 ObjectAction::Add(amount)
             }
             other => {
                 let message = format!("a counter cannot add {}", other.short());
-                let help = format!("an amount is a whole number from -{MAX_AMOUNT} to {MAX_AMOUNT}");
+                let help =
+                    format!("an amount is a whole number from -{MAX_AMOUNT} to {MAX_AMOUNT}");
                 return Err(unsupported(operation, message, help));
             }
         },
         (_, other) => {
             let (name, other) = (model.name(), shortened(&other.escape_debug().to_string()));
             let help = format!("{name} has {}", model.functions().join(", "));
-            return Err(unsupported(operation, format!("the model {name} has no operation `{other}`"), help));
+            return Err(unsupported(
+                operation,
+                format!("the model {name} has no operation `{other}`"),
+                help,
+            ));
         }
     }))
 }
 
 /// The value that a read returned, in the form that the model expects.
-fn parse_read_result(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<HistoryValue> {
+fn parse_read_result(
+    model: ObjectModel,
+    operation: &RecordedOperation,
+) -> ModelResult<HistoryValue> {
     match (model, operation.result.clone()) {
         (Register | CasRegister, result) => Ok(result),
         (Kv, result) => string(operation, &result),
         (Counter, Nil) => Ok(HistoryValue::Integer(0)),
         (Counter, sum @ HistoryValue::Integer(_)) => Ok(sum),
         (Counter, other) => {
-            let message = format!("a read of a counter returns its sum, and this one {}", other.short());
-            Err(unsupported(operation, message, "a sum is a whole number".to_owned()))
+            let message = format!(
+                "a read of a counter returns its sum, and this one {}",
+                other.short()
+            );
+            Err(unsupported(
+                operation,
+                message,
+                "a sum is a whole number".to_owned(),
+            ))
         }
         (Set, Nil) => Ok(HistoryValue::Set(Vec::new())),
-        (Set, HistoryValue::List(members) | HistoryValue::Set(members)) => Ok(HistoryValue::set(members)),
+        (Set, HistoryValue::List(members) | HistoryValue::Set(members)) => {
+            Ok(HistoryValue::set(members))
+        }
         (Set, other) => {
-            let message = format!("a read of a set returns its members, and this one {}", other.short());
-            Err(unsupported(operation, message, "members are written as #{1 2} or [1 2]".to_owned()))
+            let message = format!(
+                "a read of a set returns its members, and this one {}",
+                other.short()
+            );
+            Err(unsupported(
+                operation,
+                message,
+                "members are written as #{1 2} or [1 2]".to_owned(),
+            ))
         }
     }
 }
@@ -213,14 +305,29 @@ fn string(operation: &RecordedOperation, value: &HistoryValue) -> ModelResult<Hi
         HistoryValue::Text(text) | HistoryValue::Number(text) => Ok(HistoryValue::text(text)),
         HistoryValue::Integer(number) => Ok(HistoryValue::Text(number.to_string())),
         other => {
-            let message = format!("the values of the kv model are strings, and this is {}", other.short());
-            Err(unsupported(operation, message, "a string stands in quotes".to_owned()))
+            let message = format!(
+                "the values of the kv model are strings, and this is {}",
+                other.short()
+            );
+            Err(unsupported(
+                operation,
+                message,
+                "a string stands in quotes".to_owned(),
+            ))
         }
     }
 }
 
-fn unsupported(operation: &RecordedOperation, message: String, help: String) -> UnsupportedOperation {
-    UnsupportedOperation { lines: operation.lines, message, help }
+fn unsupported(
+    operation: &RecordedOperation,
+    message: String,
+    help: String,
+) -> UnsupportedOperation {
+    UnsupportedOperation {
+        lines: operation.lines,
+        message,
+        help,
+    }
 }
 
 #[cfg(test)]
@@ -237,7 +344,10 @@ mod tests {
             outcome: HistoryOutcome::Ok,
             invoked: 0,
             returned: Some(1),
-            lines: SourceLines { invoked: 1, returned: Some(2) },
+            lines: SourceLines {
+                invoked: 1,
+                returned: Some(2),
+            },
         }
     }
 
@@ -259,17 +369,27 @@ mod tests {
         let history = History::new(Register, Nil, vec![read, write]).expect("known operations");
         assert_eq!(history.objects.len(), 1);
         assert_eq!(history.objects[0].key, Some(one()));
-        assert_eq!(history.objects[0].operations[0].action, ObjectAction::Read(seven()));
+        assert_eq!(
+            history.objects[0].operations[0].action,
+            ObjectAction::Read(seven())
+        );
     }
 
     #[test]
     fn a_model_says_which_other_model_knows_an_operation() {
-        let cas = recorded("cas", pair(HistoryValue::Integer(1), HistoryValue::Integer(2)), Nil);
+        let cas = recorded(
+            "cas",
+            pair(HistoryValue::Integer(1), HistoryValue::Integer(2)),
+            Nil,
+        );
         let error = History::new(Register, Nil, vec![cas]).expect_err("a register has no cas");
         assert!(error.help.contains("--model cas-register"), "{error:?}");
         let odd = recorded("dequeue", Nil, Nil);
         let error = History::new(Kv, Nil, vec![odd]).expect_err("no such operation");
-        assert!(error.message.contains("`dequeue`") && error.help.contains("get, put, append"), "{error:?}");
+        assert!(
+            error.message.contains("`dequeue`") && error.help.contains("get, put, append"),
+            "{error:?}"
+        );
     }
 
     #[test]
@@ -282,6 +402,13 @@ mod tests {
         let history = History::new(Register, Nil, vec![failed, lost]).expect("known operations");
         assert!(history.objects[0].operations.is_empty());
         assert_eq!(history.uninformative.len(), 2);
-        assert_eq!(history.counts, OutcomeCounts { ok: 0, failed: 1, unknown: 1 });
+        assert_eq!(
+            history.counts,
+            OutcomeCounts {
+                ok: 0,
+                failed: 1,
+                unknown: 1
+            }
+        );
     }
 }

@@ -58,8 +58,14 @@ impl HistoryValue {
             Self::Number(text) | Self::Text(text) => {
                 let text = text.trim_end_matches(['M', 'N']);
                 let is_fraction = text.contains('.');
-                let whole = if is_fraction { text.trim_end_matches('0').trim_end_matches('.') } else { text };
-                let is_number = whole.trim_start_matches('-').starts_with(|c: char| c.is_ascii_digit());
+                let whole = if is_fraction {
+                    text.trim_end_matches('0').trim_end_matches('.')
+                } else {
+                    text
+                };
+                let is_number = whole
+                    .trim_start_matches('-')
+                    .starts_with(|c: char| c.is_ascii_digit());
                 is_number.then(|| whole.to_owned())
             }
             _ => None,
@@ -81,7 +87,11 @@ pub fn shortened_to(text: &str, max: usize) -> String {
         return text.to_owned();
     }
     let (head, tail) = (&letters[..side], &letters[letters.len() - side..]);
-    format!("{} ... {}", String::from_iter(head), String::from_iter(tail))
+    format!(
+        "{} ... {}",
+        String::from_iter(head),
+        String::from_iter(tail)
+    )
 }
 
 impl fmt::Display for HistoryValue {
@@ -95,7 +105,10 @@ impl fmt::Display for HistoryValue {
             Self::List(members) => write!(f, "[{}]", list(members)),
             Self::Set(members) => write!(f, "#{{{}}}", list(members)),
             Self::Map(pairs) => {
-                let pairs: Vec<String> = pairs.iter().map(|(key, value)| format!("{key} {value}")).collect();
+                let pairs: Vec<String> = pairs
+                    .iter()
+                    .map(|(key, value)| format!("{key} {value}"))
+                    .collect();
                 write!(f, "{{{}}}", pairs.join(", "))
             }
             Self::Tagged(tag, value) => write!(f, "#{tag} {value}"),
@@ -124,7 +137,11 @@ fn is_invisible(c: char) -> bool {
 }
 
 fn list(members: &[HistoryValue]) -> String {
-    members.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
+    members
+        .iter()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[cfg(test)]
@@ -133,11 +150,18 @@ mod tests {
 
     #[test]
     fn sets_and_maps_are_equal_whatever_their_order() {
-        let numbers = |numbers: [i64; 3]| HistoryValue::set(numbers.map(HistoryValue::Integer).to_vec());
+        let numbers =
+            |numbers: [i64; 3]| HistoryValue::set(numbers.map(HistoryValue::Integer).to_vec());
         assert_eq!(numbers([3, 1, 2]), numbers([2, 3, 1]));
-        assert_eq!(HistoryValue::set(vec![HistoryValue::Nil, HistoryValue::Nil]).to_string(), "#{nil}");
+        assert_eq!(
+            HistoryValue::set(vec![HistoryValue::Nil, HistoryValue::Nil]).to_string(),
+            "#{nil}"
+        );
         let pair = |a: &str, b| (HistoryValue::text(a), HistoryValue::Integer(b));
-        assert_eq!(HistoryValue::map(vec![pair("b", 1), pair("a", 2)]).to_string(), r#"{"a" 2, "b" 1}"#);
+        assert_eq!(
+            HistoryValue::map(vec![pair("b", 1), pair("a", 2)]).to_string(),
+            r#"{"a" 2, "b" 1}"#
+        );
     }
 
     #[test]

@@ -20,7 +20,9 @@ impl Atomicity {
     /// A read has certainly missed this number of writes; `None` if it cannot be judged.
     #[inline]
     pub(super) fn add_read(&mut self, missed: Option<u64>, at: RunPosition) {
-        let Some(missed) = missed else { return self.unjudged += 1 };
+        let Some(missed) = missed else {
+            return self.unjudged += 1;
+        };
         self.judged += 1;
         if missed + 1 > self.k {
             (self.k, self.at) = (missed + 1, at);

@@ -103,7 +103,10 @@ impl ClientHistory {
     /// The size of a clone, in units of about fifty bytes.
     pub(super) fn weight(&self) -> usize {
         let evidence: usize = self.checks.iter().map(|checks| checks.evidence.len()).sum();
-        6 + 3 * evidence + self.recent.len() + self.pasts[0].entries.len() + self.pasts[1].entries.len()
+        6 + 3 * evidence
+            + self.recent.len()
+            + self.pasts[0].entries.len()
+            + self.pasts[1].entries.len()
     }
 }
 
@@ -136,7 +139,10 @@ impl ClientPast {
             }
             _ => 0,
         };
-        self.entries.range(..end).rev().filter(move |entry| entry.replaced_by >= length)
+        self.entries
+            .range(..end)
+            .rev()
+            .filter(move |entry| entry.replaced_by >= length)
     }
 
     /// Drops the oldest entries while no replica can lack them, and makes room for one more.
@@ -145,8 +151,10 @@ impl ClientPast {
             self.entries.pop_front();
         }
         if self.entries.len() >= MAX_PAST {
-            self.entries.retain(|entry| entry.replaced_by == u32::MAX && !is_everywhere(entry));
-            self.entries.drain(..(self.entries.len() + 1).saturating_sub(MAX_PAST));
+            self.entries
+                .retain(|entry| entry.replaced_by == u32::MAX && !is_everywhere(entry));
+            self.entries
+                .drain(..(self.entries.len() + 1).saturating_sub(MAX_PAST));
         }
     }
 
@@ -158,12 +166,23 @@ impl ClientPast {
         conflicts: ConflictResolution,
     ) {
         let number = self.length;
-        let new = KnownVersion { version: version.without_dependencies(), number, since };
+        let new = KnownVersion {
+            version: version.without_dependencies(),
+            number,
+            since,
+        };
         let entry = new.entry();
         let replace = |old: &KnownVersion| {
             let is_replaced = conflicts.covers(version, &old.version);
-            let may_be_listed = is_replaced && self.entries.front().is_some_and(|it| it.number <= old.number);
-            if may_be_listed && let Ok(index) = self.entries.binary_search_by_key(&old.number, |it| it.number)
+            let may_be_listed = is_replaced
+                && self
+                    .entries
+                    .front()
+                    .is_some_and(|it| it.number <= old.number);
+            if may_be_listed
+                && let Ok(index) = self
+                    .entries
+                    .binary_search_by_key(&old.number, |it| it.number)
             {
                 self.entries[index].replaced_by = number;
             }
@@ -177,9 +196,17 @@ impl ClientPast {
 
 impl KnownVersion {
     pub(super) fn entry(&self) -> PastEntry {
-        let Self { version, number, .. } = self;
+        let Self {
+            version, number, ..
+        } = self;
         let reading = version.is_reading().then(|| Arc::clone(version));
-        PastEntry { number: *number, key: version.key, write: version.id, replaced_by: u32::MAX, reading }
+        PastEntry {
+            number: *number,
+            key: version.key,
+            write: version.id,
+            replaced_by: u32::MAX,
+            reading,
+        }
     }
 }
 
@@ -190,9 +217,15 @@ pub(super) fn is_known(
     version: &Arc<Version>,
     conflicts: ConflictResolution,
 ) -> bool {
-    let includes_it =
-        |it: &KnownVersion| Arc::ptr_eq(&it.version, version) || conflicts.covers(&it.version, version);
+    let includes_it = |it: &KnownVersion| {
+        Arc::ptr_eq(&it.version, version) || conflicts.covers(&it.version, version)
+    };
     // A read mostly finds known versions, and those stand nearly in the order of their ids.
-    let same = || known.binary_search_by_key(&version.id, |it| it.version.id).ok().map(|index| &known[index]);
+    let same = || {
+        known
+            .binary_search_by_key(&version.id, |it| it.version.id)
+            .ok()
+            .map(|index| &known[index])
+    };
     known.len() > 1 && same().is_some_and(includes_it) || known.iter().any(includes_it)
 }

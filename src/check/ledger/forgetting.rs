@@ -18,7 +18,11 @@ impl KeyHistory {
     /// Several at a time, because each time looks at every record.
     #[inline]
     pub(super) fn forget_old_writes(&mut self, simulation: &Simulation) {
-        let limit = if self.open_reads > 0 { MAX_SETTLED_DURING_READS } else { MAX_SETTLED };
+        let limit = if self.open_reads > 0 {
+            MAX_SETTLED_DURING_READS
+        } else {
+            MAX_SETTLED
+        };
         let settled = self.writes.len() - self.spreading;
         if settled > limit + limit / 2 || self.spreading > MAX_WRITES + MAX_SETTLED {
             self.forget_beyond(limit, simulation);
@@ -30,10 +34,18 @@ impl KeyHistory {
     fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
         // What all replicas have merged into a counter or a set is held for good.
         let (key, is_crdt) = (self.key, self.is_crdt);
-        let states =
-            || simulation.node_ids().filter(move |_| !is_crdt).map(|node| simulation.held(node, key));
-        let oldest_held = states().flat_map(KeyState::all_versions).map(|version| version.id).min();
-        let is_held = |write| oldest_held <= Some(write) && states().any(|state| state.contains_id(write));
+        let states = || {
+            simulation
+                .node_ids()
+                .filter(move |_| !is_crdt)
+                .map(|node| simulation.held(node, key))
+        };
+        let oldest_held = states()
+            .flat_map(KeyState::all_versions)
+            .map(|version| version.id)
+            .min();
+        let is_held =
+            |write| oldest_held <= Some(write) && states().any(|state| state.contains_id(write));
         for WriteRecord { version, .. } in self.writes.iter().take(limit / 2 + 1) {
             version.prefetch();
             std::hint::black_box((version.context.is_dated(), version.dot));
@@ -47,9 +59,15 @@ impl KeyHistory {
         // Those without an acknowledgement, and those with one.
         let class = |record: &WriteRecord| usize::from(record.reply == WriteReply::Acknowledged);
         let mut counts = [0, 0];
-        self.writes.iter().filter(|record| may_go(record)).for_each(|record| counts[class(record)] += 1);
+        self.writes
+            .iter()
+            .filter(|record| may_go(record))
+            .for_each(|record| counts[class(record)] += 1);
         let candidates = usize::saturating_sub(counts[0] + counts[1], limit);
-        let mut quotas = [candidates.min(counts[0]), candidates.saturating_sub(counts[0])];
+        let mut quotas = [
+            candidates.min(counts[0]),
+            candidates.saturating_sub(counts[0]),
+        ];
         let mut too_many_spreading = self.spreading.saturating_sub(MAX_WRITES);
         let mut too_many_settled =
             (self.writes.len() - self.spreading - candidates).saturating_sub(MAX_WRITES);
@@ -59,8 +77,16 @@ impl KeyHistory {
         let goes = |record: &mut WriteRecord| {
             index.set(index.get() + 1);
             is_candidate.set(quotas[class(record)] > 0 && may_go(record));
-            let excess = if record.missing > 0 { &mut too_many_spreading } else { &mut too_many_settled };
-            let quota = if is_candidate.get() { &mut quotas[class(record)] } else { excess };
+            let excess = if record.missing > 0 {
+                &mut too_many_spreading
+            } else {
+                &mut too_many_settled
+            };
+            let quota = if is_candidate.get() {
+                &mut quotas[class(record)]
+            } else {
+                excess
+            };
             quota.checked_sub(1).map(|left| *quota = left).is_some()
         };
         for record in writes.extract_if(.., goes).take(leaving) {
@@ -76,7 +102,9 @@ impl KeyHistory {
 
     /// Keeps the outcome of a write whose record goes.
     fn summarize(&mut self, record: WriteRecord) {
-        let Some((_, acked)) = record.acked else { return };
+        let Some((_, acked)) = record.acked else {
+            return;
+        };
         let is_replaced = record.superseded || self.is_crdt || record.is_purged();
         if !is_replaced || record.loss == LossStatus::Reported && record.missing > 0 {
             return self.forgotten.outcomes.count(record.loss_outcome());
@@ -90,6 +118,10 @@ impl KeyHistory {
 
     /// The outcome of a forgotten write that is not lost.
     pub(super) fn surviving_outcome(&self) -> WriteOutcome {
-        if self.is_crdt { WriteOutcome::Visible } else { WriteOutcome::Superseded }
+        if self.is_crdt {
+            WriteOutcome::Visible
+        } else {
+            WriteOutcome::Superseded
+        }
     }
 }

@@ -29,17 +29,22 @@ const MAX_RANGES: usize = 64;
 impl ForgottenWrites {
     /// Adds an acknowledged write that is not lost.
     pub(super) fn add_survivor(&mut self, version: Arc<Version>, acked: SimTime) {
-        let (since, steps) = self.survivors.take().map_or((acked, 1), |(since, steps, last)| {
-            (since, steps + u64::from(version.context.covers(last.dot)))
-        });
+        let (since, steps) = self
+            .survivors
+            .take()
+            .map_or((acked, 1), |(since, steps, last)| {
+                (since, steps + u64::from(version.context.covers(last.dot)))
+            });
         self.survivors = Some((since, steps, version));
     }
 
     /// Adds the dot of a survivor that lives on in later writes.
     pub(super) fn add_dot(&mut self, version: &Version) {
         let (actor, counter) = (version.dot.node, version.dot.counter);
-        if let Some((.., last)) =
-            self.dots.iter_mut().rfind(|range| (range.0, range.2 + 1) == (actor, counter))
+        if let Some((.., last)) = self
+            .dots
+            .iter_mut()
+            .rfind(|range| (range.0, range.2 + 1) == (actor, counter))
         {
             *last = counter;
             return;
@@ -52,7 +57,9 @@ impl ForgottenWrites {
 
     /// True if `kept` lacks any of the dots.
     pub(super) fn exceeds(&self, kept: &VersionVector) -> bool {
-        self.dots.iter().any(|(actor, _, last)| kept.get(*actor) < *last)
+        self.dots
+            .iter()
+            .any(|(actor, _, last)| kept.get(*actor) < *last)
     }
 
     /// The writes that `kept` lacks had the outcome `before`, and now have the outcome `after`.
@@ -63,7 +70,8 @@ impl ForgottenWrites {
     ) {
         for (actor, first, last) in &mut self.dots {
             let last_kept = kept.get(*actor).clamp(*first - 1, *last);
-            self.outcomes.change(u64::from(*last - last_kept), before, after);
+            self.outcomes
+                .change(u64::from(*last - last_kept), before, after);
             *last = last_kept;
         }
         self.dots.retain(|(_, first, last)| first <= last);

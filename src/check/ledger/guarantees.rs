@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use super::{
     client_history::{
-        KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind, RecentOperation,
-        is_known,
+        KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind,
+        RecentOperation, is_known,
     },
     key_history::KeyHistory,
     state::{Ledger, OperationRequest},
@@ -24,7 +24,9 @@ use crate::{
     base::{ClientId, KeyId, NodeId, RunPosition, WriteId},
     check::{
         Anomaly, AnomalyKind, Evidence,
-        anomaly_note::{AnomalyDetail, AnomalyNote, WriteOrigin, broken_order_text, broken_read_text},
+        anomaly_note::{
+            AnomalyDetail, AnomalyNote, WriteOrigin, broken_order_text, broken_read_text,
+        },
     },
     data::{KeyState, Version},
     sim::Simulation,
@@ -61,7 +63,11 @@ impl Ledger {
     fn copy_for_newest_read(&mut self) {
         if let Some(open) = self.newest_read.take().and_then(|op| self.open.get_mut(op)) {
             let session = self.keys[open.request.key.index()].session(open.request.client);
-            open.known = Some(session.map(|session| session.known.clone()).unwrap_or_default());
+            open.known = Some(
+                session
+                    .map(|session| session.known.clone())
+                    .unwrap_or_default(),
+            );
         }
     }
 
@@ -74,17 +80,30 @@ impl Ledger {
         versions: &[Arc<Version>],
         at: RunPosition,
     ) {
-        let (key, client) = (request.key.index(), &mut self.clients[request.client.index()]);
-        let index = self.keys[key].session_index(request.client).unwrap_or_else(|index| {
-            self.keys[key].sessions.insert(
-                index,
-                KeySession { client: request.client, known: <_>::default(), harmless_read: None },
-            );
-            index
-        });
+        let (key, client) = (
+            request.key.index(),
+            &mut self.clients[request.client.index()],
+        );
+        let index = self.keys[key]
+            .session_index(request.client)
+            .unwrap_or_else(|index| {
+                self.keys[key].sessions.insert(
+                    index,
+                    KeySession {
+                        client: request.client,
+                        known: <_>::default(),
+                        harmless_read: None,
+                    },
+                );
+                index
+            });
         let (past, conflicts) = (&mut client.pasts[kind as usize], self.keys[key].conflicts);
         for version in versions {
-            if !is_known(&self.keys[key].sessions[index].known[kind as usize], version, conflicts) {
+            if !is_known(
+                &self.keys[key].sessions[index].known[kind as usize],
+                version,
+                conflicts,
+            ) {
                 past.prune(|entry| self.keys[entry.key.index()].is_everywhere(entry.write));
                 let session = &mut self.keys[key].sessions[index];
                 session.harmless_read = None;
@@ -129,7 +148,8 @@ impl Ledger {
         at: RunPosition,
     ) -> bool {
         let history = &mut self.keys[request.key.index()];
-        let (Some(write), Some(session)) = (found.single_write(), history.session(request.client)) else {
+        let (Some(write), Some(session)) = (found.single_write(), history.session(request.client))
+        else {
             return false;
         };
         let is_repeated = session.harmless_read == Some(write)
@@ -153,30 +173,61 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         let history = &self.keys[request.key.index()];
-        let Some(known) = known.or_else(|| Some(&history.session(request.client)?.known)) else { return };
-        let purged = found.is_empty().then(|| simulation.with_purged_tombstone(request.key, found));
-        let (shown, newer) = (purged.as_ref().unwrap_or(found), self.newer_than_found(request, found));
+        let Some(known) = known.or_else(|| Some(&history.session(request.client)?.known)) else {
+            return;
+        };
+        let purged = found
+            .is_empty()
+            .then(|| simulation.with_purged_tombstone(request.key, found));
+        let (shown, newer) = (
+            purged.as_ref().unwrap_or(found),
+            self.newer_than_found(request, found),
+        );
         let is_missing = |known: &&KnownVersion| !shown.reflects(&known.version, history.conflicts);
-        for kind in PASTS.into_iter().filter(|kind| !known[*kind as usize].is_empty()) {
+        for kind in PASTS
+            .into_iter()
+            .filter(|kind| !known[*kind as usize].is_empty())
+        {
             let guarantee = kind.read_guarantee();
             let checks = &mut self.clients[request.client.index()].checks[guarantee as usize];
             checks.count += 1;
-            let missed =
-                known[kind as usize].iter().find(is_missing).map(|known| (&known.version, known.since));
+            let missed = known[kind as usize]
+                .iter()
+                .find(is_missing)
+                .map(|known| (&known.version, known.since));
             let newer = newer.filter(|(operation, _)| operation.kind == kind);
-            let newer =
-                || newer.map(|(operation, index)| (&history.writes[index].version, operation.answered));
-            let Some((missed, first_read)) = missed.or_else(newer) else { continue };
+            let newer = || {
+                newer.map(|(operation, index)| (&history.writes[index].version, operation.answered))
+            };
+            let Some((missed, first_read)) = missed.or_else(newer) else {
+                continue;
+            };
             checks.add_violation(|| {
-                let text =
-                    broken_read_text(guarantee, (request.client, request.key), found, &simulation.names());
+                let text = broken_read_text(
+                    guarantee,
+                    (request.client, request.key),
+                    found,
+                    &simulation.names(),
+                );
                 Evidence { at, text }
             });
             let accepted = || history.record(missed.id).map(|record| record.accepted);
-            let since = if kind == PastKind::Read { Some(first_read) } else { accepted() };
+            let since = if kind == PastKind::Read {
+                Some(first_read)
+            } else {
+                accepted()
+            };
             let (asked, found, missed) = (request.at.at, found.clone(), Arc::clone(missed));
-            self.anomalies
-                .push(request.note(at, AnomalyDetail::BrokenRead { guarantee, asked, found, missed, since }));
+            self.anomalies.push(request.note(
+                at,
+                AnomalyDetail::BrokenRead {
+                    guarantee,
+                    asked,
+                    found,
+                    missed,
+                    since,
+                },
+            ));
         }
         if let Some((_, index)) = newer {
             self.judge_reversal(request, (found, index), at, simulation);
@@ -190,22 +241,35 @@ impl Ledger {
         request: &OperationRequest,
         found: &KeyState,
     ) -> Option<(RecentOperation, usize)> {
-        let KeyState::One(found) = found else { return None };
+        let KeyState::One(found) = found else {
+            return None;
+        };
         let history = &self.keys[request.key.index()];
         // Only the same revision can be made by an earlier write.
-        let may_be_newer =
-            |write: WriteId| write > found.id || write < found.id && history.conflicts.keeps_revisions();
+        let may_be_newer = |write: WriteId| {
+            write > found.id || write < found.id && history.conflicts.keeps_revisions()
+        };
         if history.writes.last()?.id == found.id && !history.conflicts.keeps_revisions() {
             return None;
         }
         let found = history.record(found.id)?;
-        let own = || self.clients[request.client.index()].recent.iter().filter(|it| it.key == request.key);
+        let own = || {
+            self.clients[request.client.index()]
+                .recent
+                .iter()
+                .filter(|it| it.key == request.key)
+        };
         let is_found_or_later = |write: WriteId| {
-            write == found.id || history.record(write).is_some_and(|later| later.replaces(found))
+            write == found.id
+                || history
+                    .record(write)
+                    .is_some_and(|later| later.replaces(found))
         };
         let had_read = |before: u64| {
             own().any(|it| {
-                it.kind == PastKind::Read && it.answered.step < before && is_found_or_later(it.write)
+                it.kind == PastKind::Read
+                    && it.answered.step < before
+                    && is_found_or_later(it.write)
             })
         };
         let is_newer = |operation: &RecentOperation, later: &WriteRecord| match operation.kind {
@@ -219,7 +283,9 @@ impl Ledger {
         let newer = own().filter(|it| {
             may_be_newer(it.write)
                 && it.answered.step < request.at.step
-                && history.record(it.write).is_some_and(|later| is_newer(it, later))
+                && history
+                    .record(it.write)
+                    .is_some_and(|later| is_newer(it, later))
         });
         let last = newer.max_by_key(|it| (it.kind == PastKind::Written, it.answered.step))?;
         let first = own().find(|it| (it.kind, it.write) == (last.kind, last.write))?;
@@ -236,17 +302,22 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         let (history, node) = (&self.keys[request.key.index()], request.node);
-        let (Some(earlier), later) =
-            (held.newest().and_then(|write| history.record(write)), &history.writes[newer])
-        else {
+        let (Some(earlier), later) = (
+            held.newest().and_then(|write| history.record(write)),
+            &history.writes[newer],
+        ) else {
             return;
         };
         let (guarantee, write) = (SessionGuarantee::MonotonicWrites, Some(earlier.id));
         let kind = AnomalyKind::Broken(guarantee);
-        let is_reported =
-            |anomaly: &Arc<Anomaly>| (anomaly.kind, anomaly.write, anomaly.node) == (kind, write, node);
-        let is_reversed = later.replaces(earlier) && held.reflects(&later.version, history.conflicts);
-        let Some(writer) = later.writer().filter(|_| is_reversed && !self.anomalies.iter().any(is_reported))
+        let is_reported = |anomaly: &Arc<Anomaly>| {
+            (anomaly.kind, anomaly.write, anomaly.node) == (kind, write, node)
+        };
+        let is_reversed =
+            later.replaces(earlier) && held.reflects(&later.version, history.conflicts);
+        let Some(writer) = later
+            .writer()
+            .filter(|_| is_reversed && !self.anomalies.iter().any(is_reported))
         else {
             return;
         };
@@ -261,8 +332,16 @@ impl Ledger {
         );
         let evidence = Evidence { at, text };
         self.clients[writer.index()].checks[guarantee as usize].add_violation(|| evidence.clone());
-        let detail = AnomalyDetail::Described { kind, write, evidence: vec![evidence] };
-        self.anomalies.push(AnomalyNote { client: Some(writer), op: None, ..request.note(at, detail) });
+        let detail = AnomalyDetail::Described {
+            kind,
+            write,
+            evidence: vec![evidence],
+        };
+        self.anomalies.push(AnomalyNote {
+            client: Some(writer),
+            op: None,
+            ..request.note(at, detail)
+        });
     }
 
     /// Judges monotonic writes and writes follow reads for the versions that a replica has begun to show. A write breaks each
@@ -276,7 +355,9 @@ impl Ledger {
     ) {
         for shown in held.versions() {
             let history = &self.keys[key.index()];
-            let Some(record) = history.record(shown.id).filter(|record| record.unbroken_pasts != [0; 2])
+            let Some(record) = history
+                .record(shown.id)
+                .filter(|record| record.unbroken_pasts != [0; 2])
             else {
                 continue;
             };
@@ -285,7 +366,12 @@ impl Ledger {
                 || record.reflected(node).is_none_or(|since| since == at.at)
                 || history.conflicts.keeps_revisions();
             if let Some(client) = record.writer().filter(|_| is_new) {
-                self.judge_pasts((client, record.unbroken_pasts), (node, shown), at, simulation);
+                self.judge_pasts(
+                    (client, record.unbroken_pasts),
+                    (node, shown),
+                    at,
+                    simulation,
+                );
             }
         }
     }
@@ -300,7 +386,9 @@ impl Ledger {
     ) {
         self.complete_pasts();
         for kind in PASTS.into_iter().filter(|kind| lengths[*kind as usize] > 0) {
-            let Some(lacked) = self.lacked_write(node, (client, kind, lengths), simulation) else { continue };
+            let Some(lacked) = self.lacked_write(node, (client, kind, lengths), simulation) else {
+                continue;
+            };
             if let Some(record) = self.keys[shown.key.index()].record_mut(shown.id) {
                 record.unbroken_pasts[kind as usize] = 0;
             }
@@ -314,8 +402,11 @@ impl Ledger {
                 );
                 Evidence { at, text }
             });
-            let detail =
-                AnomalyDetail::BrokenOrder { guarantee, shown: shown.without_dependencies(), lacked };
+            let detail = AnomalyDetail::BrokenOrder {
+                guarantee,
+                shown: shown.without_dependencies(),
+                lacked,
+            };
             self.anomalies.push(AnomalyNote {
                 at,
                 key: shown.key,
@@ -339,9 +430,12 @@ impl Ledger {
     ) {
         for shown in found.versions() {
             let record = self.keys[request.key.index()].record(shown.id);
-            let Some(write) = record.and_then(|record| record.request) else { continue };
+            let Some(write) = record.and_then(|record| record.request) else {
+                continue;
+            };
             for kind in PASTS {
-                if self.clients[write.client.index()].checks[kind.write_guarantee() as usize].needs_evidence()
+                if self.clients[write.client.index()].checks[kind.write_guarantee() as usize]
+                    .needs_evidence()
                 {
                     self.add_order_evidence(
                         request,
@@ -358,7 +452,11 @@ impl Ledger {
     #[inline(never)]
     fn add_order_evidence(
         &mut self,
-        &OperationRequest { client: reader, node, .. }: &OperationRequest,
+        &OperationRequest {
+            client: reader,
+            node,
+            ..
+        }: &OperationRequest,
         shown: &Version,
         (writer, kind, lengths): (ClientId, PastKind, [u32; 2]),
         at: RunPosition,
@@ -366,7 +464,8 @@ impl Ledger {
     ) {
         self.complete_pasts();
         let lacked = self.lacked_write(node, (writer, kind, lengths), simulation);
-        let Some(lacked) = lacked.filter(|_| simulation.held(node, shown.key).contains(shown)) else {
+        let Some(lacked) = lacked.filter(|_| simulation.held(node, shown.key).contains(shown))
+        else {
             return;
         };
         let names = simulation.names();
@@ -385,7 +484,8 @@ impl Ledger {
         (client, kind, lengths): (ClientId, PastKind, [u32; 2]),
         simulation: &Simulation,
     ) -> Option<WriteOrigin> {
-        let mut past = self.clients[client.index()].pasts[kind as usize].at_length(lengths[kind as usize]);
+        let mut past =
+            self.clients[client.index()].pasts[kind as usize].at_length(lengths[kind as usize]);
         past.find_map(|entry| self.keys[entry.key.index()].lacked_at(node, entry, simulation))
     }
 
@@ -400,12 +500,17 @@ impl Ledger {
 
     #[cold]
     fn restore_pasts(&mut self) {
-        for (history, KeySession { client, known, .. }) in
-            self.keys.iter().flat_map(|key| key.sessions.iter().map(move |it| (key, it)))
+        for (history, KeySession { client, known, .. }) in self
+            .keys
+            .iter()
+            .flat_map(|key| key.sessions.iter().map(move |it| (key, it)))
         {
             for (past, known) in self.clients[client.index()].pasts.iter_mut().zip(known) {
                 past.entries.extend(
-                    known.iter().filter(|it| !history.is_everywhere(it.version.id)).map(KnownVersion::entry),
+                    known
+                        .iter()
+                        .filter(|it| !history.is_everywhere(it.version.id))
+                        .map(KnownVersion::entry),
                 );
             }
         }
@@ -413,7 +518,9 @@ impl Ledger {
             let mut entries = Vec::from(std::mem::take(&mut past.entries));
             entries.sort_by_key(|entry| entry.number);
             entries.dedup_by_key(|entry| entry.number);
-            past.entries = entries.split_off(entries.len().saturating_sub(MAX_PAST)).into();
+            past.entries = entries
+                .split_off(entries.len().saturating_sub(MAX_PAST))
+                .into();
         }
     }
 }
@@ -423,26 +530,44 @@ impl KeyHistory {
     fn is_everywhere(&self, write: WriteId) -> bool {
         match self.record(write) {
             Some(record) => {
-                let reflects = |node: &NodeId| record.reflected(*node).is_some() || !self.is_owner(*node);
+                let reflects =
+                    |node: &NodeId| record.reflected(*node).is_some() || !self.is_owner(*node);
                 record.missing == 0 && self.wiped.iter().all(reflects)
             }
-            None => self.wiped.is_empty() || self.initial.as_ref().is_none_or(|initial| initial.id != write),
+            None => {
+                self.wiped.is_empty()
+                    || self
+                        .initial
+                        .as_ref()
+                        .is_none_or(|initial| initial.id != write)
+            }
         }
     }
 
     #[inline]
-    fn lacked_at(&self, node: NodeId, entry: &PastEntry, simulation: &Simulation) -> Option<WriteOrigin> {
+    fn lacked_at(
+        &self,
+        node: NodeId,
+        entry: &PastEntry,
+        simulation: &Simulation,
+    ) -> Option<WriteOrigin> {
         // No replica lacks anything while no write spreads.
         if self.spreading == 0 && self.wiped.is_empty() && self.initial.is_none() {
             return None;
         }
         let held = || Some(simulation.held(node, self.key)).filter(|_| self.is_owner(node));
         let Some(record) = self.record(entry.write) else {
-            let initial = self.missing_initial(held()?).filter(|initial| initial.id == entry.write)?;
-            return Some(WriteOrigin { version: Arc::clone(initial), accepted: None });
+            let initial = self
+                .missing_initial(held()?)
+                .filter(|initial| initial.id == entry.write)?;
+            return Some(WriteOrigin {
+                version: Arc::clone(initial),
+                accepted: None,
+            });
         };
         let version = entry.reading.as_ref().unwrap_or(&record.version);
-        let may_lack = record.reflected(node).is_none() && (record.missing > 0 || self.wiped.contains(&node));
+        let may_lack =
+            record.reflected(node).is_none() && (record.missing > 0 || self.wiped.contains(&node));
         (may_lack && !held()?.reflects(version, self.conflicts)).then(|| WriteOrigin {
             version: version.without_dependencies(),
             accepted: Some((record.accepted, record.coordinator)),
@@ -459,7 +584,13 @@ impl OperationRequest {
         write: Option<WriteId>,
         answered: RunPosition,
     ) -> Option<RecentOperation> {
-        Some(RecentOperation { key: self.key, write: write?, kind, asked_step: self.at.step, answered })
+        Some(RecentOperation {
+            key: self.key,
+            write: write?,
+            kind,
+            asked_step: self.at.step,
+            answered,
+        })
     }
 
     /// An anomaly of this operation.

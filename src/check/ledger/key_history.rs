@@ -6,10 +6,14 @@ use super::{
     atomicity::Atomicity,
     client_history::KeySession,
     forgotten::ForgottenWrites,
-    write_record::{LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage},
+    write_record::{
+        LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage,
+    },
 };
 use crate::{
-    base::{ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId},
+    base::{
+        ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId,
+    },
     check::{LossReason, run_history::ChunkedLog},
     data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
     sim::Simulation,
@@ -61,7 +65,9 @@ impl KeyHistory {
     /// A key enters the ledger before its first write, so all its replicas hold the same.
     pub(super) fn new(key: KeyId, simulation: &Simulation) -> Self {
         let owners: Arc<[NodeId]> = simulation.owners(key).collect();
-        let held = owners.first().map_or(&KeyState::Empty, |node| simulation.held(*node, key));
+        let held = owners
+            .first()
+            .map_or(&KeyState::Empty, |node| simulation.held(*node, key));
         Self {
             key,
             conflicts: simulation.settings().conflict_resolution(key),
@@ -112,9 +118,14 @@ impl KeyHistory {
     #[inline(never)]
     fn search(&self, write: WriteId) -> Option<usize> {
         let start = self.writes.len().saturating_sub(8);
-        match self.writes[start..].iter().rposition(|record| record.id <= write) {
+        match self.writes[start..]
+            .iter()
+            .rposition(|record| record.id <= write)
+        {
             Some(index) => Some(start + index).filter(|index| self.writes[*index].id == write),
-            None => self.writes[..start].binary_search_by_key(&write, |record| record.id).ok(),
+            None => self.writes[..start]
+                .binary_search_by_key(&write, |record| record.id)
+                .ok(),
         }
     }
 
@@ -133,13 +144,17 @@ impl KeyHistory {
         match self.sessions.get(client.index()) {
             // Every client up to this one has used the key.
             Some(session) if session.client == client => Ok(client.index()),
-            _ => self.sessions.binary_search_by_key(&client, |session| session.client),
+            _ => self
+                .sessions
+                .binary_search_by_key(&client, |session| session.client),
         }
     }
 
     #[inline]
     pub(super) fn session(&self, client: ClientId) -> Option<&KeySession> {
-        self.session_index(client).ok().map(|index| &self.sessions[index])
+        self.session_index(client)
+            .ok()
+            .map(|index| &self.sessions[index])
     }
 
     /// Adds a write. Returns true if every replica already holds a version that beats it.
@@ -150,7 +165,10 @@ impl KeyHistory {
         request: Option<WriteRequest>,
         simulation: &Simulation,
     ) -> bool {
-        debug_assert!(self.writes.last().is_none_or(|last| last.id < version.id), "writes come in order");
+        debug_assert!(
+            self.writes.last().is_none_or(|last| last.id < version.id),
+            "writes come in order"
+        );
         self.supersede(version, request.as_ref());
         let mut reflected = ReflectionTimes::never(self.digests.len());
         let (mut missing, mut last) = (0, (0, false));
@@ -161,11 +179,18 @@ impl KeyHistory {
             if !has_it && held.digest() != last.0 {
                 last = (held.digest(), held.reflects(version, self.conflicts));
             }
-            if has_it || last.1 { reflected.set(*node, Some(at.at)) } else { missing += 1 }
+            if has_it || last.1 {
+                reflected.set(*node, Some(at.at));
+            } else {
+                missing += 1;
+            }
         }
         // Another replica may have made the same revision before, and edited it again.
         let superseded = self.conflicts.keeps_revisions()
-            && self.writes.iter().any(|earlier| earlier.version.descends_from(version));
+            && self
+                .writes
+                .iter()
+                .any(|earlier| earlier.version.descends_from(version));
         if let Some(older) = self.writes.iter().nth_back(NEWEST_WRITES - 1) {
             self.older_dots.raise(older.dot.node, older.dot.counter);
         }
@@ -176,7 +201,11 @@ impl KeyHistory {
             coordinator,
             accepted: at,
             request,
-            reply: if request.is_some() { WriteReply::Awaited } else { WriteReply::Failed },
+            reply: if request.is_some() {
+                WriteReply::Awaited
+            } else {
+                WriteReply::Failed
+            },
             acked: None,
             reflected,
             missing,
@@ -211,7 +240,8 @@ impl KeyHistory {
                 && !self.digests.contains(&KeyState::digest_of_write(old.id));
             old.superseded = old.superseded
                 || !has_vanished
-                    && (version.covers(&old.version) || request.is_some_and(|it| it.follows_own(old)));
+                    && (version.covers(&old.version)
+                        || request.is_some_and(|it| it.follows_own(old)));
             let is_final = old.missing == 0 && (old.superseded || has_vanished && !may_come_back);
             self.first_active += usize::from(is_final && index == self.first_active);
         }
@@ -220,7 +250,10 @@ impl KeyHistory {
     pub(super) fn acknowledge(&mut self, write: WriteId, at: SimTime) {
         let place = self.acks.0 + 1;
         self.acks.1 = Some(at);
-        if let Some(record) = self.record_mut(write).filter(|record| record.acked.is_none()) {
+        if let Some(record) = self
+            .record_mut(write)
+            .filter(|record| record.acked.is_none())
+        {
             (record.acked, record.reply) = (Some((place, at)), WriteReply::Acknowledged);
             self.acks.0 = place;
         }
@@ -235,7 +268,9 @@ impl KeyHistory {
         (winner, relation): (WriteId, CausalOrder),
         at: RunPosition,
     ) -> bool {
-        let Some(index) = self.index_of(loser) else { return false };
+        let Some(index) = self.index_of(loser) else {
+            return false;
+        };
         if self.writes[index].dropped_for.is_none() {
             self.record_first_drop(index, (winner, relation), at);
         }
@@ -258,8 +293,9 @@ impl KeyHistory {
         let record = &mut self.writes[index];
         (record.dropped_for, record.overwrite_reason) = (Some((winner, relation, at)), reason);
         // It seemed to have vanished when the winner was made, but a hint or a message still had it.
-        record.superseded |=
-            reason.is_none() && self.conflicts.uses_timestamps() && record.loss != LossStatus::Reported;
+        record.superseded |= reason.is_none()
+            && self.conflicts.uses_timestamps()
+            && record.loss != LossStatus::Reported;
     }
 
     /// The state of a replica has changed to `held`, or has withstood a write.
@@ -297,7 +333,10 @@ impl KeyHistory {
     #[inline]
     pub(super) fn spreads_alone(&self, write: WriteId) -> bool {
         self.spreading == 1
-            && self.writes.last().is_some_and(|last| last.id == write && last.missing > 0)
+            && self
+                .writes
+                .last()
+                .is_some_and(|last| last.id == write && last.missing > 0)
             && self.wiped.is_empty()
             && self.purged_tombstone.is_none()
     }
@@ -305,7 +344,9 @@ impl KeyHistory {
     /// As [`Self::store`], for a replica of the key that holds just the write that [spreads alone](Self::spreads_alone).
     #[inline]
     pub(super) fn store_last(&mut self, node: NodeId, at: SimTime, times: &mut ConsistencyTimes) {
-        let Some(record) = self.writes.last_mut() else { return };
+        let Some(record) = self.writes.last_mut() else {
+            return;
+        };
         record.storage = WriteStorage::Replica;
         let digest = KeyState::digest_of_write(record.id);
         if record.reflected(node).is_none() {
@@ -336,7 +377,8 @@ impl KeyHistory {
         }
         let is_owner = self.is_owner(node);
         for record in &mut self.writes {
-            record.missing += u16::from(is_owner && record.missing > 0 && record.reflected(node).is_some());
+            record.missing +=
+                u16::from(is_owner && record.missing > 0 && record.reflected(node).is_some());
             record.reflected.set(node, None);
         }
         self.first_active = 0;
@@ -344,7 +386,9 @@ impl KeyHistory {
 
     /// A hint with this write has begun or expired.
     pub(super) fn set_storage(&mut self, write: WriteId, storage: WriteStorage) {
-        if let Some(record) = self.record_mut(write).filter(|record| record.storage != WriteStorage::Replica)
+        if let Some(record) = self
+            .record_mut(write)
+            .filter(|record| record.storage != WriteStorage::Replica)
         {
             record.storage = storage;
         }
@@ -353,10 +397,16 @@ impl KeyHistory {
     /// A replica has purged this tombstone.
     pub(super) fn purge(&mut self, write: WriteId) {
         self.first_active = 0;
-        let Some(record) = self.record_mut(write) else { return };
+        let Some(record) = self.record_mut(write) else {
+            return;
+        };
         record.removal = Some(LossReason::TombstonePurged);
         let version = Arc::clone(&record.version);
-        if self.purged_tombstone.as_ref().is_none_or(|last| version.last_write_order(last).is_gt()) {
+        if self
+            .purged_tombstone
+            .as_ref()
+            .is_none_or(|last| version.last_write_order(last).is_gt())
+        {
             self.purged_tombstone = Some(version);
         }
     }
@@ -373,25 +423,39 @@ impl KeyHistory {
             return;
         }
         // A new replica lacks old writes, as one with a new disk does.
-        let is_new = |node: &&NodeId| !self.owner_set.contains(**node) && !self.wiped.contains(node);
-        self.wiped.extend(owners.iter().filter(is_new).collect::<Vec<_>>());
-        (self.owner_set, self.owners, self.first_active) = (owners.iter().copied().collect(), owners, 0);
+        let is_new =
+            |node: &&NodeId| !self.owner_set.contains(**node) && !self.wiped.contains(node);
+        self.wiped
+            .extend(owners.iter().filter(is_new).collect::<Vec<_>>());
+        (self.owner_set, self.owners, self.first_active) =
+            (owners.iter().copied().collect(), owners, 0);
         let held = |node: &NodeId| simulation.held(*node, self.key);
-        self.owners.iter().for_each(|node| self.digests[node.index()] = held(node).digest());
+        self.owners
+            .iter()
+            .for_each(|node| self.digests[node.index()] = held(node).digest());
         for record in self.writes.iter_mut().filter(|record| record.missing > 0) {
             for node in self.owners.iter() {
-                if record.reflected(*node).is_none() && held(node).reflects(&record.version, self.conflicts) {
+                if record.reflected(*node).is_none()
+                    && held(node).reflects(&record.version, self.conflicts)
+                {
                     record.reflected.set(*node, Some(at));
                 }
             }
-            record.missing =
-                self.owners.iter().map(|node| u16::from(record.reflected(*node).is_none())).sum();
+            record.missing = self
+                .owners
+                .iter()
+                .map(|node| u16::from(record.reflected(*node).is_none()))
+                .sum();
             if record.missing == 0 {
                 self.spreading -= 1;
                 record.finish_spreading(at, times);
             }
         }
-        self.recount(self.owners.first().map_or(0, |node| self.digests[node.index()]));
+        self.recount(
+            self.owners
+                .first()
+                .map_or(0, |node| self.digests[node.index()]),
+        );
     }
 
     #[inline]
@@ -405,8 +469,13 @@ impl KeyHistory {
     }
 
     fn recount(&mut self, digest: u64) {
-        self.common =
-            (digest, self.owners.iter().filter(|node| self.digests[node.index()] == digest).count());
+        self.common = (
+            digest,
+            self.owners
+                .iter()
+                .filter(|node| self.digests[node.index()] == digest)
+                .count(),
+        );
     }
 }
 

@@ -38,7 +38,9 @@ impl KeyHistory {
 
     /// True if a replica holds this write. A log also holds every write that its last one was made on top of.
     pub(super) fn is_held(&self, version: &Version, simulation: &Simulation) -> bool {
-        let mut states = simulation.node_ids().map(|node| simulation.held(node, self.key));
+        let mut states = simulation
+            .node_ids()
+            .map(|node| simulation.held(node, self.key));
         if self.conflicts.uses_log_order() {
             states.any(|held| held.reflects(version, ConflictResolution::LogOrder))
         } else {
@@ -59,15 +61,28 @@ impl KeyHistory {
             |old: &Version| delete.context.covers(old.dot) || self.conflicts.prefers(delete, old);
         let has_resurrected = |node: &NodeId| {
             record.reflected(*node).is_some()
-                && simulation.held(*node, self.key).versions().iter().any(|old| is_deleted(old))
+                && simulation
+                    .held(*node, self.key)
+                    .versions()
+                    .iter()
+                    .any(|old| is_deleted(old))
         };
         record.is_purged() && !self.owners.iter().any(has_resurrected)
     }
 
     /// A SQL server has replaced `write` by `held`, which comes from its primary. It reports no earlier write that goes with it.
-    pub(super) fn blame_rollback(&mut self, write: WriteId, held: &KeyState, simulation: &Simulation) {
-        let gone = self.record(write).filter(|_| simulation.settings().sql().is_some());
-        let Some(gone) = gone.map(|record| Arc::clone(&record.version)) else { return };
+    pub(super) fn blame_rollback(
+        &mut self,
+        write: WriteId,
+        held: &KeyState,
+        simulation: &Simulation,
+    ) {
+        let gone = self
+            .record(write)
+            .filter(|_| simulation.settings().sql().is_some());
+        let Some(gone) = gone.map(|record| Arc::clone(&record.version)) else {
+            return;
+        };
         for record in &mut self.writes {
             if gone.reflects(&record.version) && !held.reflects(&record.version, self.conflicts) {
                 record.removal = Some(LossReason::RolledBack);
@@ -76,7 +91,10 @@ impl KeyHistory {
     }
 
     /// The remembered writes that are lost.
-    pub(super) fn lost_records(&self, simulation: &Simulation) -> impl Iterator<Item = &WriteRecord> {
+    pub(super) fn lost_records(
+        &self,
+        simulation: &Simulation,
+    ) -> impl Iterator<Item = &WriteRecord> {
         self.writes.iter().filter(|record| {
             record.acked.is_some()
                 && self.must_be_kept(record, simulation)
@@ -85,22 +103,51 @@ impl KeyHistory {
     }
 
     pub(super) fn describe_loss(&self, record: &WriteRecord, simulation: &Simulation) -> Loss {
-        let WriteRecord { id: write, dropped_for, .. } = *record;
-        let (value, why) = (record.version.value.to_string(), self.loss_text(record, simulation));
-        Loss { key: self.key, write, value, dropped_for, reason: record.loss_reason(), why }
+        let WriteRecord {
+            id: write,
+            dropped_for,
+            ..
+        } = *record;
+        let (value, why) = (
+            record.version.value.to_string(),
+            self.loss_text(record, simulation),
+        );
+        Loss {
+            key: self.key,
+            write,
+            value,
+            dropped_for,
+            reason: record.loss_reason(),
+            why,
+        }
     }
 
     /// Why a write is lost, in a few words; names a replica with a wrong clock.
-    pub(super) fn loss_text(&self, record: &WriteRecord, simulation: &Simulation) -> Cow<'static, str> {
+    pub(super) fn loss_text(
+        &self,
+        record: &WriteRecord,
+        simulation: &Simulation,
+    ) -> Cow<'static, str> {
         let reason = record.loss_reason();
-        let winner = record.dropped_for.and_then(|(winner, ..)| self.record(winner));
-        let error = |record: &WriteRecord| (record.coordinator, simulation.skew(record.coordinator));
-        let errors = winner.filter(|_| reason == LossReason::ClockSkew).map(|it| [error(it), error(record)]);
-        match errors.into_iter().flatten().max_by_key(|(_, error)| error.unsigned_abs()) {
-            Some((node, error)) if error != 0 => {
-                format!("later, but {}'s clock is {}", simulation.names().node(node), describe_skew(error))
-                    .into()
-            }
+        let winner = record
+            .dropped_for
+            .and_then(|(winner, ..)| self.record(winner));
+        let error =
+            |record: &WriteRecord| (record.coordinator, simulation.skew(record.coordinator));
+        let errors = winner
+            .filter(|_| reason == LossReason::ClockSkew)
+            .map(|it| [error(it), error(record)]);
+        match errors
+            .into_iter()
+            .flatten()
+            .max_by_key(|(_, error)| error.unsigned_abs())
+        {
+            Some((node, error)) if error != 0 => format!(
+                "later, but {}'s clock is {}",
+                simulation.names().node(node),
+                describe_skew(error)
+            )
+            .into(),
             Some(_) | None => reason.description().into(),
         }
     }
@@ -108,7 +155,9 @@ impl KeyHistory {
     /// Counts the forgotten writes that no replica has any more as lost. Returns true if a message may still bring them.
     pub(super) fn check_forgotten(&mut self, simulation: &Simulation) -> bool {
         let mut kept = VersionVector::EMPTY;
-        simulation.node_ids().for_each(|node| kept.join(&simulation.held(node, self.key).history()));
+        simulation
+            .node_ids()
+            .for_each(|node| kept.join(&simulation.held(node, self.key).history()));
         if !self.forgotten.exceeds(&kept) {
             return false;
         }
@@ -116,21 +165,35 @@ impl KeyHistory {
         if last.is_some_and(|(.., version)| is_on_its_way(version, simulation)) {
             return true;
         }
-        let is_rollback = self.writes.iter().any(|record| record.removal == Some(LossReason::RolledBack));
-        let outcome = if is_rollback { WriteOutcome::RolledBack } else { WriteOutcome::Lost };
-        self.forgotten.lose_beyond(&kept, (self.surviving_outcome(), outcome));
+        let is_rollback = self
+            .writes
+            .iter()
+            .any(|record| record.removal == Some(LossReason::RolledBack));
+        let outcome = if is_rollback {
+            WriteOutcome::RolledBack
+        } else {
+            WriteOutcome::Lost
+        };
+        self.forgotten
+            .lose_beyond(&kept, (self.surviving_outcome(), outcome));
         false
     }
 
     pub(super) fn outcome_of(&self, record: &WriteRecord, simulation: &Simulation) -> WriteOutcome {
         let version = &record.version;
-        let showing =
-            self.owners.iter().filter(|node| simulation.held(**node, self.key).shows(version)).count();
+        let showing = self
+            .owners
+            .iter()
+            .filter(|node| simulation.held(**node, self.key).shows(version))
+            .count();
         // Stand-ins and replicas that have left the key count, too: their copies still exist.
         let is_held = || self.is_held(version, simulation);
         if 2 * showing > self.owners.len() {
             WriteOutcome::Visible
-        } else if record.superseded && !self.is_crdt && (!self.conflicts.uses_log_order() || is_held()) {
+        } else if record.superseded
+            && !self.is_crdt
+            && (!self.conflicts.uses_log_order() || is_held())
+        {
             WriteOutcome::Superseded
         } else if showing > 0 && simulation.is_spreading(version) {
             WriteOutcome::Visible

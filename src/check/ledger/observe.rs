@@ -45,13 +45,40 @@ impl Ledger {
                 self.tally.delivered += 1;
                 self.wake_suspects(&fact.kind, simulation);
             }
-            EventKind::Stored { node, key, write, content, over } => {
+            EventKind::Stored {
+                node,
+                key,
+                write,
+                content,
+                over,
+            } => {
                 self.on_stored((node, key, content), (write, over), at, simulation);
             }
-            EventKind::Asked { op, client, node, key, ref action, .. } => {
-                self.on_request(&AskedOperation { at, op, client, node, key }, action, simulation);
+            EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                ref action,
+                ..
+            } => {
+                self.on_request(
+                    &AskedOperation {
+                        at,
+                        op,
+                        client,
+                        node,
+                        key,
+                    },
+                    action,
+                    simulation,
+                );
             }
-            EventKind::Accepted { op, node, ref version } => {
+            EventKind::Accepted {
+                op,
+                node,
+                ref version,
+            } => {
                 self.on_accepted(op, (node, at), version, simulation);
             }
             EventKind::Answered { op, ref outcome } => self.on_answer(op, outcome, at, simulation),
@@ -73,7 +100,12 @@ impl Ledger {
     pub(crate) fn observe_copy(&mut self, copy: &StoredCopy, simulation: &Simulation) {
         self.tally.delivered += 1;
         self.tally.sent += 1;
-        self.on_overwrite((copy.to, copy.key), (copy.write, copy.over), copy.at, simulation);
+        self.on_overwrite(
+            (copy.to, copy.key),
+            (copy.write, copy.over),
+            copy.at,
+            simulation,
+        );
     }
 
     /// As [`Self::on_stored`], for a replica of the key that holds just this write, under last write wins.
@@ -94,10 +126,14 @@ impl Ledger {
                 simulation,
             );
         }
-        let suspect = over.filter(|(loser, relation)| history.drop_for(*loser, (write, *relation), at));
+        let suspect =
+            over.filter(|(loser, relation)| history.drop_for(*loser, (write, *relation), at));
         let was_diverged = history.replicas_differ();
         history.store_last(node, at.at, &mut self.times_to_consistency);
-        let unjudged = history.writes.last().is_some_and(|record| record.unbroken_pasts != [0; 2]);
+        let unjudged = history
+            .writes
+            .last()
+            .is_some_and(|record| record.unbroken_pasts != [0; 2]);
         let is_diverged = history.replicas_differ();
         self.count_diverged([was_diverged, is_diverged], at.at);
         self.suspects.wake(Some(key));
@@ -105,7 +141,12 @@ impl Ledger {
             self.suspect(key, loser);
         }
         if unjudged {
-            self.judge_order((node, key, simulation.held(node, key)), Some(write), at, simulation);
+            self.judge_order(
+                (node, key, simulation.held(node, key)),
+                Some(write),
+                at,
+                simulation,
+            );
         }
     }
 
@@ -135,15 +176,32 @@ impl Ledger {
     fn observe_rare(&mut self, kind: &EventKind, at: RunPosition, simulation: &Simulation) {
         self.wake_suspects(kind, simulation);
         match *kind {
-            EventKind::Dropped { to, carries, reason, .. } => {
+            EventKind::Dropped {
+                to,
+                carries,
+                reason,
+                ..
+            } => {
                 self.on_message_drop((to, reason, at.at), carries);
             }
-            EventKind::Rejected { node, key, write, winner, relation } => {
+            EventKind::Rejected {
+                node,
+                key,
+                write,
+                winner,
+                relation,
+            } => {
                 self.on_drop(key, write, (winner, relation.reversed()), at);
                 // The replica reflects a version that has lost there.
-                self.on_state((node, key, simulation.held(node, key).digest()), at, simulation);
+                self.on_state(
+                    (node, key, simulation.held(node, key).digest()),
+                    at,
+                    simulation,
+                );
             }
-            EventKind::HintStored { key, write, over, .. } => {
+            EventKind::HintStored {
+                key, write, over, ..
+            } => {
                 self.keys[key.index()].set_storage(write, WriteStorage::Hint);
                 if let Some((loser, relation)) = over {
                     self.on_drop(key, loser, (write, relation), at);
@@ -154,11 +212,24 @@ impl Ledger {
                 self.suspect_all();
             }
             EventKind::Redirected { op, to, .. } => {
-                self.open.get_mut(op).into_iter().for_each(|it| it.request.node = to);
+                self.open
+                    .get_mut(op)
+                    .into_iter()
+                    .for_each(|it| it.request.node = to);
             }
-            EventKind::Discarded { node, key, write, why, content, .. } => {
+            EventKind::Discarded {
+                node,
+                key,
+                write,
+                why,
+                content,
+                ..
+            } => {
                 let history = &mut self.keys[key.index()];
-                if let Some(record) = history.record_mut(write).filter(|_| why != DiscardReason::Crashed) {
+                if let Some(record) = history
+                    .record_mut(write)
+                    .filter(|_| why != DiscardReason::Crashed)
+                {
                     record.removal = Some(LossReason::RolledBack);
                     history.blame_rollback(write, simulation.held(node, key), simulation);
                 }
@@ -198,7 +269,10 @@ impl Ledger {
         for key in &mut self.keys {
             key.change_owners(at, simulation, &mut self.times_to_consistency);
         }
-        self.set_diverged(self.keys.iter().filter(|key| key.replicas_differ()).count(), at);
+        self.set_diverged(
+            self.keys.iter().filter(|key| key.replicas_differ()).count(),
+            at,
+        );
     }
 
     fn on_fault(
@@ -237,7 +311,12 @@ impl Ledger {
         self.pasts_are_incomplete = true;
         self.suspect_key(key);
         self.on_state((node, key, digest), at, simulation);
-        self.judge_order((node, key, simulation.held(node, key)), None, at, simulation);
+        self.judge_order(
+            (node, key, simulation.held(node, key)),
+            None,
+            at,
+            simulation,
+        );
     }
 
     fn on_message_drop(&mut self, copy: (NodeId, DropReason, SimTime), write: Option<WriteId>) {
@@ -246,16 +325,25 @@ impl Ledger {
             DropReason::Partition(_) => self.tally.partition += 1,
             DropReason::Down | DropReason::InboxFull | DropReason::Expired => self.tally.down += 1,
         }
-        let Some((write, key)) = write.and_then(|write| Some((write, self.key_of(write)?))) else { return };
+        let Some((write, key)) = write.and_then(|write| Some((write, self.key_of(write)?))) else {
+            return;
+        };
         let record = self.keys[key.index()].record_mut(write);
-        let copies = record.map(|record| Arc::make_mut(record.dropped_copies.get_or_insert_default()));
+        let copies =
+            record.map(|record| Arc::make_mut(record.dropped_copies.get_or_insert_default()));
         if let Some(copies) = copies.filter(|copies| copies.len() < MAX_DROPPED_COPIES) {
             copies.push(copy);
         }
     }
 
     #[inline]
-    fn on_drop(&mut self, key: KeyId, loser: WriteId, winner: (WriteId, CausalOrder), at: RunPosition) {
+    fn on_drop(
+        &mut self,
+        key: KeyId,
+        loser: WriteId,
+        winner: (WriteId, CausalOrder),
+        at: RunPosition,
+    ) {
         if self.keys[key.index()].drop_for(loser, winner, at) {
             self.suspect(key, loser);
         }
@@ -270,8 +358,15 @@ impl Ledger {
     ) {
         let history = &mut self.keys[key.index()];
         let was_diverged = history.replicas_differ();
-        history.store((node, simulation.held(node, key), digest), at.at, &mut self.times_to_consistency);
-        let (is_diverged, may_resurrect) = (history.replicas_differ(), history.purged_tombstone.is_some());
+        history.store(
+            (node, simulation.held(node, key), digest),
+            at.at,
+            &mut self.times_to_consistency,
+        );
+        let (is_diverged, may_resurrect) = (
+            history.replicas_differ(),
+            history.purged_tombstone.is_some(),
+        );
         self.count_diverged([was_diverged, is_diverged], at.at);
         if may_resurrect {
             self.suspect_where(key, WriteRecord::is_purged);
@@ -282,7 +377,10 @@ impl Ledger {
     #[inline]
     fn count_diverged(&mut self, [before, after]: [bool; 2], at: SimTime) {
         if before != after {
-            self.set_diverged(self.diverged_keys + usize::from(after) - usize::from(before), at);
+            self.set_diverged(
+                self.diverged_keys + usize::from(after) - usize::from(before),
+                at,
+            );
         }
     }
 

@@ -41,12 +41,19 @@ impl Ledger {
     #[inline]
     pub(crate) fn observe_instant_write(
         &mut self,
-        write @ &AskedOperation { at, op, node, key, .. }: &AskedOperation,
+        write @ &AskedOperation {
+            at, op, node, key, ..
+        }: &AskedOperation,
         (version, over, copies): (&Arc<Version>, ReplacedWrite, u64),
         simulation: &Simulation,
     ) {
         let request = self.new_request(write, simulation);
-        self.accept((op, version), (node, at), Some(request.write_request(simulation)), simulation);
+        self.accept(
+            (op, version),
+            (node, at),
+            Some(request.write_request(simulation)),
+            simulation,
+        );
         self.on_overwrite((node, key), (version.id, over), at, simulation);
         self.copy_known_versions();
         self.on_written(&request, (version.id, Some(version)), at);
@@ -67,19 +74,47 @@ impl Ledger {
             self.keys[asked.key.index()].open_reads += 1;
         }
         let request = self.new_request(asked, simulation);
-        self.open
-            .insert(asked.op, OpenRequest { request, action: action.clone(), known: None, version: None });
+        self.open.insert(
+            asked.op,
+            OpenRequest {
+                request,
+                action: action.clone(),
+                known: None,
+                version: None,
+            },
+        );
     }
 
     #[inline]
     fn new_request(
         &mut self,
-        &AskedOperation { op, client, node, key, at }: &AskedOperation,
+        &AskedOperation {
+            op,
+            client,
+            node,
+            key,
+            at,
+        }: &AskedOperation,
         simulation: &Simulation,
     ) -> OperationRequest {
-        let pasts = self.clients[client.index()].pasts.each_ref().map(|past| past.length);
-        let (side, acks) = (side_index(node, &mut self.sides, simulation), self.keys[key.index()].acks);
-        OperationRequest { op, client, node, key, at, side, acks, pasts }
+        let pasts = self.clients[client.index()]
+            .pasts
+            .each_ref()
+            .map(|past| past.length);
+        let (side, acks) = (
+            side_index(node, &mut self.sides, simulation),
+            self.keys[key.index()].acks,
+        );
+        OperationRequest {
+            op,
+            client,
+            node,
+            key,
+            at,
+            side,
+            acks,
+            pasts,
+        }
     }
 
     #[inline(never)]
@@ -122,7 +157,11 @@ impl Ledger {
         }
         if let Some(group) = simulation.settings().protocol.group_of(node) {
             let client = request.map(|request| request.client);
-            self.judge_split_brain((op, client, &group.members), (node, version, at), simulation);
+            self.judge_split_brain(
+                (op, client, &group.members),
+                (node, version, at),
+                simulation,
+            );
         }
     }
 
@@ -135,21 +174,42 @@ impl Ledger {
         simulation: &Simulation,
     ) {
         let is_primary = |member: &NodeId| simulation.primaries().any(|primary| primary == *member);
-        if !is_primary(&node) || !members.iter().any(|member| *member != node && is_primary(member)) {
-            return self.rival_writes.retain(|(rival, ..)| !members.contains(rival));
+        if !is_primary(&node)
+            || !members
+                .iter()
+                .any(|member| *member != node && is_primary(member))
+        {
+            return self
+                .rival_writes
+                .retain(|(rival, ..)| !members.contains(rival));
         }
-        let rivals: Vec<_> = self.rival_writes.iter().filter(|(rival, ..)| members.contains(rival)).collect();
+        let rivals: Vec<_> = self
+            .rival_writes
+            .iter()
+            .filter(|(rival, ..)| members.contains(rival))
+            .collect();
         if let [first] = rivals[..]
             && first.0 != node
             && is_primary(&first.0)
         {
             let evidence = split_brain_evidence(first, (node, version, at), &simulation.names());
-            let detail =
-                AnomalyDetail::Described { kind: AnomalyKind::SplitBrain, write: Some(version.id), evidence };
-            self.anomalies.push(AnomalyNote { at, key: version.key, node, client, op: Some(op), detail });
+            let detail = AnomalyDetail::Described {
+                kind: AnomalyKind::SplitBrain,
+                write: Some(version.id),
+                evidence,
+            };
+            self.anomalies.push(AnomalyNote {
+                at,
+                key: version.key,
+                node,
+                client,
+                op: Some(op),
+                detail,
+            });
         }
         if self.rival_writes.iter().all(|(rival, ..)| *rival != node) {
-            self.rival_writes.push((node, version.without_dependencies(), at));
+            self.rival_writes
+                .push((node, version.without_dependencies(), at));
         }
     }
 
@@ -164,7 +224,9 @@ impl Ledger {
         if self.newest_read.take_if(|newest| *newest == op).is_none() {
             self.copy_known_versions();
         }
-        let Some(open) = self.open.remove(op) else { return self.suspects.wake(None) };
+        let Some(open) = self.open.remove(op) else {
+            return self.suspects.wake(None);
+        };
         let request = &open.request;
         self.keys[request.key.index()].open_reads -= usize::from(open.action.is_read());
         let result = match outcome {
@@ -172,9 +234,10 @@ impl Ledger {
                 self.on_written(request, (*write, open.version.as_ref()), at);
                 (None, None)
             }
-            OperationOutcome::Found(found) => {
-                (None, self.on_read((request, open.known.as_ref()), found, at, simulation))
-            }
+            OperationOutcome::Found(found) => (
+                None,
+                self.on_read((request, open.known.as_ref()), found, at, simulation),
+            ),
             _ => {
                 self.on_failure(&open, outcome, at);
                 (Some(open.action), None)
@@ -194,14 +257,27 @@ impl Ledger {
         self.keys[request.key.index()].acknowledge(write, at.at);
         let recent = request.recent(PastKind::Written, version.map(|_| write), at);
         self.clients[request.client.index()].on_success(recent);
-        self.remember(request, PastKind::Written, version.map_or(&[], std::slice::from_ref), at);
+        self.remember(
+            request,
+            PastKind::Written,
+            version.map_or(&[], std::slice::from_ref),
+            at,
+        );
     }
 
     #[expect(clippy::inline_always, reason = "as `on_read`")]
     #[inline(always)]
     fn finish(
         &mut self,
-        &OperationRequest { op, client, node, key, at: asked, side, .. }: &OperationRequest,
+        &OperationRequest {
+            op,
+            client,
+            node,
+            key,
+            at: asked,
+            side,
+            ..
+        }: &OperationRequest,
         (failed_action, staleness): (Option<SharedOperation>, Option<Arc<Staleness>>),
         at: RunPosition,
     ) {
@@ -227,25 +303,47 @@ impl Ledger {
     #[cold]
     fn on_failure(
         &mut self,
-        OpenRequest { request, action, version, .. }: &OpenRequest,
+        OpenRequest {
+            request,
+            action,
+            version,
+            ..
+        }: &OpenRequest,
         outcome: &OperationOutcome,
         at: RunPosition,
     ) {
         self.tally.refused += u64::from(outcome.is_refusal());
         self.tally.timed_out += u64::from(outcome.is_uncertain());
         let history = &mut self.keys[request.key.index()];
-        if let Some(record) = version.as_ref().and_then(|version| history.record_mut(version.id)) {
+        if let Some(record) = version
+            .as_ref()
+            .and_then(|version| history.record_mut(version.id))
+        {
             record.reply = WriteReply::Failed;
         }
         let is_unserved = &mut self.clients[request.client.index()].is_unserved;
-        let Some(why) = (!*is_unserved).then(|| unavailability_reason(outcome)).flatten() else { return };
+        let Some(why) = (!*is_unserved)
+            .then(|| unavailability_reason(outcome))
+            .flatten()
+        else {
+            return;
+        };
         *is_unserved = true;
-        let (action, may_have_happened) = (action.clone(), !outcome.is_refusal() && !action.is_read());
-        let detail = AnomalyDetail::Unavailable { asked: request.at, action, may_have_happened, why };
+        let (action, may_have_happened) =
+            (action.clone(), !outcome.is_refusal() && !action.is_read());
+        let detail = AnomalyDetail::Unavailable {
+            asked: request.at,
+            action,
+            may_have_happened,
+            why,
+        };
         self.anomalies.push(request.note(at, detail));
     }
 
-    #[expect(clippy::inline_always, reason = "the request of an instant read then stays in registers")]
+    #[expect(
+        clippy::inline_always,
+        reason = "the request of an instant read then stays in registers"
+    )]
     #[inline(always)]
     fn on_read(
         &mut self,
@@ -254,17 +352,40 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
-        let OperationRequest { op, client, node, key, acks: (_, last_ack), at: asked, .. } = *request;
+        let OperationRequest {
+            op,
+            client,
+            node,
+            key,
+            acks: (_, last_ack),
+            at: asked,
+            ..
+        } = *request;
         let is_repeated = known.is_none() && self.count_repeated_read(request, found, at);
-        let staleness =
-            if is_repeated { None } else { self.judge_new_read((request, known), found, at, simulation) };
+        let staleness = if is_repeated {
+            None
+        } else {
+            self.judge_new_read((request, known), found, at, simulation)
+        };
         self.tally.reads += 1;
         self.tally.primary_reads +=
             u64::from(simulation.settings().leaderless().is_none() && simulation.is_primary(node));
-        self.clients[client.index()].on_success(request.recent(PastKind::Read, found.single_write(), at));
+        self.clients[client.index()].on_success(request.recent(
+            PastKind::Read,
+            found.single_write(),
+            at,
+        ));
         self.judge_order_of_read(request, found, at, simulation);
         let (found, age) = (found.clone(), last_ack.map(|acked| asked.at.since(acked)));
-        self.last_read = Some(ReadRecord { op, node, key, found, staleness: staleness.clone(), at, age });
+        self.last_read = Some(ReadRecord {
+            op,
+            node,
+            key,
+            found,
+            staleness: staleness.clone(),
+            at,
+            age,
+        });
         staleness
     }
 
@@ -276,18 +397,40 @@ impl Ledger {
         at: RunPosition,
         simulation: &Simulation,
     ) -> Option<Arc<Staleness>> {
-        let (history, acks, asked) = (&mut self.keys[request.key.index()], request.acks.0, request.at.at);
+        let (history, acks, asked) = (
+            &mut self.keys[request.key.index()],
+            request.acks.0,
+            request.at.at,
+        );
         let staleness = history.staleness_of_read(found, acks, simulation);
-        history.atomicity.add_read(history.certainly_missed(found, acks, asked), at);
+        history
+            .atomicity
+            .add_read(history.certainly_missed(found, acks, asked), at);
         if let Some(staleness) = staleness.clone() {
             self.tally.stale_reads += 1;
             let (versions, time) = self.worst_staleness;
-            self.worst_staleness = (versions.max(staleness.versions), time.max(asked.since(staleness.since)));
-            let initial = || history.initial.clone().map(|version| WriteOrigin { version, accepted: None });
-            let missed = staleness.missing.first().and_then(|write| history.record(*write));
+            self.worst_staleness = (
+                versions.max(staleness.versions),
+                time.max(asked.since(staleness.since)),
+            );
+            let initial = || {
+                history.initial.clone().map(|version| WriteOrigin {
+                    version,
+                    accepted: None,
+                })
+            };
+            let missed = staleness
+                .missing
+                .first()
+                .and_then(|write| history.record(*write));
             let missed = missed.map(|record| (record.origin(), record.acked.map(|(_, at)| at)));
             let missed = missed.or_else(|| Some((initial()?, None)));
-            let detail = AnomalyDetail::StaleRead { asked, found: found.clone(), staleness, missed };
+            let detail = AnomalyDetail::StaleRead {
+                asked,
+                found: found.clone(),
+                staleness,
+                missed,
+            };
             self.anomalies.push(request.note(at, detail));
         }
         self.judge_and_remember_read((request, known), found, at, simulation);
@@ -298,7 +441,14 @@ impl Ledger {
 impl OperationRequest {
     #[inline]
     fn write_request(&self, simulation: &Simulation) -> WriteRequest {
-        let Self { client, node, at, acks: (acks, _), pasts, .. } = *self;
+        let Self {
+            client,
+            node,
+            at,
+            acks: (acks, _),
+            pasts,
+            ..
+        } = *self;
         WriteRequest {
             client,
             only_at: simulation.is_keyboard(client).then_some(node),

@@ -10,7 +10,10 @@ use super::{
 use crate::{
     action::SessionGuarantee,
     base::{ClientId, KeyId, NodeId, OperationId, SimDuration, WriteId, sentence},
-    check::{Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome, WriteOutcomeCounts},
+    check::{
+        Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome,
+        WriteOutcomeCounts,
+    },
     data::{KeyState, Version},
     sim::Simulation,
 };
@@ -18,7 +21,10 @@ use crate::{
 impl Ledger {
     /// The client of an operation that is under way or ended recently.
     pub fn client_of(&self, op: OperationId) -> Option<ClientId> {
-        self.open.get(op).map(|open| open.request.client).or_else(|| Some(self.answered(op)?.client))
+        self.open
+            .get(op)
+            .map(|open| open.request.client)
+            .or_else(|| Some(self.answered(op)?.client))
     }
 
     /// `None` if the operation has not ended, or is no longer remembered.
@@ -34,8 +40,13 @@ impl Ledger {
     /// Whether a guarantee has held for one client, or for all.
     pub fn guarantee(&self, guarantee: SessionGuarantee, by: Option<ClientId>) -> Verdict {
         let (first, count) = by.map_or((0, usize::MAX), |client| (client.index(), 1));
-        let checks =
-            || self.clients.iter().skip(first).take(count).map(|client| &client.checks[guarantee as usize]);
+        let checks = || {
+            self.clients
+                .iter()
+                .skip(first)
+                .take(count)
+                .map(|client| &client.checks[guarantee as usize])
+        };
         if checks().any(|checks| !checks.evidence.is_empty()) {
             let mut evidence = Vec::new();
             checks().for_each(|checks| evidence.extend_from_slice(&checks.evidence));
@@ -45,7 +56,10 @@ impl Ledger {
                 SessionGuarantee::ReadYourWrites | SessionGuarantee::MonotonicReads => "read",
                 SessionGuarantee::MonotonicWrites | SessionGuarantee::WritesFollowReads => "write",
             };
-            Verdict::Unknown(sentence!("no {what} was made that {} bears on", guarantee.name()))
+            Verdict::Unknown(sentence!(
+                "no {what} was made that {} bears on",
+                guarantee.name()
+            ))
         } else {
             Verdict::Holds
         }
@@ -57,16 +71,27 @@ impl Ledger {
 
     /// How often a client's guarantee was put to the test, and how often it did not hold.
     pub fn observed(&self, client: ClientId, guarantee: SessionGuarantee) -> (u64, u64) {
-        let checks = self.clients.get(client.index()).map(|client| &client.checks[guarantee as usize]);
+        let checks = self
+            .clients
+            .get(client.index())
+            .map(|client| &client.checks[guarantee as usize]);
         checks.map_or((0, 0), |checks| (checks.count, checks.violations))
     }
 
     pub fn atomicity(&self, key: KeyId) -> Atomicity {
-        self.keys.get(key.index()).map(|history| history.atomicity).unwrap_or_default()
+        self.keys
+            .get(key.index())
+            .map(|history| history.atomicity)
+            .unwrap_or_default()
     }
 
     /// How far `held` is behind the acknowledged writes of `key`; `None` if it is up to date.
-    pub fn staleness(&self, key: KeyId, held: &KeyState, simulation: &Simulation) -> Option<Staleness> {
+    pub fn staleness(
+        &self,
+        key: KeyId,
+        held: &KeyState,
+        simulation: &Simulation,
+    ) -> Option<Staleness> {
         self.keys[key.index()].staleness(held, u64::MAX, simulation)
     }
 
@@ -106,19 +131,29 @@ impl Ledger {
     /// The lost writes that are still remembered.
     pub fn losses(&self, simulation: &Simulation) -> Vec<Loss> {
         let keys = self.keys.iter();
-        keys.flat_map(|key| key.lost_records(simulation).map(|record| key.describe_loss(record, simulation)))
-            .collect()
+        keys.flat_map(|key| {
+            key.lost_records(simulation)
+                .map(|record| key.describe_loss(record, simulation))
+        })
+        .collect()
     }
 
     /// Acknowledged writes that the newest SQL primary lacks, and that other servers still have. They are not lost yet.
     pub fn stranded_writes(&self, simulation: &Simulation) -> Vec<&Version> {
-        let Some(primary) = simulation.newest_primary() else { return Vec::new() };
+        let Some(primary) = simulation.newest_primary() else {
+            return Vec::new();
+        };
         let is_stranded = |history: &KeyHistory, version: &Version| {
-            !simulation.held(primary, version.key).reflects(version, history.conflicts)
+            !simulation
+                .held(primary, version.key)
+                .reflects(version, history.conflicts)
                 && simulation.hiding(version).all(|node| node != primary)
                 && history.is_kept(version, simulation)
         };
-        let records = self.keys.iter().flat_map(|history| history.writes.iter().map(move |it| (history, it)));
+        let records = self
+            .keys
+            .iter()
+            .flat_map(|history| history.writes.iter().map(move |it| (history, it)));
         let stranded =
             records.filter(|(history, it)| it.acked.is_some() && is_stranded(history, &it.version));
         stranded.map(|(_, record)| &*record.version).collect()
@@ -126,15 +161,19 @@ impl Ledger {
 
     /// The number of lost writes, forgotten ones included.
     pub fn lost_writes(&self, simulation: &Simulation) -> u64 {
-        let lost =
-            |key: &KeyHistory| key.forgotten.outcomes.losses() + key.lost_records(simulation).count() as u64;
+        let lost = |key: &KeyHistory| {
+            key.forgotten.outcomes.losses() + key.lost_records(simulation).count() as u64
+        };
         self.keys.iter().map(lost).sum()
     }
 
     /// The same for each key that has lost any. `losses` are [`Self::losses`].
     pub fn lost_by_key(&self, losses: &[Loss]) -> Vec<(KeyId, u64)> {
-        let mut lost: Vec<(KeyId, u64)> =
-            self.keys.iter().map(|key| (key.key, key.forgotten.outcomes.losses())).collect();
+        let mut lost: Vec<(KeyId, u64)> = self
+            .keys
+            .iter()
+            .map(|key| (key.key, key.forgotten.outcomes.losses()))
+            .collect();
         for loss in losses {
             lost[loss.key.index()].1 += 1;
         }
@@ -144,9 +183,11 @@ impl Ledger {
 
     /// True if no replica holds a write, but a message or a hint still does: it may come, or be lost.
     pub fn is_only_on_its_way(&self, key: KeyId, write: WriteId, simulation: &Simulation) -> bool {
-        self.record(key, write).is_some_and(|WriteRecord { version, .. }| {
-            !self.keys[key.index()].is_held(version, simulation) && is_on_its_way(version, simulation)
-        })
+        self.record(key, write)
+            .is_some_and(|WriteRecord { version, .. }| {
+                !self.keys[key.index()].is_held(version, simulation)
+                    && is_on_its_way(version, simulation)
+            })
     }
 
     /// Why `winner` replaced `loser`; `None` if one of them is no longer remembered.
@@ -163,12 +204,22 @@ impl Ledger {
             acked.for_each(|record| counts.count(key.outcome_of(record, simulation)));
         }
         let unfollowed = self.keys.iter().map(|key| key.acks.0).sum::<u64>() - counts.total();
-        WriteOutcomeCounts { unfollowed, ..counts }
+        WriteOutcomeCounts {
+            unfollowed,
+            ..counts
+        }
     }
 
     /// The outcome of an acknowledged write; `None` if it is not remembered or not acknowledged.
-    pub fn write_outcome(&self, key: KeyId, write: WriteId, simulation: &Simulation) -> Option<WriteOutcome> {
-        let record = self.record(key, write).filter(|record| record.acked.is_some())?;
+    pub fn write_outcome(
+        &self,
+        key: KeyId,
+        write: WriteId,
+        simulation: &Simulation,
+    ) -> Option<WriteOutcome> {
+        let record = self
+            .record(key, write)
+            .filter(|record| record.acked.is_some())?;
         Some(self.keys[key.index()].outcome_of(record, simulation))
     }
 

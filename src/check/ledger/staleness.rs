@@ -33,13 +33,21 @@ impl KeyHistory {
     }
 
     /// How far `held` is behind the first `acks` acknowledged writes; `None` if it is not.
-    pub(super) fn staleness(&self, held: &KeyState, acks: u64, simulation: &Simulation) -> Option<Staleness> {
+    pub(super) fn staleness(
+        &self,
+        held: &KeyState,
+        acks: u64,
+        simulation: &Simulation,
+    ) -> Option<Staleness> {
         self.measure(held, self.newer_writes(held), acks, simulation)
     }
 
     /// An empty state stands for the last purged tombstone, if there is one.
     fn or_purged(&self, held: &KeyState) -> Option<KeyState> {
-        self.purged_tombstone.as_ref().filter(|_| held.is_empty()).map(|it| KeyState::One(Arc::clone(it)))
+        self.purged_tombstone
+            .as_ref()
+            .filter(|_| held.is_empty())
+            .map(|it| KeyState::One(Arc::clone(it)))
     }
 
     /// The writes that `held` lacks and that are newer than all it shows, with or without an acknowledgement.
@@ -47,8 +55,13 @@ impl KeyHistory {
         let purged = self.or_purged(held);
         let held = purged.as_ref().unwrap_or(held);
         // A counter or a set misses every update that it has not seen, however early.
-        let shown = if held.as_crdt().is_some() { &[] } else { held.versions() };
-        let is_newer = |record: &&WriteRecord| shown.iter().all(|shown| self.is_newer(record, shown));
+        let shown = if held.as_crdt().is_some() {
+            &[]
+        } else {
+            held.versions()
+        };
+        let is_newer =
+            |record: &&WriteRecord| shown.iter().all(|shown| self.is_newer(record, shown));
         match held {
             KeyState::One(one) => {
                 let lacks = |record: &&WriteRecord| {
@@ -57,17 +70,34 @@ impl KeyHistory {
                         && !(self.conflicts.keeps_revisions() && one.covers(&record.version))
                 };
                 let has_older = one.context.includes(&self.older_dots);
-                let first = if has_older { self.writes.len().saturating_sub(NEWEST_WRITES) } else { 0 };
-                self.writes[first..].iter().filter(lacks).filter(is_newer).collect()
+                let first = if has_older {
+                    self.writes.len().saturating_sub(NEWEST_WRITES)
+                } else {
+                    0
+                };
+                self.writes[first..]
+                    .iter()
+                    .filter(lacks)
+                    .filter(is_newer)
+                    .collect()
             }
-            _ => self.writes.iter().filter(|record| !includes(held, record)).filter(is_newer).collect(),
+            _ => self
+                .writes
+                .iter()
+                .filter(|record| !includes(held, record))
+                .filter(is_newer)
+                .collect(),
         }
     }
 
     /// True if a write is newer than the one shown (SEMANTICS §1): it happened later, or the two overlap in real time and
     /// the replicas will agree on it. Clocks decide only where time itself does not.
     fn is_newer(&self, record: &WriteRecord, shown: &Version) -> bool {
-        if record.version.covers(shown) || self.initial.as_ref().is_some_and(|initial| initial.id == shown.id)
+        if record.version.covers(shown)
+            || self
+                .initial
+                .as_ref()
+                .is_some_and(|initial| initial.id == shown.id)
         {
             return true;
         }
@@ -91,7 +121,10 @@ impl KeyHistory {
         // A write can still come if anything keeps it, or keeps a lacking write that was made on top of it.
         let comes = |record: &WriteRecord| self.is_kept(&record.version, simulation);
         let heirs = LazyCell::new(|| {
-            self.writes.iter().filter(|heir| !includes(held, heir) && comes(heir)).collect::<Vec<_>>()
+            self.writes
+                .iter()
+                .filter(|heir| !includes(held, heir) && comes(heir))
+                .collect::<Vec<_>>()
         });
         missing.retain(|record| {
             let stands_for =
@@ -100,57 +133,99 @@ impl KeyHistory {
                 && (comes(record) || record.superseded && heirs.iter().any(stands_for))
         });
         missing.sort_by_key(|record| record.acked);
-        let initial = self.missing_initial(held).filter(|initial| self.is_initial_kept(initial, simulation));
-        let first_ack = if initial.is_some() { SimTime::ZERO } else { missing.first()?.acked?.1 };
-        let versions = || initial.into_iter().chain(missing.iter().map(|record| &record.version));
+        let initial = self
+            .missing_initial(held)
+            .filter(|initial| self.is_initial_kept(initial, simulation));
+        let first_ack = if initial.is_some() {
+            SimTime::ZERO
+        } else {
+            missing.first()?.acked?.1
+        };
+        let versions = || {
+            initial
+                .into_iter()
+                .chain(missing.iter().map(|record| &record.version))
+        };
         // A state without any write also misses the forgotten ones.
         let has_no_write = held.is_empty()
-            || self.initial.as_ref().is_some_and(|it| KeyState::digest_of_write(it.id) == held.digest());
-        let forgotten = self.forgotten.survivors.as_ref().filter(|_| has_no_write && !missing.is_empty());
-        let (since, steps) =
-            forgotten.map_or((first_ack, 0), |(since, steps, _)| (first_ack.min(*since), *steps));
+            || self
+                .initial
+                .as_ref()
+                .is_some_and(|it| KeyState::digest_of_write(it.id) == held.digest());
+        let forgotten = self
+            .forgotten
+            .survivors
+            .as_ref()
+            .filter(|_| has_no_write && !missing.is_empty());
+        let (since, steps) = forgotten.map_or((first_ack, 0), |(since, steps, _)| {
+            (first_ack.min(*since), *steps)
+        });
         let missing = versions().map(|version| version.id).collect();
-        Some(Staleness { versions: steps + count_steps(versions), since, missing })
+        Some(Staleness {
+            versions: steps + count_steps(versions),
+            since,
+            missing,
+        })
     }
 
     /// The initial value, if `held` lacks it. Every written value is newer, but a counter or a set adds to it.
     pub(super) fn missing_initial(&self, held: &KeyState) -> Option<&Arc<Version>> {
         let is_empty = held.is_empty() && self.purged_tombstone.is_none();
-        let lacks = held.as_crdt().map_or(is_empty, |state| !state.includes_initial_value());
+        let lacks = held
+            .as_crdt()
+            .map_or(is_empty, |state| !state.includes_initial_value());
         self.initial.as_ref().filter(|_| lacks)
     }
 
     /// True if anything still keeps the initial value, or a write that was made on top of it.
     fn is_initial_kept(&self, initial: &Version, simulation: &Simulation) -> bool {
         if self.is_crdt {
-            let mut states =
-                simulation.node_ids().filter_map(|node| simulation.held(node, self.key).as_crdt());
+            let mut states = simulation
+                .node_ids()
+                .filter_map(|node| simulation.held(node, self.key).as_crdt());
             return states.any(|state| state.includes_initial_value());
         }
-        let mut heirs = self.writes.iter().map(|record| &record.version).filter(|heir| heir.covers(initial));
+        let mut heirs = self
+            .writes
+            .iter()
+            .map(|record| &record.version)
+            .filter(|heir| heir.covers(initial));
         self.is_kept(initial, simulation) || heirs.any(|heir| self.is_kept(heir, simulation))
     }
 
     /// The number of remembered writes that began after the acknowledgement of the one that was read, and were acknowledged
     /// before the read began. Equal times are no order.
-    pub(super) fn certainly_missed(&self, held: &KeyState, acks: u64, begun: SimTime) -> Option<u64> {
+    pub(super) fn certainly_missed(
+        &self,
+        held: &KeyState,
+        acks: u64,
+        begun: SimTime,
+    ) -> Option<u64> {
         let remembers_all = self.forgotten.count == 0;
         let (later, after) = match held {
             KeyState::One(version) => match self.index_of(version.id) {
                 Some(index) => {
                     // A write without an acknowledgement may take effect at any time.
-                    let Some((_, acked)) = self.writes[index].acked else { return Some(0) };
+                    let Some((_, acked)) = self.writes[index].acked else {
+                        return Some(0);
+                    };
                     (index + 1, Some(acked))
                 }
                 // The initial value.
                 None => remembers_all.then_some((0, None))?,
             },
-            KeyState::Empty => (remembers_all && self.purged_tombstone.is_none()).then_some((0, None))?,
+            KeyState::Empty => {
+                (remembers_all && self.purged_tombstone.is_none()).then_some((0, None))?
+            }
             KeyState::Siblings(_) | KeyState::VectorSiblings(_) | KeyState::Crdt(_) => return None,
         };
         let is_missed = |record: &&WriteRecord| {
-            record.acked.is_some_and(|(place, acked)| place <= acks && acked < begun)
-                && record.request.is_some_and(|request| Some(request.at) > after)
+            record
+                .acked
+                .is_some_and(|(place, acked)| place <= acks && acked < begun)
+                && record
+                    .request
+                    .is_some_and(|request| Some(request.at) > after)
         };
         Some(self.writes[later..].iter().filter(is_missed).count() as u64)
     }

@@ -9,7 +9,8 @@ use super::{
 use crate::{
     action::SharedOperation,
     base::{
-        ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime, WriteId,
+        ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime,
+        WriteId,
     },
     check::{Anomalies, SideAvailability, Staleness, run_history::ChunkedLog},
     data::{KeyState, Version},
@@ -173,20 +174,29 @@ impl Ledger {
 
     pub(super) fn add_keys_and_clients(&mut self, simulation: &Simulation) {
         let new_keys = simulation.key_ids().skip(self.keys.len());
-        self.keys.extend(new_keys.map(|key| KeyHistory::new(key, simulation)));
-        self.clients.resize_with(simulation.clients().len(), ClientHistory::default);
+        self.keys
+            .extend(new_keys.map(|key| KeyHistory::new(key, simulation)));
+        self.clients
+            .resize_with(simulation.clients().len(), ClientHistory::default);
     }
 
     /// The size of a clone, in units of about fifty bytes.
     pub fn weight(&self) -> u64 {
         let keys: usize = self.keys.iter().map(KeyHistory::weight).sum();
-        (keys + self.clients.iter().map(ClientHistory::weight).sum::<usize>()) as u64
+        (keys
+            + self
+                .clients
+                .iter()
+                .map(ClientHistory::weight)
+                .sum::<usize>()) as u64
     }
 
     /// The key of a recent write.
     pub(super) fn key_of(&self, write: WriteId) -> Option<KeyId> {
         let (keys, last) = &self.written_keys;
         let younger = last.0.checked_sub(write.0)? as usize;
-        keys.get(keys.len().checked_sub(younger + 1)?).copied().filter(|_| younger < MAX_WRITTEN_KEYS)
+        keys.get(keys.len().checked_sub(younger + 1)?)
+            .copied()
+            .filter(|_| younger < MAX_WRITTEN_KEYS)
     }
 }

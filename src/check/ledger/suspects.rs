@@ -73,7 +73,9 @@ impl Ledger {
     /// Suspects each write of the key that matches.
     pub(super) fn suspect_where(&mut self, key: KeyId, matches: impl Fn(&WriteRecord) -> bool) {
         let records = self.keys[key.index()].writes.iter_mut();
-        for record in records.filter(|record| record.loss == LossStatus::Unsuspected && matches(record)) {
+        for record in
+            records.filter(|record| record.loss == LossStatus::Unsuspected && matches(record))
+        {
             record.loss = LossStatus::Suspected;
             self.suspects.add(key, Some(record.id));
         }
@@ -82,7 +84,9 @@ impl Ledger {
     pub(super) fn suspect_key(&mut self, key: KeyId) {
         self.suspect_where(key, |_| true);
         let is_listed = |suspect: &LossSuspect| suspect.key == key && suspect.write.is_none();
-        if self.keys[key.index()].forgotten.count > 0 && !self.suspects.all.last().is_some_and(is_listed) {
+        if self.keys[key.index()].forgotten.count > 0
+            && !self.suspects.all.last().is_some_and(is_listed)
+        {
             self.suspects.add(key, None);
         }
     }
@@ -100,13 +104,26 @@ impl Ledger {
         }
         let key = match kind {
             EventKind::Redirected { .. } | EventKind::Deferred { .. } => return,
-            Delivered { kind: MessageKind::WriteAck, .. } | Dropped { kind: MessageKind::WriteAck, .. }
-                if !acks_end_copies(simulation) =>
-            {
+            Delivered {
+                kind: MessageKind::WriteAck,
+                ..
+            }
+            | Dropped {
+                kind: MessageKind::WriteAck,
+                ..
+            } if !acks_end_copies(simulation) => {
                 return;
             }
-            Delivered { kind: MessageKind::Write, carries: Some(write), .. }
-            | Dropped { kind: MessageKind::Write, carries: Some(write), .. } => self.key_of(*write),
+            Delivered {
+                kind: MessageKind::Write,
+                carries: Some(write),
+                ..
+            }
+            | Dropped {
+                kind: MessageKind::Write,
+                carries: Some(write),
+                ..
+            } => self.key_of(*write),
             EventKind::Rejected { key, .. } | EventKind::CoordinatorActed { key, .. } => Some(*key),
             _ => None,
         };
@@ -116,15 +133,24 @@ impl Ledger {
     /// Logs the suspects that are lost by now.
     #[inline(never)]
     pub(super) fn check_suspects(&mut self, simulation: &Simulation) {
-        let Self { keys, suspects, anomalies, .. } = self;
+        let Self {
+            keys,
+            suspects,
+            anomalies,
+            ..
+        } = self;
         let due_keys = std::mem::take(&mut suspects.due_keys);
         suspects.all.retain(|suspect| {
             let history = &mut keys[suspect.key.index()];
             if due_keys & key_bit(suspect.key) == 0 {
                 return true;
             }
-            let Some(write) = suspect.write else { return history.check_forgotten(simulation) };
-            let Some(index) = history.index_of(write) else { return false };
+            let Some(write) = suspect.write else {
+                return history.check_forgotten(simulation);
+            };
+            let Some(index) = history.index_of(write) else {
+                return false;
+            };
             let status = history.loss_status(&history.writes[index], simulation);
             if status == LossStatus::Reported {
                 anomalies.push(history.loss_note(&history.writes[index], simulation));
@@ -132,14 +158,18 @@ impl Ledger {
             history.writes[index].loss = status;
             status == LossStatus::Suspected
         });
-        for LossSuspect { key, write } in
-            suspects.all.drain(..suspects.all.len().saturating_sub(MAX_SUSPECTS))
+        for LossSuspect { key, write } in suspects
+            .all
+            .drain(..suspects.all.len().saturating_sub(MAX_SUSPECTS))
         {
             if let Some(record) = write.and_then(|write| keys[key.index()].record_mut(write)) {
                 record.loss = LossStatus::Unsuspected;
             }
         }
-        suspects.keys = suspects.all.iter().fold(0, |keys, suspect| keys | key_bit(suspect.key));
+        suspects.keys = suspects
+            .all
+            .iter()
+            .fold(0, |keys, suspect| keys | key_bit(suspect.key));
     }
 }
 

@@ -118,7 +118,9 @@ fn unshare(times: &mut Arc<[SimTime]>) -> &mut [SimTime] {
 impl WriteRequest {
     /// True if the same client wrote `earlier`, and had its acknowledgement.
     pub(super) fn follows_own(&self, earlier: &WriteRecord) -> bool {
-        earlier.request.is_some_and(|it| (it.client, it.only_at) == (self.client, self.only_at))
+        earlier
+            .request
+            .is_some_and(|it| (it.client, it.only_at) == (self.client, self.only_at))
             && earlier.acked.is_some_and(|(place, _)| place <= self.acks)
     }
 }
@@ -136,13 +138,16 @@ impl WriteRecord {
 
     /// True if it began after `other` was acknowledged. Equal times are no order, unless one client made both.
     pub(super) fn follows(&self, other: &Self) -> bool {
-        let began_later = |request: &WriteRequest| other.acked.is_some_and(|(_, acked)| request.at > acked);
+        let began_later =
+            |request: &WriteRequest| other.acked.is_some_and(|(_, acked)| request.at > acked);
         self.request.as_ref().is_some_and(began_later) || self.replaces(other)
     }
 
     /// True if the client that wrote `other` wrote this one later.
     pub(super) fn replaces(&self, other: &Self) -> bool {
-        self.request.as_ref().is_some_and(|request| request.follows_own(other))
+        self.request
+            .as_ref()
+            .is_some_and(|request| request.follows_own(other))
     }
 
     pub(super) fn writer(&self) -> Option<ClientId> {
@@ -165,7 +170,11 @@ impl WriteRecord {
         if self.replaces(loser) {
             LossReason::Rewritten
         } else if self.version.stamp == loser.version.stamp {
-            if self.version.value.is_tombstone() { LossReason::DeleteWins } else { LossReason::EqualStamps }
+            if self.version.value.is_tombstone() {
+                LossReason::DeleteWins
+            } else {
+                LossReason::EqualStamps
+            }
         } else if loser.follows(self) || loser.version.descends_from(&self.version) {
             LossReason::ClockSkew
         } else {
@@ -175,10 +184,12 @@ impl WriteRecord {
 
     /// Meaningless for a write that is not lost.
     pub fn loss_reason(&self) -> LossReason {
-        self.removal.or(self.overwrite_reason).unwrap_or(match self.storage {
-            WriteStorage::Nowhere => LossReason::NeverStored,
-            WriteStorage::Hint | WriteStorage::Replica => LossReason::StorageLost,
-        })
+        self.removal
+            .or(self.overwrite_reason)
+            .unwrap_or(match self.storage {
+                WriteStorage::Nowhere => LossReason::NeverStored,
+                WriteStorage::Hint | WriteStorage::Replica => LossReason::StorageLost,
+            })
     }
 
     /// The outcome of a write of which no copy is left.

@@ -20,7 +20,10 @@ pub(super) enum CheckMethod {
     /// The quickest method that applies.
     Best,
     /// Always a search.
-    #[cfg_attr(not(test), expect(dead_code, reason = "tests hold the methods against each other"))]
+    #[cfg_attr(
+        not(test),
+        expect(dead_code, reason = "tests hold the methods against each other")
+    )]
     Search,
 }
 
@@ -37,7 +40,11 @@ type Problem<'a> = (&'a ObjectEncoding, &'a [EncodedOperation]);
 
 pub(super) fn decide((kind, ops): Problem, budget: Budget, method: CheckMethod) -> CheckReport {
     let stays = relevant(kind, ops);
-    let indices: Vec<u32> = (0..).zip(stays).filter(|(_, stays)| *stays).map(|(index, _)| index).collect();
+    let indices: Vec<u32> = (0..)
+        .zip(stays)
+        .filter(|(_, stays)| *stays)
+        .map(|(index, _)| index)
+        .collect();
     if indices.len() == ops.len() {
         return decide_relevant((kind, ops), budget, method);
     }
@@ -57,20 +64,28 @@ fn decide_relevant((kind, ops): Problem, budget: Budget, method: CheckMethod) ->
             let result = if zones::is_linearizable(*initial, ops) {
                 LinearizationResult::Order
             } else {
-                LinearizationResult::NoOrder { due: zones::first_contradiction(*initial, ops) }
+                LinearizationResult::NoOrder {
+                    due: zones::first_contradiction(*initial, ops),
+                }
             };
-            CheckReport { result, steps: ops.len() as u64, bytes: 0 }
+            CheckReport {
+                result,
+                steps: ops.len() as u64,
+                bytes: 0,
+            }
         }
-        ObjectEncoding::Register { initial } => search((kind, ops), budget, || RegisterState::new(*initial)),
+        ObjectEncoding::Register { initial } => {
+            search((kind, ops), budget, || RegisterState::new(*initial))
+        }
         ObjectEncoding::Text { texts, initial } => {
             search((kind, ops), budget, || TextState::new(texts, *initial, ops))
         }
         ObjectEncoding::Set { reads, initial } => {
             search((kind, ops), budget, || SetState::new(reads, initial, ops))
         }
-        ObjectEncoding::Counter { numbers, initial } => {
-            search((kind, ops), budget, || CounterState::new(numbers, *initial, ops))
-        }
+        ObjectEncoding::Counter { numbers, initial } => search((kind, ops), budget, || {
+            CounterState::new(numbers, *initial, ops)
+        }),
         ObjectEncoding::AnyInitial(_) => decide_any_initial((kind, ops), budget, method),
     }
 }
@@ -78,39 +93,77 @@ fn decide_relevant((kind, ops): Problem, budget: Budget, method: CheckMethod) ->
 /// Tries each initial value. A violation is complete at the return where the last of them fails.
 fn decide_any_initial((kind, ops): Problem, budget: Budget, method: CheckMethod) -> CheckReport {
     let exhausted = LinearizationResult::Exhausted;
-    let mut report = CheckReport { result: LinearizationResult::Order, steps: 0, bytes: 0 };
+    let mut report = CheckReport {
+        result: LinearizationResult::Order,
+        steps: 0,
+        bytes: 0,
+    };
     let candidates = match initial_candidates((kind, ops), |_| None, budget) {
         Ok(candidates) => candidates,
-        Err(spent) => return CheckReport { result: exhausted(spent), steps: budget.steps, ..report },
+        Err(spent) => {
+            return CheckReport {
+                result: exhausted(spent),
+                steps: budget.steps,
+                ..report
+            };
+        }
     };
     let mut latest = None;
     for candidate in candidates {
         let Some(steps) = budget.steps.checked_sub(report.steps) else {
-            return CheckReport { result: exhausted(ExhaustedResource::Steps), ..report };
+            return CheckReport {
+                result: exhausted(ExhaustedResource::Steps),
+                ..report
+            };
         };
-        let tried = decide((&candidate.applied_to(kind), ops), Budget { steps, ..budget }, method);
+        let tried = decide(
+            (&candidate.applied_to(kind), ops),
+            Budget { steps, ..budget },
+            method,
+        );
         report.steps += tried.steps + ops.len() as u64;
         report.bytes = report.bytes.max(tried.bytes);
         let LinearizationResult::NoOrder { due } = tried.result else {
-            return CheckReport { result: tried.result, ..report };
+            return CheckReport {
+                result: tried.result,
+                ..report
+            };
         };
         latest = latest.max(Some((ops[due as usize].returned, due)));
     }
-    CheckReport { result: LinearizationResult::NoOrder { due: latest.map_or(0, |(_, due)| due) }, ..report }
+    CheckReport {
+        result: LinearizationResult::NoOrder {
+            due: latest.map_or(0, |(_, due)| due),
+        },
+        ..report
+    }
 }
 
-fn search<M: StateMachine>((kind, ops): Problem, budget: Budget, machine: impl Fn() -> M) -> CheckReport {
+fn search<M: StateMachine>(
+    (kind, ops): Problem,
+    budget: Budget,
+    machine: impl Fn() -> M,
+) -> CheckReport {
     let plan = SearchPlan::new(ops, M::can_erase);
     let mut search = LinearizationSearch::new(&plan, machine());
     let result = search.run(budget);
-    let mut report = CheckReport { result, steps: search.steps, bytes: search.bytes() };
+    let mut report = CheckReport {
+        result,
+        steps: search.steps,
+        bytes: search.bytes(),
+    };
     let (mut low, mut high) = search.return_bounds();
     match result {
         LinearizationResult::Order => return report,
         LinearizationResult::NoOrder { .. } => {}
         // After many vain attempts a few operations may still show that there is no order.
         LinearizationResult::Exhausted(_) => {
-            let Some(stuck) = plan.due.get(high).copied().filter(|_| budget.steps > NEAR_SEARCH_STEPS) else {
+            let Some(stuck) = plan
+                .due
+                .get(high)
+                .copied()
+                .filter(|_| budget.steps > NEAR_SEARCH_STEPS)
+            else {
                 return report;
             };
             let is_shown = if let ObjectEncoding::Counter { numbers, initial } = kind {
@@ -118,7 +171,10 @@ fn search<M: StateMachine>((kind, ops): Problem, budget: Budget, machine: impl F
                 CounterState::new(numbers, *initial, ops).is_out_of_bounds(ops, stuck as usize)
             } else {
                 let is_violated = |kept: &[u32]| {
-                    let budget = Budget { steps: NEAR_SEARCH_STEPS, ..budget };
+                    let budget = Budget {
+                        steps: NEAR_SEARCH_STEPS,
+                        ..budget
+                    };
                     let near = decide((kind, &keep_only(ops, kept)), budget, CheckMethod::Best);
                     report.steps += near.steps;
                     matches!(near.result, LinearizationResult::NoOrder { .. })
@@ -144,7 +200,9 @@ fn search<M: StateMachine>((kind, ops): Problem, budget: Budget, machine: impl F
         }
         report.steps += search.steps;
     }
-    report.result = LinearizationResult::NoOrder { due: plan.due[high] };
+    report.result = LinearizationResult::NoOrder {
+        due: plan.due[high],
+    };
     report
 }
 
@@ -166,7 +224,12 @@ pub(super) fn search_near(
     let suspects = suspects(kind, ops, culprit);
     let mut window = 0;
     loop {
-        let mut kept = [&before[before.len().saturating_sub(window)..], &suspects, &[culprit]].concat();
+        let mut kept = [
+            &before[before.len().saturating_sub(window)..],
+            &suspects,
+            &[culprit],
+        ]
+        .concat();
         kept.sort_by_key(|op| (ops[*op as usize].invoked, *op));
         kept.dedup();
         if is_violated(&kept) {
@@ -182,23 +245,33 @@ pub(super) fn search_near(
 /// The operations that had happened when `culprit` returned, and all later changes, by invocation. Later reads cannot matter.
 pub(super) fn known_at_return(ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
     let by = ops[culprit as usize].returned.unwrap_or(u64::MAX);
-    let is_known = |op: &EncodedOperation| !op.action.is_read() || op.returned.is_some_and(|at| at <= by);
-    let mut kept: Vec<u32> = (0..).take(ops.len()).filter(|op| is_known(&ops[*op as usize])).collect();
+    let is_known =
+        |op: &EncodedOperation| !op.action.is_read() || op.returned.is_some_and(|at| at <= by);
+    let mut kept: Vec<u32> = (0..)
+        .take(ops.len())
+        .filter(|op| is_known(&ops[*op as usize]))
+        .collect();
     kept.sort_by_key(|op| ops[*op as usize].invoked);
     kept
 }
 
 /// Operations that bear on what `culprit` returned: they brought it, or it lacks their effect.
 fn suspects(kind: &ObjectEncoding, ops: &[EncodedOperation], culprit: u32) -> Vec<u32> {
-    let EncodedOperation { action: due, invoked, .. } = ops[culprit as usize];
+    let EncodedOperation {
+        action: due,
+        invoked,
+        ..
+    } = ops[culprit as usize];
     let before = |op: &EncodedOperation| op.returned.is_some_and(|at| at < invoked);
     let bears = |op: &EncodedOperation| match (kind.with_known_initial(), due, op.action) {
         (ObjectEncoding::Register { .. }, _, action) => {
             due.observed_value().is_some() && due.observed_value() == action.written_value()
         }
-        (ObjectEncoding::Text { texts, .. }, EncodedAction::Read(saw), EncodedAction::Append(piece)) => {
-            before(op) && !texts[saw as usize].contains(&texts[piece as usize])
-        }
+        (
+            ObjectEncoding::Text { texts, .. },
+            EncodedAction::Read(saw),
+            EncodedAction::Append(piece),
+        ) => before(op) && !texts[saw as usize].contains(&texts[piece as usize]),
         (
             ObjectEncoding::Set { reads, .. },
             EncodedAction::Read(saw),
@@ -222,7 +295,11 @@ pub(super) fn keep_only(ops: &[EncodedOperation], kept: &[u32]) -> Vec<EncodedOp
     for op in kept {
         remembered[*op as usize] = true;
     }
-    let vague = |op: &EncodedOperation| EncodedOperation { invoked: 0, returned: None, ..*op };
+    let vague = |op: &EncodedOperation| EncodedOperation {
+        invoked: 0,
+        returned: None,
+        ..*op
+    };
     ops.iter()
         .zip(remembered)
         .filter(|(op, remembered)| *remembered || !op.action.is_read())

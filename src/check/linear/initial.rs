@@ -27,7 +27,9 @@ impl InitialCandidate {
     /// The object `kind` with this initial value.
     pub(super) fn applied_to(self, kind: &ObjectEncoding) -> ObjectEncoding {
         let mut kind = kind.with_known_initial().clone();
-        let Self::Answer { value, undone } = self else { return kind };
+        let Self::Answer { value, undone } = self else {
+            return kind;
+        };
         match &mut kind {
             ObjectEncoding::Register { initial } => *initial = value,
             ObjectEncoding::Set { reads, initial } => initial.clone_from(&reads[value as usize]),
@@ -54,19 +56,37 @@ pub(super) fn initial_candidates(
     // No answer is the first if it began after another answer or a write had ended.
     let mut deadlines = BTreeMap::new();
     for (index, op) in ops.iter().enumerate() {
-        if let (Some(at), Some(_)) = (op.returned, op.action.observed_value().or(op.action.written_value())) {
-            deadlines.entry(group(index)).and_modify(|first| *first = at.min(*first)).or_insert(at);
+        if let (Some(at), Some(_)) = (
+            op.returned,
+            op.action.observed_value().or(op.action.written_value()),
+        ) {
+            deadlines
+                .entry(group(index))
+                .and_modify(|first| *first = at.min(*first))
+                .or_insert(at);
         }
     }
     let mut candidates = BTreeSet::new();
     let mut steps = 0;
     for (index, first) in ops.iter().enumerate() {
-        let is_late = deadlines.get(&group(index)).is_some_and(|deadline| first.invoked > *deadline);
+        let is_late = deadlines
+            .get(&group(index))
+            .is_some_and(|deadline| first.invoked > *deadline);
         let is_silent = first.action.is_read() && first.returned.is_none();
-        let Some(value) = first.action.observed_value().filter(|_| !is_late && !is_silent) else { continue };
+        let Some(value) = first
+            .action
+            .observed_value()
+            .filter(|_| !is_late && !is_silent)
+        else {
+            continue;
+        };
         let mut spend = |count: usize| {
             steps += count as u64;
-            match candidates.len().saturating_add(count).checked_mul(2 * size_of::<InitialCandidate>()) {
+            match candidates
+                .len()
+                .saturating_add(count)
+                .checked_mul(2 * size_of::<InitialCandidate>())
+            {
                 Some(bytes) if bytes <= budget.memory && steps <= budget.steps => Ok(()),
                 Some(bytes) if bytes <= budget.memory => Err(ExhaustedResource::Steps),
                 Some(_) | None => Err(ExhaustedResource::Memory),
@@ -75,12 +95,14 @@ pub(super) fn initial_candidates(
         // The operations that may come before it, and whether they must.
         let before = ops.iter().enumerate().filter_map(|(other, op)| {
             let is_ordered = group(other) == group(index);
-            (!(is_ordered && first.precedes(op))).then_some((op.action, is_ordered && op.precedes(first)))
+            (!(is_ordered && first.precedes(op)))
+                .then_some((op.action, is_ordered && op.precedes(first)))
         });
         let undone = match kind.with_known_initial() {
-            ObjectEncoding::Counter { numbers, .. } => {
-                sums(before.filter_map(|(action, must)| Some((action.amount(numbers)?, must))), &mut spend)?
-            }
+            ObjectEncoding::Counter { numbers, .. } => sums(
+                before.filter_map(|(action, must)| Some((action.amount(numbers)?, must))),
+                &mut spend,
+            )?,
             ObjectEncoding::Text { texts, .. } => {
                 let tails = before.filter_map(|(action, _)| match action {
                     EncodedAction::Append(tail) => Some(&*texts[tail as usize]),
@@ -88,11 +110,15 @@ pub(super) fn initial_candidates(
                 });
                 tail_lengths(&texts[value as usize], &tails.collect(), &mut spend)?
             }
-            ObjectEncoding::Register { .. } | ObjectEncoding::Set { .. } | ObjectEncoding::AnyInitial(_) => {
-                BTreeSet::from([0])
-            }
+            ObjectEncoding::Register { .. }
+            | ObjectEncoding::Set { .. }
+            | ObjectEncoding::AnyInitial(_) => BTreeSet::from([0]),
         };
-        candidates.extend(undone.into_iter().map(|undone| InitialCandidate::Answer { value, undone }));
+        candidates.extend(
+            undone
+                .into_iter()
+                .map(|undone| InitialCandidate::Answer { value, undone }),
+        );
     }
     if candidates.is_empty() {
         candidates.insert(InitialCandidate::Default);

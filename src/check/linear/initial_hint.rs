@@ -24,7 +24,10 @@ pub(super) fn initial_hint(
     let has_order = |initial: InitialState| {
         let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &initial);
         let ops = known_by(&ops, culprit.returned);
-        let budget = Budget { steps: TRY_STEPS + STEPS_PER_OPERATION * ops.len() as u64, memory };
+        let budget = Budget {
+            steps: TRY_STEPS + STEPS_PER_OPERATION * ops.len() as u64,
+            memory,
+        };
         decide((&kind, &ops), budget, CheckMethod::Best).result == LinearizationResult::Order
     };
     let value = if has_order(saw.clone().into()) {
@@ -34,5 +37,7 @@ pub(super) fn initial_hint(
     } else {
         return None;
     };
-    Some(format!("The key may have held {value} at the start: `--initial any` allows that."))
+    Some(format!(
+        "The key may have held {value} at the start: `--initial any` allows that."
+    ))
 }

@@ -85,10 +85,17 @@ pub fn judge_with_progress(
         EncodedHistory::new(object, history.model, &history.initial)
     });
     let is_seen = |problem: &EncodedHistory| {
-        problem.ops.iter().any(|op| op.returned.is_some() && op.action.observed_value().is_some())
+        problem
+            .ops
+            .iter()
+            .any(|op| op.returned.is_some() && op.action.observed_value().is_some())
     };
     let unsearched = |problem: &EncodedHistory| {
-        if is_seen(problem) { ObjectVerdict::Abandoned } else { ObjectVerdict::NothingObserved }
+        if is_seen(problem) {
+            ObjectVerdict::Abandoned
+        } else {
+            ObjectVerdict::NothingObserved
+        }
     };
     let mut judged = HistoryVerdict {
         consistency: ConsistencyCheck::Linearizable,
@@ -96,15 +103,24 @@ pub fn judge_with_progress(
         steps: 0,
         memory: 0,
     };
-    let mut open: Vec<usize> = (0..problems.len()).filter(|place| is_seen(&problems[*place])).collect();
+    let mut open: Vec<usize> = (0..problems.len())
+        .filter(|place| is_seen(&problems[*place]))
+        .collect();
     progress.store(problems.len() - open.len(), Ordering::Relaxed);
     let mut violations: Vec<(usize, u32)> = Vec::new();
     let mut steps = FIRST_STEPS.min(budget.steps);
     while !open.is_empty() && violations.is_empty() {
-        let allowed = |ops: usize| steps.max(STEPS_PER_OPERATION * ops as u64).min(budget.steps);
+        let allowed = |ops: usize| {
+            steps
+                .max(STEPS_PER_OPERATION * ops as u64)
+                .min(budget.steps)
+        };
         let decided = parallel_map(&open, threads, |place| {
             let EncodedHistory { kind, ops } = &problems[*place];
-            let round = Budget { steps: allowed(ops.len()), ..budget };
+            let round = Budget {
+                steps: allowed(ops.len()),
+                ..budget
+            };
             let decided = decide((kind, ops), round, CheckMethod::Best);
             if !matches!(decided.result, LinearizationResult::Exhausted(_)) {
                 progress.fetch_add(1, Ordering::Relaxed);
@@ -133,7 +149,13 @@ pub fn judge_with_progress(
     }
     violations.truncate(MAX_WITNESSES);
     let witnesses = parallel_map(&violations, threads, |(place, culprit)| {
-        build_witness(&history.objects[*place], &problems[*place], *culprit, history, budget)
+        build_witness(
+            &history.objects[*place],
+            &problems[*place],
+            *culprit,
+            history,
+            budget,
+        )
     });
     for ((place, _), witness) in violations.iter().zip(witnesses) {
         judged.verdicts[*place] = ObjectVerdict::Violated(Some(Box::new(witness)));
@@ -152,11 +174,31 @@ fn build_witness(
     let operations: Vec<usize> = kept.into_iter().map(|op| op as usize).collect();
     // Of several operations that return at the same moment, one of the witness.
     let by = problem.ops[culprit as usize].returned;
-    let last = |index: &usize| (problem.ops[*index].returned, problem.ops[*index].action.is_read(), *index);
-    let is_known = |index: &usize| problem.ops[*index].returned.is_some_and(|at| Some(at) <= by);
-    let culprit = operations.iter().copied().filter(is_known).max_by_key(last).unwrap_or(culprit as usize);
+    let last = |index: &usize| {
+        (
+            problem.ops[*index].returned,
+            problem.ops[*index].action.is_read(),
+            *index,
+        )
+    };
+    let is_known = |index: &usize| {
+        problem.ops[*index]
+            .returned
+            .is_some_and(|at| Some(at) <= by)
+    };
+    let culprit = operations
+        .iter()
+        .copied()
+        .filter(is_known)
+        .max_by_key(last)
+        .unwrap_or(culprit as usize);
     let explanation = witness::explain_violation((history, object), &operations, culprit, budget);
-    Witness { operations, culprit, minimality, explanation }
+    Witness {
+        operations,
+        culprit,
+        minimality,
+        explanation,
+    }
 }
 
 /// Applies `work` to every item; the results have the order of the items.
@@ -184,7 +226,10 @@ fn parallel_map<T: Sync, R: Send + Sync>(
         }
         run();
     });
-    results.into_iter().filter_map(OnceLock::into_inner).collect()
+    results
+        .into_iter()
+        .filter_map(OnceLock::into_inner)
+        .collect()
 }
 
 choices! {
@@ -228,12 +273,15 @@ impl ObjectVerdict {
         match self {
             Self::Holds | Self::Violated(Some(_)) => None,
             Self::Violated(None) => Some("the first violated keys have the evidence".to_owned()),
-            Self::Exhausted(ExhaustedResource::Steps) => {
-                Some(format!("the search took its {} steps; --steps allows more", budget.steps))
-            }
+            Self::Exhausted(ExhaustedResource::Steps) => Some(format!(
+                "the search took its {} steps; --steps allows more",
+                budget.steps
+            )),
             Self::Exhausted(ExhaustedResource::Memory) => {
                 let mib = budget.memory >> 20;
-                Some(format!("the search used its {mib} MiB; --memory allows more"))
+                Some(format!(
+                    "the search used its {mib} MiB; --memory allows more"
+                ))
             }
             Self::Abandoned => Some("not decided when another key was violated".to_owned()),
             Self::NothingObserved => Some("nothing was read, so any order would do".to_owned()),
@@ -244,8 +292,9 @@ impl ObjectVerdict {
 impl HistoryVerdict {
     /// One violation is enough. An object that was never read does not change the verdict on the others.
     pub fn overall(&self) -> OverallVerdict {
-        let is_open =
-            |it: &ObjectVerdict| matches!(it, ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned);
+        let is_open = |it: &ObjectVerdict| {
+            matches!(it, ObjectVerdict::Exhausted(_) | ObjectVerdict::Abandoned)
+        };
         if self.count(OverallVerdict::Violated) > 0 {
             OverallVerdict::Violated
         } else if self.count(OverallVerdict::Holds) == 0 || self.verdicts.iter().any(is_open) {
@@ -257,7 +306,10 @@ impl HistoryVerdict {
 
     /// How many objects have this verdict.
     pub fn count(&self, sum: OverallVerdict) -> usize {
-        self.verdicts.iter().filter(|verdict| verdict.overall() == sum).count()
+        self.verdicts
+            .iter()
+            .filter(|verdict| verdict.overall() == sum)
+            .count()
     }
 
     /// The overall verdict and the number of keys for each, in one sentence.
@@ -270,7 +322,9 @@ impl HistoryVerdict {
                 let [holds, violated, unknown] =
                     [Holds, Violated, Unknown].map(|verdict| self.count(verdict));
                 let keys = objects.len();
-                format!("{what}; of {keys} keys {holds} hold, {violated} violated, {unknown} unknown")
+                format!(
+                    "{what}; of {keys} keys {holds} hold, {violated} violated, {unknown} unknown"
+                )
             }
         }
     }

@@ -66,18 +66,26 @@ impl<'a> SearchPlan<'a> {
             deadline[*op as usize] = index;
         }
         let count_by_return = |list: &[u32]| -> Vec<u32> {
-            let invoked_by = |op: &u32| list.partition_point(|call| invoked(*call) <= returned(*op));
+            let invoked_by =
+                |op: &u32| list.partition_point(|call| invoked(*call) <= returned(*op));
             due.iter().map(|op| to_u32(invoked_by(op))).collect()
         };
         let mut erasers: Vec<u32> = by_invocation.iter().chain(&open).copied().collect();
         erasers.retain(|op| can_erase(ops[*op as usize].action));
         erasers.sort_by_key(|op| invoked(*op));
         let mut classes = Interner::new();
-        let unknown_classes = open.iter().map(|op| classes.intern(&ops[*op as usize].action)).collect();
+        let unknown_classes = open
+            .iter()
+            .map(|op| classes.intern(&ops[*op as usize].action))
+            .collect();
         let mut next_read = vec![NONE; due.len() + 1];
         for (index, op) in due.iter().enumerate().rev() {
             let is_read = ops[*op as usize].action.is_read();
-            next_read[index] = if is_read { to_u32(index) } else { next_read[index + 1] };
+            next_read[index] = if is_read {
+                to_u32(index)
+            } else {
+                next_read[index + 1]
+            };
         }
         let mut plan = Self {
             ops,
@@ -122,13 +130,18 @@ mod tests {
     use super::*;
 
     fn op(action: EncodedAction, invoked: u64, returned: Option<u64>) -> EncodedOperation {
-        EncodedOperation { action, invoked, returned }
+        EncodedOperation {
+            action,
+            invoked,
+            returned,
+        }
     }
 
     #[test]
     fn the_window_is_as_wide_as_the_concurrency_however_long_the_history() {
-        let ops: Vec<EncodedOperation> =
-            (0..1_000).map(|n| op(EncodedAction::Write(0), n * 2, Some(n * 2 + 3))).collect();
+        let ops: Vec<EncodedOperation> = (0..1_000)
+            .map(|n| op(EncodedAction::Write(0), n * 2, Some(n * 2 + 3)))
+            .collect();
         let plan = SearchPlan::new(&ops, |_| true);
         assert_eq!(plan.width, 2);
         assert!((0..1_000).all(|n| plan.due[n] as usize == n));
@@ -156,6 +169,9 @@ mod tests {
         ];
         let plan = SearchPlan::new(&ops, |_| true);
         assert_eq!((plan.width, plan.classes.len()), (1, 2));
-        assert_eq!((&*plan.unknown_classes, &*plan.unknown_counts), (&[0, 1, 0][..], &[2][..]));
+        assert_eq!(
+            (&*plan.unknown_classes, &*plan.unknown_counts),
+            (&[0, 1, 0][..], &[2][..])
+        );
     }
 }

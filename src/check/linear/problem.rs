@@ -25,7 +25,10 @@ pub(super) enum ObjectEncoding {
     /// All actions name texts.
     Text { texts: Vec<String>, initial: u32 },
     /// A read names one of `reads`, which list members in order; `Add` and `Remove` name members.
-    Set { reads: Vec<Vec<u32>>, initial: Vec<u32> },
+    Set {
+        reads: Vec<Vec<u32>>,
+        initial: Vec<u32>,
+    },
     /// A read names one of `numbers`, and so does `Add`.
     Counter { numbers: Vec<i64>, initial: i128 },
     /// The same object, but with any initial value in place of its own.
@@ -34,7 +37,11 @@ pub(super) enum ObjectEncoding {
 
 impl ObjectEncoding {
     pub(super) fn with_known_initial(&self) -> &Self {
-        if let Self::AnyInitial(kind) = self { kind } else { self }
+        if let Self::AnyInitial(kind) = self {
+            kind
+        } else {
+            self
+        }
     }
 
     pub(super) fn is_counter(&self) -> bool {
@@ -45,7 +52,8 @@ impl ObjectEncoding {
 impl EncodedOperation {
     /// True if this operation returned before `other` was invoked.
     pub(super) fn precedes(&self, other: &Self) -> bool {
-        self.returned.is_some_and(|returned| returned < other.invoked)
+        self.returned
+            .is_some_and(|returned| returned < other.invoked)
     }
 }
 
@@ -53,7 +61,10 @@ impl EncodedOperation {
 pub(super) fn known_by(ops: &[EncodedOperation], now: Option<u64>) -> Vec<EncodedOperation> {
     ops.iter()
         .filter(|op| Some(op.invoked) <= now)
-        .map(|op| EncodedOperation { returned: op.returned.filter(|at| Some(*at) <= now), ..*op })
+        .map(|op| EncodedOperation {
+            returned: op.returned.filter(|at| Some(*at) <= now),
+            ..*op
+        })
         .collect()
 }
 
@@ -66,7 +77,11 @@ pub(super) struct EncodedHistory {
 impl EncodedAction {
     /// The amount that the action adds to a counter with these `numbers`.
     pub(super) fn amount(self, numbers: &[i64]) -> Option<i64> {
-        if let Self::Add(amount) = self { Some(numbers[amount as usize]) } else { None }
+        if let Self::Add(amount) = self {
+            Some(numbers[amount as usize])
+        } else {
+            None
+        }
     }
 }
 
@@ -78,7 +93,10 @@ pub(super) struct Interner<T> {
 
 impl<T: Ord + Clone> Interner<T> {
     pub(super) fn new() -> Self {
-        Self { known: BTreeMap::new(), all: Vec::new() }
+        Self {
+            known: BTreeMap::new(),
+            all: Vec::new(),
+        }
     }
 
     pub(super) fn intern(&mut self, thing: &T) -> u32 {
@@ -97,17 +115,35 @@ impl EncodedHistory {
     pub(super) fn new(object: &ObjectHistory, model: ObjectModel, initial: &InitialState) -> Self {
         let Some(initial) = initial.known() else {
             let Self { kind, ops } = Self::new(object, model, &model.initial().into());
-            return Self { kind: ObjectEncoding::AnyInitial(Box::new(kind)), ops };
+            return Self {
+                kind: ObjectEncoding::AnyInitial(Box::new(kind)),
+                ops,
+            };
         };
         if model == ObjectModel::Set {
             Self::of_set(object, initial)
         } else if model == ObjectModel::Counter {
-            let number = |value: &HistoryValue| if let HistoryValue::Integer(it) = value { *it } else { 0 };
+            let number = |value: &HistoryValue| {
+                if let HistoryValue::Integer(it) = value {
+                    *it
+                } else {
+                    0
+                }
+            };
             let mut numbers = Interner::new();
-            let ops = encode_all(object, |action| action.map(|value| numbers.intern(&number(value))));
-            let kind = ObjectEncoding::Counter { numbers: numbers.all, initial: number(initial).into() };
+            let ops = encode_all(object, |action| {
+                action.map(|value| numbers.intern(&number(value)))
+            });
+            let kind = ObjectEncoding::Counter {
+                numbers: numbers.all,
+                initial: number(initial).into(),
+            };
             Self { kind, ops }
-        } else if object.operations.iter().any(|it| matches!(it.action, ObjectAction::Append(_))) {
+        } else if object
+            .operations
+            .iter()
+            .any(|it| matches!(it.action, ObjectAction::Append(_)))
+        {
             let mut texts = Interner::new();
             let mut intern = |value: &HistoryValue| match value {
                 HistoryValue::Text(text) => texts.intern(text),
@@ -115,11 +151,22 @@ impl EncodedHistory {
             };
             let initial = intern(initial);
             let ops = encode_all(object, |action| action.map(&mut intern));
-            Self { kind: ObjectEncoding::Text { texts: texts.all, initial }, ops }
+            Self {
+                kind: ObjectEncoding::Text {
+                    texts: texts.all,
+                    initial,
+                },
+                ops,
+            }
         } else {
             let mut values = Interner::new();
-            let kind = ObjectEncoding::Register { initial: values.intern(initial) };
-            Self { kind, ops: encode_all(object, |action| action.map(|value| values.intern(value))) }
+            let kind = ObjectEncoding::Register {
+                initial: values.intern(initial),
+            };
+            Self {
+                kind,
+                ops: encode_all(object, |action| action.map(|value| values.intern(value))),
+            }
         }
     }
 
@@ -127,7 +174,8 @@ impl EncodedHistory {
         let (mut members, mut reads) = (Interner::new(), Interner::new());
         let all = |term: &HistoryValue, members: &mut Interner<HistoryValue>| match term {
             HistoryValue::Set(list) | HistoryValue::List(list) => {
-                let mut numbers: Vec<u32> = list.iter().map(|member| members.intern(member)).collect();
+                let mut numbers: Vec<u32> =
+                    list.iter().map(|member| members.intern(member)).collect();
                 numbers.sort_unstable();
                 numbers.dedup();
                 numbers
@@ -136,10 +184,18 @@ impl EncodedHistory {
         };
         let initial = all(initial, &mut members);
         let ops = encode_all(object, |action| match action {
-            ObjectAction::Read(value) => EncodedAction::Read(reads.intern(&all(value, &mut members))),
+            ObjectAction::Read(value) => {
+                EncodedAction::Read(reads.intern(&all(value, &mut members)))
+            }
             change => change.map(|member| members.intern(member)),
         });
-        Self { kind: ObjectEncoding::Set { reads: reads.all, initial }, ops }
+        Self {
+            kind: ObjectEncoding::Set {
+                reads: reads.all,
+                initial,
+            },
+            ops,
+        }
     }
 }
 
@@ -148,7 +204,12 @@ fn encode_all(
     object: &ObjectHistory,
     mut encoded: impl FnMut(&ObjectAction) -> EncodedAction,
 ) -> Vec<EncodedOperation> {
-    let operation = |Operation { action, invoked, returned, .. }: &Operation| EncodedOperation {
+    let operation = |Operation {
+                         action,
+                         invoked,
+                         returned,
+                         ..
+                     }: &Operation| EncodedOperation {
         action: encoded(action),
         invoked: *invoked,
         returned: *returned,
@@ -168,6 +229,9 @@ pub struct Budget {
 impl Default for Budget {
     /// A hundred million steps, a gigabyte.
     fn default() -> Self {
-        Self { steps: 100_000_000, memory: 1 << 30 }
+        Self {
+            steps: 100_000_000,
+            memory: 1 << 30,
+        }
     }
 }

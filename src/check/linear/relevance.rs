@@ -27,19 +27,25 @@ pub(super) fn relevant(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> Vec<b
 /// A write of a value that was never read is followed by another write, or by the end: without it nothing else changes.
 /// If the result of a `cas` was read, the value that it expects counts as read, too.
 fn mark_register(ops: &[EncodedOperation], stays: &mut [bool]) {
-    let values = ops.iter().flat_map(|op| [op.action.observed_value(), op.action.written_value()]);
+    let values = ops
+        .iter()
+        .flat_map(|op| [op.action.observed_value(), op.action.written_value()]);
     let mut seen = vec![false; values.flatten().max().map_or(0, |max| max as usize + 1)];
     for op in ops.iter().filter(|op| op.returned.is_some()) {
         if let Some(value) = op.action.observed_value() {
             seen[value as usize] = true;
         }
     }
-    let mut open: Vec<usize> = (0..ops.len()).filter(|n| ops[*n].returned.is_none()).collect();
+    let mut open: Vec<usize> = (0..ops.len())
+        .filter(|n| ops[*n].returned.is_none())
+        .collect();
     loop {
         let before = open.len();
         open.retain(|n| {
             let action = ops[*n].action;
-            let is_needed = action.written_value().is_some_and(|value| seen[value as usize]);
+            let is_needed = action
+                .written_value()
+                .is_some_and(|value| seen[value as usize]);
             if is_needed {
                 stays[*n] = true;
                 if let Some(value) = action.observed_value() {
@@ -57,14 +63,25 @@ fn mark_register(ops: &[EncodedOperation], stays: &mut [bool]) {
 /// If a text is no part of any text that was read, every read came before it or after its end.
 fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
     let returned = ops.iter().filter(|op| op.returned.is_some());
-    let seen: BTreeSet<&str> =
-        returned.filter_map(|op| op.action.observed_value()).map(|value| &*texts[value as usize]).collect();
-    let open = || ops.iter().enumerate().filter(|(_, op)| op.returned.is_none());
+    let seen: BTreeSet<&str> = returned
+        .filter_map(|op| op.action.observed_value())
+        .map(|value| &*texts[value as usize])
+        .collect();
+    let open = || {
+        ops.iter()
+            .enumerate()
+            .filter(|(_, op)| op.returned.is_none())
+    };
     let piece = |op: &EncodedOperation| match op.action {
-        EncodedAction::Append(text) | EncodedAction::Write(text) => Some(texts[text as usize].as_bytes()),
+        EncodedAction::Append(text) | EncodedAction::Write(text) => {
+            Some(texts[text as usize].as_bytes())
+        }
         _ => None,
     };
-    let lengths: BTreeSet<usize> = open().filter_map(|(_, op)| piece(op)).map(<[u8]>::len).collect();
+    let lengths: BTreeSet<usize> = open()
+        .filter_map(|(_, op)| piece(op))
+        .map(<[u8]>::len)
+        .collect();
     let total_length: usize = seen.iter().map(|text| text.len()).sum();
     if total_length.saturating_mul(lengths.len()) > MAX_COMPARED {
         for (n, op) in open() {
@@ -74,7 +91,10 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
     }
     // For each length of a written text: all parts of that length of the texts that were read.
     let parts_of = |length: usize| {
-        let mut parts: Vec<&[u8]> = seen.iter().flat_map(|it| it.as_bytes().windows(length.max(1))).collect();
+        let mut parts: Vec<&[u8]> = seen
+            .iter()
+            .flat_map(|it| it.as_bytes().windows(length.max(1)))
+            .collect();
         parts.sort_unstable();
         parts.dedup();
         (length, parts)
@@ -92,19 +112,28 @@ fn mark_text(ops: &[EncodedOperation], texts: &[String], stays: &mut [bool]) {
 /// The addition of a member that no read returned is not needed; nor is the removal of one that every read returned.
 fn mark_set(ops: &[EncodedOperation], reads: &[Vec<u32>], initial: &[u32], stays: &mut [bool]) {
     let returned = ops.iter().filter(|op| op.returned.is_some());
-    let observed: Vec<&[u32]> =
-        returned.filter_map(|op| op.action.observed_value()).map(|read| &*reads[read as usize]).collect();
+    let observed: Vec<&[u32]> = returned
+        .filter_map(|op| op.action.observed_value())
+        .map(|read| &*reads[read as usize])
+        .collect();
     let present: BTreeSet<u32> = observed.iter().copied().flatten().copied().collect();
     let mut added: BTreeSet<u32> = initial.iter().copied().collect();
     added.extend(ops.iter().filter_map(|op| match op.action {
         EncodedAction::Add(member) => Some(member),
         _ => None,
     }));
-    for (n, op) in ops.iter().enumerate().filter(|(_, op)| op.returned.is_none()) {
+    for (n, op) in ops
+        .iter()
+        .enumerate()
+        .filter(|(_, op)| op.returned.is_none())
+    {
         stays[n] = match op.action {
             EncodedAction::Add(member) => present.contains(&member),
             EncodedAction::Remove(member) => {
-                added.contains(&member) && observed.iter().any(|read| read.binary_search(&member).is_err())
+                added.contains(&member)
+                    && observed
+                        .iter()
+                        .any(|read| read.binary_search(&member).is_err())
             }
             _ => false,
         };

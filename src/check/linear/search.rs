@@ -100,7 +100,10 @@ fn flip(bits: &mut [u64], slot: u32) {
 impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
     pub(super) fn new(plan: &'a SearchPlan<'a>, machine: M) -> Self {
         let words = plan.width.div_ceil(64);
-        let has_cas = plan.classes.iter().any(|class| matches!(class, EncodedAction::Cas(..)));
+        let has_cas = plan
+            .classes
+            .iter()
+            .any(|class| matches!(class, EncodedAction::Cas(..)));
         let mut search = Self {
             plan,
             defers: machine.defers() && !has_cas,
@@ -155,7 +158,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
                 self.push_choices();
             }
             if !self.choose() {
-                return LinearizationResult::NoOrder { due: self.plan.due[self.return_bounds().1] };
+                return LinearizationResult::NoOrder {
+                    due: self.plan.due[self.return_bounds().1],
+                };
             }
             if self.steps > budget.steps {
                 return LinearizationResult::Exhausted(ExhaustedResource::Steps);
@@ -174,7 +179,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
     fn advance(&mut self) -> bool {
         loop {
             self.order_reads();
-            let Some(op) = self.plan.due.get(self.next) else { return true };
+            let Some(op) = self.plan.due.get(self.next) else {
+                return true;
+            };
             if !has(&self.done, self.plan.slot[*op as usize]) {
                 break;
             }
@@ -217,14 +224,19 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         self.open[slot as usize] = NONE;
         self.next += 1;
         if self.next < self.plan.due.len() {
-            self.open_calls(self.plan.invoked_counts[self.next - 1], self.plan.unknown_counts[self.next - 1]);
+            self.open_calls(
+                self.plan.invoked_counts[self.next - 1],
+                self.plan.unknown_counts[self.next - 1],
+            );
         }
         self.trail.push(UndoEntry::Passed);
     }
 
     /// Opens the operations that were invoked by the next return, starting at these indices.
     fn open_calls(&mut self, calls: u32, unknown: u32) {
-        let Some(called_by) = self.plan.invoked_counts.get(self.next) else { return };
+        let Some(called_by) = self.plan.invoked_counts.get(self.next) else {
+            return;
+        };
         for call in calls..*called_by {
             let op = self.plan.by_invocation[call as usize];
             let slot = self.plan.slot[op as usize];
@@ -240,14 +252,17 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
 
     fn undo_return(&mut self) {
         if self.next < self.plan.due.len() {
-            for call in self.plan.invoked_counts[self.next - 1]..self.plan.invoked_counts[self.next] {
+            for call in self.plan.invoked_counts[self.next - 1]..self.plan.invoked_counts[self.next]
+            {
                 let slot = self.plan.slot[self.plan.by_invocation[call as usize] as usize];
                 self.open[slot as usize] = NONE;
                 if has(&self.reads, slot) {
                     flip(&mut self.reads, slot);
                 }
             }
-            for place in self.plan.unknown_counts[self.next - 1]..self.plan.unknown_counts[self.next] {
+            for place in
+                self.plan.unknown_counts[self.next - 1]..self.plan.unknown_counts[self.next]
+            {
                 self.available[self.plan.unknown_classes[place as usize] as usize] -= 1;
             }
         }
@@ -272,7 +287,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             if self.plan.eraser_counts[index as usize] != self.erasers_done {
                 return true;
             }
-            let EncodedAction::Read(value) = self.plan.action(op) else { return true };
+            let EncodedAction::Read(value) = self.plan.action(op) else {
+                return true;
+            };
             let is_possible = self.machine.may_still_read(value);
             if !is_possible {
                 self.failing_return = self.failing_return.max(index as usize);
@@ -285,14 +302,22 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
     /// Pushes the operations that may come next, the most promising last.
     fn push_choices(&mut self) {
         let start = self.choices.len();
-        self.frames.push(SearchFrame { choices: start, trail: self.trail.len() });
+        self.frames.push(SearchFrame {
+            choices: start,
+            trail: self.trail.len(),
+        });
         let due = self.plan.due[self.next];
         let act = self.plan.action(due);
         let mut open = std::mem::take(&mut self.candidates);
         let mut acts = std::mem::take(&mut self.acts);
         open.clear();
         acts.clear();
-        open.extend(self.open.iter().copied().filter(|op| self.is_pending_change(*op)));
+        open.extend(
+            self.open
+                .iter()
+                .copied()
+                .filter(|op| self.is_pending_change(*op)),
+        );
         open.sort_unstable_by_key(|op| self.plan.deadline[*op as usize]);
         open.retain(|op| {
             let act = self.plan.action(*op);
@@ -325,15 +350,23 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         self.steps += scanned / 64;
         self.steps += 1 + acts.len() as u64 / 16;
         if self.machine.may_reach(act, &acts) {
-            self.choices.extend(open.iter().rev().map(|op| SearchChoice::Slot(self.plan.slot[*op as usize])));
+            self.choices.extend(
+                open.iter()
+                    .rev()
+                    .map(|op| SearchChoice::Slot(self.plan.slot[*op as usize])),
+            );
             // Operations that help come after those that do not, and those of known outcome after the others.
             self.choices[start..].sort_by_key(|choice| match *choice {
-                SearchChoice::Class(class) => {
-                    (self.machine.helps(self.plan.classes[class as usize], act), false)
-                }
+                SearchChoice::Class(class) => (
+                    self.machine.helps(self.plan.classes[class as usize], act),
+                    false,
+                ),
                 SearchChoice::Slot(slot) => {
                     let op = self.open[slot as usize];
-                    (op == due || self.machine.helps(self.plan.action(op), act), true)
+                    (
+                        op == due || self.machine.helps(self.plan.action(op), act),
+                        true,
+                    )
                 }
             });
         } else {
@@ -362,7 +395,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
 
     /// True if the operation is open, changes something and has not taken effect.
     fn is_pending_change(&self, op: u32) -> bool {
-        op != NONE && !self.plan.action(op).is_read() && !has(&self.done, self.plan.slot[op as usize])
+        op != NONE
+            && !self.plan.action(op).is_read()
+            && !has(&self.done, self.plan.slot[op as usize])
     }
 
     /// Applies the next choice that is possible, and goes back as far as necessary. False if none is left.
@@ -370,7 +405,9 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
         while let Some(frame) = self.frames.last().copied() {
             self.undo_to(frame.trail);
             while self.choices.len() > frame.choices {
-                let Some(choice) = self.choices.pop() else { break };
+                let Some(choice) = self.choices.pop() else {
+                    break;
+                };
                 self.steps += 1;
                 if self.apply(choice) {
                     return true;
@@ -400,7 +437,10 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
                 self.trail.push(UndoEntry::Slot(slot));
             }
             SearchChoice::Class(class) => {
-                self.trail.push(UndoEntry::Class { class, used: self.used });
+                self.trail.push(UndoEntry::Class {
+                    class,
+                    used: self.used,
+                });
                 let member = u64::from(class) << 32 | u64::from(self.taken[class as usize]);
                 self.used = self.sets.with(self.used, member);
                 self.taken[class as usize] += 1;
@@ -414,7 +454,8 @@ impl<'a, M: StateMachine> LinearizationSearch<'a, M> {
             match self.trail.pop() {
                 Some(UndoEntry::Slot(slot)) => {
                     flip(&mut self.done, slot);
-                    self.erasers_done -= u32::from(M::can_erase(self.plan.action(self.open[slot as usize])));
+                    self.erasers_done -=
+                        u32::from(M::can_erase(self.plan.action(self.open[slot as usize])));
                     self.machine.undo();
                 }
                 Some(UndoEntry::Read(slot)) => {

@@ -14,7 +14,10 @@ use super::{
     search::LinearizationResult,
 };
 
-const PLENTY: Budget = Budget { steps: 10_000_000, memory: 1 << 28 };
+const PLENTY: Budget = Budget {
+    steps: 10_000_000,
+    memory: 1 << 28,
+};
 
 /// What an object holds, in the plainest way.
 #[derive(Clone, PartialEq)]
@@ -38,20 +41,34 @@ fn first(kind: &ObjectEncoding) -> Held {
 /// The object with each value that it may begin with, as far as small histories can tell them apart.
 fn with_every_initial(kind: &ObjectEncoding) -> Vec<ObjectEncoding> {
     use ObjectEncoding::{AnyInitial, Counter, Register, Set, Text};
-    let AnyInitial(kind) = kind else { return vec![kind.clone()] };
+    let AnyInitial(kind) = kind else {
+        return vec![kind.clone()];
+    };
     match &**kind {
         Register { .. } => (0..8).map(|initial| Register { initial }).collect(),
         // Every beginning of one of the texts is among them.
-        Text { texts, .. } => {
-            (0..).zip(texts).map(|(initial, _)| Text { texts: texts.clone(), initial }).collect()
-        }
+        Text { texts, .. } => (0..)
+            .zip(texts)
+            .map(|(initial, _)| Text {
+                texts: texts.clone(),
+                initial,
+            })
+            .collect(),
         Set { reads, .. } => {
             let members = |bits: u32| (0..3).filter(|member| bits >> member & 1 == 1).collect();
-            (0..8).map(|bits| Set { reads: reads.clone(), initial: members(bits) }).collect()
+            (0..8)
+                .map(|bits| Set {
+                    reads: reads.clone(),
+                    initial: members(bits),
+                })
+                .collect()
         }
-        Counter { numbers, .. } => {
-            (-12..12).map(|initial| Counter { numbers: numbers.clone(), initial }).collect()
-        }
+        Counter { numbers, .. } => (-12..12)
+            .map(|initial| Counter {
+                numbers: numbers.clone(),
+                initial,
+            })
+            .collect(),
         AnyInitial(_) => unreachable!("it is not nested"),
     }
 }
@@ -69,16 +86,21 @@ fn after(kind: &ObjectEncoding, held: &Held, act: EncodedAction) -> Option<Held>
     match (held, act) {
         (Held::Sum(sum), EncodedAction::Read(read)) => (*sum == number(read)).then(|| held.clone()),
         (Held::Sum(sum), EncodedAction::Add(amount)) => Some(Held::Sum(sum + number(amount))),
-        (Held::Value(value), EncodedAction::Read(read)) => (*value == read).then_some(Held::Value(read)),
+        (Held::Value(value), EncodedAction::Read(read)) => {
+            (*value == read).then_some(Held::Value(read))
+        }
         (Held::Value(_), EncodedAction::Write(value)) => Some(Held::Value(value)),
-        (Held::Value(value), EncodedAction::Cas(from, to)) => (*value == from).then_some(Held::Value(to)),
+        (Held::Value(value), EncodedAction::Cas(from, to)) => {
+            (*value == from).then_some(Held::Value(to))
+        }
         (Held::Text(is), EncodedAction::Read(read)) => (*is == text(read)).then(|| held.clone()),
         (Held::Text(_), EncodedAction::Write(put)) => Some(Held::Text(text(put))),
         (Held::Text(is), EncodedAction::Append(tail)) => Some(Held::Text(is.clone() + &text(tail))),
         (Held::Set(is), EncodedAction::Read(read)) => match kind {
-            ObjectEncoding::Set { reads, .. } => {
-                is.iter().eq(reads[read as usize].iter()).then(|| held.clone())
-            }
+            ObjectEncoding::Set { reads, .. } => is
+                .iter()
+                .eq(reads[read as usize].iter())
+                .then(|| held.clone()),
             _ => unreachable!("sets only"),
         },
         (Held::Set(is), EncodedAction::Add(member)) => {
@@ -99,10 +121,17 @@ fn after(kind: &ObjectEncoding, held: &Held, act: EncodedAction) -> Option<Held>
 /// keeps real time and explains every answer.
 fn by_definition(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> bool {
     let kinds = with_every_initial(kind);
-    let unknown: Vec<usize> = (0..ops.len()).filter(|n| ops[*n].returned.is_none()).collect();
+    let unknown: Vec<usize> = (0..ops.len())
+        .filter(|n| ops[*n].returned.is_none())
+        .collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let happened: Vec<EncodedOperation> = (0..ops.len())
-            .filter(|n| unknown.iter().position(|u| u == n).is_none_or(|bit| chosen & 1 << bit != 0))
+            .filter(|n| {
+                unknown
+                    .iter()
+                    .position(|u| u == n)
+                    .is_none_or(|bit| chosen & 1 << bit != 0)
+            })
             .filter(|n| ops[*n].returned.is_some() || !ops[*n].action.is_read())
             .map(|n| ops[n])
             .collect();
@@ -110,12 +139,16 @@ fn by_definition(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> bool {
         permutations(&mut order, 0, &mut |order| {
             let keeps_time = (0..order.len()).all(|late| {
                 let ended = happened[order[late]].returned.unwrap_or(u64::MAX);
-                order[..late].iter().all(|early| ended >= happened[*early].invoked)
+                order[..late]
+                    .iter()
+                    .all(|early| ended >= happened[*early].invoked)
             });
             let explains = |kind: &ObjectEncoding| {
                 order
                     .iter()
-                    .try_fold(first(kind), |held, op| after(kind, &held, happened[*op].action))
+                    .try_fold(first(kind), |held, op| {
+                        after(kind, &held, happened[*op].action)
+                    })
                     .is_some()
             };
             keeps_time && kinds.iter().any(explains)
@@ -124,7 +157,11 @@ fn by_definition(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> bool {
 }
 
 /// Whether any order of `items` from `fixed` on is accepted.
-fn permutations(items: &mut [usize], fixed: usize, accept: &mut impl FnMut(&[usize]) -> bool) -> bool {
+fn permutations(
+    items: &mut [usize],
+    fixed: usize,
+    accept: &mut impl FnMut(&[usize]) -> bool,
+) -> bool {
     if fixed == items.len() {
         return accept(items);
     }
@@ -139,6 +176,10 @@ fn permutations(items: &mut [usize], fixed: usize, accept: &mut impl FnMut(&[usi
     false
 }
 
-fn found(kind: &ObjectEncoding, ops: &[EncodedOperation], method: CheckMethod) -> LinearizationResult {
+fn found(
+    kind: &ObjectEncoding,
+    ops: &[EncodedOperation],
+    method: CheckMethod,
+) -> LinearizationResult {
     decide((kind, ops), PLENTY, method).result
 }

@@ -40,7 +40,13 @@ fn hash_words(words: &[u64]) -> u64 {
 impl VisitedStates {
     pub(super) fn new(window_words: usize) -> Self {
         let key_words = window_words + 2;
-        Self { key_words, table: vec![NONE; 1 << 8], entries: Vec::new(), count: 0, keys: 0 }
+        Self {
+            key_words,
+            table: vec![NONE; 1 << 8],
+            entries: Vec::new(),
+            count: 0,
+            keys: 0,
+        }
     }
 
     fn stride(&self) -> usize {
@@ -54,12 +60,20 @@ impl VisitedStates {
 
     fn tail_of(&self, entry: u32) -> (u32, u32) {
         let word = self.entries[entry as usize * self.stride() + self.key_words];
-        #[expect(clippy::cast_possible_truncation, reason = "two numbers of 32 bits in a word")]
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "two numbers of 32 bits in a word"
+        )]
         ((word >> 32) as u32, word as u32)
     }
 
     /// Adds a state. Returns how many earlier ones were compared, and true if the new one is worth exploring.
-    pub(super) fn insert(&mut self, key: &[u64], used: u32, sets: &UsedOperationSets) -> (u64, bool) {
+    pub(super) fn insert(
+        &mut self,
+        key: &[u64],
+        used: u32,
+        sets: &UsedOperationSets,
+    ) -> (u64, bool) {
         if (self.keys as usize + 1) * 4 > self.table.len() * 3 {
             self.grow();
         }
@@ -114,7 +128,12 @@ impl VisitedStates {
 impl UsedOperationSets {
     pub(super) fn new() -> Self {
         let by_content = [(Vec::new(), 0)].into();
-        Self { starts: vec![0, 0], members: Vec::new(), extensions: BTreeMap::new(), by_content }
+        Self {
+            starts: vec![0, 0],
+            members: Vec::new(),
+            extensions: BTreeMap::new(),
+            by_content,
+        }
     }
 
     fn members(&self, set: u32) -> &[u64] {
@@ -129,11 +148,15 @@ impl UsedOperationSets {
         let mut members = self.members(set).to_vec();
         members.insert(members.partition_point(|other| *other < member), member);
         let next = u32::try_from(self.by_content.len()).unwrap_or(NONE);
-        let number = *self.by_content.entry(members).or_insert_with_key(|members| {
-            self.members.extend_from_slice(members);
-            self.starts.push(u32::try_from(self.members.len()).unwrap_or(NONE));
-            next
-        });
+        let number = *self
+            .by_content
+            .entry(members)
+            .or_insert_with_key(|members| {
+                self.members.extend_from_slice(members);
+                self.starts
+                    .push(u32::try_from(self.members.len()).unwrap_or(NONE));
+                next
+            });
         self.extensions.insert((set, member), number);
         number
     }
@@ -144,7 +167,9 @@ impl UsedOperationSets {
             return true;
         }
         let mut larger = self.members(larger).iter();
-        self.members(smaller).iter().all(|member| larger.any(|other| other == member))
+        self.members(smaller)
+            .iter()
+            .all(|member| larger.any(|other| other == member))
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -165,7 +190,10 @@ mod tests {
         assert_eq!(both, sets.with(b, 1));
         assert!(seen.insert(&[7, 1], a, &sets).1);
         assert!(!seen.insert(&[7, 1], a, &sets).1);
-        assert!(!seen.insert(&[7, 1], both, &sets).1, "less is left than when it was tried");
+        assert!(
+            !seen.insert(&[7, 1], both, &sets).1,
+            "less is left than when it was tried"
+        );
         assert!(seen.insert(&[7, 1], b, &sets).1);
         assert!(seen.insert(&[7, 1], 0, &sets).1, "more is left");
         assert!(seen.insert(&[7, 2], both, &sets).1, "another place");

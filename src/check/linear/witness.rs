@@ -46,7 +46,11 @@ pub struct Witness {
 }
 
 /// Leaves operations out until each of the rest is needed. `culprit` is where the search gave up.
-pub(super) fn shrink(problem: &EncodedHistory, culprit: u32, memory: usize) -> (Vec<u32>, Minimality) {
+pub(super) fn shrink(
+    problem: &EncodedHistory,
+    culprit: u32,
+    memory: usize,
+) -> (Vec<u32>, Minimality) {
     let EncodedHistory { kind, ops } = problem;
     if kind.is_counter() && ops.len() > MAX_COUNTER_OPERATIONS {
         return (known_at_return(ops, culprit), Minimality::Unproved);
@@ -58,7 +62,14 @@ pub(super) fn shrink(problem: &EncodedHistory, culprit: u32, memory: usize) -> (
             return None;
         }
         let ops = keep_only(ops, kept);
-        let decided = decide((kind, &ops), Budget { steps: TRY_STEPS, memory }, CheckMethod::Best);
+        let decided = decide(
+            (kind, &ops),
+            Budget {
+                steps: TRY_STEPS,
+                memory,
+            },
+            CheckMethod::Best,
+        );
         spent += decided.steps + ops.len() as u64 / 4;
         match decided.result {
             LinearizationResult::NoOrder { .. } => Some(true),
@@ -67,7 +78,10 @@ pub(super) fn shrink(problem: &EncodedHistory, culprit: u32, memory: usize) -> (
         }
     };
     let shown = search_near((kind, ops), culprit, |kept| is_violated(kept) == Some(true));
-    minimize(shown.unwrap_or_else(|| known_at_return(ops, culprit)), is_violated)
+    minimize(
+        shown.unwrap_or_else(|| known_at_return(ops, culprit)),
+        is_violated,
+    )
 }
 
 /// Leaves out parts of `kept`, the earliest first, as long as the rest is still a violation. `is_violated` returns `None`
@@ -84,7 +98,11 @@ pub(super) fn minimize(
         while start < kept.len() {
             let end = kept.len().min(start + chunk);
             let rest = [&kept[..start], &kept[end..]].concat();
-            match if rest.is_empty() { Some(false) } else { is_violated(&rest) } {
+            match if rest.is_empty() {
+                Some(false)
+            } else {
+                is_violated(&rest)
+            } {
                 Some(true) => kept = rest,
                 Some(false) => start = end,
                 None => (start, smallest) = (end, Minimality::Unproved),
@@ -111,8 +129,10 @@ pub(super) fn explain_violation(
     budget: Budget,
 ) -> [String; 2] {
     let culprit = &object.operations[culprit_index];
-    let others =
-        witness.iter().filter(|index| **index != culprit_index).map(|index| &object.operations[*index]);
+    let others = witness
+        .iter()
+        .filter(|index| **index != culprit_index)
+        .map(|index| &object.operations[*index]);
     let saw = culprit.action.as_ref().observed_value();
     let violation = saw.map(|saw| Violation {
         object,
@@ -129,8 +149,10 @@ pub(super) fn explain_violation(
             witness.len()
         )
     });
-    let failed = violation.and_then(|violation| violation.explain_by_failed(history, witness, budget.memory));
-    let cause = failed.or_else(|| initial_hint((history, object), (culprit, saw?), witness, budget.memory));
+    let failed = violation
+        .and_then(|violation| violation.explain_by_failed(history, witness, budget.memory));
+    let cause =
+        failed.or_else(|| initial_hint((history, object), (culprit, saw?), witness, budget.memory));
     let reason = cause.map_or(reason.clone(), |cause| format!("{reason} {cause}"));
     [contradiction_text(culprit), reason]
 }
@@ -141,24 +163,43 @@ fn bounds_text((history, object): (&History, &ObjectHistory), read: usize) -> Op
         return None;
     }
     let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &history.initial);
-    let ObjectEncoding::Counter { numbers, initial } = kind else { return None };
+    let ObjectEncoding::Counter { numbers, initial } = kind else {
+        return None;
+    };
     let counter = CounterState::new(&numbers, initial, &ops);
-    counter.is_out_of_bounds(&ops, read).then(|| match counter.bounds(&ops, read).into_inner() {
-        (least, most) if least == most => format!("The additions before it leave the counter at {least}."),
-        (least, most) => format!("The additions before and during it allow only {least} to {most}."),
-    })
+    counter
+        .is_out_of_bounds(&ops, read)
+        .then(|| match counter.bounds(&ops, read).into_inner() {
+            (least, most) if least == most => {
+                format!("The additions before it leave the counter at {least}.")
+            }
+            (least, most) => {
+                format!("The additions before and during it allow only {least} to {most}.")
+            }
+        })
 }
 
 /// The object's history if only the witness is known: any other change may have happened at any time, or never.
 fn keep_only_witness(object: &ObjectHistory, witness: &[usize]) -> Option<ObjectHistory> {
     let known =
-        object.operations.iter().enumerate().filter_map(|(index, operation)| match operation.action {
-            _ if witness.binary_search(&index).is_ok() => Some(operation.clone()),
-            ObjectAction::Read(_) => None,
-            _ => Some(Operation { invoked: 0, returned: None, ..operation.clone() }),
-        });
+        object
+            .operations
+            .iter()
+            .enumerate()
+            .filter_map(|(index, operation)| match operation.action {
+                _ if witness.binary_search(&index).is_ok() => Some(operation.clone()),
+                ObjectAction::Read(_) => None,
+                _ => Some(Operation {
+                    invoked: 0,
+                    returned: None,
+                    ..operation.clone()
+                }),
+            });
     let operations: Vec<Operation> = known.take(MAX_CHANGES + 1).collect();
-    (operations.len() <= MAX_CHANGES).then_some(ObjectHistory { key: None, operations })
+    (operations.len() <= MAX_CHANGES).then_some(ObjectHistory {
+        key: None,
+        operations,
+    })
 }
 
 /// True if an action can have contributed to the value `saw`.
@@ -168,9 +209,13 @@ fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
         (ObjectAction::Append(HistoryValue::Text(piece)), HistoryValue::Text(text)) => {
             text.contains(piece.as_str())
         }
-        (ObjectAction::Add(member), HistoryValue::Set(members)) => members.binary_search(member).is_ok(),
+        (ObjectAction::Add(member), HistoryValue::Set(members)) => {
+            members.binary_search(member).is_ok()
+        }
         (ObjectAction::Add(_), HistoryValue::Integer(_)) => true,
-        (ObjectAction::Remove(member), HistoryValue::Set(members)) => members.binary_search(member).is_err(),
+        (ObjectAction::Remove(member), HistoryValue::Set(members)) => {
+            members.binary_search(member).is_err()
+        }
         _ => false,
     }
 }
@@ -192,20 +237,44 @@ struct Violation<'a> {
 }
 
 impl Violation<'_> {
-    fn explain_by_failed(&self, history: &History, witness: &[usize], memory: usize) -> Option<String> {
-        let Self { object, culprit, saw, .. } = *self;
+    fn explain_by_failed(
+        &self,
+        history: &History,
+        witness: &[usize],
+        memory: usize,
+    ) -> Option<String> {
+        let Self {
+            object,
+            culprit,
+            saw,
+            ..
+        } = *self;
         let mut failed = history
             .failed(object)
-            .filter(|failed| Some(failed.invoked) <= culprit.returned && may_explain(&failed.action, saw))
+            .filter(|failed| {
+                Some(failed.invoked) <= culprit.returned && may_explain(&failed.action, saw)
+            })
             .take(MAX_TRIED)
             .peekable();
         failed.peek()?;
         let mut known = keep_only_witness(object, witness)?;
         let failed = failed.find(|failed| {
-            known.operations.push(Operation { returned: None, ..failed.clone() });
-            let EncodedHistory { kind, ops } = EncodedHistory::new(&known, history.model, &history.initial);
+            known.operations.push(Operation {
+                returned: None,
+                ..failed.clone()
+            });
+            let EncodedHistory { kind, ops } =
+                EncodedHistory::new(&known, history.model, &history.initial);
             known.operations.pop();
-            decide((&kind, &ops), Budget { steps: STEPS, memory }, CheckMethod::Best).result
+            decide(
+                (&kind, &ops),
+                Budget {
+                    steps: STEPS,
+                    memory,
+                },
+                CheckMethod::Best,
+            )
+            .result
                 == LinearizationResult::Order
         })?;
         let (process, action) = (&failed.process, action_text(&failed));
@@ -216,16 +285,28 @@ impl Violation<'_> {
     }
 
     fn reason(&self) -> Option<String> {
-        let Self { culprit, saw, others, .. } = self;
+        let Self {
+            culprit,
+            saw,
+            others,
+            ..
+        } = self;
         let is_gone = |missing: &Operation| {
-            let after = |other: &&&Operation| !std::ptr::eq(**other, missing) && !is_before(other, missing);
+            let after =
+                |other: &&&Operation| !std::ptr::eq(**other, missing) && !is_before(other, missing);
             is_before(missing, culprit)
-                && matches!(missing.action, ObjectAction::Append(_) | ObjectAction::Add(_))
+                && matches!(
+                    missing.action,
+                    ObjectAction::Append(_) | ObjectAction::Add(_)
+                )
                 && !may_explain(&missing.action, saw)
                 && !others.iter().filter(after).any(|other| can_erase(other))
         };
         if let Some(missing) = others.iter().find(|other| is_gone(other)) {
-            return Some(format!("Before it began, {}, and that is missing.", past_action_text(missing)));
+            return Some(format!(
+                "Before it began, {}, and that is missing.",
+                past_action_text(missing)
+            ));
         }
         match &**others {
             [] => {
@@ -243,15 +324,28 @@ impl Violation<'_> {
 
     /// A hint if a number was read as a text, or in another notation than it was written.
     fn number_format_hint(&self) -> Option<String> {
-        let brought = self.object.operations.iter().filter_map(|operation| match &operation.action {
-            ObjectAction::Write(value) | ObjectAction::Cas(_, value) | ObjectAction::Add(value) => {
-                Some(value)
-            }
-            _ => None,
-        });
-        let (seen, brought) = elements(self.initial?).iter().chain(brought).find_map(|brought| {
-            Some((elements(self.saw).iter().find(|seen| seen.is_same_number(brought))?, brought))
-        })?;
+        let brought =
+            self.object
+                .operations
+                .iter()
+                .filter_map(|operation| match &operation.action {
+                    ObjectAction::Write(value)
+                    | ObjectAction::Cas(_, value)
+                    | ObjectAction::Add(value) => Some(value),
+                    _ => None,
+                });
+        let (seen, brought) =
+            elements(self.initial?)
+                .iter()
+                .chain(brought)
+                .find_map(|brought| {
+                    Some((
+                        elements(self.saw)
+                            .iter()
+                            .find(|seen| seen.is_same_number(brought))?,
+                        brought,
+                    ))
+                })?;
         let (brought, seen) = (kind(brought), kind(seen));
         Some(format!(
             " There is {brought}, which is another value than {seen}: if both mean one number, write them alike."
@@ -259,11 +353,19 @@ impl Violation<'_> {
     }
 
     fn with_one(&self, other: &Operation) -> Option<String> {
-        let Self { culprit, saw, initial, .. } = *self;
+        let Self {
+            culprit,
+            saw,
+            initial,
+            ..
+        } = *self;
         let written = other.action.as_ref().written_value();
         if is_before(culprit, other) && written == Some(saw) {
             let (process, action) = (&other.process, action_text(other));
-            return Some(format!("{} was written only after that: process {process} {action}.", saw.short()));
+            return Some(format!(
+                "{} was written only after that: process {process} {action}.",
+                saw.short()
+            ));
         }
         if !is_before(other, culprit) || value_after(other).is_none_or(|value| value == saw) {
             return None;
@@ -272,7 +374,10 @@ impl Violation<'_> {
         Some(if Some(saw) == initial && written.is_some() {
             format!("Before it began, {past}, and nothing set the value back to {saw}.")
         } else {
-            format!("Before it began, {past}, and nothing leads from there to {}.", saw.short())
+            format!(
+                "Before it began, {past}, and nothing leads from there to {}.",
+                saw.short()
+            )
         })
     }
 
@@ -285,7 +390,10 @@ impl Violation<'_> {
             && value_after(second).is_some_and(|value| value != saw);
         is_stale.then(|| {
             let (first, second) = (past_action_text(first), past_action_text(second));
-            format!("{} was old by then: after {first}, {second}, all before it began.", saw.short())
+            format!(
+                "{} was old by then: after {first}, {second}, all before it began.",
+                saw.short()
+            )
         })
     }
 }
@@ -299,13 +407,20 @@ fn elements(value: &HistoryValue) -> &[HistoryValue] {
 
 /// `the number 1`, `the text "1"`.
 fn kind(value: &HistoryValue) -> String {
-    let kind = if matches!(value, HistoryValue::Text(_)) { "text" } else { "number" };
+    let kind = if matches!(value, HistoryValue::Text(_)) {
+        "text"
+    } else {
+        "number"
+    };
     format!("the {kind} {}", value.short())
 }
 
 /// True if the operation can remove what others brought.
 fn can_erase(operation: &Operation) -> bool {
-    matches!(operation.action, ObjectAction::Write(_) | ObjectAction::Cas(..) | ObjectAction::Remove(_))
+    matches!(
+        operation.action,
+        ObjectAction::Write(_) | ObjectAction::Cas(..) | ObjectAction::Remove(_)
+    )
 }
 
 fn is_before(a: &Operation, b: &Operation) -> bool {

@@ -66,10 +66,15 @@ fn has_order(initial: u32, ops: &[EncodedOperation], now: u64) -> bool {
     if zones.iter().any(is_read_early) {
         return false;
     }
-    let (mut forward, backward): (Vec<ValueZone>, Vec<ValueZone>) =
-        zones.into_iter().filter(|zone| zone.is_certain).partition(|zone| zone.first_return < zone.last_call);
+    let (mut forward, backward): (Vec<ValueZone>, Vec<ValueZone>) = zones
+        .into_iter()
+        .filter(|zone| zone.is_certain)
+        .partition(|zone| zone.first_return < zone.last_call);
     forward.sort_unstable_by_key(|zone| zone.first_return);
-    if forward.windows(2).any(|pair| pair[1].first_return < pair[0].last_call) {
+    if forward
+        .windows(2)
+        .any(|pair| pair[1].first_return < pair[0].last_call)
+    {
         return false;
     }
     !backward.iter().any(|inner| {
@@ -80,14 +85,25 @@ fn has_order(initial: u32, ops: &[EncodedOperation], now: u64) -> bool {
 
 fn zones(initial: u32, ops: &[EncodedOperation], now: u64) -> Vec<ValueZone> {
     let value = |op: &EncodedOperation| {
-        op.action.observed_value().or(op.action.written_value()).unwrap_or(initial) as usize
+        op.action
+            .observed_value()
+            .or(op.action.written_value())
+            .unwrap_or(initial) as usize
     };
     let mut zones = vec![EMPTY; ops.iter().map(value).fold(initial as usize, usize::max) + 1];
-    zones[initial as usize] = ValueZone { first_return: 0, written: Some(0), is_certain: true, ..EMPTY };
+    zones[initial as usize] = ValueZone {
+        first_return: 0,
+        written: Some(0),
+        is_certain: true,
+        ..EMPTY
+    };
     for op in ops.iter().filter(|op| op.invoked <= now) {
         // Times are shifted by one, so that the initial value was there before all.
         let invoked = op.invoked.saturating_add(1);
-        let returned = op.returned.filter(|returned| *returned <= now).map(|at| at.saturating_add(1));
+        let returned = op
+            .returned
+            .filter(|returned| *returned <= now)
+            .map(|at| at.saturating_add(1));
         let zone = &mut zones[value(op)];
         if !op.action.is_read() {
             zone.written = Some(invoked);

@@ -78,14 +78,20 @@ impl AtomicityPrefix<'_> {
     fn source(&self, call: usize) -> Option<usize> {
         match self.calls[call].action {
             RegisterAction::Write => None,
-            RegisterAction::Read(source) => Some(source.map_or(self.calls.len(), |write| write as usize)),
+            RegisterAction::Read(source) => {
+                Some(source.map_or(self.calls.len(), |write| write as usize))
+            }
         }
     }
 
     /// The wanted operations that may come next: none of those still to come precedes them, in real time or in their
     /// session.
     fn candidates(&self, is_wanted: impl Fn(usize) -> bool) -> Vec<usize> {
-        let to_come = || self.by_invocation[self.done_prefix..].iter().filter(|call| !self.done[**call]);
+        let to_come = || {
+            self.by_invocation[self.done_prefix..]
+                .iter()
+                .filter(|call| !self.done[**call])
+        };
         let mut open = Vec::new();
         let mut over = u64::MAX;
         for call in to_come() {
@@ -114,8 +120,10 @@ impl AtomicityPrefix<'_> {
 impl OrderPrefix for AtomicityPrefix<'_> {
     fn append_reads(&mut self) -> bool {
         loop {
-            let reads =
-                self.candidates(|call| self.source(call).is_some_and(|source| self.last.contains(&source)));
+            let reads = self.candidates(|call| {
+                self.source(call)
+                    .is_some_and(|source| self.last.contains(&source))
+            });
             if reads.is_empty() {
                 return self.trail.len() == self.calls.len();
             }
@@ -128,8 +136,14 @@ impl OrderPrefix for AtomicityPrefix<'_> {
     /// Writes that may come next, the first to return last.
     fn choices(&mut self, _: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         let done = |call: &&usize| self.done[**call];
-        let beyond = self.by_invocation[self.done_prefix..].iter().filter(done).copied().collect();
-        let is_new = self.seen.insert((self.done_prefix, beyond, self.last.clone()));
+        let beyond = self.by_invocation[self.done_prefix..]
+            .iter()
+            .filter(done)
+            .copied()
+            .collect();
+        let is_new = self
+            .seen
+            .insert((self.done_prefix, beyond, self.last.clone()));
         let is_oldest_needed = self.last.len() == self.k && self.pending_reads[self.last[0]] > 0;
         if !is_new || is_oldest_needed {
             return Ok(Vec::new());
@@ -150,7 +164,11 @@ impl OrderPrefix for AtomicityPrefix<'_> {
             self.last.push_back(call);
         }
         self.done[call] = true;
-        while self.by_invocation.get(self.done_prefix).is_some_and(|call| self.done[*call]) {
+        while self
+            .by_invocation
+            .get(self.done_prefix)
+            .is_some_and(|call| self.done[*call])
+        {
             self.done_prefix += 1;
         }
         self.trail.push((call, pushed_out));
@@ -158,7 +176,9 @@ impl OrderPrefix for AtomicityPrefix<'_> {
     }
 
     fn undo(&mut self) {
-        let Some((call, pushed_out)) = self.trail.pop() else { return };
+        let Some((call, pushed_out)) = self.trail.pop() else {
+            return;
+        };
         if let Some(source) = self.source(call) {
             self.pending_reads[source] += 1;
         } else {
@@ -168,7 +188,11 @@ impl OrderPrefix for AtomicityPrefix<'_> {
             }
         }
         self.done[call] = false;
-        let index = self.by_invocation.iter().position(|other| *other == call).unwrap_or(0);
+        let index = self
+            .by_invocation
+            .iter()
+            .position(|other| *other == call)
+            .unwrap_or(0);
         self.done_prefix = self.done_prefix.min(index);
     }
 

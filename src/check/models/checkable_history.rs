@@ -44,7 +44,11 @@ pub(super) struct CheckableHistory<'a> {
 
 impl<'a> CheckableHistory<'a> {
     /// Adds every operation on a value. Returns the index of each write.
-    fn collect(&mut self, history: &'a RunHistory, missed: &BTreeSet<KeyId>) -> BTreeMap<WriteId, usize> {
+    fn collect(
+        &mut self,
+        history: &'a RunHistory,
+        missed: &BTreeSet<KeyId>,
+    ) -> BTreeMap<WriteId, usize> {
         let mut writes = BTreeMap::new();
         // Initial values have the first ids. One that a read missed is a write before all others, in a session of its own.
         for (id, (key, _)) in (0..).zip(&self.simulation.scenario().initial) {
@@ -66,7 +70,9 @@ impl<'a> CheckableHistory<'a> {
         let first = FirstReturns::of(history);
         for (number, operation) in (self.forgotten..).zip(history.operations.iter()) {
             let action = match (operation.write(), operation.outcome()) {
-                (Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown) if operation.act.writes_value() => {
+                (Some(id), HistoryOutcome::Ok | HistoryOutcome::Unknown)
+                    if operation.act.writes_value() =>
+                {
                     writes.insert(id, self.calls.len());
                     RegisterAction::Write
                 }
@@ -94,7 +100,14 @@ impl<'a> CheckableHistory<'a> {
     pub(super) fn of(history: &'a RunHistory, simulation: &'a Simulation) -> Self {
         let forgotten = history.operations.forgotten();
         let (calls, operations, numbers) = (Vec::new(), Vec::new(), Vec::new());
-        let mut checkable = Self { simulation, calls, operations, numbers, unjudged: 0, forgotten };
+        let mut checkable = Self {
+            simulation,
+            calls,
+            operations,
+            numbers,
+            unjudged: 0,
+            forgotten,
+        };
         let deleted = first_deletes(history);
         // Nothing is the value before the first write, unless a delete, known or forgotten, may have left it. A delete
         // that the replicas accepted later did not.
@@ -102,11 +115,21 @@ impl<'a> CheckableHistory<'a> {
             let delete = deleted.get(&read.key);
             matches!(&read.answer, Some(sim::OperationOutcome::Found(held)) if held.is_empty())
                 && forgotten == 0
-                && delete.is_none_or(|delete| read.returned.is_some_and(|returned| returned.at < *delete))
+                && delete.is_none_or(|delete| {
+                    read.returned.is_some_and(|returned| returned.at < *delete)
+                })
         };
-        let is_register =
-            |key: KeyId| matches!(simulation.settings().kind(key), ValueKind::Value | ValueKind::Register(_));
-        let missed = history.operations.iter().filter(|read| found_no_write(read)).map(|read| read.key);
+        let is_register = |key: KeyId| {
+            matches!(
+                simulation.settings().kind(key),
+                ValueKind::Value | ValueKind::Register(_)
+            )
+        };
+        let missed = history
+            .operations
+            .iter()
+            .filter(|read| found_no_write(read))
+            .map(|read| read.key);
         let writes = checkable.collect(history, &missed.filter(|key| is_register(*key)).collect());
         let mut keep = vec![true; checkable.calls.len()];
         for (index, operation) in checkable.operations.iter().enumerate() {
@@ -151,9 +174,16 @@ impl<'a> CheckableHistory<'a> {
     /// Which of the three guarantees that make up PRAM is broken by operations that break PRAM.
     pub(super) fn violated_guarantee(&self, evidence: &[u32]) -> SessionGuarantee {
         let calls = || evidence.iter().map(|index| &self.calls[*index as usize]);
-        let reader = calls().rev().find(|call| !call.is_write()).map(|call| call.session);
-        let writers: Vec<u32> = calls().filter(|call| call.is_write()).map(|call| call.session).collect();
-        let wrote_twice = |writer: &u32| writers.iter().filter(|other| *other == writer).count() > 1;
+        let reader = calls()
+            .rev()
+            .find(|call| !call.is_write())
+            .map(|call| call.session);
+        let writers: Vec<u32> = calls()
+            .filter(|call| call.is_write())
+            .map(|call| call.session)
+            .collect();
+        let wrote_twice =
+            |writer: &u32| writers.iter().filter(|other| *other == writer).count() > 1;
         if writers.iter().any(|writer| Some(*writer) == reader) {
             SessionGuarantee::ReadYourWrites
         } else if writers.iter().any(wrote_twice) {
@@ -179,13 +209,16 @@ impl<'a> CheckableHistory<'a> {
 
     pub(super) fn in_window(&self, start: u64, index: u32) -> Option<RegisterOperation> {
         let number = self.numbers[index as usize];
-        (start..start + WINDOW as u64).contains(&number).then(|| self.calls[index as usize])
+        (start..start + WINDOW as u64)
+            .contains(&number)
+            .then(|| self.calls[index as usize])
     }
 
     /// The fewest operations on one key that rule k out, as indices into `calls` of this history.
     pub(super) fn minimal_evidence(calls: &RegisterHistory, k: usize) -> Vec<u32> {
         let steps = STEPS_TO_SHRINK + 2 * calls.all.len() as u64;
-        let violated = |calls: &RegisterHistory| atomic(&calls.all, k, steps) == OrderSearchResult::NoOrder;
+        let violated =
+            |calls: &RegisterHistory| atomic(&calls.all, k, steps) == OrderSearchResult::NoOrder;
         calls.evidence(violated)
     }
 
@@ -199,14 +232,17 @@ impl<'a> CheckableHistory<'a> {
         let says = format!("held, for {}", pluralize(reads as u64, "read"));
         let mut judged = self.not_violated(VerdictSubject::Model(model), &says, given_up, reads);
         if windows > 1 && matches!(judged.verdict, Verdict::Holds) {
-            judged.says = format!("not broken within any {WINDOW} operations; more are not judged together");
+            judged.says =
+                format!("not broken within any {WINDOW} operations; more are not judged together");
             judged.verdict = Verdict::Unknown(judged.says.clone());
         }
         judged
     }
 
     fn operations(&self, indices: &[u32]) -> impl Iterator<Item = &'a RunOperation> {
-        indices.iter().filter_map(|index| self.operations[*index as usize])
+        indices
+            .iter()
+            .filter_map(|index| self.operations[*index as usize])
     }
 
     fn evidence(&self, index: u32) -> Option<Evidence> {
@@ -214,17 +250,38 @@ impl<'a> CheckableHistory<'a> {
             return Some(evidence(operation, self.simulation));
         }
         let key = KeyId(self.calls[index as usize].key);
-        let (id, (_, value)) = (0..).zip(&self.simulation.scenario().initial).find(|(_, it)| it.0 == key)?;
-        Some(Evidence::of_initial(&format!("{}={value} ({})", self.simulation.names().key(key), WriteId(id))))
+        let (id, (_, value)) = (0..)
+            .zip(&self.simulation.scenario().initial)
+            .find(|(_, it)| it.0 == key)?;
+        Some(Evidence::of_initial(&format!(
+            "{}={value} ({})",
+            self.simulation.names().key(key),
+            WriteId(id)
+        )))
     }
 
     /// A violation by these of `calls`, located where the last of them returned.
-    pub(super) fn violated(&self, subject: VerdictSubject, indices: &[u32], says: String) -> PropertyVerdict {
-        let last =
-            self.operations(indices).filter_map(|it| Some((it.returned?, *it.contacts.first()?))).max();
-        let evidence = indices.iter().take(MAX_LINES).filter_map(|index| self.evidence(*index)).collect();
+    pub(super) fn violated(
+        &self,
+        subject: VerdictSubject,
+        indices: &[u32],
+        says: String,
+    ) -> PropertyVerdict {
+        let last = self
+            .operations(indices)
+            .filter_map(|it| Some((it.returned?, *it.contacts.first()?)))
+            .max();
+        let evidence = indices
+            .iter()
+            .take(MAX_LINES)
+            .filter_map(|index| self.evidence(*index))
+            .collect();
         PropertyVerdict {
-            location: Some(last.map_or((self.simulation.position(), NodeId(0)), |(at, node)| (at.at, node))),
+            location: Some(
+                last.map_or((self.simulation.position(), NodeId(0)), |(at, node)| {
+                    (at.at, node)
+                }),
+            ),
             ..PropertyVerdict::new(subject, Verdict::violated(evidence), says)
         }
     }
@@ -233,7 +290,10 @@ impl<'a> CheckableHistory<'a> {
     pub(super) fn violation_text(&self, model: ConsistencyModel, indices: &[u32]) -> String {
         let names = self.simulation.names();
         let mut readers: Vec<&str> = Vec::new();
-        for operation in self.operations(indices).filter(|operation| *operation.act == KeyOperation::Read) {
+        for operation in self
+            .operations(indices)
+            .filter(|operation| *operation.act == KeyOperation::Read)
+        {
             let name = names.client(operation.client);
             if !readers.contains(&name) {
                 readers.push(name);
@@ -263,7 +323,10 @@ impl<'a> CheckableHistory<'a> {
         } else if given_up > 0 {
             "the search was given up: too many operations at a time".to_owned()
         } else if self.forgotten > 0 {
-            format!("nothing speaks against it; {} older operations are forgotten", self.forgotten)
+            format!(
+                "nothing speaks against it; {} older operations are forgotten",
+                self.forgotten
+            )
         } else {
             let says = format!("{says}{}", skipped_text(self.unjudged));
             return PropertyVerdict::new(subject, Verdict::Holds, says);
@@ -275,9 +338,16 @@ impl<'a> CheckableHistory<'a> {
 /// For each key: when replicas first accepted a delete.
 fn first_deletes(history: &RunHistory) -> BTreeMap<KeyId, RunPosition> {
     let mut first: BTreeMap<KeyId, RunPosition> = BTreeMap::new();
-    for operation in history.operations.iter().filter(|operation| operation.outcome() != HistoryOutcome::Fail)
+    for operation in history
+        .operations
+        .iter()
+        .filter(|operation| operation.outcome() != HistoryOutcome::Fail)
     {
-        if let Some(accepted) = operation.accepted.as_ref().filter(|it| it.version.value.is_tombstone()) {
+        if let Some(accepted) = operation
+            .accepted
+            .as_ref()
+            .filter(|it| it.version.value.is_tombstone())
+        {
             let first = first.entry(operation.key).or_insert(accepted.at);
             *first = accepted.at.min(*first);
         }
@@ -296,7 +366,10 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
         (KeyOperation::Read, Some(sim::OperationOutcome::Found(held))) => match held.versions() {
             [] => format!("read nothing of {key}"),
             versions => {
-                let all: Vec<String> = versions.iter().map(|version| names.write(version)).collect();
+                let all: Vec<String> = versions
+                    .iter()
+                    .map(|version| names.write(version))
+                    .collect();
                 format!("read {}", all.join(" and "))
             }
         },
@@ -314,5 +387,8 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
         Some(returned) => (returned.at, format!("{from}, outcome unknown")),
         None => (operation.invoked.at, format!("{from}, not answered yet")),
     };
-    Evidence { at, text: format!("{client} {did} ({time})") }
+    Evidence {
+        at,
+        text: format!("{client} {did} ({time})"),
+    }
 }

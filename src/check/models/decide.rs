@@ -25,7 +25,11 @@ choices! {
 
 /// Decides whether `calls`, as [`RegisterHistory`](super::RegisterHistory) makes them, have the orders that the model
 /// demands. A search, where one is needed, tries at most `steps` writes.
-pub(crate) fn decide(calls: &[RegisterOperation], model: ConsistencyModel, steps: u64) -> OrderSearchResult {
+pub(crate) fn decide(
+    calls: &[RegisterOperation],
+    model: ConsistencyModel,
+    steps: u64,
+) -> OrderSearchResult {
     // Without reads the order in which the writes were invoked explains everything.
     if calls.iter().all(RegisterOperation::is_write) {
         return OrderSearchResult::Order;
@@ -44,10 +48,18 @@ fn find_orders(
     }
     if model == ConsistencyModel::Sequential {
         common.saturate(calls, &reads(calls, None))?;
-        return Ok(find_order(calls, &(0..calls.len()).collect::<Vec<_>>(), &common, steps));
+        return Ok(find_order(
+            calls,
+            &(0..calls.len()).collect::<Vec<_>>(),
+            &common,
+            steps,
+        ));
     }
-    let readers: BTreeSet<u32> =
-        calls.iter().filter(|call| !call.is_write()).map(|call| call.session).collect();
+    let readers: BTreeSet<u32> = calls
+        .iter()
+        .filter(|call| !call.is_write())
+        .map(|call| call.session)
+        .collect();
     let mut found = OrderSearchResult::Order;
     for session in readers {
         let own = reads(calls, Some(session));
@@ -55,11 +67,15 @@ fn find_orders(
         relation.add_reads_from(calls, &own)?;
         relation.saturate(calls, &own)?;
         // Without a cycle, reads one after another have an order. Concurrent reads may still have none.
-        if own.windows(2).all(|pair| calls[pair[0]].precedes_in_session(&calls[pair[1]])) {
+        if own
+            .windows(2)
+            .all(|pair| calls[pair[0]].precedes_in_session(&calls[pair[1]]))
+        {
             continue;
         }
-        let among: Vec<usize> =
-            (0..calls.len()).filter(|call| calls[*call].is_write() || own.contains(call)).collect();
+        let among: Vec<usize> = (0..calls.len())
+            .filter(|call| calls[*call].is_write() || own.contains(call))
+            .collect();
         match find_order(calls, &among, &relation, steps) {
             OrderSearchResult::Order => {}
             OrderSearchResult::NoOrder => return Ok(OrderSearchResult::NoOrder),
@@ -72,7 +88,9 @@ fn find_orders(
 /// The reads of one session, or of all, by invocation.
 fn reads(calls: &[RegisterOperation], session: Option<u32>) -> Vec<usize> {
     let mut reads: Vec<usize> = (0..calls.len())
-        .filter(|call| !calls[*call].is_write() && session.is_none_or(|own| own == calls[*call].session))
+        .filter(|call| {
+            !calls[*call].is_write() && session.is_none_or(|own| own == calls[*call].session)
+        })
         .collect();
     reads.sort_by_key(|read| calls[*read].invoked);
     reads
@@ -101,7 +119,11 @@ fn find_order(
     relation: &PartialOrder,
     steps: u64,
 ) -> OrderSearchResult {
-    let keys = calls.iter().map(|call| call.key as usize + 1).max().unwrap_or(0);
+    let keys = calls
+        .iter()
+        .map(|call| call.key as usize + 1)
+        .max()
+        .unwrap_or(0);
     let mut prefix = RelationPrefix {
         calls,
         relation,
@@ -131,9 +153,15 @@ impl RelationPrefix<'_> {
     fn candidates(&self) -> Vec<usize> {
         let open: Vec<u64> = self.done.iter().map(|done| !done).collect();
         let is_ready = |call: &usize| {
-            self.relation.predecessors(*call).iter().zip(&open).all(|(before, open)| before & open == 0)
+            self.relation
+                .predecessors(*call)
+                .iter()
+                .zip(&open)
+                .all(|(before, open)| before & open == 0)
         };
-        set_bits(&open).filter(|call| *call < self.calls.len() && is_ready(call)).collect()
+        set_bits(&open)
+            .filter(|call| *call < self.calls.len() && is_ready(call))
+            .collect()
     }
 }
 
@@ -156,7 +184,10 @@ impl OrderPrefix for RelationPrefix<'_> {
 
     /// Writes that replace a value which no read still needs, the first to be invoked last.
     fn choices(&mut self, _: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
-        if !self.seen.insert((self.done.clone(), self.current_writes.clone())) {
+        if !self
+            .seen
+            .insert((self.done.clone(), self.current_writes.clone()))
+        {
             return Ok(Vec::new());
         }
         let mut writes = self.candidates();
@@ -181,7 +212,9 @@ impl OrderPrefix for RelationPrefix<'_> {
     }
 
     fn undo(&mut self) {
-        let Some((call, replaced)) = self.trail.pop() else { return };
+        let Some((call, replaced)) = self.trail.pop() else {
+            return;
+        };
         let RegisterOperation { action, key, .. } = self.calls[call];
         self.done[call / 64] &= !(1 << (call % 64));
         match action {

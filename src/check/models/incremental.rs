@@ -79,7 +79,10 @@ impl ConsistencyChecker {
             let precedes = |other: &PropertyVerdict| {
                 is_model(other) || matches!(other.subject, VerdictSubject::Guarantee(_))
             };
-            let index = all.iter().position(|other| !precedes(other)).unwrap_or(all.len());
+            let index = all
+                .iter()
+                .position(|other| !precedes(other))
+                .unwrap_or(all.len());
             all.insert(index, judged);
         }
         self.reconcile(&mut all, simulation.position());
@@ -90,20 +93,29 @@ impl ConsistencyChecker {
     /// break without any client being able to tell.
     fn reconcile(&self, all: &mut [PropertyVerdict], now: RunPosition) {
         let is_part = |judged: &PropertyVerdict| matches!(judged.subject, VerdictSubject::Guarantee(it) if it != SessionGuarantee::WritesFollowReads);
-        let pram = all.iter().find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
-        let Some(pram) = pram.map(|judged| judged.verdict.clone()) else { return };
+        let pram = all
+            .iter()
+            .find(|judged| judged.subject == VerdictSubject::Model(ConsistencyModel::Pram));
+        let Some(pram) = pram.map(|judged| judged.verdict.clone()) else {
+            return;
+        };
         // Without a read no client can tell anything.
-        let unseen =
-            pram == Verdict::Holds || matches!(&pram, Verdict::Unknown(why) if why.starts_with(NOTHING_READ));
+        let unseen = pram == Verdict::Holds
+            || matches!(&pram, Verdict::Unknown(why) if why.starts_with(NOTHING_READ));
         let is_broken = |judged: &PropertyVerdict| is_part(judged) && is_violated(judged);
         if unseen {
             for judged in all.iter_mut().filter(|judged| is_broken(judged)) {
-                judged.says = format!("{}: at the replicas; no client could tell by values", judged.says);
+                judged.says = format!(
+                    "{}: at the replicas; no client could tell by values",
+                    judged.says
+                );
             }
         } else if matches!(pram, Verdict::Violated(_))
             && !all.iter().any(is_broken)
             && let Some(blamed) = self.violations_by(now).find(|judged| is_part(judged))
-            && let Some(judged) = all.iter_mut().find(|judged| judged.subject == blamed.subject)
+            && let Some(judged) = all
+                .iter_mut()
+                .find(|judged| judged.subject == blamed.subject)
         {
             *judged = blamed.clone();
         }
@@ -140,10 +152,21 @@ impl ConsistencyChecker {
             }
         }
         // A violation of a weaker model is one of the strongest, however long the search for that would take.
-        let weaker = judged.iter().rfind(|judged| is_model(judged) && is_violated(judged)).cloned();
-        for strongest in judged.iter_mut().filter(|judged| judged.subject == VerdictSubject::Linearizable) {
-            if let (Some(weaker), Verdict::Unknown(_) | Verdict::Holds) = (&weaker, &strongest.verdict) {
-                *strongest = PropertyVerdict { subject: VerdictSubject::Linearizable, ..weaker.clone() };
+        let weaker = judged
+            .iter()
+            .rfind(|judged| is_model(judged) && is_violated(judged))
+            .cloned();
+        for strongest in judged
+            .iter_mut()
+            .filter(|judged| judged.subject == VerdictSubject::Linearizable)
+        {
+            if let (Some(weaker), Verdict::Unknown(_) | Verdict::Holds) =
+                (&weaker, &strongest.verdict)
+            {
+                *strongest = PropertyVerdict {
+                    subject: VerdictSubject::Linearizable,
+                    ..weaker.clone()
+                };
                 self.violations.push(strongest.clone());
             }
         }
@@ -153,23 +176,41 @@ impl ConsistencyChecker {
 
     /// The violations that were found earlier and had happened by `now`.
     fn violations_by(&self, now: RunPosition) -> impl Iterator<Item = &PropertyVerdict> {
-        self.violations.iter().filter(move |judged| judged.location.is_some_and(|(at, _)| at <= now))
+        self.violations
+            .iter()
+            .filter(move |judged| judged.location.is_some_and(|(at, _)| at <= now))
     }
 
-    fn known_violation(&self, subject: VerdictSubject, simulation: &Simulation) -> Option<PropertyVerdict> {
-        self.violations_by(simulation.position()).find(|judged| judged.subject == subject).cloned()
+    fn known_violation(
+        &self,
+        subject: VerdictSubject,
+        simulation: &Simulation,
+    ) -> Option<PropertyVerdict> {
+        self.violations_by(simulation.position())
+            .find(|judged| judged.subject == subject)
+            .cloned()
     }
 
     fn check_all_keys(&mut self, checkable: &CheckableHistory) -> Vec<PropertyVerdict> {
         let mut windows = BTreeMap::new();
         for start in checkable.window_starts() {
-            let calls = RegisterHistory::of(&checkable.calls, |place| checkable.in_window(start, place)).all;
-            let known = self.windows.remove(&start).filter(|(known, _)| *known == calls);
-            windows.insert(start, known.unwrap_or_else(|| (calls.clone(), Self::check_window(&calls))));
+            let calls =
+                RegisterHistory::of(&checkable.calls, |place| checkable.in_window(start, place))
+                    .all;
+            let known = self
+                .windows
+                .remove(&start)
+                .filter(|(known, _)| *known == calls);
+            windows.insert(
+                start,
+                known.unwrap_or_else(|| (calls.clone(), Self::check_window(&calls))),
+            );
         }
         self.windows = windows;
         let mut evidence: Vec<u32> = Vec::new();
-        ConsistencyModel::ALL.map(|model| self.check_model(model, &mut evidence, checkable)).into()
+        ConsistencyModel::ALL
+            .map(|model| self.check_model(model, &mut evidence, checkable))
+            .into()
     }
 
     /// `evidence` is that against the weaker model, if there is some. It contains the evidence against this one, which
@@ -180,24 +221,38 @@ impl ConsistencyChecker {
         evidence: &mut Vec<u32>,
         checkable: &CheckableHistory,
     ) -> PropertyVerdict {
-        if let Some(known) = self.known_violation(VerdictSubject::Model(model), checkable.simulation) {
+        if let Some(known) =
+            self.known_violation(VerdictSubject::Model(model), checkable.simulation)
+        {
             return known;
         }
-        let results = || self.windows.iter().map(|(start, (_, results))| (*start, results[model as usize]));
-        let Some((start, _)) = results().find(|(_, result)| *result == OrderSearchResult::NoOrder) else {
-            let given_up = results().filter(|(_, result)| *result != OrderSearchResult::Order).count();
+        let results = || {
+            self.windows
+                .iter()
+                .map(|(start, (_, results))| (*start, results[model as usize]))
+        };
+        let Some((start, _)) = results().find(|(_, result)| *result == OrderSearchResult::NoOrder)
+        else {
+            let given_up = results()
+                .filter(|(_, result)| *result != OrderSearchResult::Order)
+                .count();
             return checkable.model_not_violated(model, given_up, self.windows.len());
         };
         let in_window = |place: u32| checkable.in_window(start, place);
-        let narrow = !evidence.is_empty() && evidence.iter().all(|place| in_window(*place).is_some());
+        let narrow =
+            !evidence.is_empty() && evidence.iter().all(|place| in_window(*place).is_some());
         let among = |place: u32| in_window(place).filter(|_| !narrow || evidence.contains(&place));
-        *evidence = RegisterHistory::of(&checkable.calls, among)
-            .evidence(|calls| decide(&calls.all, model, STEPS_TO_SHRINK) == OrderSearchResult::NoOrder);
+        *evidence = RegisterHistory::of(&checkable.calls, among).evidence(|calls| {
+            decide(&calls.all, model, STEPS_TO_SHRINK) == OrderSearchResult::NoOrder
+        });
         let says = checkable.violation_text(model, evidence);
         let judged = checkable.violated(VerdictSubject::Model(model), evidence, says);
         if model == ConsistencyModel::Pram {
             let subject = VerdictSubject::Guarantee(checkable.violated_guarantee(evidence));
-            self.violations.push(PropertyVerdict { subject, ..judged.clone() });
+            self.violations.push(PropertyVerdict {
+                subject,
+                ..judged.clone()
+            });
         }
         self.violations.push(judged.clone());
         judged
@@ -208,7 +263,11 @@ impl ConsistencyChecker {
         let found = |model| decide(calls, model, STEPS);
         match found(ConsistencyModel::Sequential) {
             OrderSearchResult::Order => [OrderSearchResult::Order; 3],
-            sequential => [found(ConsistencyModel::Pram), found(ConsistencyModel::Causal), sequential],
+            sequential => [
+                found(ConsistencyModel::Pram),
+                found(ConsistencyModel::Causal),
+                sequential,
+            ],
         }
     }
 
@@ -217,26 +276,41 @@ impl ConsistencyChecker {
         let keys: BTreeSet<KeyId> = reads.map(|call| KeyId(call.key)).collect();
         let mut judged = Vec::new();
         for key in keys {
-            let of_key = |place: u32| Some(checkable.calls[place as usize]).filter(|call| call.key == key.0);
+            let of_key =
+                |place: u32| Some(checkable.calls[place as usize]).filter(|call| call.key == key.0);
             let calls = RegisterHistory::of(&checkable.calls, of_key);
-            let known = self.keys.remove(&key).filter(|(known, _)| *known == calls.all);
-            let known = known.unwrap_or_else(|| (calls.all.clone(), smallest_k(&calls.all, MAX_K, STEPS)));
+            let known = self
+                .keys
+                .remove(&key)
+                .filter(|(known, _)| *known == calls.all);
+            let known =
+                known.unwrap_or_else(|| (calls.all.clone(), smallest_k(&calls.all, MAX_K, STEPS)));
             judged.push((key, known.1, calls));
             self.keys.insert(key, known);
         }
         let linearizable = self.check_linearizable(&judged, checkable);
         let verdict = |checked: &CheckedKey| Self::atomicity_verdict(checked, checkable);
         judged.sort_by_key(|(key, k, _)| (std::cmp::Reverse(k.unwrap_or(MAX_K + 1)), *key));
-        [linearizable].into_iter().chain(judged.iter().take(MAX_KEYS).map(verdict)).collect()
+        [linearizable]
+            .into_iter()
+            .chain(judged.iter().take(MAX_KEYS).map(verdict))
+            .collect()
     }
 
-    fn check_linearizable(&mut self, keys: &[CheckedKey], checkable: &CheckableHistory) -> PropertyVerdict {
-        if let Some(known) = self.known_violation(VerdictSubject::Linearizable, checkable.simulation) {
+    fn check_linearizable(
+        &mut self,
+        keys: &[CheckedKey],
+        checkable: &CheckableHistory,
+    ) -> PropertyVerdict {
+        if let Some(known) =
+            self.known_violation(VerdictSubject::Linearizable, checkable.simulation)
+        {
             return known;
         }
         if let Some((_, _, calls)) = keys.iter().find(|(_, k, _)| ruled_out(*k) > 0) {
             let evidence = CheckableHistory::minimal_evidence(calls, 1);
-            let says = "no order of these, each between its question and its answer, explains the reads";
+            let says =
+                "no order of these, each between its question and its answer, explains the reads";
             let judged = checkable.violated(VerdictSubject::Linearizable, &evidence, says.into());
             self.violations.push(judged.clone());
             return judged;
@@ -246,26 +320,44 @@ impl ConsistencyChecker {
             1 => "held on the one key that was read".to_owned(),
             count => format!("held on each of the {count} keys that were read"),
         };
-        checkable.not_violated(VerdictSubject::Linearizable, &says, given_up, checkable.calls.len())
+        checkable.not_violated(
+            VerdictSubject::Linearizable,
+            &says,
+            given_up,
+            checkable.calls.len(),
+        )
     }
 
-    fn atomicity_verdict((key, k, calls): &CheckedKey, checkable: &CheckableHistory) -> PropertyVerdict {
+    fn atomicity_verdict(
+        (key, k, calls): &CheckedKey,
+        checkable: &CheckableHistory,
+    ) -> PropertyVerdict {
         let subject = VerdictSubject::Atomicity(*key);
         let count = calls.all.iter().filter(|call| !call.is_write()).count();
-        let reads = if count == 1 { "its one read".to_owned() } else { format!("each of its {count} reads") };
+        let reads = if count == 1 {
+            "its one read".to_owned()
+        } else {
+            format!("each of its {count} reads")
+        };
         let ruled_out = ruled_out(*k);
         if ruled_out == 0 {
             let says = format!("k = 1: one order in which {reads} returns the last write");
             return checkable.not_violated(subject, &says, usize::from(k.is_err()), count);
         }
         let evidence = CheckableHistory::minimal_evidence(calls, ruled_out);
-        let part = if checkable.forgotten > 0 { ", of what is remembered" } else { "" };
+        let part = if checkable.forgotten > 0 {
+            ", of what is remembered"
+        } else {
+            ""
+        };
         let says = match k {
             Ok(k) => format!(
                 "k = {k}: one order in which {reads} returns one of the last {k} writes, and none with less{part}"
             ),
             Err(_) => {
-                format!("k > {ruled_out}: in no order does {reads} return one of the last {ruled_out} writes")
+                format!(
+                    "k > {ruled_out}: in no order does {reads} return one of the last {ruled_out} writes"
+                )
             }
         };
         checkable.violated(subject, &evidence, says)

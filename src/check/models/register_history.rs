@@ -61,23 +61,37 @@ impl RegisterOperation {
     /// True if both belong to one session, and this one comes first in it.
     pub(crate) fn precedes_in_session(&self, other: &Self) -> bool {
         let is_apart = self.is_write() && self.writer != other.writer;
-        let begin = if is_apart { other.earliest() } else { other.invoked };
+        let begin = if is_apart {
+            other.earliest()
+        } else {
+            other.invoked
+        };
         self.session == other.session && self.returned.is_some_and(|returned| returned < begin)
     }
 
     /// The operation as known at `now`: `None` if not yet invoked, of unknown outcome if not yet returned.
     fn known_at(&self, now: u64) -> Option<Self> {
-        (self.invoked <= now).then(|| Self { returned: self.returned.filter(|at| *at <= now), ..*self })
+        (self.invoked <= now).then(|| Self {
+            returned: self.returned.filter(|at| *at <= now),
+            ..*self
+        })
     }
 }
 
 impl RegisterHistory {
     /// The operations for which `keep` returns something, without the reads of writes that are left out.
-    pub(crate) fn of(all: &[RegisterOperation], keep: impl Fn(u32) -> Option<RegisterOperation>) -> Self {
+    pub(crate) fn of(
+        all: &[RegisterOperation],
+        keep: impl Fn(u32) -> Option<RegisterOperation>,
+    ) -> Self {
         let mut kept: Vec<Option<RegisterOperation>> = (0..).take(all.len()).map(keep).collect();
         let mut is_read = vec![false; all.len()];
         for index in 0..kept.len() {
-            let Some(RegisterOperation { action: RegisterAction::Read(source), returned, .. }) = kept[index]
+            let Some(RegisterOperation {
+                action: RegisterAction::Read(source),
+                returned,
+                ..
+            }) = kept[index]
             else {
                 continue;
             };
@@ -108,7 +122,10 @@ impl RegisterHistory {
 
     /// The fewest operations that still show a violation, as original indices.
     pub(crate) fn evidence(&self, is_violated: impl FnMut(&Self) -> bool) -> Vec<u32> {
-        shrink(&self.all, is_violated).into_iter().map(|call| self.original_indices[call as usize]).collect()
+        shrink(&self.all, is_violated)
+            .into_iter()
+            .map(|call| self.original_indices[call as usize])
+            .collect()
     }
 
     #[cfg(test)]
@@ -133,7 +150,11 @@ pub(super) struct Cycle;
 impl PartialOrder {
     pub(super) fn new(things: usize) -> Self {
         let words = things.div_ceil(64);
-        Self { words, successors: vec![0; words * things], predecessors: vec![0; words * things] }
+        Self {
+            words,
+            successors: vec![0; words * things],
+            predecessors: vec![0; words * things],
+        }
     }
 
     fn row(&self, thing: usize) -> std::ops::Range<usize> {
@@ -166,11 +187,17 @@ impl PartialOrder {
         let targets = with(&self.successors[self.row(b)], b);
         for source in set_bits(&sources) {
             let row = self.row(source);
-            self.successors[row].iter_mut().zip(&targets).for_each(|(word, more)| *word |= more);
+            self.successors[row]
+                .iter_mut()
+                .zip(&targets)
+                .for_each(|(word, more)| *word |= more);
         }
         for target in set_bits(&targets) {
             let row = self.row(target);
-            self.predecessors[row].iter_mut().zip(&sources).for_each(|(word, more)| *word |= more);
+            self.predecessors[row]
+                .iter_mut()
+                .zip(&sources)
+                .for_each(|(word, more)| *word |= more);
         }
         Ok(true)
     }
@@ -190,11 +217,20 @@ impl PartialOrder {
     }
 
     /// Closes the relation under the two rules above, for the given reads.
-    pub(super) fn saturate(&mut self, calls: &[RegisterOperation], reads: &[usize]) -> Result<(), Cycle> {
+    pub(super) fn saturate(
+        &mut self,
+        calls: &[RegisterOperation],
+        reads: &[usize],
+    ) -> Result<(), Cycle> {
         loop {
             let mut grew = false;
             for read in reads {
-                let RegisterOperation { action: RegisterAction::Read(source), key, .. } = calls[*read] else {
+                let RegisterOperation {
+                    action: RegisterAction::Read(source),
+                    key,
+                    ..
+                } = calls[*read]
+                else {
                     continue;
                 };
                 let source = source.map(|source| source as usize);
@@ -250,12 +286,17 @@ pub(super) fn session_order(calls: &[RegisterOperation]) -> Result<PartialOrder,
 
 /// Returns indices into `all`, by invocation. `is_violated` must be true for all operations, and for every superset of a
 /// set for which it is true.
-fn shrink(all: &[RegisterOperation], mut is_violated: impl FnMut(&RegisterHistory) -> bool) -> Vec<u32> {
+fn shrink(
+    all: &[RegisterOperation],
+    mut is_violated: impl FnMut(&RegisterHistory) -> bool,
+) -> Vec<u32> {
     let mut return_times: Vec<u64> = all.iter().filter_map(|call| call.returned).collect();
     return_times.sort_unstable();
     return_times.dedup();
     let first = return_times.partition_point(|now| {
-        !is_violated(&RegisterHistory::of(all, |place| all[place as usize].known_at(*now)))
+        !is_violated(&RegisterHistory::of(all, |place| {
+            all[place as usize].known_at(*now)
+        }))
     });
     let now = return_times.get(first).copied().unwrap_or(u64::MAX);
     let known: Vec<Option<RegisterOperation>> = all.iter().map(|call| call.known_at(now)).collect();
@@ -298,6 +339,9 @@ mod tests {
         assert!(relation.is_ordered(0, 129) && !relation.is_ordered(129, 0));
         assert_eq!(relation.add(0, 129), Ok(false));
         assert_eq!(relation.add(129, 0), Err(Cycle));
-        assert_eq!(set_bits(relation.predecessors(129)).collect::<Vec<_>>(), [0, 1, 128]);
+        assert_eq!(
+            set_bits(relation.predecessors(129)).collect::<Vec<_>>(),
+            [0, 1, 128]
+        );
     }
 }

@@ -20,10 +20,17 @@ enum Kept {
 /// The definition: some of the unknown outcomes happened, and there are orders of those and of all known calls that
 /// explain every read.
 fn by_definition(calls: &[RegisterOperation], kept: Kept) -> bool {
-    let unknown: Vec<usize> = (0..calls.len()).filter(|n| calls[*n].returned.is_none()).collect();
+    let unknown: Vec<usize> = (0..calls.len())
+        .filter(|n| calls[*n].returned.is_none())
+        .collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let happened: Vec<usize> = (0..calls.len())
-            .filter(|n| unknown.iter().position(|u| u == n).is_none_or(|bit| chosen & 1 << bit != 0))
+            .filter(|n| {
+                unknown
+                    .iter()
+                    .position(|u| u == n)
+                    .is_none_or(|bit| chosen & 1 << bit != 0)
+            })
             .filter(|n| calls[*n].returned.is_some() || calls[*n].is_write())
             .collect();
         have_orders(calls, &happened, kept)
@@ -42,16 +49,22 @@ fn have_orders(calls: &[RegisterOperation], happened: &[usize], kept: Kept) -> b
         }
     }
     let own = |session: u32| -> Vec<usize> {
-        happened.iter().copied().filter(|n| calls[*n].is_write() || calls[*n].session == session).collect()
+        happened
+            .iter()
+            .copied()
+            .filter(|n| calls[*n].is_write() || calls[*n].session == session)
+            .collect()
     };
     let mut sessions: Vec<u32> = calls.iter().map(|call| call.session).collect();
     sessions.sort_unstable();
     sessions.dedup();
     match kept {
-        Kept::RealTime | Kept::Model(ConsistencyModel::Sequential) => has_order(calls, happened, &base),
-        Kept::Model(ConsistencyModel::Pram) => {
-            sessions.iter().all(|session| has_order(calls, &own(*session), &base))
+        Kept::RealTime | Kept::Model(ConsistencyModel::Sequential) => {
+            has_order(calls, happened, &base)
         }
+        Kept::Model(ConsistencyModel::Pram) => sessions
+            .iter()
+            .all(|session| has_order(calls, &own(*session), &base)),
         Kept::Model(ConsistencyModel::Causal) => {
             for read in happened {
                 if let RegisterAction::Read(Some(source)) = calls[*read].action {
@@ -65,7 +78,9 @@ fn have_orders(calls: &[RegisterOperation], happened: &[usize], kept: Kept) -> b
                     }
                 }
             }
-            sessions.iter().all(|session| has_order(calls, &own(*session), &base))
+            sessions
+                .iter()
+                .all(|session| has_order(calls, &own(*session), &base))
         }
     }
 }

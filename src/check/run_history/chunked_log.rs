@@ -45,7 +45,10 @@ impl<T: PartialEq, const CHUNK: usize, Entry: Borrow<T>> PartialEq for ChunkedLo
 impl<T, const CHUNK: usize, Entry: Borrow<T>> ChunkedLog<T, CHUNK, Entry> {
     /// One that keeps about `most` of the newest things: never fewer, and up to a chunk more.
     pub(in crate::check) fn of_newest(most: usize) -> Self {
-        Self { most: most.div_ceil(CHUNK) + 1, ..Self::default() }
+        Self {
+            most: most.div_ceil(CHUNK) + 1,
+            ..Self::default()
+        }
     }
 
     /// How many are kept.
@@ -77,14 +80,25 @@ impl<T, const CHUNK: usize, Entry: Borrow<T>> ChunkedLog<T, CHUNK, Entry> {
 
     /// Those that are kept, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + Clone {
-        self.chunks.iter().flat_map(|chunk| chunk.iter()).chain(&self.newest).map(Entry::borrow)
+        self.chunks
+            .iter()
+            .flat_map(|chunk| chunk.iter())
+            .chain(&self.newest)
+            .map(Entry::borrow)
     }
 
     /// How many of those kept come before the first for which `before` is false.
     pub fn partition_point(&self, before: impl Fn(&T) -> bool) -> usize {
         let before = |entry: &Entry| before(entry.borrow());
-        let chunks = self.chunks.partition_point(|chunk| chunk.last().is_some_and(before));
-        chunks * CHUNK + self.chunks.get(chunks).map_or(&self.newest, |chunk| chunk).partition_point(before)
+        let chunks = self
+            .chunks
+            .partition_point(|chunk| chunk.last().is_some_and(before));
+        chunks * CHUNK
+            + self
+                .chunks
+                .get(chunks)
+                .map_or(&self.newest, |chunk| chunk)
+                .partition_point(before)
     }
 
     /// How much a copy costs at first, in things of about fifty bytes.
@@ -113,7 +127,8 @@ impl<T, const CHUNK: usize, Entry: Borrow<T>> ChunkedLog<T, CHUNK, Entry> {
         if self.is_empty() {
             return self.newest.reserve_exact(8);
         }
-        self.chunks.push_back(Arc::new(std::mem::take(&mut self.newest)));
+        self.chunks
+            .push_back(Arc::new(std::mem::take(&mut self.newest)));
         if self.chunks.len() >= self.most
             && let Some(oldest) = self.chunks.pop_front()
         {
@@ -155,7 +170,10 @@ enum Kept {
 
 impl Default for Nodes {
     fn default() -> Self {
-        Self(Kept::Few { count: 0, nodes: [NodeId(0); FEW] })
+        Self(Kept::Few {
+            count: 0,
+            nodes: [NodeId(0); FEW],
+        })
     }
 }
 
@@ -185,7 +203,10 @@ impl std::fmt::Debug for Nodes {
 impl Nodes {
     #[inline]
     pub(super) fn of(node: NodeId) -> Self {
-        Self(Kept::Few { count: 1, nodes: [node; FEW] })
+        Self(Kept::Few {
+            count: 1,
+            nodes: [node; FEW],
+        })
     }
 
     /// Adds one that is not among them yet.
@@ -224,7 +245,11 @@ impl Nodes {
     }
 
     pub(super) fn forget(&mut self, node: NodeId) {
-        let rest: Vec<NodeId> = self.iter().copied().filter(|other| *other != node).collect();
+        let rest: Vec<NodeId> = self
+            .iter()
+            .copied()
+            .filter(|other| *other != node)
+            .collect();
         *self = Self::default();
         for node in rest {
             self.push(node);
@@ -245,7 +270,11 @@ mod tests {
             assert_eq!(kept, (log.forgotten()..=n).collect::<Vec<_>>());
             assert!(kept.len() as u64 >= 40.min(n + 1) && kept.len() <= 40 + 2 * 16);
             assert_eq!((log.len(), log.last()), (kept.len(), Some(&n)));
-            assert!(kept.iter().enumerate().all(|(place, n)| log.get(place) == Some(n)));
+            assert!(
+                kept.iter()
+                    .enumerate()
+                    .all(|(place, n)| log.get(place) == Some(n))
+            );
             assert_eq!(log.partition_point(|kept| *kept < n), kept.len() - 1);
         }
     }

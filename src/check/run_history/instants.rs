@@ -22,7 +22,11 @@ pub(in crate::check) struct FirstReturns(BTreeMap<SimTime, u64>);
 impl FirstReturns {
     pub(in crate::check) fn of(history: &RunHistory) -> Self {
         let mut first = BTreeMap::new();
-        for returned in history.operations.iter().filter_map(|operation| operation.returned) {
+        for returned in history
+            .operations
+            .iter()
+            .filter_map(|operation| operation.returned)
+        {
             let known = first.entry(returned.at.at).or_insert(returned.order);
             *known = returned.order.min(*known);
         }
@@ -32,13 +36,23 @@ impl FirstReturns {
     /// The operation comes after all that returned before this number, also those of other clients.
     pub(in crate::check) fn earliest(&self, operation: &RunOperation) -> u64 {
         let invoked = operation.invoked;
-        let first = self.0.get(&invoked.at.at).filter(|_| operation.act.writes_value());
+        let first = self
+            .0
+            .get(&invoked.at.at)
+            .filter(|_| operation.act.writes_value());
         first.map_or(invoked.order, |first| invoked.order.min(*first))
     }
 }
 
 /// The replica at which a client wrote, if it counts as another writer at each replica.
-pub(in crate::check) fn writer_at(operation: &RunOperation, simulation: &Simulation) -> Option<NodeId> {
+pub(in crate::check) fn writer_at(
+    operation: &RunOperation,
+    simulation: &Simulation,
+) -> Option<NodeId> {
     let is_write = operation.act.writes_value();
-    operation.contacts.last().copied().filter(|_| is_write && simulation.is_keyboard(operation.client))
+    operation
+        .contacts
+        .last()
+        .copied()
+        .filter(|_| is_write && simulation.is_keyboard(operation.client))
 }

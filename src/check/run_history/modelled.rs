@@ -60,7 +60,11 @@ pub enum Unmodelled {
     #[error("`{register}` is a register and `{set}` a set, and a history has one model")]
     Mixed { register: Arc<str>, set: Arc<str> },
     #[error("a read of `{key}` ({op}) returned {count} values at once, and a register holds one")]
-    Siblings { op: OperationId, key: Arc<str>, count: usize },
+    Siblings {
+        op: OperationId,
+        key: Arc<str>,
+        count: usize,
+    },
     #[error("nobody asked anything")]
     Nothing,
 }
@@ -85,26 +89,49 @@ struct Thread {
 impl RunHistory {
     /// The operations on one key, or on all, in the words of their model. `simulation` stands at the end of the run.
     /// Of all keys each value is a pair `[key value]` (Jepsen's independent tuples), of one key it stands alone.
-    pub fn modelled(&self, key: Option<KeyId>, simulation: &Simulation) -> Result<Modelled, Unmodelled> {
+    pub fn modelled(
+        &self,
+        key: Option<KeyId>,
+        simulation: &Simulation,
+    ) -> Result<Modelled, Unmodelled> {
         let chosen = |operation: &&RunOperation| key.is_none_or(|key| key == operation.key);
         let operations: Vec<&RunOperation> = self.operations.iter().filter(chosen).collect();
         let model = model(&operations, simulation)?;
         let first = first_values(&operations, model, simulation);
         let invocations = invocations(&operations, &FirstReturns::of(self), simulation);
-        let (processes, threads) = processes(&operations, &invocations, u64::from(!first.is_empty()));
+        let (processes, threads) =
+            processes(&operations, &invocations, u64::from(!first.is_empty()));
         let in_pairs = |id: KeyId, value: HistoryValue| match key {
             Some(_) => value,
-            None => HistoryValue::List(vec![HistoryValue::text(&simulation.keys()[id.index()]), value]),
+            None => HistoryValue::List(vec![
+                HistoryValue::text(&simulation.keys()[id.index()]),
+                value,
+            ]),
         };
         let mut events = Vec::with_capacity(2 * (first.len() + operations.len()));
         for (id, function, value) in first {
             for kind in [Phase::Invoke, Phase::Return(HistoryOutcome::Ok)] {
-                let (process, value, at) = (threads - 1, in_pairs(id, value.clone()), SimTime::ZERO);
-                events.push(Event { order: None, at, process, kind, function, value, op: None });
+                let (process, value, at) =
+                    (threads - 1, in_pairs(id, value.clone()), SimTime::ZERO);
+                events.push(Event {
+                    order: None,
+                    at,
+                    process,
+                    kind,
+                    function,
+                    value,
+                    op: None,
+                });
             }
         }
-        for ((operation, process), order) in operations.into_iter().zip(processes).zip(invocations) {
-            let Draft { function, argument, result, outcome } = draft(operation, model, simulation)?;
+        for ((operation, process), order) in operations.into_iter().zip(processes).zip(invocations)
+        {
+            let Draft {
+                function,
+                argument,
+                result,
+                outcome,
+            } = draft(operation, model, simulation)?;
             let event = |point: Point, kind, value| Event {
                 order: Some(point.order),
                 at: point.at.at,
@@ -114,10 +141,26 @@ impl RunHistory {
                 value: in_pairs(operation.key, value),
                 op: Some(operation.op),
             };
-            events.push(event(Point { order, ..operation.invoked }, Phase::Invoke, argument));
-            events.extend(operation.returned.map(|at| event(at, Phase::Return(outcome), result)));
+            events.push(event(
+                Point {
+                    order,
+                    ..operation.invoked
+                },
+                Phase::Invoke,
+                argument,
+            ));
+            events.extend(
+                operation
+                    .returned
+                    .map(|at| event(at, Phase::Return(outcome), result)),
+            );
         }
-        events.sort_by_key(|event| (event.order, event.op.is_some() && event.kind != Phase::Invoke));
+        events.sort_by_key(|event| {
+            (
+                event.order,
+                event.op.is_some() && event.kind != Phase::Invoke,
+            )
+        });
         Ok(Modelled { model, events })
     }
 }
@@ -140,15 +183,21 @@ impl Modelled {
                         outcome: HistoryOutcome::Unknown,
                         invoked: line as u64,
                         returned: None,
-                        lines: SourceLines { invoked: line, returned: None },
+                        lines: SourceLines {
+                            invoked: line,
+                            returned: None,
+                        },
                     });
                 }
                 Phase::Return(outcome) => {
-                    let Some(place) = open.remove(&event.process) else { continue };
+                    let Some(place) = open.remove(&event.process) else {
+                        continue;
+                    };
                     let operation = &mut operations[place];
                     operation.outcome = outcome;
                     operation.result = event.value.clone();
-                    operation.returned = (outcome != HistoryOutcome::Unknown).then_some(line as u64);
+                    operation.returned =
+                        (outcome != HistoryOutcome::Unknown).then_some(line as u64);
                     operation.lines.returned = Some(line);
                 }
             }
@@ -164,7 +213,9 @@ fn model(operations: &[&RunOperation], simulation: &Simulation) -> Result<Object
     let mut set = None;
     for operation in operations {
         match simulation.settings().kind(operation.key) {
-            ValueKind::Value | ValueKind::Register(_) => register = register.or(Some(operation.key)),
+            ValueKind::Value | ValueKind::Register(_) => {
+                register = register.or(Some(operation.key));
+            }
             ValueKind::Set => set = set.or(Some(operation.key)),
             ValueKind::Counter | ValueKind::GrowCounter => {
                 return Err(Unmodelled::Counter(name(operation.key)));
@@ -172,14 +223,21 @@ fn model(operations: &[&RunOperation], simulation: &Simulation) -> Result<Object
         }
     }
     match (register, set) {
-        (Some(register), Some(set)) => Err(Unmodelled::Mixed { register: name(register), set: name(set) }),
+        (Some(register), Some(set)) => Err(Unmodelled::Mixed {
+            register: name(register),
+            set: name(set),
+        }),
         (Some(_), None) => Ok(ObjectModel::Register),
         (None, Some(_)) => Ok(ObjectModel::Set),
         (None, None) => Err(Unmodelled::Nothing),
     }
 }
 
-fn draft(operation: &RunOperation, model: ObjectModel, simulation: &Simulation) -> Result<Draft, Unmodelled> {
+fn draft(
+    operation: &RunOperation,
+    model: ObjectModel,
+    simulation: &Simulation,
+) -> Result<Draft, Unmodelled> {
     let key = || Arc::clone(&simulation.keys()[operation.key.index()]);
     let (function, argument) = match &*operation.act {
         KeyOperation::Read => ("read", HistoryValue::Nil),
@@ -192,17 +250,30 @@ fn draft(operation: &RunOperation, model: ObjectModel, simulation: &Simulation) 
     };
     let outcome = match (&*operation.act, operation.outcome()) {
         (KeyOperation::Read, HistoryOutcome::Unknown) => HistoryOutcome::Fail,
-        (KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_), outcome) => outcome,
+        (KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_), outcome) => {
+            outcome
+        }
     };
     let result = match &operation.answer {
         Some(sim::OperationOutcome::Found(held)) => match held.versions() {
             [] => model.initial(),
             [one] => term(&one.value),
-            all => return Err(Unmodelled::Siblings { op: operation.op, key: key(), count: all.len() }),
+            all => {
+                return Err(Unmodelled::Siblings {
+                    op: operation.op,
+                    key: key(),
+                    count: all.len(),
+                });
+            }
         },
         Some(_) | None => argument.clone(),
     };
-    Ok(Draft { function, argument, result, outcome })
+    Ok(Draft {
+        function,
+        argument,
+        result,
+        outcome,
+    })
 }
 
 pub(super) fn term(value: &Value) -> HistoryValue {
@@ -228,7 +299,12 @@ fn first_values(
             continue;
         }
         if model == ObjectModel::Set {
-            first.extend(value.elements().iter().map(|element| (*key, "add", term(element))));
+            first.extend(
+                value
+                    .elements()
+                    .iter()
+                    .map(|element| (*key, "add", term(element))),
+            );
         } else {
             first.push((*key, "write", term(value)));
         }
@@ -237,12 +313,20 @@ fn first_values(
 }
 
 /// For each operation: the number of the event before which it is invoked.
-fn invocations(operations: &[&RunOperation], first: &FirstReturns, simulation: &Simulation) -> Vec<u64> {
+fn invocations(
+    operations: &[&RunOperation],
+    first: &FirstReturns,
+    simulation: &Simulation,
+) -> Vec<u64> {
     // By client: its returns, each with the replica at which it counted as a writer of its own.
     let mut returns = BTreeMap::new();
     for operation in operations {
         let writer = writer_at(operation, simulation);
-        returns.extend(operation.returned.map(|returned| ((operation.client, returned.order), writer)));
+        returns.extend(
+            operation
+                .returned
+                .map(|returned| ((operation.client, returned.order), writer)),
+        );
     }
     let invocation = |operation: &&RunOperation| {
         let (client, earliest) = (operation.client, first.earliest(operation));
@@ -260,18 +344,30 @@ fn processes(operations: &[&RunOperation], invocations: &[u64], more: u64) -> (V
     let mut places = Vec::with_capacity(operations.len());
     for (operation, &invoked) in operations.iter().zip(invocations) {
         let client = operation.client;
-        let idle =
-            |thread: &Thread| thread.client == client && thread.free.is_some_and(|free| free < invoked);
+        let idle = |thread: &Thread| {
+            thread.client == client && thread.free.is_some_and(|free| free < invoked)
+        };
         let place = threads.iter().position(idle).unwrap_or(threads.len());
         if place == threads.len() {
-            threads.push(Thread { client, ended: 0, free: None });
+            threads.push(Thread {
+                client,
+                ended: 0,
+                free: None,
+            });
         }
         let thread = &mut threads[place];
         places.push((place as u64, thread.ended));
         thread.free = operation.returned.map(|returned| returned.order);
-        let unknown = operation.outcome() == HistoryOutcome::Unknown && *operation.act != KeyOperation::Read;
+        let unknown =
+            operation.outcome() == HistoryOutcome::Unknown && *operation.act != KeyOperation::Read;
         thread.ended += u64::from(unknown);
     }
     let count = threads.len() as u64 + more;
-    (places.into_iter().map(|(place, ended)| place + ended * count).collect(), count)
+    (
+        places
+            .into_iter()
+            .map(|(place, ended)| place + ended * count)
+            .collect(),
+        count,
+    )
 }

@@ -38,7 +38,10 @@ impl Recorder {
             faults: ChunkedLog::of_newest(NEWEST_FAULTS),
             revision: 0,
         };
-        Self { history, ..Self::default() }
+        Self {
+            history,
+            ..Self::default()
+        }
     }
 
     /// The history up to now.
@@ -57,7 +60,9 @@ impl Recorder {
     pub fn observe(&mut self, fact: &Fact, simulation: &Simulation, ledger: &Ledger) {
         match &fact.kind {
             EventKind::Stored { .. } => {}
-            EventKind::Sent { from, to, kind, op, .. } => {
+            EventKind::Sent {
+                from, to, kind, op, ..
+            } => {
                 if let Some(op) = op.filter(|_| tells_who_coordinates(*kind)) {
                     self.sent(op, (*from, *to), *kind, simulation);
                 }
@@ -67,18 +72,39 @@ impl Recorder {
                     self.observe_answer(op, *from);
                 }
             }
-            &EventKind::Asked { op, client, node, key, level, required, ref action } => {
-                let asked = AskedOperation { at: fact.at, op, client, node, key };
-                let operation =
-                    RunOperation::new(&asked, self.point(fact.at).order, (action.clone(), level, required));
-                self.history.operations.push(HistoryEntry::Complete(Box::new(operation)));
+            &EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                level,
+                required,
+                ref action,
+            } => {
+                let asked = AskedOperation {
+                    at: fact.at,
+                    op,
+                    client,
+                    node,
+                    key,
+                };
+                let operation = RunOperation::new(
+                    &asked,
+                    self.point(fact.at).order,
+                    (action.clone(), level, required),
+                );
+                self.history
+                    .operations
+                    .push(HistoryEntry::Complete(Box::new(operation)));
                 self.history.revision += 1;
                 self.waiting += 1;
             }
             EventKind::Accepted { op, node, version } => {
                 self.accepted(*op, *node, version, fact.at, simulation);
             }
-            EventKind::Answered { op, outcome } => self.answered(*op, outcome, fact.at, simulation, ledger),
+            EventKind::Answered { op, outcome } => {
+                self.answered(*op, outcome, fact.at, simulation, ledger);
+            }
             _ => self.observe_rare(fact, simulation),
         }
     }
@@ -104,22 +130,35 @@ impl Recorder {
     ) {
         let mut asked = Nodes::of(write.node);
         for record in sent {
-            if let StepRecord::Fact(Fact { kind: EventKind::Sent { to, .. }, .. }) = record {
+            if let StepRecord::Fact(Fact {
+                kind: EventKind::Sent { to, .. },
+                ..
+            }) = record
+            {
                 asked.push(*to);
             }
         }
         self.last_accepted = Some(write.op);
-        self.add_instant(write, 3 + sent.len() as u64, || InstantAnswer::Written(Arc::clone(version), asked));
+        self.add_instant(write, 3 + sent.len() as u64, || {
+            InstantAnswer::Written(Arc::clone(version), asked)
+        });
     }
 
     /// Adds an operation that stands for this number of changes.
     #[expect(clippy::inline_always, reason = "as `PushWith`")]
     #[inline(always)]
-    fn add_instant(&mut self, asked: &AskedOperation, changes: u64, answer: impl FnOnce() -> InstantAnswer) {
+    fn add_instant(
+        &mut self,
+        asked: &AskedOperation,
+        changes: u64,
+        answer: impl FnOnce() -> InstantAnswer,
+    ) {
         let order = self.points;
         self.points += 2;
         self.history.revision += changes;
-        self.history.operations.push_with(|| HistoryEntry::Instant(*asked, order, answer(), OnceLock::new()));
+        self.history
+            .operations
+            .push_with(|| HistoryEntry::Instant(*asked, order, answer(), OnceLock::new()));
     }
 
     /// A replica has answered the coordinator; once the client has its answer, that no longer counts.
@@ -160,20 +199,50 @@ impl Recorder {
                 }
             }
             EventKind::PartitionStarted { id } => {
-                let standing = simulation.partitions().active().iter().find(|partition| partition.id == *id);
+                let standing = simulation
+                    .partitions()
+                    .active()
+                    .iter()
+                    .find(|partition| partition.id == *id);
                 if let Some(partition) = standing {
                     let (name, shape) = (partition.name.clone(), partition.shape.clone());
-                    self.befell(at, FaultKind::Partition { id: *id, name, shape });
+                    self.befell(
+                        at,
+                        FaultKind::Partition {
+                            id: *id,
+                            name,
+                            shape,
+                        },
+                    );
                 }
             }
-            EventKind::PartitionHealed { id, dropped: killed } => {
-                self.befell(at, FaultKind::Healed { id: *id, killed: *killed });
+            EventKind::PartitionHealed {
+                id,
+                dropped: killed,
+            } => {
+                self.befell(
+                    at,
+                    FaultKind::Healed {
+                        id: *id,
+                        killed: *killed,
+                    },
+                );
             }
             EventKind::NodeFault { node, fault, count } => {
-                self.befell(at, FaultKind::Node { node: *node, fault: *fault, count: *count });
+                self.befell(
+                    at,
+                    FaultKind::Node {
+                        node: *node,
+                        fault: *fault,
+                        count: *count,
+                    },
+                );
             }
             EventKind::ConfigChanged(command)
-                if !matches!(**command, Command::AddKey(_) | Command::Join(_) | Command::Leave(_)) =>
+                if !matches!(
+                    **command,
+                    Command::AddKey(_) | Command::Join(_) | Command::Leave(_)
+                ) =>
             {
                 self.befell(at, FaultKind::Turned(Arc::clone(command)));
             }
@@ -219,8 +288,13 @@ impl Recorder {
     ) {
         let owner = simulation.is_owner(node, version.key);
         self.last_accepted = Some(op);
-        let Some(operation) = self.find(op) else { return };
-        operation.accepted = Some(Accepted { at, version: Arc::clone(version) });
+        let Some(operation) = self.find(op) else {
+            return;
+        };
+        operation.accepted = Some(Accepted {
+            at,
+            version: Arc::clone(version),
+        });
         operation.coordinator = Some(node);
         if owner {
             operation.asked.note(node);
@@ -238,7 +312,9 @@ impl Recorder {
         kind: MessageKind,
         simulation: &Simulation,
     ) {
-        let Some(operation) = self.find(op) else { return };
+        let Some(operation) = self.find(op) else {
+            return;
+        };
         let first = operation.coordinator.is_none();
         operation.coordinator.get_or_insert(from);
         if kind == MessageKind::ForwardReply {
@@ -265,11 +341,16 @@ impl Recorder {
         self.waiting = self.waiting.saturating_sub(1);
         let returned = self.point(at);
         let of_equals = simulation.settings().protocol.has_no_leader();
-        let Some(operation) = self.find(op) else { return };
+        let Some(operation) = self.find(op) else {
+            return;
+        };
         operation.returned = Some(returned);
         operation.answer = Some(outcome.clone());
-        operation.staleness = ledger.answered(op).and_then(|answered| answered.staleness.clone());
-        if of_equals && matches!(outcome, OperationOutcome::Found(_)) && operation.asked.is_empty() {
+        operation.staleness = ledger
+            .answered(op)
+            .and_then(|answered| answered.staleness.clone());
+        if of_equals && matches!(outcome, OperationOutcome::Found(_)) && operation.asked.is_empty()
+        {
             // Answered from what the coordinator holds.
             let contact = operation.contacts.last().copied();
             operation.coordinator = operation.coordinator.or(contact);
@@ -289,10 +370,16 @@ impl Recorder {
 
 /// Whether the sender of such a message coordinates its operation; who hands its answer back has asked nobody more.
 fn tells_who_coordinates(kind: MessageKind) -> bool {
-    matches!(kind, MessageKind::Write | MessageKind::Read | MessageKind::ForwardReply)
+    matches!(
+        kind,
+        MessageKind::Write | MessageKind::Read | MessageKind::ForwardReply
+    )
 }
 
 /// Whether its sender does with it what the coordinator asked.
 fn answers(kind: MessageKind) -> bool {
-    matches!(kind, MessageKind::WriteAck | MessageKind::ReadReply | MessageKind::Digest)
+    matches!(
+        kind,
+        MessageKind::WriteAck | MessageKind::ReadReply | MessageKind::Digest
+    )
 }

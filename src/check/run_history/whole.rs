@@ -11,7 +11,9 @@ use std::{
 
 use super::chunked_log::{ChunkedLog, Nodes};
 use crate::{
-    action::{Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation},
+    action::{
+        Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation,
+    },
     base::{ClientId, KeyId, NodeId, OperationId, PartitionId, RunPosition, WriteId},
     check::{Anomalies, Anomaly, AnomalyKind, Staleness, history::HistoryOutcome},
     data::{KeyState, Version},
@@ -62,7 +64,12 @@ pub struct RunOperation {
 pub enum HistoryEntry {
     Complete(Box<RunOperation>),
     /// With the order of its invocation. The first look completes it.
-    Instant(AskedOperation, u64, InstantAnswer, OnceLock<Box<RunOperation>>),
+    Instant(
+        AskedOperation,
+        u64,
+        InstantAnswer,
+        OnceLock<Box<RunOperation>>,
+    ),
 }
 
 #[derive(Debug, Clone)]
@@ -77,9 +84,8 @@ impl Borrow<RunOperation> for HistoryEntry {
     fn borrow(&self) -> &RunOperation {
         match self {
             Self::Complete(operation) => operation,
-            Self::Instant(asked, order, answer, complete) => {
-                complete.get_or_init(|| Box::new(RunOperation::instant(asked, *order, answer.clone())))
-            }
+            Self::Instant(asked, order, answer, complete) => complete
+                .get_or_init(|| Box::new(RunOperation::instant(asked, *order, answer.clone()))),
         }
     }
 }
@@ -89,7 +95,11 @@ impl HistoryEntry {
         if let Self::Instant(..) = self {
             *self = Self::Complete(Box::new(RunOperation::clone((*self).borrow())));
         }
-        if let Self::Complete(operation) = self { Some(operation) } else { None }
+        if let Self::Complete(operation) = self {
+            Some(operation)
+        } else {
+            None
+        }
     }
 }
 
@@ -117,11 +127,19 @@ pub struct Fault {
 #[derive(Debug, Clone, PartialEq)]
 pub enum FaultKind {
     /// Some replicas can no longer reach others.
-    Partition { id: PartitionId, name: Option<Arc<str>>, shape: PartitionShape },
+    Partition {
+        id: PartitionId,
+        name: Option<Arc<str>>,
+        shape: PartitionShape,
+    },
     /// They can again; `killed` messages had died of it.
     Healed { id: PartitionId, killed: u64 },
     /// A fault of a replica; `count` as in `EventKind::NodeFault`.
-    Node { node: NodeId, fault: NodeFault, count: u32 },
+    Node {
+        node: NodeId,
+        fault: NodeFault,
+        count: u32,
+    },
     /// A knob, a clock, a link, a client's rules, the workload.
     Turned(Arc<Command>),
 }
@@ -144,19 +162,33 @@ impl RunHistory {
     /// Operations are numbered one after the other: mostly a name tells the place, counted from the newest.
     pub(super) fn place_of(&self, op: OperationId) -> Option<usize> {
         let younger = self.operations.last()?.op.0.checked_sub(op.0)? as usize;
-        let is_there = |place: usize| self.operations.get(place).is_some_and(|operation| operation.op == op);
+        let is_there = |place: usize| {
+            self.operations
+                .get(place)
+                .is_some_and(|operation| operation.op == op)
+        };
         let guess = self.operations.len().checked_sub(younger + 1);
         if guess.is_some_and(is_there) {
             return guess;
         }
-        Some(self.operations.partition_point(|operation| operation.op < op)).filter(|place| is_there(*place))
+        Some(
+            self.operations
+                .partition_point(|operation| operation.op < op),
+        )
+        .filter(|place| is_there(*place))
     }
 }
 
 impl RunOperation {
     /// An operation at its invocation, which has this order.
     pub(super) fn new(
-        &AskedOperation { at, op, client, node, key }: &AskedOperation,
+        &AskedOperation {
+            at,
+            op,
+            client,
+            node,
+            key,
+        }: &AskedOperation,
         order: u64,
         (act, level, required): (SharedOperation, ConsistencyLevel, u16),
     ) -> Self {
@@ -185,7 +217,10 @@ impl RunOperation {
         answer: InstantAnswer,
     ) -> Self {
         let answered = |action: KeyOperation, answer, asked| Self {
-            returned: Some(Point { order: order + 1, at }),
+            returned: Some(Point {
+                order: order + 1,
+                at,
+            }),
             answer: Some(answer),
             coordinator: Some(node),
             asked,
@@ -195,7 +230,11 @@ impl RunOperation {
         match answer {
             InstantAnswer::Found(found, staleness) => Self {
                 staleness,
-                ..answered(KeyOperation::Read, OperationOutcome::Found(found), Nodes::of(node))
+                ..answered(
+                    KeyOperation::Read,
+                    OperationOutcome::Found(found),
+                    Nodes::of(node),
+                )
             },
             InstantAnswer::Written(version, asked) => {
                 let write = answered(
@@ -203,7 +242,10 @@ impl RunOperation {
                     OperationOutcome::Written(version.id),
                     asked,
                 );
-                Self { accepted: Some(Accepted { at, version }), ..write }
+                Self {
+                    accepted: Some(Accepted { at, version }),
+                    ..write
+                }
             }
         }
     }
@@ -273,7 +315,11 @@ impl Wrongs {
         let lost = |anomaly: &Anomaly| anomaly.kind == AnomalyKind::LostWrite;
         let mut writes: BTreeMap<WriteId, OperationId> = BTreeMap::new();
         if log.iter().any(|anomaly| lost(anomaly)) {
-            writes = history.operations.iter().filter_map(|one| Some((one.write()?, one.op))).collect();
+            writes = history
+                .operations
+                .iter()
+                .filter_map(|one| Some((one.write()?, one.op)))
+                .collect();
         }
         let mut wrongs: BTreeMap<OperationId, Vec<Arc<Anomaly>>> = BTreeMap::new();
         for anomaly in log.iter() {
@@ -295,13 +341,19 @@ impl Wrongs {
 
     /// Whether an acknowledged write of its was lost.
     pub fn lost(&self, op: OperationId) -> bool {
-        self.by(op).iter().any(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
+        self.by(op)
+            .iter()
+            .any(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
     }
 
     /// The promises that it broke, in their order.
     pub fn broken(&self, op: OperationId) -> impl Iterator<Item = SessionGuarantee> {
         self.by(op).iter().filter_map(|anomaly| {
-            if let AnomalyKind::Broken(guarantee) = anomaly.kind { Some(guarantee) } else { None }
+            if let AnomalyKind::Broken(guarantee) = anomaly.kind {
+                Some(guarantee)
+            } else {
+                None
+            }
         })
     }
 }

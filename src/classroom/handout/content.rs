@@ -6,8 +6,8 @@ use crate::{
     base::{ClientId, KeyId, NodeId, RunPosition, Seed},
     classroom::{course::lesson_name, participants::AnswerState},
     lab::{
-        self, EventLine, LessonPrompt, Narrator, RunLink, RunReport, Snapshot, SnapshotSeries, StepFocus,
-        outcome,
+        self, EventLine, LessonPrompt, Narrator, RunLink, RunReport, Snapshot, SnapshotSeries,
+        StepFocus, outcome,
     },
     scenario::{PredictionChoice, Scenario, StepAction, file::Lesson},
     terminal::shell::shell_quote,
@@ -69,12 +69,16 @@ pub struct AnsweredQuestion {
 
 impl AnsweredQuestion {
     pub fn correct_choice(&self) -> Option<&PredictionChoice> {
-        self.choices.iter().find(|choice| Some(&choice.text) == self.answer.as_ref())
+        self.choices
+            .iter()
+            .find(|choice| Some(&choice.text) == self.answer.as_ref())
     }
 
     /// The answer with the letter of its choice: `b: green`.
     pub(super) fn lettered_answer(&self) -> Option<String> {
-        let letter = self.correct_choice().map_or_else(String::new, |choice| format!("{}: ", choice.letter));
+        let letter = self
+            .correct_choice()
+            .map_or_else(String::new, |choice| format!("{}: ", choice.letter));
         self.answer.as_ref().map(|answer| letter + answer)
     }
 }
@@ -86,12 +90,22 @@ impl HandoutContent {
             events.extend((Narrator { timeline }).line(fact));
         });
         let focus_by_step = focus_by_step(scenario);
-        let mut content = Self { reference, seed, items: Vec::new(), events, focus_by_step, report };
+        let mut content = Self {
+            reference,
+            seed,
+            items: Vec::new(),
+            events,
+            focus_by_step,
+            report,
+        };
         content.items = content.build_items();
         if content.items.is_empty() {
             let text = "What it came to, for the preset says nothing.".into();
             let at = content.report.timeline.end();
-            content.items.push(HandoutItem { line: NarrationLine { text, at }, question: None });
+            content.items.push(HandoutItem {
+                line: NarrationLine { text, at },
+                question: None,
+            });
         }
         content
     }
@@ -119,7 +133,10 @@ impl HandoutContent {
     /// Every sentence and question, in order.
     pub fn narration(&self) -> impl Iterator<Item = &NarrationLine> {
         self.items.iter().flat_map(|item| {
-            let reason = item.question.as_ref().and_then(|question| question.reason.as_ref());
+            let reason = item
+                .question
+                .as_ref()
+                .and_then(|question| question.reason.as_ref());
             [&item.line].into_iter().chain(reason)
         })
     }
@@ -131,7 +148,9 @@ impl HandoutContent {
 
     /// The commands that repeat the run, each with a comment.
     pub fn commands(&self) -> Vec<(String, &'static str)> {
-        let Some(preset) = self.reference.preset.as_deref().map(shell_quote) else { return Vec::new() };
+        let Some(preset) = self.reference.preset.as_deref().map(shell_quote) else {
+            return Vec::new();
+        };
         let seed = self.seed.0;
         let has_own_seed = self.seed == self.scenario().seed;
         let open = match self.reference.lesson.filter(|_| has_own_seed) {
@@ -141,7 +160,10 @@ impl HandoutContent {
         };
         vec![
             (open, "on the screen; n goes on"),
-            (format!("laggard run {preset} --seed {seed}"), "every event as a line"),
+            (
+                format!("laggard run {preset} --seed {seed}"),
+                "every event as a line",
+            ),
         ]
     }
 
@@ -151,13 +173,20 @@ impl HandoutContent {
         moments: &[RunPosition],
         mut visit: impl FnMut(RunPosition, &Snapshot, PictureRequest),
     ) {
-        let (mut run, mut snapshots) = (self.report.timeline.restarted(), SnapshotSeries::default());
+        let (mut run, mut snapshots) =
+            (self.report.timeline.restarted(), SnapshotSeries::default());
         for moment in moments {
             run.replay_to(&self.report.timeline, *moment);
             let position = run.position();
             let question = self.question_at(position);
-            let step = self.report.step_positions.partition_point(|done| *done < position);
-            let focus = self.focus_by_step.get(question.unwrap_or(step)).or(self.focus_by_step.last());
+            let step = self
+                .report
+                .step_positions
+                .partition_point(|done| *done < position);
+            let focus = self
+                .focus_by_step
+                .get(question.unwrap_or(step))
+                .or(self.focus_by_step.last());
             let (key, request) = focus.copied().unwrap_or((self.scenario().focus, None));
             let mut snapshot = snapshots.take(&run, key);
             if let Some(step) = question {
@@ -172,9 +201,17 @@ impl HandoutContent {
 
     /// The run beside the one that the script compares it with during this line, if it does.
     pub(super) fn comparison(&self, line: &NarrationLine) -> Option<Snapshot> {
-        let mut steps = self.scenario().script.iter().zip(&self.report.step_positions);
-        let step = steps.position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
-        let (change, (key, _)) = (StepFocus::of(self.scenario(), step).comparison?, self.focus_by_step[step]);
+        let mut steps = self
+            .scenario()
+            .script
+            .iter()
+            .zip(&self.report.step_positions);
+        let step =
+            steps.position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
+        let (change, (key, _)) = (
+            StepFocus::of(self.scenario(), step).comparison?,
+            self.focus_by_step[step],
+        );
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.at);
         let mut snapshot = lab::paused_snapshot(&run, key, None);
@@ -184,25 +221,43 @@ impl HandoutContent {
 
     /// The step that asks a question at this position.
     fn question_at(&self, position: RunPosition) -> Option<usize> {
-        let mut steps = self.scenario().script.iter().zip(&self.report.step_positions);
-        steps.rposition(|(step, at)| *at == position && matches!(step.action, StepAction::Predict { .. }))
+        let mut steps = self
+            .scenario()
+            .script
+            .iter()
+            .zip(&self.report.step_positions);
+        steps.rposition(|(step, at)| {
+            *at == position && matches!(step.action, StepAction::Predict { .. })
+        })
     }
 
     fn build_items(&self) -> Vec<HandoutItem> {
         let mut items: Vec<HandoutItem> = Vec::new();
         for (step, at) in self.report.step_positions.iter().enumerate() {
-            let line = |text: &Arc<str>| NarrationLine { text: Arc::clone(text), at: *at };
+            let line = |text: &Arc<str>| NarrationLine {
+                text: Arc::clone(text),
+                at: *at,
+            };
             match &self.scenario().script[step].action {
                 StepAction::Say(text) => {
-                    let last_question = items.iter_mut().rev().find_map(|item| item.question.as_mut());
+                    let last_question = items
+                        .iter_mut()
+                        .rev()
+                        .find_map(|item| item.question.as_mut());
                     match last_question.filter(|it| it.reason.is_none() && it.answer_step < step) {
                         Some(question) => question.reason = Some(line(text)),
-                        None => items.push(HandoutItem { line: line(text), question: None }),
+                        None => items.push(HandoutItem {
+                            line: line(text),
+                            question: None,
+                        }),
                     }
                 }
                 StepAction::Predict { question, choices } => {
                     let answered = self.answer_question(step, choices.clone());
-                    items.push(HandoutItem { line: line(question), question: Some(answered) });
+                    items.push(HandoutItem {
+                        line: line(question),
+                        question: Some(answered),
+                    });
                 }
                 _ => {}
             }
@@ -211,28 +266,58 @@ impl HandoutContent {
     }
 
     /// Finds the first step after the question that answers it.
-    fn answer_question(&self, question_step: usize, choices: Vec<PredictionChoice>) -> AnsweredQuestion {
+    fn answer_question(
+        &self,
+        question_step: usize,
+        choices: Vec<PredictionChoice>,
+    ) -> AnsweredQuestion {
         let after = question_step + 1;
-        let steps = self.scenario().script.iter().zip(&self.report.step_positions).enumerate().skip(after);
-        let mut steps = steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
-        let (mut run, mut snapshots) = (self.report.timeline.restarted(), SnapshotSeries::default());
+        let steps = self
+            .scenario()
+            .script
+            .iter()
+            .zip(&self.report.step_positions)
+            .enumerate()
+            .skip(after);
+        let mut steps =
+            steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
+        let (mut run, mut snapshots) =
+            (self.report.timeline.restarted(), SnapshotSeries::default());
         let found = steps.find_map(|(step, (_, at))| {
             run.replay_to(&self.report.timeline, *at);
             let mut snapshot = snapshots.take(&run, self.scenario().focus);
             snapshot.script.next = step + 1;
-            snapshot.script.judged = self.report.judged.iter().find(|(judge, _)| *judge == step).cloned();
+            snapshot.script.judged = self
+                .report
+                .judged
+                .iter()
+                .find(|(judge, _)| *judge == step)
+                .cloned();
             outcome(&snapshot, after).map(|answer| (answer, step, *at))
         });
         let (answer, answer_step, event) = match found {
             Some((AnswerState::Known(answer), step, at)) => {
                 // No single event shows what a `judge` step has found.
-                let is_read = matches!(self.scenario().script[step].action, StepAction::Request { .. });
-                let event = self.events.iter().rev().find(|event| is_read && event.at <= at);
+                let is_read = matches!(
+                    self.scenario().script[step].action,
+                    StepAction::Request { .. }
+                );
+                let event = self
+                    .events
+                    .iter()
+                    .rev()
+                    .find(|event| is_read && event.at <= at);
                 (Some(answer), step, event.cloned())
             }
             _ => (None, question_step, None),
         };
-        AnsweredQuestion { choices, answer, answer_step, event, reason: None }
+        AnsweredQuestion {
+            choices,
+            answer,
+            answer_step,
+            event,
+            reason: None,
+        }
     }
 }
 
@@ -241,7 +326,10 @@ fn focus_by_step(scenario: &Scenario) -> Vec<(KeyId, PictureRequest)> {
     let mut current = (scenario.focus, None);
     let focus_of = |step| {
         let focus = StepFocus::of(scenario, step);
-        current = (focus.key.unwrap_or(current.0), focus.endpoints.or(current.1));
+        current = (
+            focus.key.unwrap_or(current.0),
+            focus.endpoints.or(current.1),
+        );
         current
     };
     (0..scenario.script.len()).map(focus_of).collect()

@@ -16,8 +16,16 @@ const QUIET_GAP: (SimDuration, u64) = (SimDuration::secs(4), 2);
 pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> Vec<RunPosition> {
     let mut marks: Vec<RunPosition> = content.narration().map(|line| line.at).collect();
     let times: Vec<SimTime> = marks.iter().map(|mark| mark.at).collect();
-    let events = content.events.iter().map(|event| event.at.at).chain([SimTime::ZERO]);
-    marks.extend(events.filter(|at| times.binary_search(at).is_err()).map(RunPosition::end_of_instant));
+    let events = content
+        .events
+        .iter()
+        .map(|event| event.at.at)
+        .chain([SimTime::ZERO]);
+    marks.extend(
+        events
+            .filter(|at| times.binary_search(at).is_err())
+            .map(RunPosition::end_of_instant),
+    );
     marks.sort_by_key(|mark| mark.by_time());
     marks.dedup();
     let end = marks.last().copied();
@@ -26,7 +34,9 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
         if let Some(last) = moments.last().map(|last| last.at) {
             moments.extend(between(last, mark.at, min_gap).map(RunPosition::end_of_instant));
         }
-        let is_near = moments.last().is_some_and(|last| mark.at < last.at + min_gap);
+        let is_near = moments
+            .last()
+            .is_some_and(|last| mark.at < last.at + min_gap);
         if content.is_narrated(mark) || !is_near || Some(mark) == end {
             moments.push(mark);
         }
@@ -37,10 +47,16 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
 fn between(from: SimTime, to: SimTime, min_gap: SimDuration) -> impl Iterator<Item = SimTime> {
     let next = move |now: &SimTime| {
         let since = now.since(from);
-        let divisor = if since < QUIET_GAP.0 { GAP_DIVISOR } else { QUIET_GAP.1 };
+        let divisor = if since < QUIET_GAP.0 {
+            GAP_DIVISOR
+        } else {
+            QUIET_GAP.1
+        };
         Some(*now + min_gap.max(SimDuration(since.0 / divisor)))
     };
-    iter::successors(Some(from), next).skip(1).take_while(move |now| *now + min_gap <= to)
+    iter::successors(Some(from), next)
+        .skip(1)
+        .take_while(move |now| *now + min_gap <= to)
 }
 
 /// The name of each moment in a URL: `6.2s`. Of several moments at the same time all but the last have a number: `6.2s/1`.

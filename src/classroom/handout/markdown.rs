@@ -19,14 +19,24 @@ pub fn handout(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.items.iter().map(|item| &item.line));
     let asks = content.has_questions();
     let (mut text, mut number, mut last) = (heading(content, ""), 0, None);
-    for (_, item) in content.items.iter().enumerate().filter(|(index, _)| content.is_before_answers(*index)) {
+    for (_, item) in content
+        .items
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| content.is_before_answers(*index))
+    {
         let NarrationLine { text: sentence, at } = &item.line;
         // Writing to a String cannot fail.
         if let Some(question) = &item.question {
             number += 1;
             text += &question_text(number, &item.line);
             for choice in &question.choices {
-                let _ = writeln!(text, "- [ ] {}: {}", choice.letter, escape_markdown(&choice.text));
+                let _ = writeln!(
+                    text,
+                    "- [ ] {}: {}",
+                    choice.letter,
+                    escape_markdown(&choice.text)
+                );
             }
             text.extend(["\n", &pictures[at]]);
         } else {
@@ -64,7 +74,12 @@ pub fn answers(content: &HandoutContent) -> String {
             let _ = writeln!(text, "{}\n", escape_markdown(&reason.text));
         }
         if let Some(event) = &question.event {
-            let _ = writeln!(text, "The run, at {}: `{}`\n", event.at.at, event.text.replace('`', "'"));
+            let _ = writeln!(
+                text,
+                "The run, at {}: `{}`\n",
+                event.at.at,
+                event.text.replace('`', "'")
+            );
         }
         text.extend(question.reason.as_ref().map(|reason| {
             comparison_picture(content, reason).unwrap_or_else(|| pictures[&reason.at].clone())
@@ -77,9 +92,18 @@ pub fn answers(content: &HandoutContent) -> String {
 }
 
 fn rule_section(content: &HandoutContent) -> String {
-    let Some(lesson) = content.lesson() else { return String::new() };
-    let beyond = lesson.beyond.as_ref().map(|beyond| format!("{}\n\n", escape_markdown(beyond)));
-    format!("## To remember\n\n> {}\n\n{}", escape_markdown(&lesson.rule), beyond.unwrap_or_default())
+    let Some(lesson) = content.lesson() else {
+        return String::new();
+    };
+    let beyond = lesson
+        .beyond
+        .as_ref()
+        .map(|beyond| format!("{}\n\n", escape_markdown(beyond)));
+    format!(
+        "## To remember\n\n> {}\n\n{}",
+        escape_markdown(&lesson.rule),
+        beyond.unwrap_or_default()
+    )
 }
 
 fn heading(content: &HandoutContent, suffix: &str) -> String {
@@ -89,13 +113,20 @@ fn heading(content: &HandoutContent, suffix: &str) -> String {
         let _ = writeln!(text, "{}\n", escape_markdown(scenario.about.trim()));
     }
     if let Some(lesson) = content.lesson().filter(|_| suffix.is_empty()) {
-        let _ = writeln!(text, "After it you can predict {}.\n", escape_markdown(&lesson.predict));
+        let _ = writeln!(
+            text,
+            "After it you can predict {}.\n",
+            escape_markdown(&lesson.predict)
+        );
     }
     text
 }
 
 fn question_text(number: u32, question: &NarrationLine) -> String {
-    format!("**Question {number}.** {}\n\n", escape_markdown(&question.text))
+    format!(
+        "**Question {number}.** {}\n\n",
+        escape_markdown(&question.text)
+    )
 }
 
 fn rerun_section(content: &HandoutContent) -> String {
@@ -106,7 +137,11 @@ fn rerun_section(content: &HandoutContent) -> String {
     let commands = content.commands();
     if !commands.is_empty() {
         text += "\n```sh\n";
-        let width = commands.iter().map(|(command, _)| command.width()).max().unwrap_or(0);
+        let width = commands
+            .iter()
+            .map(|(command, _)| command.width())
+            .max()
+            .unwrap_or(0);
         for (command, comment) in commands {
             let _ = writeln!(text, "{command:<width$}  # {comment}");
         }
@@ -123,14 +158,20 @@ fn pictures<'a>(
     let moments: Vec<RunPosition> = lines.map(|line| line.at).collect();
     let mut pictures = BTreeMap::new();
     content.replay(&moments, |moment, snapshot, request| {
-        pictures.insert(moment, code_block(&render_cluster(snapshot, request, plain_theme())));
+        pictures.insert(
+            moment,
+            code_block(&render_cluster(snapshot, request, plain_theme())),
+        );
     });
     pictures
 }
 
 /// Two runs side by side, if the script compares them during this line.
 fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<String> {
-    Some(code_block(&render_comparison(&content.comparison(line)?, plain_theme())))
+    Some(code_block(&render_comparison(
+        &content.comparison(line)?,
+        plain_theme(),
+    )))
 }
 
 fn plain_theme() -> Theme {
@@ -148,7 +189,11 @@ fn code_block(picture: &Buffer) -> String {
         }
         row.trim_end().to_owned() + "\n"
     };
-    let rows: String = picture.content.chunks(usize::from(picture.area.width).max(1)).map(row).collect();
+    let rows: String = picture
+        .content
+        .chunks(usize::from(picture.area.width).max(1))
+        .map(row)
+        .collect();
     format!("```text\n{}\n```\n\n", rows.trim_matches('\n'))
 }
 

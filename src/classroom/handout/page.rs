@@ -58,35 +58,64 @@ impl<'a> HandoutPage<'a> {
     fn of(content: &'a HandoutContent, moments: Vec<RunPosition>) -> Self {
         let (mut frames, mut stills) = (FrameSequence::default(), BTreeMap::new());
         content.replay(&moments, |moment, snapshot, request| {
-            let draw = |kind| render_cluster(snapshot, request, Theme::new(kind, ColourDepth::True));
-            let frame = ThemedFrame { light: draw(ThemeKind::Light), dark: draw(ThemeKind::Dark) };
+            let draw =
+                |kind| render_cluster(snapshot, request, Theme::new(kind, ColourDepth::True));
+            let frame = ThemedFrame {
+                light: draw(ThemeKind::Light),
+                dark: draw(ThemeKind::Dark),
+            };
             frames.add(&frame);
             if content.is_narrated(moment) {
                 let lines = describe_cluster(snapshot);
-                let lines: Vec<&str> = lines.iter().map(|line| line.trim_end_matches('.')).collect();
+                let lines: Vec<&str> = lines
+                    .iter()
+                    .map(|line| line.trim_end_matches('.'))
+                    .collect();
                 let heard = format!("<p class=\"heard\">{}.</p>", escape_xml(&lines.join(". ")));
                 let still = frames.still(&frame, "");
-                let figure = format!("<figure class=\"still\" aria-hidden=\"true\">{still}</figure>");
+                let figure =
+                    format!("<figure class=\"still\" aria-hidden=\"true\">{still}</figure>");
                 stills.insert(moment, heard + &figure);
             }
         });
-        let figure = |line| Some((line, comparison_figure(&content.comparison(line)?, &mut frames)));
+        let figure = |line| {
+            Some((
+                line,
+                comparison_figure(&content.comparison(line)?, &mut frames),
+            ))
+        };
         let comparisons = content.narration().filter_map(figure).collect();
-        Self { content, names: moment_names(&moments), moments, frames, stills, comparisons }
+        Self {
+            content,
+            names: moment_names(&moments),
+            moments,
+            frames,
+            stills,
+            comparisons,
+        }
     }
 
     /// The comparison of a line, or else `still`.
     fn figure<'s>(&'s self, line: &NarrationLine, still: &'s str) -> &'s str {
-        let comparison = self.comparisons.iter().find(|(other, _)| std::ptr::eq(*other, line));
+        let comparison = self
+            .comparisons
+            .iter()
+            .find(|(other, _)| std::ptr::eq(*other, line));
         comparison.map_or(still, |(_, figure)| figure)
     }
 
     fn render(mut self) -> String {
         let title = &self.content.scenario().title;
         let items = self.items();
-        let run = self.frames.render(&format!("The replicas at the time that is chosen below: {title}"));
+        let run = self.frames.render(&format!(
+            "The replicas at the time that is chosen below: {title}"
+        ));
         // The same times as everywhere else in the program.
-        let times: Vec<String> = self.moments.iter().map(|moment| moment.at.to_string()).collect();
+        let times: Vec<String> = self
+            .moments
+            .iter()
+            .map(|moment| moment.at.to_string())
+            .collect();
         let parts = [
             ("title", escape_xml(title)),
             ("dark", self.frames.dark_style_sheet()),
@@ -106,14 +135,26 @@ impl<'a> HandoutPage<'a> {
 
     /// The first frame that shows this position.
     fn frame_index(&self, at: RunPosition) -> usize {
-        let first = self.moments.partition_point(|moment| moment.by_time() < at.by_time());
+        let first = self
+            .moments
+            .partition_point(|moment| moment.by_time() < at.by_time());
         first.min(self.moments.len().saturating_sub(1))
     }
 
     fn lesson(&self) -> String {
-        let Some(lesson) = self.content.lesson() else { return String::new() };
-        let number = self.content.reference.lesson.map(|number| format!("Lesson {number} · "));
-        format!("<p class=\"soft\">{}{} minutes</p>\n  ", number.unwrap_or_default(), lesson.minutes)
+        let Some(lesson) = self.content.lesson() else {
+            return String::new();
+        };
+        let number = self
+            .content
+            .reference
+            .lesson
+            .map(|number| format!("Lesson {number} · "));
+        format!(
+            "<p class=\"soft\">{}{} minutes</p>\n  ",
+            number.unwrap_or_default(),
+            lesson.minutes
+        )
     }
 
     fn about(&self) -> String {
@@ -124,7 +165,11 @@ impl<'a> HandoutPage<'a> {
             let _ = write!(text, "<p class=\"about\">{}</p>", escape_xml(about));
         }
         if let Some(lesson) = self.content.lesson() {
-            let _ = write!(text, "<p>After it you can predict {}.</p>", escape_xml(&lesson.predict));
+            let _ = write!(
+                text,
+                "<p>After it you can predict {}.</p>",
+                escape_xml(&lesson.predict)
+            );
         }
         text
     }
@@ -139,17 +184,25 @@ impl<'a> HandoutPage<'a> {
             if last.replace(at) != Some(at) {
                 // This link leads to its own address, so it works without scripts.
                 let name = &self.names[frame];
-                anchor = format!("<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>", at.at);
+                anchor = format!(
+                    "<a class=\"when\" id=\"t={name}\" href=\"#t={name}\">{}</a>",
+                    at.at
+                );
                 still = &self.stills[&at];
             }
             let still = self.figure(&item.line, still);
             let words = escape_xml(&item.line.text);
             let (class, body) = match &item.question {
-                None if self.content.is_before_answers(index) => ("", format!("<p>{words}</p>{still}")),
+                None if self.content.is_before_answers(index) => {
+                    ("", format!("<p>{words}</p>{still}"))
+                }
                 None => ("", covered(&format!("<p>{words}</p>{still}"))),
                 Some(question) => {
                     number += 1;
-                    (" class=\"asks\"", self.question(number, &words, question, still))
+                    (
+                        " class=\"asks\"",
+                        self.question(number, &words, question, still),
+                    )
                 }
             };
             let _ = write!(text, "\n<li{class} data-at=\"{frame}\">{anchor}{body}</li>");
@@ -157,19 +210,41 @@ impl<'a> HandoutPage<'a> {
         text
     }
 
-    fn question(&self, number: u32, legend: &str, question: &AnsweredQuestion, still: &str) -> String {
+    fn question(
+        &self,
+        number: u32,
+        legend: &str,
+        question: &AnsweredQuestion,
+        still: &str,
+    ) -> String {
         let mut text = format!("<fieldset><legend>{legend}</legend>");
         let correct = question.correct_choice().map(|choice| choice.letter);
         for choice in &question.choices {
-            let class = if correct == Some(choice.letter) { " class=\"right\"" } else { "" };
-            let words = format!("<span>{}: {}</span>", choice.letter, escape_xml(&choice.text));
-            let _ = write!(text, "<label{class}><input type=\"radio\" name=\"q{number}\">{words}</label>");
+            let class = if correct == Some(choice.letter) {
+                " class=\"right\""
+            } else {
+                ""
+            };
+            let words = format!(
+                "<span>{}: {}</span>",
+                choice.letter,
+                escape_xml(&choice.text)
+            );
+            let _ = write!(
+                text,
+                "<label{class}><input type=\"radio\" name=\"q{number}\">{words}</label>"
+            );
         }
         text.extend(["</fieldset>", still]);
         let reason_at = question.reason.as_ref().map(|reason| reason.at);
-        let Some(at) = reason_at.or(question.event.as_ref().map(|event| event.at)) else { return text };
+        let Some(at) = reason_at.or(question.event.as_ref().map(|event| event.at)) else {
+            return text;
+        };
         let frame = self.frame_index(at);
-        let _ = write!(text, "<details data-at=\"{frame}\"><summary>Let the run answer</summary>");
+        let _ = write!(
+            text,
+            "<details data-at=\"{frame}\"><summary>Let the run answer</summary>"
+        );
         if let Some(answer) = question.lettered_answer() {
             let _ = write!(text, "<p class=\"answer\">{}</p>", escape_xml(&answer));
         }
@@ -185,50 +260,82 @@ impl<'a> HandoutPage<'a> {
         let last = self.moments.len().saturating_sub(1).max(1);
         let mut marks = BTreeMap::new();
         for item in &self.content.items {
-            let (class, sign) = if item.question.is_some() { (" class=\"q\"", "?") } else { ("", "") };
+            let (class, sign) = if item.question.is_some() {
+                (" class=\"q\"", "?")
+            } else {
+                ("", "")
+            };
             let thousandths = self.frame_index(item.line.at) * 1_000 / last;
-            let mark = format!("<i{class} aria-hidden=\"true\" style=\"--at:{thousandths}e-3\">{sign}</i>");
+            let mark = format!(
+                "<i{class} aria-hidden=\"true\" style=\"--at:{thousandths}e-3\">{sign}</i>"
+            );
             marks.insert(thousandths, mark);
         }
         marks.into_values().collect()
     }
 
     fn rule(&self) -> String {
-        let Some(lesson) = self.content.lesson() else { return String::new() };
-        let beyond = lesson.beyond.as_ref().map(|beyond| format!("<p>{}</p>", escape_xml(beyond)));
-        let rule =
-            format!("<blockquote>{}</blockquote>{}", escape_xml(&lesson.rule), beyond.unwrap_or_default());
-        let rule = if self.content.has_questions() { covered(&rule) } else { rule };
+        let Some(lesson) = self.content.lesson() else {
+            return String::new();
+        };
+        let beyond = lesson
+            .beyond
+            .as_ref()
+            .map(|beyond| format!("<p>{}</p>", escape_xml(beyond)));
+        let rule = format!(
+            "<blockquote>{}</blockquote>{}",
+            escape_xml(&lesson.rule),
+            beyond.unwrap_or_default()
+        );
+        let rule = if self.content.has_questions() {
+            covered(&rule)
+        } else {
+            rule
+        };
         format!("<section class=\"rule\"><h2>To remember</h2>{rule}</section>")
     }
 
     fn events(&self) -> String {
-        let mut text =
-            String::from("<details id=\"events\"><summary>Everything that happened</summary><table>");
+        let mut text = String::from(
+            "<details id=\"events\"><summary>Everything that happened</summary><table>",
+        );
         for event in self.content.events.iter().take(MAX_EVENTS) {
             let frame = self.frame_index(event.at);
-            let link = format!("<a class=\"when\" href=\"#t={}\">{}</a>", self.names[frame], event.at.at);
+            let link = format!(
+                "<a class=\"when\" href=\"#t={}\">{}</a>",
+                self.names[frame], event.at.at
+            );
             let words = escape_xml(&event.text);
-            let _ = write!(text, "\n<tr data-at=\"{frame}\"><td>{link}</td><td>{words}</td></tr>");
+            let _ = write!(
+                text,
+                "\n<tr data-at=\"{frame}\"><td>{link}</td><td>{words}</td></tr>"
+            );
         }
         text += "</table>";
         let hidden = self.content.events.len().saturating_sub(MAX_EVENTS);
         if hidden > 0 {
-            let _ = write!(text, "<p>And {hidden} more: <code>laggard run</code> has them all.</p>");
+            let _ = write!(
+                text,
+                "<p>And {hidden} more: <code>laggard run</code> has them all.</p>"
+            );
         }
         text + "</details>"
     }
 
     fn footer(&self) -> String {
         let seed = self.content.seed.0;
-        let link = escape_xml(&format!("{}{}", self.content.reference.page, self.content.reference.link));
+        let link = escape_xml(&format!(
+            "{}{}",
+            self.content.reference.page, self.content.reference.link
+        ));
         let mut text = format!(
             "<h2>Do it yourself</h2><p><a href=\"{link}\">Play it in your browser</a>. The same seed, {seed}, gives the same run.</p>"
         );
         let commands = self.content.commands().into_iter();
         // `escape_xml` would take the line breaks away.
-        let commands: Vec<String> =
-            commands.map(|(command, comment)| format!("# {comment}\n{}", escape_xml(&command))).collect();
+        let commands: Vec<String> = commands
+            .map(|(command, comment)| format!("# {comment}\n{}", escape_xml(&command)))
+            .collect();
         if !commands.is_empty() {
             let _ = write!(text, "<pre>{}</pre>", commands.join("\n\n"));
         }
@@ -239,16 +346,30 @@ impl<'a> HandoutPage<'a> {
 /// It is visible with scripts too, because the moving picture shows one run only.
 fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String {
     let draw = |kind| render_comparison(snapshot, Theme::new(kind, ColourDepth::True));
-    let frame = ThemedFrame { light: draw(ThemeKind::Light), dark: draw(ThemeKind::Dark) };
-    let other = snapshot.comparison.iter().flat_map(|comparison| describe_cluster(&comparison.other));
-    let words: Vec<String> =
-        describe_cluster(snapshot).into_iter().chain(["The other run:".into()]).chain(other).collect();
-    format!("<figure class=\"compared\">{}</figure>", frames.still(&frame, &words.join(" ")))
+    let frame = ThemedFrame {
+        light: draw(ThemeKind::Light),
+        dark: draw(ThemeKind::Dark),
+    };
+    let other = snapshot
+        .comparison
+        .iter()
+        .flat_map(|comparison| describe_cluster(&comparison.other));
+    let words: Vec<String> = describe_cluster(snapshot)
+        .into_iter()
+        .chain(["The other run:".into()])
+        .chain(other)
+        .collect();
+    format!(
+        "<figure class=\"compared\">{}</figure>",
+        frames.still(&frame, &words.join(" "))
+    )
 }
 
 /// Hides text that tells an answer until the reader opens it.
 fn covered(html: &str) -> String {
-    format!("<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>")
+    format!(
+        "<details class=\"later\"><summary>Read this after you have answered</summary>{html}</details>"
+    )
 }
 
 /// Replaces each `{{name}}` in the template. The parts may contain `{{`.

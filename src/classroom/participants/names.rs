@@ -22,16 +22,24 @@ impl TakenNames {
 
     /// True if a name in use looks like this one.
     pub(super) fn contains(&self, name: &str) -> bool {
-        appearances(name).iter().any(|appearance| self.0.contains(appearance))
+        appearances(name)
+            .iter()
+            .any(|appearance| self.0.contains(appearance))
     }
 
     /// The name with the first number that makes it free.
     pub(super) fn free_variant(&self, name: &str) -> String {
         let numbered = |number: usize| {
             let number = number.to_string();
-            name.chars().take(1 + MAX_NAME_LENGTH - number.len()).chain(number.chars()).collect::<String>()
+            name.chars()
+                .take(1 + MAX_NAME_LENGTH - number.len())
+                .chain(number.chars())
+                .collect::<String>()
         };
-        (2..=self.0.len() + 2).map(numbered).find(|name| !self.contains(name)).unwrap_or_default()
+        (2..=self.0.len() + 2)
+            .map(numbered)
+            .find(|name| !self.contains(name))
+            .unwrap_or_default()
     }
 }
 
@@ -49,9 +57,16 @@ pub(super) fn normalize_name(name: &str) -> Option<String> {
         let visible = word.nfkc().filter(|c| is_name_char(*c) && !is_blank(*c));
         visible.skip_while(|c| !has_width(*c)).collect::<String>()
     };
-    let words: Vec<String> = name.split_whitespace().map(clean).filter(|word| !word.is_empty()).collect();
-    let name: String = iter::once(NAME_PREFIX).chain(words.join("-").chars().take(MAX_NAME_LENGTH)).collect();
-    name.contains(|c: char| c.is_alphanumeric() && has_width(c)).then_some(name)
+    let words: Vec<String> = name
+        .split_whitespace()
+        .map(clean)
+        .filter(|word| !word.is_empty())
+        .collect();
+    let name: String = iter::once(NAME_PREFIX)
+        .chain(words.join("-").chars().take(MAX_NAME_LENGTH))
+        .collect();
+    name.contains(|c: char| c.is_alphanumeric() && has_width(c))
+        .then_some(name)
 }
 
 /// True for fillers and other characters that a font draws as nothing. A skeleton leaves out all but two blank hieroglyphs.
@@ -68,7 +83,9 @@ fn appearances(name: &str) -> [String; 2] {
         for c in skeleton(&small) {
             // In scripts such as Devanagari, a mark is a vowel and makes another name.
             let is_accent = |base: char| {
-                base < FIRST_SCRIPT_WITH_VOWEL_MARKS || base == c || c < FIRST_SCRIPT_WITH_VOWEL_MARKS
+                base < FIRST_SCRIPT_WITH_VOWEL_MARKS
+                    || base == c
+                    || c < FIRST_SCRIPT_WITH_VOWEL_MARKS
             };
             if !(is_combining_mark(c) && appearance.chars().next_back().is_none_or(is_accent)) {
                 appearance.push(c);
@@ -111,7 +128,10 @@ mod tests {
         ];
         let names = names.map(name);
         for (index, name) in names.iter().enumerate() {
-            assert!(!TakenNames::new(names[..index].iter().map(String::as_str)).contains(name), "{name}");
+            assert!(
+                !TakenNames::new(names[..index].iter().map(String::as_str)).contains(name),
+                "{name}"
+            );
         }
     }
 

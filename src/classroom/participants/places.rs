@@ -34,7 +34,9 @@ pub enum PlaceKind {
     Session,
 }
 
-pub fn count_by_address<'a>(places: impl Iterator<Item = ClassPlace<'a>>) -> BTreeMap<Option<IpAddr>, usize> {
+pub fn count_by_address<'a>(
+    places: impl Iterator<Item = ClassPlace<'a>>,
+) -> BTreeMap<Option<IpAddr>, usize> {
     let mut counts = BTreeMap::new();
     places.for_each(|place| *counts.entry(place.address).or_default() += 1);
     counts

@@ -41,7 +41,9 @@ impl CopyOperations {
     pub(super) fn of(&self, participant: u32, class: &ClassState) -> Vec<ListedOperation> {
         let all = self.lock();
         let own = all.get(&participant).into_iter().flatten();
-        own.filter(|listed| listed.run_version == class.run_version).cloned().collect()
+        own.filter(|listed| listed.run_version == class.run_version)
+            .cloned()
+            .collect()
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<u32, Vec<ListedOperation>>> {

@@ -64,11 +64,16 @@ pub(crate) async fn notes(service: ServiceState) -> Response {
     let snapshot = service.snapshot();
     let title = escape_xml(&snapshot.scenario.title);
     let rows = speaker_notes(&snapshot.scenario, snapshot.script.next);
-    let rows: Vec<String> =
-        rows.iter().map(|(label, text)| format!("<dt>{label}<dd>{}", escape_xml(text))).collect();
+    let rows: Vec<String> = rows
+        .iter()
+        .map(|(label, text)| format!("<dt>{label}<dd>{}", escape_xml(text)))
+        .collect();
     let policy = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
     let rows = rows.concat();
-    html_response(policy, format!("{NOTES_HEAD}<title>{title}</title><h1>{title}</h1><dl>{rows}</dl>\n"))
+    html_response(
+        policy,
+        format!("{NOTES_HEAD}<title>{title}</title><h1>{title}</h1><dl>{rows}</dl>\n"),
+    )
 }
 
 fn html_response(content_security_policy: &str, page: String) -> Response {
@@ -105,8 +110,13 @@ pub(crate) async fn join(
     }
     let token = random_token()?;
     let name = admission::join(&service, address, &name, &token).await?;
-    let cookie = format!("{TOKEN_COOKIE}={token}; Path=/; Max-Age=86400; HttpOnly; SameSite=Strict");
-    Ok(([(header::SET_COOKIE, cookie)], json_response(&json!({"name": &*name}))).into_response())
+    let cookie =
+        format!("{TOKEN_COOKIE}={token}; Path=/; Max-Age=86400; HttpOnly; SameSite=Strict");
+    Ok((
+        [(header::SET_COOKIE, cookie)],
+        json_response(&json!({"name": &*name})),
+    )
+        .into_response())
 }
 
 /// Removes the participant and its client: name and place are free again.
@@ -133,7 +143,11 @@ pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes)
         Ok(json_response(&json!({"choice": choice})))
     } else {
         let advice = "Wait for the next question.";
-        Err(HttpError::new(StatusCode::CONFLICT, "There is no such answer to vote for.", advice))
+        Err(HttpError::new(
+            StatusCode::CONFLICT,
+            "There is no such answer to vote for.",
+            advice,
+        ))
     }
 }
 
@@ -152,7 +166,8 @@ pub(crate) struct OperationRequest {
 /// Reads or writes the key on the screen, or the participant's own.
 pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Bytes) -> HttpResult {
     let request = service.request_context(&parts)?;
-    let OperationRequest { write, own } = parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
+    let OperationRequest { write, own } =
+        parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
     let participant = require_participant(&service.class, &parts.headers)?;
     let (snapshot, class) = (service.snapshot(), service.class.state());
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
@@ -163,21 +178,38 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
         Some(text) if is_own_key => parse_operation(ValueKind::Value, check_value(text)?)?,
         Some(text) => parse_operation(kind, &format_typed(&snapshot, shown, check_value(text)?))?,
     };
-    let key = if is_own_key { &*participant.name } else { snapshot.key_name(shown) };
+    let key = if is_own_key {
+        &*participant.name
+    } else {
+        snapshot.key_name(shown)
+    };
     let done = service.run_operation(&request, key, action).await?;
     let snapshot = service.snapshot();
-    let at = if is_own_key { snapshot.view.position.at } else { done.operation.invoked.at.at };
-    let listed =
-        ListedOperation { operation: done.operation, is_own_key, at, run_version: class.run_version };
+    let at = if is_own_key {
+        snapshot.view.position.at
+    } else {
+        done.operation.invoked.at.at
+    };
+    let listed = ListedOperation {
+        operation: done.operation,
+        is_own_key,
+        at,
+        run_version: class.run_version,
+    };
     let json = listed_json(&listed, &snapshot, None);
     if done.is_from_copy {
-        service.copy_operations.add(participant.number, listed, &class);
+        service
+            .copy_operations
+            .add(participant.number, listed, &class);
     }
     Ok(json_response(&json))
 }
 
 fn check_value(text: &str) -> Result<&str, HttpError> {
-    if text.is_empty() || text.chars().count() > MAX_VALUE_LENGTH || text.chars().any(char::is_control) {
+    if text.is_empty()
+        || text.chars().count() > MAX_VALUE_LENGTH
+        || text.chars().any(char::is_control)
+    {
         let advice = format!("Write a word, or a few: at most {MAX_VALUE_LENGTH} characters.");
         return Err(HttpError::bad_request("That is no value.", advice));
     }
@@ -192,10 +224,12 @@ fn parse_operation(kind: ValueKind, text: &str) -> Result<KeyOperation, HttpErro
 fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, HttpError> {
     // Serde would accept a list in place of an object.
     let object = serde_json::from_slice::<Map<String, Json>>(body);
-    object.and_then(|object| serde_json::from_value(object.into())).map_err(|error| {
-        let detail = format!("That cannot be understood{}.", json_error_text(&error));
-        HttpError::bad_request(detail, format!("Send {example}."))
-    })
+    object
+        .and_then(|object| serde_json::from_value(object.into()))
+        .map_err(|error| {
+            let detail = format!("That cannot be understood{}.", json_error_text(&error));
+            HttpError::bad_request(detail, format!("Send {example}."))
+        })
 }
 
 /// Sends a phone's state whenever it changes. A vote changes the state of its own phone only.
@@ -207,7 +241,10 @@ pub(crate) async fn follow(
     let mut last_sent = None;
     let states = WatchStream::new(service.class.follow()).filter_map(move |class| {
         let participant = token.as_ref().and_then(|token| class.by_token(token));
-        let version = (class.phone_version, participant.and_then(|participant| participant.vote));
+        let version = (
+            class.phone_version,
+            participant.and_then(|participant| participant.vote),
+        );
         if last_sent.replace(version) == Some(version) {
             return None;
         }

@@ -11,17 +11,27 @@ use crate::{
 };
 
 /// The participant with the request's cookie, if it has one. An error if the speaker has removed this participant.
-pub(crate) fn find_participant(class: &Classroom, headers: &HeaderMap) -> HttpResult<Option<Participant>> {
+pub(crate) fn find_participant(
+    class: &Classroom,
+    headers: &HeaderMap,
+) -> HttpResult<Option<Participant>> {
     let state = class.state();
     let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| state.by_token(token));
     if participant.is_some_and(|participant| participant.status == ParticipantStatus::Removed) {
         let detail = "You were taken out of the class.";
-        return Err(HttpError::new(StatusCode::FORBIDDEN, detail, "Join again: POST /join."));
+        return Err(HttpError::new(
+            StatusCode::FORBIDDEN,
+            detail,
+            "Join again: POST /join.",
+        ));
     }
     Ok(participant.cloned())
 }
 
-pub(super) fn require_participant(class: &Classroom, headers: &HeaderMap) -> HttpResult<Participant> {
+pub(super) fn require_participant(
+    class: &Classroom,
+    headers: &HeaderMap,
+) -> HttpResult<Participant> {
     find_participant(class, headers)?.ok_or_else(|| {
         let advice = "Join first, by a name: POST /join.";
         HttpError::new(StatusCode::FORBIDDEN, "Nobody knows who you are.", advice)

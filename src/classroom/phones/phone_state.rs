@@ -8,7 +8,9 @@ use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};
 use crate::{
     base::SimTime,
     check::run_history::{RunOperation, Standing},
-    classroom::participants::{AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus},
+    classroom::participants::{
+        AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus,
+    },
     data::{Value, ValueKind},
     lab::{Snapshot, offers},
     scenario::file::PhoneAccess,
@@ -29,19 +31,30 @@ pub(super) fn phone_state(
     service: &ClusterService,
 ) -> Json {
     let (snapshot, copied) = (&*service.snapshot(), &service.copy_operations);
-    let (key, is_story) =
-        (snapshot.key_or_focus(&class.screen.key), snapshot.script.phones == PhoneAccess::OwnKey);
+    let (key, is_story) = (
+        snapshot.key_or_focus(&class.screen.key),
+        snapshot.script.phones == PhoneAccess::OwnKey,
+    );
     let offers: Vec<String> = match snapshot.view.settings.kind(key) {
         _ if is_story => OWN_KEY_OFFERS.map(str::to_owned).into(),
         ValueKind::GrowCounter => vec!["+1".into()],
         ValueKind::Counter => vec!["+1".into(), "-1".into()],
         ValueKind::Value | ValueKind::Register(_) | ValueKind::Set => {
-            offers(snapshot, key, MAX_SUGGESTIONS).iter().map(short_text).collect()
+            offers(snapshot, key, MAX_SUGGESTIONS)
+                .iter()
+                .map(short_text)
+                .collect()
         }
     };
     let question = class.question.as_ref().map(|question| {
-        let choices = question.choices.iter().map(|choice| compact_value(&choice.text)).collect::<Vec<_>>();
-        let votes: Vec<u32> = (0..choices.len()).map(|choice| class.votes(choice)).collect();
+        let choices = question
+            .choices
+            .iter()
+            .map(|choice| compact_value(&choice.text))
+            .collect::<Vec<_>>();
+        let votes: Vec<u32> = (0..choices.len())
+            .map(|choice| class.votes(choice))
+            .collect();
         let outcome = match &question.answer {
             AnswerState::Known(outcome) => Some(compact_value(outcome)),
             _ => None,
@@ -84,19 +97,46 @@ fn latest_operations(
     copied: &CopyOperations,
 ) -> Vec<Json> {
     let client = participant.client(&snapshot.view);
-    let operations = snapshot.operations.operations.iter().rev().take(MAX_SEARCHED);
-    let own = operations.filter(|operation| Some(operation.client) == client).take(MAX_OPERATIONS);
-    let own = own.map(|it| (it.invoked.at.at, operation_json(it, snapshot, class.revealed)));
+    let operations = snapshot
+        .operations
+        .operations
+        .iter()
+        .rev()
+        .take(MAX_SEARCHED);
+    let own = operations
+        .filter(|operation| Some(operation.client) == client)
+        .take(MAX_OPERATIONS);
+    let own = own.map(|it| {
+        (
+            it.invoked.at.at,
+            operation_json(it, snapshot, class.revealed),
+        )
+    });
     let mut all: Vec<(SimTime, Json)> = own.collect();
     let copied = copied.of(participant.number, class);
-    all.extend(copied.iter().map(|listed| (listed.at, listed_json(listed, snapshot, class.revealed))));
+    all.extend(
+        copied
+            .iter()
+            .map(|listed| (listed.at, listed_json(listed, snapshot, class.revealed))),
+    );
     all.sort_by_key(|(at, _)| Reverse(*at));
-    all.into_iter().take(MAX_OPERATIONS).map(|(_, json)| json).collect()
+    all.into_iter()
+        .take(MAX_OPERATIONS)
+        .map(|(_, json)| json)
+        .collect()
 }
 
 /// As [`operation_json`]. The run knows nothing true of a participant's own key.
-pub(super) fn listed_json(listed: &ListedOperation, snapshot: &Snapshot, revealed: Option<SimTime>) -> Json {
-    let mut json = operation_json(&listed.operation, snapshot, revealed.filter(|_| !listed.is_own_key));
+pub(super) fn listed_json(
+    listed: &ListedOperation,
+    snapshot: &Snapshot,
+    revealed: Option<SimTime>,
+) -> Json {
+    let mut json = operation_json(
+        &listed.operation,
+        snapshot,
+        revealed.filter(|_| !listed.is_own_key),
+    );
     if listed.is_own_key {
         json["own"] = true.into();
         json["time"] = listed.at.to_string().into();
@@ -105,14 +145,31 @@ pub(super) fn listed_json(listed: &ListedOperation, snapshot: &Snapshot, reveale
 }
 
 /// One operation as its client knows it. `truth` is the newest value; only operations up to `revealed` have it.
-fn operation_json(operation: &RunOperation, snapshot: &Snapshot, revealed: Option<SimTime>) -> Json {
+fn operation_json(
+    operation: &RunOperation,
+    snapshot: &Snapshot,
+    revealed: Option<SimTime>,
+) -> Json {
     let value = match operation.act.argument() {
         Some(value) => short_text(&value),
-        None if !operation.answer.as_ref().is_some_and(OperationOutcome::is_ok) => String::new(),
+        None if !operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok) =>
+        {
+            String::new()
+        }
         None => {
-            let versions = operation.versions().iter().filter(|version| !version.value.is_tombstone());
+            let versions = operation
+                .versions()
+                .iter()
+                .filter(|version| !version.value.is_tombstone());
             let values: Vec<String> = versions.map(|version| short_text(&version.value)).collect();
-            if values.is_empty() { "nothing".to_owned() } else { values.join(" + ") }
+            if values.is_empty() {
+                "nothing".to_owned()
+            } else {
+                values.join(" + ")
+            }
         }
     };
     let truth = || match operation.standing() {
@@ -144,7 +201,10 @@ mod tests {
     use crate::{
         action::{ClientOperation, Command, ConsistencyLevel, KeyOperation},
         base::{ClientId, KeyId, Seed},
-        lab::{ClockState, CommandSource, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction},
+        lab::{
+            ClockState, CommandSource, Laboratory, LaboratoryOptions, LaboratoryRequest,
+            StaleReadAction,
+        },
         scenario::Scenario,
     };
 
@@ -157,9 +217,10 @@ mod tests {
             clock: ClockState::Stopped,
         };
         let mut laboratory = Laboratory::new(scenario.into(), start);
-        for (level, value, waits) in
-            [(ConsistencyLevel::One, "blue", false), (ConsistencyLevel::All, "", true)]
-        {
+        for (level, value, waits) in [
+            (ConsistencyLevel::One, "blue", false),
+            (ConsistencyLevel::All, "", true),
+        ] {
             let ask = ClientOperation {
                 client: ClientId(0),
                 node: None,
@@ -168,14 +229,23 @@ mod tests {
                 level: Some(level),
                 wait: None,
             };
-            drop(
-                laboratory
-                    .handle(LaboratoryRequest::Execute(vec![Command::Submit(ask)], CommandSource::Program)),
-            );
+            drop(laboratory.handle(LaboratoryRequest::Execute(
+                vec![Command::Submit(ask)],
+                CommandSource::Program,
+            )));
             let snapshot = laboratory.snapshot();
-            let newest = snapshot.operations.operations.iter().next_back().expect("a read");
+            let newest = snapshot
+                .operations
+                .operations
+                .iter()
+                .next_back()
+                .expect("a read");
             let json = operation_json(newest, &snapshot, None);
-            assert_eq!((&json["value"], &json["waits"]), (&value.into(), &waits.into()), "{json}");
+            assert_eq!(
+                (&json["value"], &json["waits"]),
+                (&value.into(), &waits.into()),
+                "{json}"
+            );
         }
     }
 }

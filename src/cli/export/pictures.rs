@@ -27,9 +27,15 @@ use crate::{
 };
 
 /// The size of a picture if the user gives none.
-const DEFAULT_SIZE: Size = Size { width: 120, height: 36 };
+const DEFAULT_SIZE: Size = Size {
+    width: 120,
+    height: 36,
+};
 /// The largest picture.
-const MAX_SIZE: Size = Size { width: 500, height: 200 };
+const MAX_SIZE: Size = Size {
+    width: 500,
+    height: 200,
+};
 /// The longest part of a run that is recorded.
 const MAX_DURATION: SimDuration = SimDuration::secs(600);
 /// The largest animated picture, in bytes: more is too much for a page.
@@ -50,27 +56,53 @@ struct PictureExport {
 impl PictureExport {
     /// Plays the preset as the arguments say.
     fn of(args: &ExportArgs) -> CliResult<Self> {
-        let time =
-            |text: &Option<String>, flag| text.as_deref().map(|text| parse_time(text, flag)).transpose();
-        let (from, at) = (time(&args.picture.from, "--from")?, time(&args.picture.at, "--at")?);
+        let time = |text: &Option<String>, flag| {
+            text.as_deref()
+                .map(|text| parse_time(text, flag))
+                .transpose()
+        };
+        let (from, at) = (
+            time(&args.picture.from, "--from")?,
+            time(&args.picture.at, "--at")?,
+        );
         let options = render_options(&args.picture)?;
         let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
-        let report = with_progress_message(&args.preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
-        let named =
-            |name| find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name));
+        let report = with_progress_message(&args.preset, &scenario, || {
+            lab::run(&scenario, seed, |_, _| {})
+        });
+        let named = |name| {
+            find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name))
+        };
         let focus = args.key.as_deref().map_or(Ok(scenario.focus), named)?;
-        let (from, at) = (from.unwrap_or_default(), at.unwrap_or(report.timeline.end().at));
+        let (from, at) = (
+            from.unwrap_or_default(),
+            at.unwrap_or(report.timeline.end().at),
+        );
         if from > at {
             let help = "begin earlier, or say with --at where to end";
-            return Err(format!("error: --from {from} is later than the end, {at}\nhelp: {help}"));
+            return Err(format!(
+                "error: --from {from} is later than the end, {at}\nhelp: {help}"
+            ));
         }
-        Ok(Self { report, options, focus, from, at })
+        Ok(Self {
+            report,
+            options,
+            focus,
+            from,
+            at,
+        })
     }
 
     /// The frames of the run, one after each interval.
     fn animation(&self, frame_interval: SimDuration) -> Animation<'_> {
         let range = (self.from, self.at.min(self.from + MAX_DURATION));
-        Animation { report: &self.report, focus: self.focus, options: self.options, range, frame_interval }
+        Animation {
+            report: &self.report,
+            focus: self.focus,
+            options: self.options,
+            range,
+            frame_interval,
+        }
     }
 
     fn title(&self) -> &str {
@@ -83,31 +115,55 @@ pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     if !args.animate {
         return write_output(&still_svg(&export), args.output.as_deref());
     }
-    let mut pictures = FRAME_INTERVALS.iter().map(|ms| animated_svg(&export, SimDuration::millis(*ms)));
+    let mut pictures = FRAME_INTERVALS
+        .iter()
+        .map(|ms| animated_svg(&export, SimDuration::millis(*ms)));
     if let Some(text) = pictures.find(|text| text.len() <= MAX_BYTES) {
         return write_output(&text, args.output.as_deref());
     }
-    let (limit, help) =
-        (MAX_BYTES / 1_000, "a shorter stretch (--from, --at), a smaller --size, or --format cast");
-    Err(format!("error: this part of the run takes more than {limit} kB in motion\nhelp: {help}"))
+    let (limit, help) = (
+        MAX_BYTES / 1_000,
+        "a shorter stretch (--from, --at), a smaller --size, or --format cast",
+    );
+    Err(format!(
+        "error: this part of the run takes more than {limit} kB in motion\nhelp: {help}"
+    ))
 }
 
 fn still_svg(export: &PictureExport) -> String {
-    let PictureExport { report, options, focus, at, .. } = export;
+    let PictureExport {
+        report,
+        options,
+        focus,
+        at,
+        ..
+    } = export;
     let mut run = report.timeline.restarted();
     run.replay_to(&report.timeline, RunPosition::end_of_instant(*at));
     let here = run.position();
-    let prompt = report.said.iter().rfind(|(at, _)| *at == here).map(|(_, prompt)| prompt);
+    let prompt = report
+        .said
+        .iter()
+        .rfind(|(at, _)| *at == here)
+        .map(|(_, prompt)| prompt);
     let rows = prompt.map_or(0, |prompt| options.prompt_rows(prompt));
     let buffer = render_picture(&run, *focus, *options, (prompt, rows));
-    let title = format!("laggard: {}, {} at {}", export.title(), options.view.name(), here.at);
+    let title = format!(
+        "laggard: {}, {} at {}",
+        export.title(),
+        options.view.name(),
+        here.at
+    );
     svg(&buffer, options.theme.kind, &title)
 }
 
 /// The run in motion. Viewers that show no motion see the last moment at which replicas disagreed.
 fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
     let options = export.options;
-    let mut moving = AnimatedSvg::new(options.theme.kind, (options.size.width, options.size.height));
+    let mut moving = AnimatedSvg::new(
+        options.theme.kind,
+        (options.size.width, options.size.height),
+    );
     let length = export.animation(frame_interval).play(|frame| {
         moving.add(frame.at, &frame.picture);
         if !frame.converged {
@@ -119,8 +175,18 @@ fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
 
 fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
     Ok(RenderOptions {
-        size: args.size.as_deref().map(parse_size).transpose()?.unwrap_or(DEFAULT_SIZE),
-        theme: Theme::new(args.theme.and_then(ThemeArg::kind).unwrap_or(ThemeKind::Dark), ColourDepth::True),
+        size: args
+            .size
+            .as_deref()
+            .map(parse_size)
+            .transpose()?
+            .unwrap_or(DEFAULT_SIZE),
+        theme: Theme::new(
+            args.theme
+                .and_then(ThemeArg::kind)
+                .unwrap_or(ThemeKind::Dark),
+            ColourDepth::True,
+        ),
         glyphs: &UNICODE,
         view: args.view.unwrap_or(View::Cluster),
         layout: args.layout.unwrap_or(ClusterLayout::Grid),
@@ -130,13 +196,23 @@ fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
 
 fn parse_size(text: &str) -> CliResult<Size> {
     let parse = |(width, height): (&str, &str)| {
-        let size = Size { width: width.trim().parse().ok()?, height: height.trim().parse().ok()? };
-        let fits = (1..=MAX_SIZE.width).contains(&size.width) && (1..=MAX_SIZE.height).contains(&size.height);
+        let size = Size {
+            width: width.trim().parse().ok()?,
+            height: height.trim().parse().ok()?,
+        };
+        let fits = (1..=MAX_SIZE.width).contains(&size.width)
+            && (1..=MAX_SIZE.height).contains(&size.height);
         fits.then_some(size)
     };
     text.split_once(['x', '×']).and_then(parse).ok_or_else(|| {
-        let help = format!("such as 80x24, at most {}x{}", MAX_SIZE.width, MAX_SIZE.height);
-        format!("error: --size {}: columns and rows are wanted\nhelp: {help}", quoted(text))
+        let help = format!(
+            "such as 80x24, at most {}x{}",
+            MAX_SIZE.width, MAX_SIZE.height
+        );
+        format!(
+            "error: --size {}: columns and rows are wanted\nhelp: {help}",
+            quoted(text)
+        )
     })
 }
 

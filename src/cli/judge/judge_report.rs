@@ -8,7 +8,8 @@ use crate::{
     check::{
         history::{History, ObjectHistory, OutcomeCounts, shortened_to},
         linear::{
-            Budget, ConsistencyCheck, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict, Witness,
+            Budget, ConsistencyCheck, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict,
+            Witness,
         },
     },
     histories::HistoryFormat,
@@ -54,13 +55,21 @@ impl JudgeReport<'_> {
     }
 
     pub(super) fn text(&self) -> String {
-        let OutcomeCounts { ok, failed, unknown } = self.history.counts;
+        let OutcomeCounts {
+            ok,
+            failed,
+            unknown,
+        } = self.history.counts;
         let (name, model, format) = (self.name, self.history.model.name(), self.format.name());
         let counts = format!("{ok} operations ok, {failed} failed, {unknown} of unknown outcome");
         let mut text = format!("{name}: {model}, read as {format}; {counts}");
         if self.skipped > 0 {
             let is_etcd = self.format == HistoryFormat::Etcd;
-            let which = if is_etcd { "that show no present value" } else { "that are no client's" };
+            let which = if is_etcd {
+                "that show no present value"
+            } else {
+                "that are no client's"
+            };
             let _ = write!(text, "; {} {which} skipped", self.skipped);
         }
         text.push('\n');
@@ -69,13 +78,23 @@ impl JudgeReport<'_> {
         }
         let mut listed = 0;
         for (object, verdict) in self.objects() {
-            let interesting = matches!(verdict, ObjectVerdict::Violated(_) | ObjectVerdict::Exhausted(_));
+            let interesting = matches!(
+                verdict,
+                ObjectVerdict::Violated(_) | ObjectVerdict::Exhausted(_)
+            );
             if self.has_many_keys() && (!interesting || listed == MAX_KEYS) {
                 continue;
             }
             listed += 1;
-            let why = verdict.reason(self.budget).map_or_else(String::new, |why| format!(": {why}"));
-            let _ = writeln!(text, "  {:<8}  {}{why}", verdict.overall().name(), self.key(object));
+            let why = verdict
+                .reason(self.budget)
+                .map_or_else(String::new, |why| format!(": {why}"));
+            let _ = writeln!(
+                text,
+                "  {:<8}  {}{why}",
+                verdict.overall().name(),
+                self.key(object)
+            );
             if let ObjectVerdict::Violated(Some(witness)) = verdict {
                 write_witness(&mut text, object, witness);
             }
@@ -85,7 +104,11 @@ impl JudgeReport<'_> {
     }
 
     pub(super) fn json(&self) -> String {
-        let OutcomeCounts { ok, failed, unknown } = self.history.counts;
+        let OutcomeCounts {
+            ok,
+            failed,
+            unknown,
+        } = self.history.counts;
         let keys = self.objects().map(|(object, verdict)| {
             let key = object.key.as_ref().map(ToString::to_string);
             let (operations, name) = (object.operations.len(), verdict.overall().name());
@@ -131,7 +154,11 @@ fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
         let operation = &object.operations[*index];
         let mark = if *index == witness.culprit { ">" } else { " " };
         let did = shortened_to(&operation.to_text(), MAX_VALUE_LENGTH);
-        let _ = writeln!(text, "    {mark} {:<16} process {:<4} {did}", operation.lines, operation.process);
+        let _ = writeln!(
+            text,
+            "    {mark} {:<16} process {:<4} {did}",
+            operation.lines, operation.process
+        );
     }
     let left = witness.operations.len() - shown.len();
     if left > 0 {

@@ -46,11 +46,21 @@ pub(super) fn run(
             let (handle, _task) = spawn(Arc::new(Scenario::with_replicas(1)), PLACEHOLDER_OPTIONS);
             let requests = handle.requests.clone();
             // Requests a new frame for the verdict. After the user has left the screen nobody receives it.
-            let verdicts = viewer.judge(threads, move || drop(requests.send(LaboratoryRequest::Frame)))?;
+            let verdicts = viewer.judge(threads, move || {
+                drop(requests.send(LaboratoryRequest::Frame));
+            })?;
             // Only a counter moves: the number of judged keys.
-            let modes = UiOptions { motion: Motion::Reduced, ..UiOptions::default() };
-            let ui = Ui::new(appearance.theme, appearance.glyphs).with_options(modes).with_history(viewer);
-            Ok((app::run(&mut guard, ui, handle, appearance.backdrop, None).await?, verdicts))
+            let modes = UiOptions {
+                motion: Motion::Reduced,
+                ..UiOptions::default()
+            };
+            let ui = Ui::new(appearance.theme, appearance.glyphs)
+                .with_options(modes)
+                .with_history(viewer);
+            Ok((
+                app::run(&mut guard, ui, handle, appearance.backdrop, None).await?,
+                verdicts,
+            ))
         })
     });
     drop(guard);
@@ -61,5 +71,7 @@ pub(super) fn run(
     } else if verdict.is_none() {
         print_error("left before every key was judged: the verdict is unknown");
     }
-    Ok(verdict_exit_code(verdict.unwrap_or(OverallVerdict::Unknown)))
+    Ok(verdict_exit_code(
+        verdict.unwrap_or(OverallVerdict::Unknown),
+    ))
 }

@@ -65,7 +65,11 @@ impl<'a> EdnReader<'a> {
     /// The next form, if there is one.
     pub(in super::super) fn next_form(&mut self) -> ParseResult<Option<HistoryValue>> {
         self.skip()?;
-        if self.cursor.is_at_end() { Ok(None) } else { self.form().map(Some) }
+        if self.cursor.is_at_end() {
+            Ok(None)
+        } else {
+            self.form().map(Some)
+        }
     }
 
     pub(in super::super) fn form(&mut self) -> ParseResult<HistoryValue> {
@@ -83,7 +87,10 @@ impl<'a> EdnReader<'a> {
 
     fn form_at(&mut self, position: LineColumn) -> ParseResult<HistoryValue> {
         match self.cursor.peek() {
-            None => Err(position.error("the file ends inside a form", "the file is cut: get the rest")),
+            None => Err(position.error(
+                "the file ends inside a form",
+                "the file is cut: get the rest",
+            )),
             Some('"') => self.string(position).map(HistoryValue::Text),
             Some('[') => self.members(']', position).map(HistoryValue::List),
             Some('(') => self.members(')', position).map(HistoryValue::List),
@@ -159,7 +166,8 @@ impl<'a> EdnReader<'a> {
     /// Reads up to a blank, a comma, a bracket or a quote.
     fn token_text(&mut self) -> &'a str {
         let rest = self.cursor.rest();
-        self.cursor.advance(rest.find(|c: char| !is_token_char(c)).unwrap_or(rest.len()))
+        self.cursor
+            .advance(rest.find(|c: char| !is_token_char(c)).unwrap_or(rest.len()))
     }
 
     fn token(&mut self, position: LineColumn) -> ParseResult<HistoryValue> {
@@ -174,7 +182,9 @@ impl<'a> EdnReader<'a> {
                 let message = format!("{} begins nothing that EDN knows", quoted(&c));
                 Err(position.error(message, "is the file text?"))
             }
-            _ if unsigned.starts_with(|c: char| c.is_ascii_digit()) => number(token, unsigned, position),
+            _ if unsigned.starts_with(|c: char| c.is_ascii_digit()) => {
+                number(token, unsigned, position)
+            }
             _ => Ok(HistoryValue::Symbol(token.to_owned())),
         }
     }
@@ -227,7 +237,10 @@ fn is_token_char(c: char) -> bool {
 /// An integer, or a number kept as its text.
 fn number(token: &str, unsigned: &str, position: LineColumn) -> ParseResult<HistoryValue> {
     if token.len() > MAX_DIGITS {
-        let message = format!("this number has more than {MAX_DIGITS} digits: {}", quoted(token));
+        let message = format!(
+            "this number has more than {MAX_DIGITS} digits: {}",
+            quoted(token)
+        );
         return Err(position.error(message, "a longer one can stand as a text, in quotes"));
     }
     let digits = unsigned.strip_suffix('N').unwrap_or(unsigned);
@@ -235,13 +248,24 @@ fn number(token: &str, unsigned: &str, position: LineColumn) -> ParseResult<Hist
         let negative = token.starts_with('-');
         let digits = digits.trim_start_matches('0');
         let digits = if digits.is_empty() { "0" } else { digits };
-        let signed = if negative && digits != "0" { format!("-{digits}") } else { digits.to_owned() };
-        return Ok(signed.parse().map_or(HistoryValue::Number(signed), HistoryValue::Integer));
+        let signed = if negative && digits != "0" {
+            format!("-{digits}")
+        } else {
+            digits.to_owned()
+        };
+        return Ok(signed
+            .parse()
+            .map_or(HistoryValue::Number(signed), HistoryValue::Integer));
     }
     let allowed = |byte: u8| byte.is_ascii_digit() || b".eE+-/MxXabcdfABCDF".contains(&byte);
     if unsigned.bytes().all(allowed) {
-        return Ok(HistoryValue::Number(token.trim_start_matches('+').to_owned()));
+        return Ok(HistoryValue::Number(
+            token.trim_start_matches('+').to_owned(),
+        ));
     }
     let message = format!("{} is no number", quoted(token));
-    Err(position.error(message, "a name does not begin with a digit; a text stands in quotes"))
+    Err(position.error(
+        message,
+        "a name does not begin with a digit; a text stands in quotes",
+    ))
 }

@@ -16,7 +16,11 @@ pub(super) struct EtcdCall {
 }
 
 #[derive(Debug, Deserialize)]
-#[serde(tag = "Type", rename_all = "camelCase", rename_all_fields = "PascalCase")]
+#[serde(
+    tag = "Type",
+    rename_all = "camelCase",
+    rename_all_fields = "PascalCase"
+)]
 pub(super) enum EtcdRequest {
     Range { range: KeyRange },
     Txn { txn: EtcdTransaction },
@@ -125,7 +129,11 @@ impl ReportedValue {
         const HASHED_LENGTH: usize = 20;
         let mix = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
         let is_long = self.value.len() >= HASHED_LENGTH;
-        match if is_long { self.value.bytes().fold(0x811c_9dc5, mix) } else { self.hash } {
+        match if is_long {
+            self.value.bytes().fold(0x811c_9dc5, mix)
+        } else {
+            self.hash
+        } {
             0 => self.value.clone(),
             // Longer than any value that is not hashed.
             hash => format!("a value with hash {hash:08x}"),
@@ -136,18 +144,28 @@ impl ReportedValue {
 impl EtcdCall {
     /// The result of a transaction whose outcome the client knows.
     pub(super) fn transaction_result(&self) -> Option<&TransactionResult> {
-        self.output.txn.as_ref().filter(|_| self.output.error.is_empty())
+        self.output
+            .txn
+            .as_ref()
+            .filter(|_| self.output.error.is_empty())
     }
 }
 
 impl EtcdTransaction {
     /// The steps that follow if a condition is false, or if all are true.
     pub(super) fn steps(&self, result: &TransactionResult) -> &[TransactionStep] {
-        let steps = if result.failure { &self.operations_on_failure } else { &self.operations_on_success };
+        let steps = if result.failure {
+            &self.operations_on_failure
+        } else {
+            &self.operations_on_success
+        };
         steps.as_deref().unwrap_or_default()
     }
 
     pub(super) fn all_steps(&self) -> impl Iterator<Item = &TransactionStep> {
-        self.operations_on_success.iter().chain(&self.operations_on_failure).flatten()
+        self.operations_on_success
+            .iter()
+            .chain(&self.operations_on_failure)
+            .flatten()
     }
 }

@@ -3,8 +3,8 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use super::diagram::{
-    DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind, MessageArrow,
-    OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleWriteHistory,
+    DeliveryOutcome, DiagramEvent, DiagramOperation, FaultInterval, FaultIntervalKind,
+    MessageArrow, OperationResponse, OrderedTime, SpaceTimeDiagram, VisibleWriteHistory,
 };
 use crate::{
     action::{MessageFault, NodeFault, NodeStatus},
@@ -28,12 +28,20 @@ impl SpaceTimeDiagram {
         let earlier = SimTime(from.0.saturating_sub(to.since(from).0));
         // With this many recent facts, older ones are not needed.
         let is_full = !timeline.is_in_past() && timeline.journal().len() >= max_facts(timeline);
-        let replay = if is_full { None } else { timeline.replay(earlier, to, MAX_STEPS) };
+        let replay = if is_full {
+            None
+        } else {
+            timeline.replay(earlier, to, MAX_STEPS)
+        };
         let run = &replay.map_or_else(|| Arc::clone(timeline), Arc::new);
         let builder = DiagramBuilder {
             run,
             narrator: Narrator { timeline: run },
-            chart: Self { from, to, ..Self::default() },
+            chart: Self {
+                from,
+                to,
+                ..Self::default()
+            },
             order: 0,
             open: BTreeMap::new(),
             last_delivery: None,
@@ -69,7 +77,11 @@ struct DiagramBuilder<'a> {
 impl DiagramBuilder<'_> {
     fn build(mut self, earlier: SimTime, focus: KeyId) -> SpaceTimeDiagram {
         let timeline = self.run;
-        let recent = timeline.journal().facts().rev().take_while(|fact| fact.at.at >= earlier);
+        let recent = timeline
+            .journal()
+            .facts()
+            .rev()
+            .take_while(|fact| fact.at.at >= earlier);
         let facts: Vec<&Fact> = recent.take(max_facts(timeline)).collect();
         let complete_since = match facts.last() {
             Some(first) if facts.len() == max_facts(timeline) => first.at.at,
@@ -92,42 +104,86 @@ impl DiagramBuilder<'_> {
         chart.events.retain(|event| event.at.at <= to);
         let overlaps =
             |start: SimTime, end: Option<SimTime>| start <= to && end.is_none_or(|end| end >= from);
-        chart.arrows.retain(|arrow| overlaps(arrow.sent.at, arrow.ended.map(|(at, _)| at.at)));
-        chart.calls.retain(|call| overlaps(call.asked.at, call.answered.as_ref().map(|answer| answer.at.at)));
+        chart
+            .arrows
+            .retain(|arrow| overlaps(arrow.sent.at, arrow.ended.map(|(at, _)| at.at)));
+        chart.calls.retain(|call| {
+            overlaps(
+                call.asked.at,
+                call.answered.as_ref().map(|answer| answer.at.at),
+            )
+        });
         chart.bars.retain(|bar| overlaps(bar.from, bar.to));
         chart
     }
 
     fn add_fact(&mut self, fact: &Fact) {
-        let now = OrderedTime { order: self.order, at: fact.at.at };
+        let now = OrderedTime {
+            order: self.order,
+            at: fact.at.at,
+        };
         match &fact.kind {
-            &EventKind::Sent { message, from, to, kind, carries, arrives, .. } => {
+            &EventKind::Sent {
+                message,
+                from,
+                to,
+                kind,
+                carries,
+                arrives,
+                ..
+            } => {
                 let value = carries.and_then(|write| self.narrator.value(write));
                 self.open.insert(message, self.chart.arrows.len());
                 let (sent, held, ended, is_idle_gossip) = (now, None, None, kind.is_gossip());
-                let arrow =
-                    MessageArrow { from, to, kind, value, sent, arrives, held, ended, is_idle_gossip };
+                let arrow = MessageArrow {
+                    from,
+                    to,
+                    kind,
+                    value,
+                    sent,
+                    arrives,
+                    held,
+                    ended,
+                    is_idle_gossip,
+                };
                 self.chart.arrows.push(arrow);
             }
             EventKind::Delivered { message, to, .. } => {
                 let arrow = self.end_message(*message, DeliveryOutcome::Delivered, now);
                 self.last_delivery = arrow.map(|arrow| (fact.at.step, *to, arrow));
             }
-            EventKind::Dropped { message, reason, .. } => {
+            EventKind::Dropped {
+                message, reason, ..
+            } => {
                 let arrow = self.end_message(*message, DeliveryOutcome::Dropped(*reason), now);
                 // The narrator has no line for a lost message without new data.
-                if let Some(arrow) = arrow.filter(|_| self.narrator.line_without_text(fact).is_some()) {
+                if let Some(arrow) =
+                    arrow.filter(|_| self.narrator.line_without_text(fact).is_some())
+                {
                     self.chart.arrows[arrow].is_idle_gossip = false;
                 }
             }
             EventKind::MessageFault { message, fault, .. } => {
                 self.apply_message_fault(*message, *fault, now.at);
             }
-            &EventKind::Asked { op, client, node, ref action, .. } => {
+            &EventKind::Asked {
+                op,
+                client,
+                node,
+                ref action,
+                ..
+            } => {
                 self.calls.insert(op, self.chart.calls.len());
                 let (what, redirected) = (action.kind(), Vec::new());
-                let call =
-                    DiagramOperation { op, client, node, what, asked: now, redirected, answered: None };
+                let call = DiagramOperation {
+                    op,
+                    client,
+                    node,
+                    what,
+                    asked: now,
+                    redirected,
+                    answered: None,
+                };
                 self.chart.calls.push(call);
             }
             EventKind::Accepted { op, version, .. } => {
@@ -157,29 +213,50 @@ impl DiagramBuilder<'_> {
                 None => self.add_partition(*id, SimTime::ZERO, Some(at)),
             },
             EventKind::NodeFault { node, fault, .. } => self.record_node_fault(*node, *fault, at),
-            EventKind::Stored { node, key, write, over, .. } => {
-                self.visible_writes.record_initial(*key, *node, over.map(|(write, _)| write));
+            EventKind::Stored {
+                node,
+                key,
+                write,
+                over,
+                ..
+            } => {
+                self.visible_writes
+                    .record_initial(*key, *node, over.map(|(write, _)| write));
                 self.visible_writes.record(*key, *node, Some(*write), at);
                 self.mark_relevant(fact.at.step, *node);
             }
             EventKind::HeldBack { node, .. } | EventKind::Rejected { node, .. } => {
                 self.mark_relevant(fact.at.step, *node);
             }
-            EventKind::Discarded { node, key, instead, .. } => {
+            EventKind::Discarded {
+                node, key, instead, ..
+            } => {
                 self.visible_writes.record(*key, *node, *instead, at);
             }
-            EventKind::Purged { node, key, .. } => self.visible_writes.record(*key, *node, None, at),
+            EventKind::Purged { node, key, .. } => {
+                self.visible_writes.record(*key, *node, None, at);
+            }
             _ => {}
         }
     }
 
     /// Records that the user delivered, dropped, delayed or held a message.
     fn apply_message_fault(&mut self, message: MessageId, fault: MessageFault, now: SimTime) {
-        let Some(arrow) = self.open.get(&message).map(|arrow| &mut self.chart.arrows[*arrow]) else { return };
+        let Some(arrow) = self
+            .open
+            .get(&message)
+            .map(|arrow| &mut self.chart.arrows[*arrow])
+        else {
+            return;
+        };
         match fault {
             MessageFault::Hold => arrow.held = Some(now),
             MessageFault::Delay(span) => {
-                let from = if arrow.held.take().is_some() { now } else { arrow.arrives };
+                let from = if arrow.held.take().is_some() {
+                    now
+                } else {
+                    arrow.arrives
+                };
                 arrow.arrives = from + span;
             }
             MessageFault::Deliver | MessageFault::Drop => arrow.held = None,
@@ -190,21 +267,39 @@ impl DiagramBuilder<'_> {
     /// Adds the sentence for a fact to the lane of its replica; an answer belongs to the replica that gave it.
     fn add_event(&mut self, fact: &Fact) {
         let answering = || {
-            let EventKind::Answered { op, .. } = &fact.kind else { return None };
+            let EventKind::Answered { op, .. } = &fact.kind else {
+                return None;
+            };
             Some(self.chart.calls[*self.calls.get(op)?].contact())
         };
         if fact.at.at >= self.chart.from
             && let Some(node) = node_of(&fact.kind).or_else(answering)
-            && let Some(EventLine { at, category, cause, value, .. }) = self.narrator.line_without_text(fact)
+            && let Some(EventLine {
+                at,
+                category,
+                cause,
+                value,
+                ..
+            }) = self.narrator.line_without_text(fact)
         {
             let (order, run, fact) = (self.order, Arc::clone(self.run), fact.clone());
             let text = LazyValue::new(move || Narrator { timeline: &run }.text(&fact));
-            self.chart.events.push(DiagramEvent { order, at, node, category, text, value, cause });
+            self.chart.events.push(DiagramEvent {
+                order,
+                at,
+                node,
+                category,
+                text,
+                value,
+                cause,
+            });
         }
     }
 
     fn record_answer(&mut self, op: OperationId, outcome: &OperationOutcome, fact: &Fact) {
-        let Some(call) = self.calls.get(&op) else { return };
+        let Some(call) = self.calls.get(&op) else {
+            return;
+        };
         let call = &mut self.chart.calls[*call];
         let (category, text, value) = match self.narrator.line(fact) {
             Some(line) => (line.category, line.text, line.value),
@@ -213,12 +308,26 @@ impl DiagramBuilder<'_> {
             None => (EventCategory::Failed, String::new(), None),
         };
         let value = value.or_else(|| self.written.get(&op).cloned().filter(|_| outcome.is_ok()));
-        let at = OrderedTime { order: self.order, at: fact.at.at };
-        call.answered = Some(OperationResponse { at, node: call.contact(), category, text, value });
+        let at = OrderedTime {
+            order: self.order,
+            at: fact.at.at,
+        };
+        call.answered = Some(OperationResponse {
+            at,
+            node: call.contact(),
+            category,
+            text,
+            value,
+        });
     }
 
     /// Returns the arrow of the message.
-    fn end_message(&mut self, id: MessageId, outcome: DeliveryOutcome, now: OrderedTime) -> Option<usize> {
+    fn end_message(
+        &mut self,
+        id: MessageId,
+        outcome: DeliveryOutcome,
+        now: OrderedTime,
+    ) -> Option<usize> {
         let arrow = self.open.remove(&id)?;
         self.chart.arrows[arrow].ended = Some((now, outcome));
         Some(arrow)
@@ -226,7 +335,10 @@ impl DiagramBuilder<'_> {
 
     /// The message delivered in this step brought the replica new data.
     fn mark_relevant(&mut self, step: u64, node: NodeId) {
-        if let Some((_, _, arrow)) = self.last_delivery.filter(|last| (last.0, last.1) == (step, node)) {
+        if let Some((_, _, arrow)) = self
+            .last_delivery
+            .filter(|last| (last.0, last.1) == (step, node))
+        {
             self.chart.arrows[arrow].is_idle_gossip = false;
         }
     }
@@ -239,7 +351,11 @@ impl DiagramBuilder<'_> {
     /// Adds a bar unless the replica is up.
     fn add_outage(&mut self, node: NodeId, status: NodeStatus, from: SimTime, to: Option<SimTime>) {
         if status != NodeStatus::Up {
-            self.chart.bars.push(FaultInterval { kind: FaultIntervalKind::Away(node, status), from, to });
+            self.chart.bars.push(FaultInterval {
+                kind: FaultIntervalKind::Away(node, status),
+                from,
+                to,
+            });
         }
     }
 
@@ -259,7 +375,8 @@ impl DiagramBuilder<'_> {
         }
         self.away.remove(&node);
         if info.status_after != NodeStatus::Up {
-            self.away.insert(node, (info.status_after, self.chart.bars.len()));
+            self.away
+                .insert(node, (info.status_after, self.chart.bars.len()));
             self.add_outage(node, info.status_after, at, None);
         }
     }

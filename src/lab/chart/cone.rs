@@ -39,7 +39,10 @@ impl CausalCone {
     /// The cone of the event at `node` with this order, as far as the diagram reaches.
     pub fn of(chart: &SpaceTimeDiagram, node: NodeId, order: u32) -> Self {
         let start = [(LaneId::Node(node), order)];
-        let mut cone = Self { past: start.into(), future: start.into() };
+        let mut cone = Self {
+            past: start.into(),
+            future: start.into(),
+        };
         let mut edges = edges(chart);
         // Every edge leads to a later position. So one pass from the latest to the earliest finds the whole past.
         edges.sort_by_key(|(from, to)| Reverse((to.1, from.1)));
@@ -74,7 +77,9 @@ impl CausalCone {
 
     /// A message belongs to the past if its arrival does, to the future if its sending does.
     pub fn message_relation(&self, arrow: &MessageArrow) -> CausalRelation {
-        let arrival = arrow.delivered().map(|at| (LaneId::Node(arrow.to), at.order));
+        let arrival = arrow
+            .delivered()
+            .map(|at| (LaneId::Node(arrow.to), at.order));
         self.relation((LaneId::Node(arrow.from), arrow.sent.order), arrival)
     }
 
@@ -85,7 +90,10 @@ impl CausalCone {
     }
 
     fn relation(&self, start: LanePoint, end: Option<LanePoint>) -> CausalRelation {
-        match (end.is_some_and(|end| self.is_past(end)), self.is_future(start)) {
+        match (
+            end.is_some_and(|end| self.is_past(end)),
+            self.is_future(start),
+        ) {
             (true, true) => CausalRelation::Here,
             (true, false) => CausalRelation::Past,
             (false, true) => CausalRelation::Future,
@@ -100,7 +108,10 @@ fn edges(chart: &SpaceTimeDiagram) -> Vec<(LanePoint, LanePoint)> {
     let mut edges = Vec::new();
     for arrow in &chart.arrows {
         if let Some(arrived) = arrow.delivered() {
-            edges.push(((Node(arrow.from), arrow.sent.order), (Node(arrow.to), arrived.order)));
+            edges.push((
+                (Node(arrow.from), arrow.sent.order),
+                (Node(arrow.to), arrived.order),
+            ));
         }
     }
     for call in &chart.calls {
@@ -112,7 +123,10 @@ fn edges(chart: &SpaceTimeDiagram) -> Vec<(LanePoint, LanePoint)> {
             edges.push((std::mem::replace(&mut last, next), next));
         }
         if let Some(answer) = &call.answered {
-            edges.push(((Node(answer.node), answer.at.order), (client, answer.at.order)));
+            edges.push((
+                (Node(answer.node), answer.at.order),
+                (client, answer.at.order),
+            ));
         }
     }
     edges

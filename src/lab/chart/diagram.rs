@@ -72,7 +72,9 @@ pub struct MessageArrow {
 
 impl MessageArrow {
     pub(super) fn delivered(&self) -> Option<OrderedTime> {
-        self.ended.filter(|(_, outcome)| *outcome == DeliveryOutcome::Delivered).map(|(at, _)| at)
+        self.ended
+            .filter(|(_, outcome)| *outcome == DeliveryOutcome::Delivered)
+            .map(|(at, _)| at)
     }
 }
 
@@ -169,40 +171,66 @@ impl SpaceTimeDiagram {
             bar.to = bar.to.filter(|to| *to <= now);
         }
         let until = move |lane: &Vec<VisibleValue>| -> Vec<VisibleValue> {
-            let stale_since = |shown: &VisibleValue| shown.stale_since.filter(|since| *since <= now);
+            let stale_since =
+                |shown: &VisibleValue| shown.stale_since.filter(|since| *since <= now);
             let shown = lane.iter().filter(|shown| shown.from <= now);
-            shown.map(|shown| VisibleValue { stale_since: stale_since(shown), ..shown.clone() }).collect()
+            shown
+                .map(|shown| VisibleValue {
+                    stale_since: stale_since(shown),
+                    ..shown.clone()
+                })
+                .collect()
         };
         self.visible_values = self.visible_values.iter().map(until).collect();
         let others = self.others;
         self.others = LazyValue::new(move || {
-            others.iter().map(|(owner, lane)| (*owner, until(lane))).filter(|it| !it.1.is_empty()).collect()
+            others
+                .iter()
+                .map(|(owner, lane)| (*owner, until(lane)))
+                .filter(|it| !it.1.is_empty())
+                .collect()
         });
         self
     }
 
     /// The last event at `node` up to `now`.
     pub fn last_event(&self, node: NodeId, now: RunPosition) -> Option<&DiagramEvent> {
-        self.events.iter().rev().find(|spot| spot.node == node && spot.at.step <= now.step)
+        self.events
+            .iter()
+            .rev()
+            .find(|spot| spot.node == node && spot.at.step <= now.step)
     }
 
     /// The order of the last point on the lane of `node` up to `at`; 0 if there is none.
     pub fn order_at(&self, node: NodeId, at: SimTime) -> u32 {
-        self.lane_points(node).filter(|point| point.at <= at).map(|point| point.order).max().unwrap_or(0)
+        self.lane_points(node)
+            .filter(|point| point.at <= at)
+            .map(|point| point.order)
+            .max()
+            .unwrap_or(0)
     }
 
     /// The order of the first point on the lane of `node` after `at`.
     pub fn order_after(&self, node: NodeId, at: SimTime) -> Option<u32> {
-        self.lane_points(node).filter(|point| point.at > at).map(|point| point.order).min()
+        self.lane_points(node)
+            .filter(|point| point.at > at)
+            .map(|point| point.order)
+            .min()
     }
 
     /// Events, sent messages and delivered messages of a replica, in no order.
     fn lane_points(&self, node: NodeId) -> impl Iterator<Item = OrderedTime> {
         let events = self.events.iter().filter(move |event| event.node == node);
-        let events = events.map(|event| OrderedTime { order: event.order, at: event.at.at });
+        let events = events.map(|event| OrderedTime {
+            order: event.order,
+            at: event.at.at,
+        });
         let messages = self.arrows.iter().flat_map(move |arrow| {
             let arrived = arrow.delivered().filter(|_| arrow.to == node);
-            Some(arrow.sent).filter(|_| arrow.from == node).into_iter().chain(arrived)
+            Some(arrow.sent)
+                .filter(|_| arrow.from == node)
+                .into_iter()
+                .chain(arrived)
         });
         events.chain(messages)
     }
@@ -217,10 +245,18 @@ pub(super) struct VisibleWriteHistory(BTreeMap<(KeyId, NodeId), VisibleWrites>);
 impl VisibleWriteHistory {
     /// Records the write that a replica held before the first known change of the key.
     pub(super) fn record_initial(&mut self, key: KeyId, node: NodeId, write: Option<WriteId>) {
-        self.0.entry((key, node)).or_insert_with(|| vec![(SimTime::ZERO, write)]);
+        self.0
+            .entry((key, node))
+            .or_insert_with(|| vec![(SimTime::ZERO, write)]);
     }
 
-    pub(super) fn record(&mut self, key: KeyId, node: NodeId, write: Option<WriteId>, from: SimTime) {
+    pub(super) fn record(
+        &mut self,
+        key: KeyId,
+        node: NodeId,
+        write: Option<WriteId>,
+        from: SimTime,
+    ) {
         self.0.entry((key, node)).or_default().push((from, write));
     }
 
@@ -230,7 +266,12 @@ impl VisibleWriteHistory {
         lanes.for_each(|(_, lane)| lane.push((at, None)));
     }
 
-    pub(super) fn write_to(mut self, timeline: &Arc<Timeline>, focus: KeyId, chart: &mut SpaceTimeDiagram) {
+    pub(super) fn write_to(
+        mut self,
+        timeline: &Arc<Timeline>,
+        focus: KeyId,
+        chart: &mut SpaceTimeDiagram,
+    ) {
         let focused = timeline.simulation().node_ids().map(|node| {
             let lane = self.0.remove(&(focus, node)).unwrap_or_default();
             visible_values(timeline, (focus, node), &lane)
@@ -238,7 +279,10 @@ impl VisibleWriteHistory {
         chart.visible_values = focused.collect();
         let run = Arc::clone(timeline);
         chart.others = LazyValue::new(move || {
-            let others = self.0.iter().map(|(owner, lane)| (*owner, visible_values(&run, *owner, lane)));
+            let others = self
+                .0
+                .iter()
+                .map(|(owner, lane)| (*owner, visible_values(&run, *owner, lane)));
             others.filter(|(_, lane)| !lane.is_empty()).collect()
         });
     }
@@ -261,18 +305,37 @@ fn visible_values(
     if merges || !agrees || held.versions().len() > 1 {
         return Vec::new();
     }
-    let lacks = timeline.ledger().staleness(key, held, simulation).map_or_else(Vec::new, |it| it.missing);
-    let ends = lane.iter().skip(1).map(|(from, _)| Some(*from)).chain([None]);
+    let lacks = timeline
+        .ledger()
+        .staleness(key, held, simulation)
+        .map_or_else(Vec::new, |it| it.missing);
+    let ends = lane
+        .iter()
+        .skip(1)
+        .map(|(from, _)| Some(*from))
+        .chain([None]);
     let value = |((from, write), end): (&(SimTime, Option<WriteId>), Option<SimTime>)| {
         let was_missing = |record: &&WriteRecord| {
-            let arrived_later = record.reflected(node).zip(end).is_some_and(|(arrived, end)| arrived >= end);
+            let arrived_later = record
+                .reflected(node)
+                .zip(end)
+                .is_some_and(|(arrived, end)| arrived >= end);
             arrived_later || lacks.contains(&record.version.id)
         };
         let missing = timeline.ledger().records(key).filter(was_missing);
-        let since = missing.filter_map(|record| stale_since(timeline, *write, record)).min();
-        let since = since.map(|since| since.max(*from)).filter(|since| end.is_none_or(|end| *since < end));
+        let since = missing
+            .filter_map(|record| stale_since(timeline, *write, record))
+            .min();
+        let since = since
+            .map(|since| since.max(*from))
+            .filter(|since| end.is_none_or(|end| *since < end));
         let value = write.and_then(|write| Narrator { timeline }.value(write));
-        VisibleValue { from: *from, value, write: *write, stale_since: since }
+        VisibleValue {
+            from: *from,
+            value,
+            write: *write,
+            stale_since: since,
+        }
     };
     lane.iter().zip(ends).map(value).collect()
 }
@@ -280,7 +343,11 @@ fn visible_values(
 /// Since when a replica that showed `shown` was behind `newer`: since the acknowledgement. For concurrent writes it is
 /// behind only once a replica had seen both. `None` if it was never behind: after a disk loss, a replica receives older
 /// writes again.
-fn stale_since(timeline: &Timeline, shown: Option<WriteId>, newer: &WriteRecord) -> Option<SimTime> {
+fn stale_since(
+    timeline: &Timeline,
+    shown: Option<WriteId>,
+    newer: &WriteRecord,
+) -> Option<SimTime> {
     let (_, acknowledged) = newer.acked?;
     let Some(shown) = shown.and_then(|write| timeline.ledger().find(write)) else {
         return Some(acknowledged);

@@ -31,14 +31,29 @@ fn timeline() -> Timeline {
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(7));
     let mut give = |seconds: u64, command: Command| {
         timeline.advance_to(SimTime(seconds * 1_000_000_000));
-        timeline.apply(command, CommandSource::Key("k".into())).expect("accepted");
+        timeline
+            .apply(command, CommandSource::Key("k".into()))
+            .expect("accepted");
     };
     let write = |node: u16, value: &str| {
         let value = Value::text(value);
-        Command::Submit(ask(node, KeyOperation::Write { value, context: CausalContext::Last, stamp: None }))
+        Command::Submit(ask(
+            node,
+            KeyOperation::Write {
+                value,
+                context: CausalContext::Last,
+                stamp: None,
+            },
+        ))
     };
     give(1, write(0, "green"));
-    give(2, Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(2)) });
+    give(
+        2,
+        Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(2)),
+        },
+    );
     give(3, write(2, "red"));
     give(4, Command::Submit(ask(1, KeyOperation::Read)));
     give(5, Command::Fault(NodeFault::Crash, NodeId(1)));
@@ -88,11 +103,32 @@ fn a_window_in_the_middle_tells_the_same_of_its_stretch() {
     let window = (SimTime(4_000_000_000), SimTime(8_000_000_000));
     let part = diagram(&timeline, window);
     let inside = |spot: &&DiagramEvent| spot.at.at >= window.0 && spot.at.at <= window.1;
-    let told: Vec<&String> = whole.events.iter().filter(inside).map(|spot| &*spot.text).collect();
-    assert_eq!(part.events.iter().map(|spot| &*spot.text).collect::<Vec<_>>(), told);
+    let told: Vec<&String> = whole
+        .events
+        .iter()
+        .filter(inside)
+        .map(|spot| &*spot.text)
+        .collect();
+    assert_eq!(
+        part.events
+            .iter()
+            .map(|spot| &*spot.text)
+            .collect::<Vec<_>>(),
+        told
+    );
     assert_eq!(part.known, window);
-    let kinds = |chart: &SpaceTimeDiagram| chart.bars.iter().map(|bar| bar.kind.clone()).collect::<Vec<_>>();
-    assert_eq!(kinds(&part), kinds(&whole), "the partition began before and ended within");
+    let kinds = |chart: &SpaceTimeDiagram| {
+        chart
+            .bars
+            .iter()
+            .map(|bar| bar.kind.clone())
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        kinds(&part),
+        kinds(&whole),
+        "the partition began before and ended within"
+    );
 }
 
 #[test]
@@ -113,7 +149,8 @@ fn lanes_show_what_each_replica_held() {
 fn a_stretch_is_stale_from_when_a_newer_write_was_acknowledged_until_that_came() {
     let chart = diagram(&timeline(), WINDOW);
     let seconds = |node: usize| -> Vec<Option<u64>> {
-        let since = |holding: &VisibleValue| holding.stale_since.map(|since| since.0 / 1_000_000_000);
+        let since =
+            |holding: &VisibleValue| holding.stale_since.map(|since| since.0 / 1_000_000_000);
         chart.visible_values[node].iter().map(since).collect()
     };
     // Green is written at the first at 1 s, red on top of it at the third at 3 s.
@@ -122,7 +159,9 @@ fn a_stretch_is_stale_from_when_a_newer_write_was_acknowledged_until_that_came()
     assert_eq!(seconds(2), [Some(1), None, None]);
     let then = chart.until(SimTime(2_000_000_000), &[]);
     assert_eq!(
-        then.visible_values[0].last().map(|holding| holding.stale_since),
+        then.visible_values[0]
+            .last()
+            .map(|holding| holding.stale_since),
         Some(None),
         "red was not written yet"
     );
@@ -131,15 +170,36 @@ fn a_stretch_is_stale_from_when_a_newer_write_was_acknowledged_until_that_came()
 #[test]
 fn who_loses_its_disk_was_not_stale_before_for_what_it_comes_to_again() {
     let mut timeline = timeline();
-    timeline.apply(Command::Fault(NodeFault::Destroy, NodeId(0)), CommandSource::Program).expect("accepted");
+    timeline
+        .apply(
+            Command::Fault(NodeFault::Destroy, NodeId(0)),
+            CommandSource::Program,
+        )
+        .expect("accepted");
     timeline.advance_to(SimTime(13_000_000_000));
-    timeline.apply(Command::Fault(NodeFault::Restart, NodeId(0)), CommandSource::Program).expect("accepted");
+    timeline
+        .apply(
+            Command::Fault(NodeFault::Restart, NodeId(0)),
+            CommandSource::Program,
+        )
+        .expect("accepted");
     timeline.advance_to(SimTime(20_000_000_000));
     let chart = diagram(&timeline, (SimTime(0), SimTime(20_000_000_000)));
-    let lane: Vec<_> =
-        chart.visible_values[0].iter().map(|it| (it.value.as_deref(), it.stale_since.is_some())).collect();
+    let lane: Vec<_> = chart.visible_values[0]
+        .iter()
+        .map(|it| (it.value.as_deref(), it.stale_since.is_some()))
+        .collect();
     let red = (Some("red"), false);
-    assert_eq!(lane, [(Some("blue"), false), (Some("green"), true), red, (None, true), red]);
+    assert_eq!(
+        lane,
+        [
+            (Some("blue"), false),
+            (Some("green"), true),
+            red,
+            (None, true),
+            red
+        ]
+    );
 }
 
 #[test]
@@ -194,14 +254,15 @@ fn leads(chart: &SpaceTimeDiagram, from: (NodeId, u32), to: (NodeId, u32)) -> bo
             }
         }
         for call in &chart.calls {
-            let Some(answer) = &call.answered else { continue };
+            let Some(answer) = &call.answered else {
+                continue;
+            };
             if answer.node != node || answer.at.order < order {
                 continue;
             }
-            let later = chart
-                .calls
-                .iter()
-                .filter(|later| later.client == call.client && later.asked.order >= answer.at.order);
+            let later = chart.calls.iter().filter(|later| {
+                later.client == call.client && later.asked.order >= answer.at.order
+            });
             open.extend(later.map(|later| (later.node, later.asked.order)));
         }
     }
@@ -211,12 +272,30 @@ fn leads(chart: &SpaceTimeDiagram, from: (NodeId, u32), to: (NodeId, u32)) -> bo
 #[test]
 fn who_crashes_while_it_is_frozen_is_frozen_no_longer() {
     let mut timeline = timeline();
-    for (at, fault) in [(12, NodeFault::Freeze), (13, NodeFault::Crash), (14, NodeFault::Restart)] {
+    for (at, fault) in [
+        (12, NodeFault::Freeze),
+        (13, NodeFault::Crash),
+        (14, NodeFault::Restart),
+    ] {
         timeline.advance_to(SimTime(at * 1_000_000_000));
-        timeline.apply(Command::Fault(fault, NodeId(0)), CommandSource::Program).expect("accepted");
+        timeline
+            .apply(Command::Fault(fault, NodeId(0)), CommandSource::Program)
+            .expect("accepted");
     }
     let chart = diagram(&timeline, (SimTime(0), SimTime(20_000_000_000)));
-    let ends = |kind| chart.bars.iter().find(|bar| bar.kind == kind).and_then(|bar| bar.to);
-    assert_eq!(ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Frozen)), Some(SimTime(13_000_000_000)));
-    assert_eq!(ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Crashed)), Some(SimTime(14_000_000_000)));
+    let ends = |kind| {
+        chart
+            .bars
+            .iter()
+            .find(|bar| bar.kind == kind)
+            .and_then(|bar| bar.to)
+    };
+    assert_eq!(
+        ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Frozen)),
+        Some(SimTime(13_000_000_000))
+    );
+    assert_eq!(
+        ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Crashed)),
+        Some(SimTime(14_000_000_000))
+    );
 }

@@ -4,7 +4,9 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::{
-    action::{CausalContext, ClientOperation, ConsistencyLevel, HealTarget, KeyOperation, MessageFault},
+    action::{
+        CausalContext, ClientOperation, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
+    },
     base::{ClientId, NodeId, Seed, SimDuration},
     data::Value,
     lab::CommandSource,
@@ -14,8 +16,10 @@ use crate::{
 /// Every delay is the same, so that much happens in one instant.
 fn scenario() -> Arc<Scenario> {
     let mut scenario = Scenario::with_replicas(3);
-    scenario.network =
-        Network::new(3, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(500))));
+    scenario.network = Network::new(
+        3,
+        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(500))),
+    );
     Arc::new(scenario)
 }
 
@@ -41,9 +45,16 @@ fn write(value: u64) -> KeyOperation {
 /// What a run is, wherever it came from.
 fn state(run: &Timeline) -> String {
     let view = run.simulation().view();
-    let log: Vec<_> =
-        run.log()[..run.applied_commands()].iter().map(|logged| (logged.at, &logged.command)).collect();
-    format!("{:?} {:?} {:?} {log:?}", run.position(), view.replicas, view.messages)
+    let log: Vec<_> = run.log()[..run.applied_commands()]
+        .iter()
+        .map(|logged| (logged.at, &logged.command))
+        .collect();
+    format!(
+        "{:?} {:?} {:?} {log:?}",
+        run.position(),
+        view.replicas,
+        view.messages
+    )
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -90,10 +101,15 @@ fn perform(line: &mut Timeline, deed: Deed, number: u64) {
         Deed::Write(node) => give(submit(write(number), node)),
         Deed::Read(node) => give(submit(KeyOperation::Read, node)),
         Deed::Partition(node) => {
-            give(Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(node)) });
+            give(Command::Partition {
+                name: None,
+                shape: PartitionShape::Isolate(NodeId(node)),
+            });
         }
         Deed::Heal => give(Command::Heal(HealTarget::All)),
-        Deed::Level => give(Command::Set(SettingChange::ReadLevel(ConsistencyLevel::All))),
+        Deed::Level => give(Command::Set(SettingChange::ReadLevel(
+            ConsistencyLevel::All,
+        ))),
         Deed::Pass(millis) => {
             let to = line.position().at + SimDuration::millis(millis);
             line.advance_to(to);
@@ -199,13 +215,20 @@ fn commands_of_one_instant_stay_when_another_follows_them_there() {
 fn a_quorum_beside_a_single_replica_reads_nothing_stale() {
     let scenario = scenario();
     let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
-    line.apply(Command::Set(SettingChange::ReadLevel(ConsistencyLevel::One)), CommandSource::Program)
-        .expect("a level");
+    line.apply(
+        Command::Set(SettingChange::ReadLevel(ConsistencyLevel::One)),
+        CommandSource::Program,
+    )
+    .expect("a level");
     perform(&mut line, Deed::Write(0), 1);
     perform(&mut line, Deed::Pass(300), 2);
     perform(&mut line, Deed::Read(1), 3);
     perform(&mut line, Deed::Pass(3_000), 4);
-    let all = fresh(&line, &scenario, CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::All)));
+    let all = fresh(
+        &line,
+        &scenario,
+        CompareWith::Setting(SettingChange::ReadLevel(ConsistencyLevel::All)),
+    );
     assert_eq!(line.ledger().tally.stale_reads, 1);
     assert_eq!(
         all.replay.run.ledger().tally.stale_reads,
@@ -222,8 +245,14 @@ fn what_turns_the_same_setting_stays_away_from_the_other_side() {
     let mut line = Timeline::new(Arc::clone(&scenario), Seed(1));
     perform(&mut line, Deed::Level, 0);
     let other = fresh(&line, &scenario, reads_one());
-    assert_eq!(other.replay.run.simulation().settings().read_level, ConsistencyLevel::One);
-    assert_eq!(line.simulation().settings().read_level, ConsistencyLevel::All);
+    assert_eq!(
+        other.replay.run.simulation().settings().read_level,
+        ConsistencyLevel::One
+    );
+    assert_eq!(
+        line.simulation().settings().read_level,
+        ConsistencyLevel::All
+    );
 }
 
 #[test]
@@ -233,13 +262,33 @@ fn what_the_other_side_cannot_do_is_said() {
     perform(&mut line, Deed::Write(0), 1);
     perform(&mut line, Deed::Pass(300), 2);
     // Ten times as fast, the message has come long ago.
-    let message = line.simulation().messages().next().map(|message| message.id).expect("one on its way");
-    line.apply(Command::Message { id: message, fault: MessageFault::Drop }, CommandSource::Program)
-        .expect("it is on its way");
-    let mut other = fresh(&line, &scenario, CompareWith::Setting(SettingChange::LatencyPercent(10)));
+    let message = line
+        .simulation()
+        .messages()
+        .next()
+        .map(|message| message.id)
+        .expect("one on its way");
+    line.apply(
+        Command::Message {
+            id: message,
+            fault: MessageFault::Drop,
+        },
+        CommandSource::Program,
+    )
+    .expect("it is on its way");
+    let mut other = fresh(
+        &line,
+        &scenario,
+        CompareWith::Setting(SettingChange::LatencyPercent(10)),
+    );
     let picture = other.snapshot(&line, KeyId(0), ClockState::Stopped);
-    let ComparisonKind::Changed { refused, .. } = picture.kind else { panic!("a setting") };
-    assert!(refused.len() == 1 && refused[0].starts_with("message fault at 0.30s: "), "{refused:?}");
+    let ComparisonKind::Changed { refused, .. } = picture.kind else {
+        panic!("a setting")
+    };
+    assert!(
+        refused.len() == 1 && refused[0].starts_with("message fault at 0.30s: "),
+        "{refused:?}"
+    );
 }
 
 #[test]
@@ -262,14 +311,24 @@ fn a_branch_is_the_same_until_they_part() {
     line.seek_time(SimTime(SimDuration::millis(6_000).0));
     other.follow(&line, usize::MAX);
     assert_eq!(
-        (line.simulation().view().partitions.len(), other.replay.run.simulation().view().partitions.len()),
+        (
+            line.simulation().view().partitions.len(),
+            other.replay.run.simulation().view().partitions.len()
+        ),
         (1, 0)
     );
     assert_eq!((line.log().len(), other.replay.run.log().len()), (2, 2));
     let picture = other.snapshot(&line, KeyId(0), ClockState::Stopped);
-    let ComparisonKind::Branch { fork_point: parted, branch_end: told } = picture.kind else {
+    let ComparisonKind::Branch {
+        fork_point: parted,
+        branch_end: told,
+    } = picture.kind
+    else {
         panic!("a branch")
     };
-    assert_eq!((parted.at, told), (SimTime(SimDuration::millis(1_000).0), left));
+    assert_eq!(
+        (parted.at, told),
+        (SimTime(SimDuration::millis(1_000).0), left)
+    );
     assert!(ComparisonRun::new(&line, &scenario, CompareWith::Branch(7)).is_err());
 }

@@ -12,25 +12,44 @@ pub(super) fn admin_candidates(simulation: &Simulation, node: NodeId) -> Vec<Vec
     if simulation.settings().sql().is_none() {
         return Vec::new();
     }
-    let resume: Vec<Command> = simulation.node_ids().flat_map(|node| resumptions(simulation, node)).collect();
+    let resume: Vec<Command> = simulation
+        .node_ids()
+        .flat_map(|node| resumptions(simulation, node))
+        .collect();
     let newest = simulation.newest_primary();
     let successor = newest.is_none().then(|| best_standby(simulation)).flatten();
     let mut candidates = vec![resume.clone()];
-    let Some(primary) = newest.or(successor) else { return candidates };
+    let Some(primary) = newest.or(successor) else {
+        return candidates;
+    };
     let promote = successor.map(|node| Command::Promote(node, PromotionMethod::Hand));
     let others = || simulation.node_ids().filter(move |other| *other != primary);
     for task in [AdminTask::Follow, AdminTask::Rewind, AdminTask::Copy] {
-        let order = |node| Command::Admin(node, AdminOrder { primary: Some(primary), ..task.into() });
+        let order = |node| {
+            Command::Admin(
+                node,
+                AdminOrder {
+                    primary: Some(primary),
+                    ..task.into()
+                },
+            )
+        };
         let is_astray = |other: &NodeId| {
             let view = simulation.sql_view(*other);
             view.is_some_and(|view| view.follows != Some(primary) || view.fault.is_some())
         };
         let own: Vec<Command> = others().filter(|other| *other == node).map(order).collect();
-        for orders in [own, others().filter(is_astray).map(order).collect(), others().map(order).collect()] {
+        for orders in [
+            own,
+            others().filter(is_astray).map(order).collect(),
+            others().map(order).collect(),
+        ] {
             candidates.push([promote.as_slice(), &orders].concat());
         }
     }
-    let with_resumptions = candidates.last().map(|copies| [&resume[..], copies].concat());
+    let with_resumptions = candidates
+        .last()
+        .map(|copies| [&resume[..], copies].concat());
     candidates.extend(with_resumptions);
     candidates
 }
@@ -42,16 +61,30 @@ fn resumptions(simulation: &Simulation, node: NodeId) -> impl Iterator<Item = Co
         (true, AdminTask::StartDatabase),
         (true, AdminTask::StartPatroni),
         (true, AdminTask::HealEtcd),
-        (view.as_ref().is_some_and(|view| view.apply == ApplyState::Paused), AdminTask::ResumeApply),
-        (view.is_some_and(|view| view.receiver == ReceiverState::Paused), AdminTask::ResumeReceive),
+        (
+            view.as_ref()
+                .is_some_and(|view| view.apply == ApplyState::Paused),
+            AdminTask::ResumeApply,
+        ),
+        (
+            view.is_some_and(|view| view.receiver == ReceiverState::Paused),
+            AdminTask::ResumeReceive,
+        ),
     ];
-    tasks.into_iter().filter(|(applies, _)| *applies).map(move |(_, task)| Command::Admin(node, task.into()))
+    tasks
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(move |(_, task)| Command::Admin(node, task.into()))
 }
 
 /// The running standby with the most writes in its log.
 fn best_standby(simulation: &Simulation) -> Option<NodeId> {
-    let running = simulation.node_ids().filter(|node| simulation.status(*node) == NodeStatus::Up);
+    let running = simulation
+        .node_ids()
+        .filter(|node| simulation.status(*node) == NodeStatus::Up);
     let views = running.filter_map(|node| Some((simulation.sql_view(node)?, node)));
     let standbys = views.filter(|(view, _)| view.role == SqlRole::Standby);
-    standbys.max_by_key(|(view, _)| view.received).map(|(_, node)| node)
+    standbys
+        .max_by_key(|(view, _)| view.received)
+        .map(|(_, node)| node)
 }

@@ -17,11 +17,16 @@ use crate::{
 };
 
 /// The likeliest first.
-pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) -> VecDeque<PresetChange> {
+pub(super) fn change_candidates(
+    target: &PreventionTarget,
+    timeline: &Timeline,
+) -> VecDeque<PresetChange> {
     if target.kind == TargetKind::Overwrite {
         return conditional_writes(target).into_iter().collect();
     }
-    let (scenario, commands) = (&target.scenario, || target.log().map(|logged| &logged.command));
+    let (scenario, commands) = (&target.scenario, || {
+        target.log().map(|logged| &logged.command)
+    });
     let mut changes = Vec::new();
     if target.kind == TargetKind::Anomaly(AnomalyKind::Unavailable)
         && scenario.settings.leaderless().is_some()
@@ -33,40 +38,70 @@ pub(super) fn change_candidates(target: &PreventionTarget, timeline: &Timeline) 
     for settings in [timeline.simulation().settings(), &scenario.settings] {
         changes.extend(PresetChange::of_protocol(settings, scenario.replicas.len()));
     }
-    if scenario.settings.primary().is_some_and(|policy| policy.regions.is_none()) {
+    if scenario
+        .settings
+        .primary()
+        .is_some_and(|policy| policy.regions.is_none())
+    {
         changes.extend(excluded_successors(target, timeline));
         changes.extend(better_promotions(target, timeline));
     } else if scenario.settings.sql().is_some() {
         changes.extend(better_promotions(target, timeline));
         changes.extend(sticky_route(target));
-        if matches!(target.kind, TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain)) {
+        if matches!(
+            target.kind,
+            TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain)
+        ) {
             changes.retain(|change| !only_moves_reads(change));
         }
     }
     changes.extend(missing_guarantee(target));
-    distinct(changes.into_iter().map(|change| change.overriding(commands()))).into()
+    distinct(
+        changes
+            .into_iter()
+            .map(|change| change.overriding(commands())),
+    )
+    .into()
 }
 
 fn conditional_writes(target: &PreventionTarget) -> Option<PresetChange> {
     let client = &target.scenario.client(target.client?)?.name;
     let description = format!("`if_version: last` on the writes of {client}");
     let change = PresetChange::new(format!("if_version.{client}=last"), description);
-    target.scenario.settings.protocol.has_conditional_writes().then_some(change)
+    target
+        .scenario
+        .settings
+        .protocol
+        .has_conditional_writes()
+        .then_some(change)
 }
 
 /// True for a change of the way of reads, which decides nothing about a write.
 fn only_moves_reads(change: &PresetChange) -> bool {
-    let keys = ["reads_from", "primary_after_write", "wait_for_own_write", "max_lag", "replica_lag"];
-    change.set.iter().all(|set| keys.iter().any(|key| set.contains(&format!(".{key}="))))
+    let keys = [
+        "reads_from",
+        "primary_after_write",
+        "wait_for_own_write",
+        "max_lag",
+        "replica_lag",
+    ];
+    change
+        .set
+        .iter()
+        .all(|set| keys.iter().any(|key| set.contains(&format!(".{key}="))))
 }
 
 /// One standby for a client whose reads the balancer spreads, unless a command sets its route.
 fn sticky_route(target: &PreventionTarget) -> Option<PresetChange> {
     let client = target.scenario.client(target.client?)?;
-    let (name, follower) = (&client.name, target.scenario.settings.sql()?.follower_name());
+    let (name, follower) = (
+        &client.name,
+        target.scenario.settings.sql()?.follower_name(),
+    );
     let description = format!("always the same {follower} for {name}");
     let change = PresetChange::new(format!("clients.{name}.route=sticky"), description);
-    (is_spread(client) && !client_changes(target).any(|change| change.route.is_some())).then_some(change)
+    (is_spread(client) && !client_changes(target).any(|change| change.route.is_some()))
+        .then_some(change)
 }
 
 /// What commands have changed of the rules of the target's client.
@@ -80,7 +115,10 @@ fn client_changes(target: &PreventionTarget) -> impl Iterator<Item = &ClientChan
 /// A priority of 0 for each replica that monitors or members chose as the primary.
 fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
     let exclude = |fact: &Fact| {
-        let EventKind::Replication { node, news: ReplicationEvent::BecamePrimary { how, .. } } = fact.kind
+        let EventKind::Replication {
+            node,
+            news: ReplicationEvent::BecamePrimary { how, .. },
+        } = fact.kind
         else {
             return None;
         };
@@ -89,30 +127,51 @@ fn excluded_successors(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pr
         matches!(how, PromotionCause::FailedOver | PromotionCause::Elected)
             .then(|| PresetChange::new(set, format!("no failover to {name}")))
     };
-    timeline.journal().facts().take_while(|fact| fact.at <= target.at).filter_map(exclude).collect()
+    timeline
+        .journal()
+        .facts()
+        .take_while(|fact| fact.at <= target.at)
+        .filter_map(exclude)
+        .collect()
 }
 
 /// For a promotion of a replica without the write, or a restart of its primary: the promotion of a replica with it.
 fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<PresetChange> {
     let stored = |fact: &Fact| match fact.kind {
-        EventKind::Stored { node, write, .. } if Some(write) == target.write => Some((node, fact.at.step)),
+        EventKind::Stored { node, write, .. } if Some(write) == target.write => {
+            Some((node, fact.at.step))
+        }
         _ => None,
     };
     let holders: Vec<(NodeId, u64)> = timeline.journal().facts().filter_map(stored).collect();
-    let Some((primary, _)) = holders.first() else { return Vec::new() };
+    let Some((primary, _)) = holders.first() else {
+        return Vec::new();
+    };
     let name = |node: NodeId| &target.scenario.replicas[node.index()].name;
     let mut changes = Vec::new();
     for logged in target.log() {
-        let holders = || holders.iter().filter(|(_, step)| *step <= logged.at.step).map(|(node, _)| *node);
+        let holders = || {
+            holders
+                .iter()
+                .filter(|(_, step)| *step <= logged.at.step)
+                .map(|(node, _)| *node)
+        };
         let (node, verb) = match logged.command {
-            Command::Promote(node, _) if holders().all(|holder| holder != node) => (node, "promoting"),
+            Command::Promote(node, _) if holders().all(|holder| holder != node) => {
+                (node, "promoting")
+            }
             Command::Fault(NodeFault::Restart, node) if node == *primary => (node, "restarting"),
             _ => continue,
         };
-        let Some(better) = holders().find(|holder| holder != primary) else { continue };
+        let Some(better) = holders().find(|holder| holder != primary) else {
+            continue;
+        };
         let (old, new) = (name(node), name(better));
         let description = format!("promoting {new}, which had the write, instead of {verb} {old}");
-        changes.push(PresetChange::new(format!("promote_instead_of.{old}={new}"), description));
+        changes.push(PresetChange::new(
+            format!("promote_instead_of.{old}={new}"),
+            description,
+        ));
     }
     changes
 }
@@ -129,11 +188,15 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
     if guarantee == SessionGuarantee::ReadYourWrites && target.scenario.settings.sql().is_some() {
         return None;
     }
-    let client =
-        target.scenario.client(target.client?).filter(|client| !client.policy.promises(guarantee))?;
-    let is_undone = client_changes(target).any(|it| it.guarantees.is_some() || it.when_unable.is_some());
+    let client = target
+        .scenario
+        .client(target.client?)
+        .filter(|client| !client.policy.promises(guarantee))?;
+    let is_undone =
+        client_changes(target).any(|it| it.guarantees.is_some() || it.when_unable.is_some());
     let (name, promise) = (&client.name, guarantee_text(guarantee));
-    let description = format!("{promise} promised to {name}, who waits for a replica that has caught up");
+    let description =
+        format!("{promise} promised to {name}, who waits for a replica that has caught up");
     let set = vec![
         format!("clients.{name}.guarantees=[{}]", guarantee.name()),
         format!("clients.{name}.when_unable=wait"),

@@ -30,19 +30,38 @@ pub(super) struct CureTrials {
 }
 
 impl CureTrials {
-    pub(super) fn new(target: &PreventionTarget, changes: impl Iterator<Item = PresetChange>) -> Self {
-        let unchanged =
-            (PresetChange { set: Vec::new(), description: String::new() }, Arc::clone(&target.scenario));
-        let cured =
-            changes.filter_map(|change| Some((target.scenario.with_changes(&change.set).ok()?, change)));
-        let all =
-            std::iter::once(unchanged).chain(cured.map(|(scenario, change)| (change, Arc::new(scenario))));
-        let variants = all.map(|(change, scenario)| (change, scenario, PooledFigures::default())).collect();
-        Self { variants, round: Vec::new(), steps: 0, is_over: false }
+    pub(super) fn new(
+        target: &PreventionTarget,
+        changes: impl Iterator<Item = PresetChange>,
+    ) -> Self {
+        let unchanged = (
+            PresetChange {
+                set: Vec::new(),
+                description: String::new(),
+            },
+            Arc::clone(&target.scenario),
+        );
+        let cured = changes
+            .filter_map(|change| Some((target.scenario.with_changes(&change.set).ok()?, change)));
+        let all = std::iter::once(unchanged)
+            .chain(cured.map(|(scenario, change)| (change, Arc::new(scenario))));
+        let variants = all
+            .map(|(change, scenario)| (change, scenario, PooledFigures::default()))
+            .collect();
+        Self {
+            variants,
+            round: Vec::new(),
+            steps: 0,
+            is_over: false,
+        }
     }
 
     /// Plays one run. Returns a new ranking when the number of seeds has doubled, and at the end.
-    pub(super) fn advance(&mut self, target: &PreventionTarget, left: &mut u64) -> Option<CureRanking> {
+    pub(super) fn advance(
+        &mut self,
+        target: &PreventionTarget,
+        left: &mut u64,
+    ) -> Option<CureRanking> {
         let seed = Seed(self.variants[0].2.runs() + 1);
         let (change, scenario, _) = &self.variants[self.round.len()];
         let Some(run) = replay(target, change, Timeline::new(Arc::clone(scenario), seed)) else {
@@ -52,7 +71,9 @@ impl CureTrials {
         let steps = run.position().step + SETUP_STEPS;
         (self.steps, *left) = (self.steps + steps, left.saturating_sub(steps));
         let mut latencies = LatencyRecorder::default();
-        run.journal().facts().for_each(|fact| latencies.observe(fact));
+        run.journal()
+            .facts()
+            .for_each(|fact| latencies.observe(fact));
         self.round.push(latencies.finish(&run));
         if self.round.len() < self.variants.len() {
             return None;
@@ -61,13 +82,20 @@ impl CureTrials {
             pooled.add(seed, &figures);
         }
         self.is_over = seed.0 == MAX_SEEDS || self.steps >= MAX_TOTAL_STEPS;
-        if self.is_over || seed.0.is_power_of_two() { self.ranking() } else { None }
+        if self.is_over || seed.0.is_power_of_two() {
+            self.ranking()
+        } else {
+            None
+        }
     }
 
     fn ranking(&self) -> Option<CureRanking> {
         let ((.., as_it_is), changed) = self.variants.split_first()?;
-        let played = changed.iter().map(|(change, _, pooled)| (change.clone(), pooled.estimates()));
-        (as_it_is.runs() > 0).then(|| CureRanking::new(as_it_is.runs(), as_it_is.estimates(), played))
+        let played = changed
+            .iter()
+            .map(|(change, _, pooled)| (change.clone(), pooled.estimates()));
+        (as_it_is.runs() > 0)
+            .then(|| CureRanking::new(as_it_is.runs(), as_it_is.estimates(), played))
     }
 }
 
@@ -77,16 +105,26 @@ fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Op
     let (mut replay, mut steps) = (CommandReplay::new(run), MAX_RUN_STEPS);
     for timed in &target.commands {
         let command = change.applied_to(&timed.original.command, &target.scenario);
-        replay.repeat((timed, command), SimTime(u64::MAX), &mut steps).ok()?;
+        replay
+            .repeat((timed, command), SimTime(u64::MAX), &mut steps)
+            .ok()?;
     }
     let moment = target.moment_in(&replay);
-    replay.run.seek_time_within(moment, &mut steps).then_some(())?;
+    replay
+        .run
+        .seek_time_within(moment, &mut steps)
+        .then_some(())?;
     let mut run = replay.run;
     if run.simulation().workload_running() {
-        run.apply(Command::Workload(WorkloadSwitch::Stop), CommandSource::Program).ok()?;
+        run.apply(
+            Command::Workload(WorkloadSwitch::Stop),
+            CommandSource::Program,
+        )
+        .ok()?;
     }
-    let is_at_rest =
-        |run: &Timeline| run.simulation().operations_with_timeout() == 0 && run.simulation().settled();
+    let is_at_rest = |run: &Timeline| {
+        run.simulation().operations_with_timeout() == 0 && run.simulation().settled()
+    };
     while !is_at_rest(&run) && run.step_within(moment + TIME_LIMIT) {
         steps = steps.checked_sub(1)?;
     }

@@ -77,7 +77,11 @@ impl MomentPair {
 
 impl LuckCurve {
     pub fn finding(&self) -> LuckFinding {
-        let since = self.moments.first().and_then(|first| first.at).map(|at| at.at);
+        let since = self
+            .moments
+            .first()
+            .and_then(|first| first.at)
+            .map(|at| at.at);
         let (runs, total) = (self.runs, self.moments.iter().map(|_| self.runs).sum());
         match self.state {
             SurveyState::Running => return LuckFinding::Trying { total },
@@ -89,7 +93,12 @@ impl LuckCurve {
         }
         match self.greatest_rise().filter(|pair| pair.gap().is_none()) {
             Some(MomentPair(before, after @ LuckMoment { at: Some(at), .. })) => {
-                LuckFinding::TurningPoint { at, returns: (before.returns(), after.returns()), runs, since }
+                LuckFinding::TurningPoint {
+                    at,
+                    returns: (before.returns(), after.returns()),
+                    runs,
+                    since,
+                }
             }
             _ => LuckFinding::NoSingleStep { runs, since },
         }
@@ -97,16 +106,25 @@ impl LuckCurve {
 
     /// The position right after the step that raised the share most.
     pub fn turning_point(&self) -> Option<RunPosition> {
-        if let LuckFinding::TurningPoint { at, .. } = self.finding() { Some(at) } else { None }
+        if let LuckFinding::TurningPoint { at, .. } = self.finding() {
+            Some(at)
+        } else {
+            None
+        }
     }
 
     /// What the curve shows, and what follows from it.
     pub fn sentences(&self) -> [String; 2] {
-        [luck_heading(self.kind, self.anomaly_at.at), luck_text(self.finding())]
+        [
+            luck_heading(self.kind, self.anomaly_at.at),
+            luck_text(self.finding()),
+        ]
     }
 
     fn pairs(&self) -> impl Iterator<Item = MomentPair> {
-        self.moments.windows(2).map(|pair| MomentPair(pair[0], pair[1]))
+        self.moments
+            .windows(2)
+            .map(|pair| MomentPair(pair[0], pair[1]))
     }
 
     fn significant_pairs(&self) -> impl Iterator<Item = MomentPair> {
@@ -115,25 +133,41 @@ impl LuckCurve {
 
     /// The first of equal ones.
     fn greatest_rise(&self) -> Option<MomentPair> {
-        self.significant_pairs().filter(|pair| pair.rise() > 0).min_by_key(|pair| Reverse(pair.rise()))
+        self.significant_pairs()
+            .filter(|pair| pair.rise() > 0)
+            .min_by_key(|pair| Reverse(pair.rise()))
     }
 
     /// The step to try next: within the greatest rise, else in the widest gap, else within any other change.
     pub(super) fn next_step(&self) -> Option<u64> {
-        let widest = || self.pairs().filter_map(MomentPair::gap).min_by_key(|(steps, _)| Reverse(*steps));
+        let widest = || {
+            self.pairs()
+                .filter_map(MomentPair::gap)
+                .min_by_key(|(steps, _)| Reverse(*steps))
+        };
         let gap = self.greatest_rise().and_then(MomentPair::gap);
-        let gap = gap.or_else(|| widest().filter(|(steps, _)| *steps > self.steps() / EVEN_MOMENTS as u64));
+        let gap = gap
+            .or_else(|| widest().filter(|(steps, _)| *steps > self.steps() / EVEN_MOMENTS as u64));
         let gap = gap.or_else(|| self.significant_pairs().find_map(MomentPair::gap));
-        gap.filter(|_| self.moments.len() < MAX_MOMENTS).map(|(_, middle)| middle)
+        gap.filter(|_| self.moments.len() < MAX_MOMENTS)
+            .map(|(_, middle)| middle)
     }
 
     /// From the first moment to the anomaly.
     fn steps(&self) -> u64 {
-        self.anomaly_at.step - self.moments.first().and_then(|first| first.step()).unwrap_or(0)
+        self.anomaly_at.step
+            - self
+                .moments
+                .first()
+                .and_then(|first| first.step())
+                .unwrap_or(0)
     }
 
     pub(super) fn insert(&mut self, moment: LuckMoment) {
-        self.moments.insert(self.moments.partition_point(|other| other.at < moment.at), moment);
+        self.moments.insert(
+            self.moments.partition_point(|other| other.at < moment.at),
+            moment,
+        );
     }
 }
 
@@ -143,20 +177,52 @@ mod tests {
     use crate::base::SimTime;
 
     fn turning_step(moments: &[(u64, u128)]) -> Option<u64> {
-        let at = |step| RunPosition { step, at: SimTime(step) };
-        let moments = moments.iter().map(|&(step, outcomes)| LuckMoment { at: Some(at(step)), outcomes });
+        let at = |step| RunPosition {
+            step,
+            at: SimTime(step),
+        };
+        let moments = moments.iter().map(|&(step, outcomes)| LuckMoment {
+            at: Some(at(step)),
+            outcomes,
+        });
         let (kind, state) = (AnomalyKind::StaleRead, SurveyState::Complete);
-        let curve = LuckCurve { kind, anomaly_at: at(9), runs: 100, moments: moments.collect(), state };
+        let curve = LuckCurve {
+            kind,
+            anomaly_at: at(9),
+            runs: 100,
+            moments: moments.collect(),
+            state,
+        };
         curve.turning_point().map(|at| at.step)
     }
 
     #[test]
     fn only_a_clear_rise_in_a_single_step_is_a_turning_point() {
         let first = |runs: u32| (1_u128 << runs) - 1;
-        assert_eq!(turning_step(&[(0, first(30)), (1, first(45)), (2, first(80)), (3, first(100))]), Some(2));
-        assert_eq!(turning_step(&[(0, first(95)), (1, first(100))]), None, "too small");
-        assert_eq!(turning_step(&[(0, first(30)), (1, first(45) << 30)]), None, "chance explains it");
-        assert_eq!(turning_step(&[(0, first(90)), (1, first(20))]), None, "a fall");
+        assert_eq!(
+            turning_step(&[
+                (0, first(30)),
+                (1, first(45)),
+                (2, first(80)),
+                (3, first(100))
+            ]),
+            Some(2)
+        );
+        assert_eq!(
+            turning_step(&[(0, first(95)), (1, first(100))]),
+            None,
+            "too small"
+        );
+        assert_eq!(
+            turning_step(&[(0, first(30)), (1, first(45) << 30)]),
+            None,
+            "chance explains it"
+        );
+        assert_eq!(
+            turning_step(&[(0, first(90)), (1, first(20))]),
+            None,
+            "a fall"
+        );
         assert_eq!(
             turning_step(&[(0, 0), (1, first(20)), (5, first(100))]),
             None,

@@ -68,18 +68,33 @@ impl LuckSurvey {
     /// The anomaly lies before the playhead of `line`. Fails if the line has forgotten that time.
     pub fn new(line: &Timeline, anomaly: &Anomaly) -> Result<Self, CannotTravel> {
         let (pattern, end) = (AnomalyPattern::new(line, anomaly), anomaly.at.step);
-        line.check_reachable(RunPosition { step: end.saturating_sub(1), ..anomaly.at })?;
+        line.check_reachable(RunPosition {
+            step: end.saturating_sub(1),
+            ..anomaly.at
+        })?;
         let twin = pattern.earlier_match(line);
         let start = end.saturating_sub(MAX_WINDOW).max(line.beginning().step);
         let start = start.max(twin.map_or(0, |twin| twin.at.step));
         let mut commands = TimedCommand::all_before(line, end);
         let earlier_commands = commands.partition_point(|timed| timed.original.at.step < start);
-        let runs = u32::try_from(MOMENT_STEPS / (end - start).max(1)).unwrap_or(0).clamp(RUNS.0, RUNS.1);
+        let runs = u32::try_from(MOMENT_STEPS / (end - start).max(1))
+            .unwrap_or(0)
+            .clamp(RUNS.0, RUNS.1);
         let (kind, state) = (anomaly.kind, SurveyState::Running);
         Ok(Self {
-            curve: LuckCurve { kind, anomaly_at: anomaly.at, runs, moments: Vec::new(), state },
+            curve: LuckCurve {
+                kind,
+                anomaly_at: anomaly.at,
+                runs,
+                moments: Vec::new(),
+                state,
+            },
             line: CommandReplay::new(line.clone()),
-            first_moments: (start == 0).then_some(None).into_iter().chain([Some(start), Some(end)]).collect(),
+            first_moments: (start == 0)
+                .then_some(None)
+                .into_iter()
+                .chain([Some(start), Some(end)])
+                .collect(),
             earlier_anomalies: twin.map_or(0, |twin| twin.number),
             last_step: end + (end - start).max(MIN_EXTRA_STEPS),
             commands: commands.split_off(earlier_commands),
@@ -126,14 +141,20 @@ impl LuckSurvey {
                 if !self.line.run.seek_within(timed.original.at, left) {
                     return;
                 }
-                timed.message = self.line.run.simulation().messages().find(|message| message.id == id);
+                timed.message = self
+                    .line
+                    .run
+                    .simulation()
+                    .messages()
+                    .find(|message| message.id == id);
             }
             self.described += 1;
             return;
         }
         if let Some(timed) = self.commands.get(self.wait_ends.len()) {
             let previous = self.end_of_previous(self.wait_ends.len());
-            self.wait_ends.extend(self.line.wait_ends(timed, previous, left));
+            self.wait_ends
+                .extend(self.line.wait_ends(timed, previous, left));
             return;
         }
         let Some(mut moment) = self.moment.take().or_else(|| self.next_moment()) else {
@@ -143,29 +164,58 @@ impl LuckSurvey {
         self.advance_moment(&mut moment, left);
         if moment.finished > self.curve.runs {
             let at = moment.step.map(|_| self.line.run.position());
-            self.curve.insert(LuckMoment { at, outcomes: moment.outcomes });
+            self.curve.insert(LuckMoment {
+                at,
+                outcomes: moment.outcomes,
+            });
         } else {
             self.moment = Some(moment);
         }
     }
 
     fn next_moment(&mut self) -> Option<MomentInProgress> {
-        let later = || self.curve.next_step().filter(|_| self.steps < MAX_TOTAL_STEPS).map(Some);
+        let later = || {
+            self.curve
+                .next_step()
+                .filter(|_| self.steps < MAX_TOTAL_STEPS)
+                .map(Some)
+        };
         let step = self.first_moments.pop().or_else(later)?;
-        Some(MomentInProgress { step, finished: 0, outcomes: 0, trial: None })
+        Some(MomentInProgress {
+            step,
+            finished: 0,
+            outcomes: 0,
+            trial: None,
+        })
     }
 
     fn advance_moment(&mut self, moment: &mut MomentInProgress, left: &mut usize) {
         let (line, step) = (&mut self.line.run, moment.step.unwrap_or(0));
         let has_begun = moment.finished > 0 || moment.trial.is_some();
         // The clock stays at the time of the step.
-        if !has_begun && !line.seek_within(RunPosition { step, at: SimTime::ZERO }, left) {
+        if !has_begun
+            && !line.seek_within(
+                RunPosition {
+                    step,
+                    at: SimTime::ZERO,
+                },
+                left,
+            )
+        {
             return;
         }
         let next = line.applied_commands() - self.earlier_commands;
-        let trial = moment.trial.get_or_insert_with(|| self.start_trial(moment.step, moment.finished, left));
-        let progress = trial.advance(&self.pattern, (&self.commands[next..], self.last_step), left);
-        let Poll::Ready(returns) = progress else { return };
+        let trial = moment
+            .trial
+            .get_or_insert_with(|| self.start_trial(moment.step, moment.finished, left));
+        let progress = trial.advance(
+            &self.pattern,
+            (&self.commands[next..], self.last_step),
+            left,
+        );
+        let Poll::Ready(returns) = progress else {
+            return;
+        };
         match moment.finished.checked_sub(1) {
             Some(run) => moment.outcomes |= u128::from(returns) << run,
             None if returns => {}
@@ -177,14 +227,31 @@ impl LuckSurvey {
     /// A run from the playhead of the line, or from before its beginning. Number 0 is the control.
     fn start_trial(&self, step: Option<u64>, number: u32, left: &mut usize) -> LuckTrial {
         let line = &self.line.run;
-        let other = Seed(line.seed().stream(RandomPurpose::Prediction, [u64::MAX - 1, number.into()]).bits());
+        let other = Seed(
+            line.seed()
+                .stream(RandomPurpose::Prediction, [u64::MAX - 1, number.into()])
+                .bits(),
+        );
         let luck = if number == 0 { line.seed() } else { other };
-        let run = if step.is_some() { line.fork_with_luck(luck) } else { line.restarted_with_luck(luck) };
+        let run = if step.is_some() {
+            line.fork_with_luck(luck)
+        } else {
+            line.restarted_with_luck(luck)
+        };
         let cost = SETUP_COST.0 + run.weight() / SETUP_COST.1;
         *left = left.saturating_sub(usize::try_from(cost).unwrap_or(usize::MAX));
         let next = line.applied_commands() - self.earlier_commands;
-        let ends = self.wait_ends.get(next).filter(|_| step.is_some()).map_or(&[][..], Vec::as_slice);
-        let replay = CommandReplay::resume(run, self.end_of_previous(next), self.commands.get(next), ends);
+        let ends = self
+            .wait_ends
+            .get(next)
+            .filter(|_| step.is_some())
+            .map_or(&[][..], Vec::as_slice);
+        let replay = CommandReplay::resume(
+            run,
+            self.end_of_previous(next),
+            self.commands.get(next),
+            ends,
+        );
         LuckTrial::new(replay, self.earlier_anomalies)
     }
 
@@ -192,6 +259,9 @@ impl LuckSurvey {
     fn end_of_previous(&self, index: usize) -> RunPosition {
         let line = &self.line.run;
         let previous = line.log()[..self.earlier_commands + index].last();
-        previous.map_or(line.beginning(), |logged| RunPosition { step: logged.at.step + 1, ..logged.at })
+        previous.map_or(line.beginning(), |logged| RunPosition {
+            step: logged.at.step + 1,
+            ..logged.at
+        })
     }
 }

@@ -6,7 +6,10 @@ use super::target::{TIME_LIMIT, writing_operation};
 use crate::{
     base::{OperationId, SimTime},
     check::{Anomaly, AnomalyKind, run_history::RunOperation},
-    lab::{Timeline, command_replay::CommandReplay, command_timing::TimedCommand, events::shows_in_answer},
+    lab::{
+        Timeline, command_replay::CommandReplay, command_timing::TimedCommand,
+        events::shows_in_answer,
+    },
 };
 
 /// Recognizes an anomaly of the line in another run: by its kind, and by its operation or else by the operation of its write.
@@ -31,15 +34,27 @@ impl AnomalyPattern {
         let op = match anomaly.kind {
             AnomalyKind::SplitBrain => None,
             kind if shows_in_answer(kind) => anomaly.op,
-            _ => anomaly.write.and_then(|write| writing_operation(line, write)),
+            _ => anomaly
+                .write
+                .and_then(|write| writing_operation(line, write)),
         };
-        Self { anomaly: anomaly.clone(), op }
+        Self {
+            anomaly: anomaly.clone(),
+            op,
+        }
     }
 
     /// The last anomaly of the line that this one cannot be told from, such as an earlier split brain.
     pub(super) fn earlier_match<'a>(&self, line: &'a Timeline) -> Option<&'a Anomaly> {
-        let earlier = line.ledger().anomalies().iter().rev().filter(|it| it.at.step < self.anomaly.at.step);
-        earlier.map(|it| &**it).find(|it| self.matches(it, self.op, line))
+        let earlier = line
+            .ledger()
+            .anomalies()
+            .iter()
+            .rev()
+            .filter(|it| it.at.step < self.anomaly.at.step);
+        earlier
+            .map(|it| &**it)
+            .find(|it| self.matches(it, self.op, line))
     }
 
     /// `op` is the id of the pattern's operation in `run`.
@@ -57,7 +72,11 @@ impl AnomalyPattern {
 impl LuckTrial {
     /// The first `checked` anomalies of the run do not count.
     pub(super) fn new(replay: CommandReplay, checked: u64) -> Self {
-        Self { replay, checked, ending: None }
+        Self {
+            replay,
+            checked,
+            ending: None,
+        }
     }
 
     /// Ready with true if the anomaly has returned, and with false if it has not by the step `last_step`.
@@ -69,7 +88,10 @@ impl LuckTrial {
     ) -> Poll<bool> {
         while let Some(timed) = commands.get(self.replay.repeated.len()) {
             let command = Some(timed.original.command.clone());
-            let is_given = self.replay.repeat((timed, command), SimTime(u64::MAX), left).is_ok();
+            let is_given = self
+                .replay
+                .repeat((timed, command), SimTime(u64::MAX), left)
+                .is_ok();
             *left = left.saturating_sub(1);
             if self.replay.run.position().step > last_step {
                 return Poll::Ready(false);
@@ -89,7 +111,10 @@ impl LuckTrial {
             *left -= 1;
             let anomalies = run.ledger().anomalies();
             if anomalies.count() > self.checked {
-                let mut new = anomalies.iter().rev().take_while(|it| it.number > self.checked);
+                let mut new = anomalies
+                    .iter()
+                    .rev()
+                    .take_while(|it| it.number > self.checked);
                 if new.any(|other| pattern.matches(other, op, run)) {
                     return Poll::Ready(true);
                 }
@@ -97,7 +122,10 @@ impl LuckTrial {
             }
             let has_ended = |op| {
                 op < run.simulation().next_op()
-                    && run.history().operation(op).is_none_or(|it| it.answer.is_some())
+                    && run
+                        .history()
+                        .operation(op)
+                        .is_none_or(|it| it.answer.is_some())
             };
             let is_decided = shows_in_answer(pattern.anomaly.kind) && op.is_some_and(has_ended);
             if is_decided || run.position().step >= last_step || !run.step_within(end) {

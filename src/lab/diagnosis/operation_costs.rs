@@ -24,17 +24,31 @@ impl OperationCosts {
     pub(super) fn of(run: &Timeline) -> Option<Self> {
         let primary: NodeId = run.simulation().settings().sql()?.servers.initial_primary;
         let is_promotion = |fact: &Fact| {
-            let EventKind::Replication { news, .. } = fact.kind else { return false };
+            let EventKind::Replication { news, .. } = fact.kind else {
+                return false;
+            };
             matches!(news, ReplicationEvent::Sql(SqlEvent::Promoted { .. }))
         };
-        let is_ok =
-            |operation: &&RunOperation| operation.answer.as_ref().is_some_and(OperationOutcome::is_ok);
+        let is_ok = |operation: &&RunOperation| {
+            operation
+                .answer
+                .as_ref()
+                .is_some_and(OperationOutcome::is_ok)
+        };
         let all = || run.history().operations.iter().filter(is_ok);
         let reads = || all().filter(|operation| operation.act.is_read());
-        let took = |operation: &RunOperation| Some(operation.returned?.at.at.since(operation.invoked.at.at));
-        let at_primary = reads().filter(|read| read.contacts.last() == Some(&primary)).count() as u64;
+        let took = |operation: &RunOperation| {
+            Some(operation.returned?.at.at.since(operation.invoked.at.at))
+        };
+        let at_primary = reads()
+            .filter(|read| read.contacts.last() == Some(&primary))
+            .count() as u64;
         Some(Self {
-            slowest_write: all().filter(|it| !it.act.is_read()).filter_map(took).max().unwrap_or_default(),
+            slowest_write: all()
+                .filter(|it| !it.act.is_read())
+                .filter_map(took)
+                .max()
+                .unwrap_or_default(),
             slowest_read: reads().filter_map(took).max().unwrap_or_default(),
             lost_writes: run.ledger().lost_writes(run.simulation()),
             reads_at_primary: (!run.journal().facts().any(is_promotion)).then_some(at_primary),

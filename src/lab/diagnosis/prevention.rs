@@ -34,7 +34,11 @@ impl ChangedReplay {
     pub(super) fn new(target: &PreventionTarget, change: PresetChange) -> Option<Self> {
         let scenario = target.scenario.with_changes(&change.set).ok()?;
         let replay = CommandReplay::new(Timeline::new(Arc::new(scenario), target.seed));
-        Some(Self { change, replay, ended: vec![None; target.operations.len()] })
+        Some(Self {
+            change,
+            replay,
+            ended: vec![None; target.operations.len()],
+        })
     }
 
     /// Ready with the result, or with `None` if the run is too long to tell.
@@ -50,21 +54,38 @@ impl ChangedReplay {
             } else if *left == 0 {
                 return Poll::Pending;
             }
-            let command = self.change.applied_to(&timed.original.command, &target.scenario);
+            let command = self
+                .change
+                .applied_to(&timed.original.command, &target.scenario);
             let mut steps = usize::try_from(MAX_STEPS.min(*left)).unwrap_or(usize::MAX);
             // Without a limit of time, only the steps can run out. Then the next round goes on.
-            let _ = self.replay.repeat((timed, command), SimTime(u64::MAX), &mut steps);
-            *left = left.saturating_sub(self.replay.run.position().step.saturating_sub(before).max(1));
+            let _ = self
+                .replay
+                .repeat((timed, command), SimTime(u64::MAX), &mut steps);
+            *left = left.saturating_sub(
+                self.replay
+                    .run
+                    .position()
+                    .step
+                    .saturating_sub(before)
+                    .max(1),
+            );
         }
-        let ops: Vec<_> =
-            target.operations.iter().map(|operation| self.replay.own_operation(operation.op)).collect();
+        let ops: Vec<_> = target
+            .operations
+            .iter()
+            .map(|operation| self.replay.own_operation(operation.op))
+            .collect();
         let moment = target.moment_in(&self.replay);
         while *left > 0 {
             *left -= 1;
             if self.replay.run.position().step > MAX_STEPS || !self.record_answers(&ops) {
                 return Poll::Ready(None);
             }
-            let is_answered = ops.iter().zip(&self.ended).all(|(op, ended)| op.is_none() || ended.is_some());
+            let is_answered = ops
+                .iter()
+                .zip(&self.ended)
+                .all(|(op, ended)| op.is_none() || ended.is_some());
             if is_answered && self.is_decided(target, moment)
                 || !self.replay.run.step_within(moment + TIME_LIMIT)
             {
@@ -77,9 +98,17 @@ impl ChangedReplay {
     /// Returns false if the history has forgotten one of the operations too early.
     fn record_answers(&mut self, ops: &[Option<OperationId>]) -> bool {
         let run = &self.replay.run;
-        for (op, ended) in ops.iter().zip(&mut self.ended).filter(|(_, ended)| ended.is_none()) {
-            let Some(op) = op.filter(|op| *op < run.simulation().next_op()) else { continue };
-            let Some(operation) = run.history().operation(op) else { return false };
+        for (op, ended) in ops
+            .iter()
+            .zip(&mut self.ended)
+            .filter(|(_, ended)| ended.is_none())
+        {
+            let Some(op) = op.filter(|op| *op < run.simulation().next_op()) else {
+                continue;
+            };
+            let Some(operation) = run.history().operation(op) else {
+                return false;
+            };
             *ended = operation.answer.is_some().then(|| operation.clone());
         }
         true
@@ -91,9 +120,13 @@ impl ChangedReplay {
         match target.kind {
             TargetKind::Anomaly(AnomalyKind::LostWrite | AnomalyKind::SplitBrain) => {
                 let write = self.ended.iter().flatten().find_map(RunOperation::write);
-                let is_on_its_way =
-                    |write| run.ledger().is_only_on_its_way(target.key, write, run.simulation());
-                run.position().at >= moment && !write.is_some_and(is_on_its_way) && run.simulation().settled()
+                let is_on_its_way = |write| {
+                    run.ledger()
+                        .is_only_on_its_way(target.key, write, run.simulation())
+                };
+                run.position().at >= moment
+                    && !write.is_some_and(is_on_its_way)
+                    && run.simulation().settled()
             }
             TargetKind::Conflict => run.next_at().is_none_or(|next| next > moment),
             TargetKind::Anomaly(_) | TargetKind::Overwrite => true,
@@ -101,26 +134,51 @@ impl ChangedReplay {
     }
 
     fn judge(&self, target: &PreventionTarget) -> Option<ChangeResult> {
-        let answer = |index: usize| self.ended[index].as_ref().and_then(|ended| ended.answer.as_ref());
+        let answer = |index: usize| {
+            self.ended[index]
+                .as_ref()
+                .and_then(|ended| ended.answer.as_ref())
+        };
         let has_failed = |index| !answer(index).is_some_and(OperationOutcome::is_ok);
-        if target.operations.iter().enumerate().any(|(index, it)| it.must_succeed && has_failed(index)) {
+        if target
+            .operations
+            .iter()
+            .enumerate()
+            .any(|(index, it)| it.must_succeed && has_failed(index))
+        {
             let is_conflict = target.kind == TargetKind::Conflict;
-            return Some(if is_conflict { ChangeResult::RefusedOneOfTwo } else { ChangeResult::Refused });
+            return Some(if is_conflict {
+                ChangeResult::RefusedOneOfTwo
+            } else {
+                ChangeResult::Refused
+            });
         }
         let happens = match target.kind {
             TargetKind::Anomaly(AnomalyKind::Unavailable) => has_failed(0),
             TargetKind::Anomaly(kind) => self.has_anomaly(kind)?,
             TargetKind::Conflict => self.has_conflict(target),
             // A write without an answer may have happened.
-            TargetKind::Overwrite => answer(1).filter(|it| it.is_ok() || it.is_refusal())?.is_ok(),
+            TargetKind::Overwrite => answer(1)
+                .filter(|it| it.is_ok() || it.is_refusal())?
+                .is_ok(),
         };
         let tally = self.replay.run.ledger().tally;
         let failed = (tally.refused + tally.timed_out).saturating_sub(target.failed);
         let costs = OperationCosts::of(&self.replay.run).zip(target.costs);
         // A rewind ends a stale read by dropping the write that it misses. That is no cure.
-        let happens = happens || costs.is_some_and(|(now, before)| now.lost_writes > before.lost_writes);
-        let cost = ChangeCost { failed, ..costs.map(|(now, before)| now.beyond(before)).unwrap_or_default() };
-        Some(if happens { ChangeResult::Same } else { ChangeResult::Prevented(cost) })
+        let happens =
+            happens || costs.is_some_and(|(now, before)| now.lost_writes > before.lost_writes);
+        let cost = ChangeCost {
+            failed,
+            ..costs
+                .map(|(now, before)| now.beyond(before))
+                .unwrap_or_default()
+        };
+        Some(if happens {
+            ChangeResult::Same
+        } else {
+            ChangeResult::Prevented(cost)
+        })
     }
 
     /// `None` if the anomaly may be among the forgotten ones.
@@ -129,20 +187,34 @@ impl ChangedReplay {
         let is_same = |other: &Anomaly| {
             other.kind == kind
                 && match kind {
-                    AnomalyKind::LostWrite => other.write == operation.and_then(RunOperation::write),
+                    AnomalyKind::LostWrite => {
+                        other.write == operation.and_then(RunOperation::write)
+                    }
                     AnomalyKind::SplitBrain => true,
                     _ => other.op == operation.map(|operation| operation.op),
                 }
         };
         let anomalies = self.replay.run.ledger().anomalies();
         let happens = anomalies.iter().any(|other| is_same(other));
-        (happens || anomalies.iter().next().is_none_or(|first| first.number == 1)).then_some(happens)
+        (happens
+            || anomalies
+                .iter()
+                .next()
+                .is_none_or(|first| first.number == 1))
+        .then_some(happens)
     }
 
     /// A change that ends the conflict sooner, or picks another winner, has not prevented it.
     fn has_conflict(&self, target: &PreventionTarget) -> bool {
-        let versions: Vec<_> = self.ended.iter().flatten().flat_map(RunOperation::versions).collect();
+        let versions: Vec<_> = self
+            .ended
+            .iter()
+            .flatten()
+            .flat_map(RunOperation::versions)
+            .collect();
         matches!(versions[..], [a, b] if a.relation(b) == CausalOrder::Concurrent)
-            || find_conflicts(&self.replay.run, target.key).iter().any(Option::is_some)
+            || find_conflicts(&self.replay.run, target.key)
+                .iter()
+                .any(Option::is_some)
     }
 }

@@ -38,12 +38,26 @@ impl DiagnosisSubject {
     /// instant, else the state of `key`.
     pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
         let (log, now) = (timeline.ledger().anomalies(), timeline.position());
-        let concerns_all =
-            |anomaly: &Arc<Anomaly>| matches!(anomaly.kind, AnomalyKind::LostWrite | AnomalyKind::SplitBrain);
-        let in_step = log.in_step(now.step).filter(|it| it.node == node || concerns_all(it)).last();
-        let in_instant = || log.iter().rev().take_while(|it| it.at.at == now.at).find(|it| concerns_all(it));
+        let concerns_all = |anomaly: &Arc<Anomaly>| {
+            matches!(
+                anomaly.kind,
+                AnomalyKind::LostWrite | AnomalyKind::SplitBrain
+            )
+        };
+        let in_step = log
+            .in_step(now.step)
+            .filter(|it| it.node == node || concerns_all(it))
+            .last();
+        let in_instant = || {
+            log.iter()
+                .rev()
+                .take_while(|it| it.at.at == now.at)
+                .find(|it| concerns_all(it))
+        };
         let anomaly = in_step.or_else(in_instant);
-        anomaly.map_or(Self::Replica(node, key), |anomaly| Self::Anomaly(Arc::clone(anomaly)))
+        anomaly.map_or(Self::Replica(node, key), |anomaly| {
+            Self::Anomaly(Arc::clone(anomaly))
+        })
     }
 }
 
@@ -59,7 +73,11 @@ pub(super) struct SimulationFork {
 impl SimulationFork {
     pub(super) fn of(timeline: &Timeline) -> Self {
         let (simulation, ledger) = (timeline.simulation().clone(), timeline.ledger().clone());
-        Self { simulation, ledger, facts: Vec::new() }
+        Self {
+            simulation,
+            ledger,
+            facts: Vec::new(),
+        }
     }
 
     /// Performs the next step if it is due by `limit`.
@@ -94,7 +112,11 @@ pub(super) enum RepairGoal {
     /// The replica has received these writes.
     Caught(MissingWrites),
     /// The replica holds the same as `other`, and is in conflict with no replica.
-    ConflictEnded { node: NodeId, other: NodeId, key: KeyId },
+    ConflictEnded {
+        node: NodeId,
+        other: NodeId,
+        key: KeyId,
+    },
     /// All replicas hold the same of every key. `outlier` is a replica with the rarest state.
     Convergence { outlier: NodeId },
 }
@@ -105,7 +127,11 @@ impl RepairGoal {
         simulation.key_ids().find_map(|key| {
             let state = |node| simulation.held(node, key).digest();
             let owners = || simulation.owners(key);
-            let same = |node: &NodeId| owners().filter(|other| state(*other) == state(*node)).count();
+            let same = |node: &NodeId| {
+                owners()
+                    .filter(|other| state(*other) == state(*node))
+                    .count()
+            };
             let outlier = owners().min_by_key(same)?;
             (same(&outlier) < owners().count()).then_some(Self::Convergence { outlier })
         })
@@ -151,15 +177,28 @@ pub(super) struct MissingWrites {
 impl MissingWrites {
     pub(super) fn at(here: &SimulationFork, node: NodeId, key: KeyId) -> Option<Self> {
         here.simulation.is_owner(node, key).then_some(())?;
-        let staleness = here.ledger.staleness(key, here.simulation.held(node, key), &here.simulation)?;
-        Some(Self { node, key, writes: staleness.missing })
+        let staleness =
+            here.ledger
+                .staleness(key, here.simulation.held(node, key), &here.simulation)?;
+        Some(Self {
+            node,
+            key,
+            writes: staleness.missing,
+        })
     }
 
     /// True if the replica shows all of them, or later writes.
-    fn have_arrived(&self, SimulationFork { simulation, ledger, .. }: &SimulationFork) -> bool {
+    fn have_arrived(
+        &self,
+        SimulationFork {
+            simulation, ledger, ..
+        }: &SimulationFork,
+    ) -> bool {
         let is_lost = |write: &WriteId| {
             let mut anomalies = ledger.anomalies().iter();
-            anomalies.any(|anomaly| anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(*write))
+            anomalies.any(|anomaly| {
+                anomaly.kind == AnomalyKind::LostWrite && anomaly.write == Some(*write)
+            })
         };
         let held = simulation.held(self.node, self.key);
         let conflicts = simulation.settings().conflict_resolution(self.key);
@@ -171,7 +210,8 @@ impl MissingWrites {
             // The ledger forgets a write that every replica has, but also one that was lost.
             None => !is_lost(write),
         };
-        ledger.staleness(self.key, held, simulation).is_none() && self.writes.iter().all(has_arrived)
+        ledger.staleness(self.key, held, simulation).is_none()
+            && self.writes.iter().all(has_arrived)
     }
 }
 
@@ -199,16 +239,34 @@ impl RepairAttempt {
             return None;
         }
         let began = copy.simulation.position().at;
-        let rounds = longest_round(&copy.simulation).0.saturating_mul(TIME_LIMIT.1);
-        let until = began + TIME_LIMIT.0.max(SimDuration(rounds)).max(longest_catch_up(&copy.simulation));
-        Some(Self { copy, commands, began, until, steps: 0 })
+        let rounds = longest_round(&copy.simulation)
+            .0
+            .saturating_mul(TIME_LIMIT.1);
+        let until = began
+            + TIME_LIMIT
+                .0
+                .max(SimDuration(rounds))
+                .max(longest_catch_up(&copy.simulation));
+        Some(Self {
+            copy,
+            commands,
+            began,
+            until,
+            steps: 0,
+        })
     }
 
     /// Ready with the time until the goal was reached, or with `None` if the commands do not help.
-    pub(super) fn advance(&mut self, goal: &RepairGoal, left: &mut u64) -> Poll<Option<SimDuration>> {
+    pub(super) fn advance(
+        &mut self,
+        goal: &RepairGoal,
+        left: &mut u64,
+    ) -> Poll<Option<SimDuration>> {
         loop {
             let is_change = |fact: &Fact| match fact.kind {
-                EventKind::Purged { .. } | EventKind::Rejected { .. } | EventKind::Replication { .. } => true,
+                EventKind::Purged { .. }
+                | EventKind::Rejected { .. }
+                | EventKind::Replication { .. } => true,
                 _ => fact.kind.changes_data(),
             };
             let has_changed = self.steps == 0 || self.copy.facts.iter().any(is_change);
@@ -234,18 +292,40 @@ fn longest_round(simulation: &Simulation) -> SimDuration {
     let settings = simulation.settings();
     let gossip = settings.anti_entropy.map(|gossip| gossip.every);
     let hints = settings.protocol.hints().map(|hints| hints.replay_every);
-    [gossip, hints, settings.protocol.retransmit()].into_iter().flatten().max().unwrap_or(SimDuration::ZERO)
+    [gossip, hints, settings.protocol.retransmit()]
+        .into_iter()
+        .flatten()
+        .max()
+        .unwrap_or(SimDuration::ZERO)
 }
 
 /// A SQL standby may need minutes to connect anew, and any time to apply its log.
 fn longest_catch_up(simulation: &Simulation) -> SimDuration {
-    let Some(policy) = simulation.settings().sql() else { return SimDuration::ZERO };
-    let apply = policy.apply.iter().map(LatencyDistribution::tail_latency).max().unwrap_or_default();
-    let connect = simulation.settings().protocol.reaction_time().0.saturating_mul(3);
-    SimDuration(connect.saturating_add(apply.0).saturating_add(policy.postgres.max_standby_delay.0))
+    let Some(policy) = simulation.settings().sql() else {
+        return SimDuration::ZERO;
+    };
+    let apply = policy
+        .apply
+        .iter()
+        .map(LatencyDistribution::tail_latency)
+        .max()
+        .unwrap_or_default();
+    let connect = simulation
+        .settings()
+        .protocol
+        .reaction_time()
+        .0
+        .saturating_mul(3);
+    SimDuration(
+        connect
+            .saturating_add(apply.0)
+            .saturating_add(policy.postgres.max_standby_delay.0),
+    )
 }
 
 /// True for a SQL server that may have its data, but answers nobody yet.
 fn is_starting(simulation: &Simulation, node: NodeId) -> bool {
-    simulation.sql_view(node).is_some_and(|view| matches!(view.process, ProcessState::Starting(_)))
+    simulation
+        .sql_view(node)
+        .is_some_and(|view| matches!(view.process, ProcessState::Starting(_)))
 }

@@ -19,14 +19,28 @@ use crate::{
 const MAX_SINGLE_REPAIRS: usize = 8;
 
 /// Sets of commands to try, from none at all to everything at once.
-pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> VecDeque<Vec<Command>> {
-    let recovery = |node| simulation.status(node).recovery().map(|fault| Command::Fault(fault, node));
+pub(super) fn repair_candidates(
+    simulation: &Simulation,
+    goal: &RepairGoal,
+) -> VecDeque<Vec<Command>> {
+    let recovery = |node| {
+        simulation
+            .status(node)
+            .recovery()
+            .map(|fault| Command::Fault(fault, node))
+    };
     let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
     let first = recovery(goal.node());
     recoveries.sort_by_key(|command| Some(command) != first.as_ref());
-    let held = simulation.messages().filter(|message| matches!(message.blocked_by, Some(BlockedBy::Held(_))));
-    let deliveries: Vec<Command> =
-        held.map(|message| Command::Message { id: message.id, fault: MessageFault::Deliver }).collect();
+    let held = simulation
+        .messages()
+        .filter(|message| matches!(message.blocked_by, Some(BlockedBy::Held(_))));
+    let deliveries: Vec<Command> = held
+        .map(|message| Command::Message {
+            id: message.id,
+            fault: MessageFault::Deliver,
+        })
+        .collect();
     let is_partitioned = !simulation.partitions().active().is_empty();
     let no_loss = LinkChange::Loss(Probability::NEVER);
     let (nodes, network) = (|| simulation.node_ids(), simulation.network());
@@ -38,14 +52,22 @@ pub(super) fn repair_candidates(simulation: &Simulation, goal: &RepairGoal) -> V
         is_partitioned.then_some(Command::Heal(HealTarget::All)),
         can_repair.then_some(Command::Repair(Some(goal.node()))),
         can_repair.then_some(Command::Repair(None)),
-        loses_messages.then_some(Command::SetLink { scope: LinkSelector::All, change: no_loss }),
+        loses_messages.then_some(Command::SetLink {
+            scope: LinkSelector::All,
+            change: no_loss,
+        }),
         best_successor(simulation).map(|node| Command::Promote(node, PromotionMethod::Hand)),
     ];
     let [heal, repair, repair_all, stop_loss, promote] = single.each_ref().map(Option::as_slice);
     let (deliver, recover) = (&*deliveries, &*recoveries);
     let mut candidates = vec![Vec::new()];
     for commands in [deliver, heal, recover, repair, stop_loss] {
-        candidates.extend(commands.iter().take(MAX_SINGLE_REPAIRS).map(|command| vec![command.clone()]));
+        candidates.extend(
+            commands
+                .iter()
+                .take(MAX_SINGLE_REPAIRS)
+                .map(|command| vec![command.clone()]),
+        );
     }
     for parts in [
         [heal, recover].as_slice(),
@@ -74,7 +96,10 @@ fn best_successor(simulation: &Simulation) -> Option<NodeId> {
     simulation.primaries().next().is_none().then_some(())?;
     let replicas = simulation.node_ids().zip(simulation.view().replicas);
     let running = replicas.filter(|(_, replica)| replica.status == NodeStatus::Up);
-    running.filter_map(|(node, replica)| Some((replica.member?.offset, node))).max().map(|(_, node)| node)
+    running
+        .filter_map(|(node, replica)| Some((replica.member?.offset, node)))
+        .max()
+        .map(|(_, node)| node)
 }
 
 /// The visible state of a run, as far as one message can change it.
@@ -91,7 +116,10 @@ impl ObservedState {
     fn of(copy: &SimulationFork, node: NodeId) -> Self {
         let simulation = &copy.simulation;
         Self {
-            shown: simulation.key_ids().map(|key| values_text(simulation.held(node, key))).collect(),
+            shown: simulation
+                .key_ids()
+                .map(|key| values_text(simulation.held(node, key)))
+                .collect(),
             agreed: simulation.converged(),
             losses: copy.ledger.losses(simulation).len(),
             hints: simulation.hints(node).map(|hint| hint.target).collect(),
@@ -110,8 +138,15 @@ pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
     if copy.simulation.status(node).queues_messages() {
         return vec![DeliveryEffect::Waits];
     }
-    let is_delivered_now = copy.apply(&Command::Message { id, fault: MessageFault::Deliver });
-    let at = if is_delivered_now { copy.simulation.position().at } else { message.arrives };
+    let is_delivered_now = copy.apply(&Command::Message {
+        id,
+        fault: MessageFault::Deliver,
+    });
+    let at = if is_delivered_now {
+        copy.simulation.position().at
+    } else {
+        message.arrives
+    };
     while copy.simulation.next_at().is_some_and(|next| next < at) {
         copy.step(at);
     }
@@ -123,7 +158,9 @@ pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
         }
         let drop_reason = |fact: &Fact| match fact.kind {
             EventKind::Delivered { message, .. } if message == id => Some(None),
-            EventKind::Dropped { message, reason, .. } if message == id => Some(Some(reason)),
+            EventKind::Dropped {
+                message, reason, ..
+            } if message == id => Some(Some(reason)),
             _ => None,
         };
         match copy.facts.iter().find_map(drop_reason) {
@@ -135,7 +172,11 @@ pub fn effect(timeline: &Timeline, id: MessageId) -> Vec<DeliveryEffect> {
 }
 
 /// The visible effects of the last step.
-fn observed_effects(copy: &SimulationFork, node: NodeId, before: ObservedState) -> Vec<DeliveryEffect> {
+fn observed_effects(
+    copy: &SimulationFork,
+    node: NodeId,
+    before: ObservedState,
+) -> Vec<DeliveryEffect> {
     let after = ObservedState::of(copy, node);
     let mut effects = Vec::new();
     for fact in &copy.facts {
@@ -146,19 +187,30 @@ fn observed_effects(copy: &SimulationFork, node: NodeId, before: ObservedState) 
             effects.push(DeliveryEffect::Answers(client.to_string()));
         }
     }
-    for (key, (from, to)) in copy.simulation.key_ids().zip(before.shown.into_iter().zip(after.shown)) {
+    for (key, (from, to)) in copy
+        .simulation
+        .key_ids()
+        .zip(before.shown.into_iter().zip(after.shown))
+    {
         if from != to {
             effects.push(DeliveryEffect::Changes { key, from, to });
         }
     }
     if after.losses > before.losses {
-        let lost = copy.ledger.losses(&copy.simulation).into_iter().skip(before.losses);
+        let lost = copy
+            .ledger
+            .losses(&copy.simulation)
+            .into_iter()
+            .skip(before.losses);
         effects.push(DeliveryEffect::Loses(lost.map(|loss| loss.value).collect()));
     }
     if !before.agreed && after.agreed {
         effects.push(DeliveryEffect::AllAgree);
     }
-    let hint = after.hints.into_iter().find(|target| !before.hints.contains(target));
+    let hint = after
+        .hints
+        .into_iter()
+        .find(|target| !before.hints.contains(target));
     effects.extend(hint.map(DeliveryEffect::KeptFor));
     if after.waiting > before.waiting {
         effects.push(DeliveryEffect::Waits);
@@ -195,28 +247,54 @@ script:
         let seed = scenario.seed;
         let mut timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         timeline.seek_time(SimTime(10_000_000));
-        let messages: Vec<MessageId> = timeline.simulation().messages().map(|message| message.id).collect();
-        messages.into_iter().map(|id| effect(&timeline, id)).collect()
+        let messages: Vec<MessageId> = timeline
+            .simulation()
+            .messages()
+            .map(|message| message.id)
+            .collect();
+        messages
+            .into_iter()
+            .map(|id| effect(&timeline, id))
+            .collect()
     }
 
     fn brings_it() -> Vec<DeliveryEffect> {
         vec![
-            DeliveryEffect::Changes { key: KeyId(0), from: "0".into(), to: "1".into() },
+            DeliveryEffect::Changes {
+                key: KeyId(0),
+                from: "0".into(),
+                to: "1".into(),
+            },
             DeliveryEffect::AllAgree,
         ]
     }
 
     #[test]
     fn the_message_with_the_write_changes_what_is_shown_also_where_it_keeps_its_turn() {
-        assert_eq!(effects("leaderless: {write: one, read: one}", ""), [brings_it()]);
+        assert_eq!(
+            effects("leaderless: {write: one, read: one}", ""),
+            [brings_it()]
+        );
         let streamed = effects("primary: {acks: 0}", "");
-        assert_eq!(streamed.iter().filter(|effect| !effect.is_empty()).collect::<Vec<_>>(), [&brings_it()]);
+        assert_eq!(
+            streamed
+                .iter()
+                .filter(|effect| !effect.is_empty())
+                .collect::<Vec<_>>(),
+            [&brings_it()]
+        );
     }
 
     #[test]
     fn a_replica_that_is_down_is_found_down_and_a_frozen_one_lets_it_wait() {
         let leaderless = "leaderless: {write: one, read: one}";
-        assert_eq!(effects(leaderless, "  - crash: b"), [[DeliveryEffect::FindsDown(NodeId(1))]]);
-        assert_eq!(effects(leaderless, "  - freeze: b"), [[DeliveryEffect::Waits]]);
+        assert_eq!(
+            effects(leaderless, "  - crash: b"),
+            [[DeliveryEffect::FindsDown(NodeId(1))]]
+        );
+        assert_eq!(
+            effects(leaderless, "  - freeze: b"),
+            [[DeliveryEffect::Waits]]
+        );
     }
 }

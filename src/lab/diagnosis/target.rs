@@ -8,11 +8,13 @@ use super::{
 };
 use crate::{
     action::{ClientOperation, Command, KeyOperation},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId},
+    base::{
+        ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId,
+    },
     check::{Anomaly, AnomalyKind},
     lab::{
-        CommandSource, LoggedCommand, Timeline, command_replay::CommandReplay, command_timing::TimedCommand,
-        freshness::find_conflicts,
+        CommandSource, LoggedCommand, Timeline, command_replay::CommandReplay,
+        command_timing::TimedCommand, freshness::find_conflicts,
     },
     scenario::Scenario,
     sim::OperationOutcome,
@@ -63,35 +65,74 @@ impl PreventionTarget {
             return None;
         }
         let as_on_line = |op| {
-            let answer = timeline.history().operation(op).and_then(|operation| operation.answer.as_ref());
-            TargetOperation { op, must_succeed: answer.is_none_or(OperationOutcome::is_ok) }
+            let answer = timeline
+                .history()
+                .operation(op)
+                .and_then(|operation| operation.answer.as_ref());
+            TargetOperation {
+                op,
+                must_succeed: answer.is_none_or(OperationOutcome::is_ok),
+            }
         };
         match subject {
             DiagnosisSubject::Anomaly(anomaly) => {
-                let Anomaly { kind, at, client, key, write, .. } = **anomaly;
+                let Anomaly {
+                    kind,
+                    at,
+                    client,
+                    key,
+                    write,
+                    ..
+                } = **anomaly;
                 let op = match kind {
                     AnomalyKind::SplitBrain => None,
                     AnomalyKind::LostWrite => Some(writing_operation(timeline, write?)?),
                     _ => Some(anomaly.op?),
                 };
                 let must_succeed = kind != AnomalyKind::Unavailable;
-                let operations = op.into_iter().map(|op| TargetOperation { op, must_succeed }).collect();
+                let operations = op
+                    .into_iter()
+                    .map(|op| TargetOperation { op, must_succeed })
+                    .collect();
                 let target = Self::new(timeline, TargetKind::Anomaly(kind), key, at);
-                Some(Self { operations, client, write, ..target })
+                Some(Self {
+                    operations,
+                    client,
+                    write,
+                    ..target
+                })
             }
-            &DiagnosisSubject::Overwrite(BlindOverwrite { key, replaced, replacing, client, at }) => {
-                let replacing = TargetOperation { op: replacing, must_succeed: false };
+            &DiagnosisSubject::Overwrite(BlindOverwrite {
+                key,
+                replaced,
+                replacing,
+                client,
+                at,
+            }) => {
+                let replacing = TargetOperation {
+                    op: replacing,
+                    must_succeed: false,
+                };
                 let (operations, client) = (vec![as_on_line(replaced), replacing], Some(client));
-                Some(Self { operations, client, ..Self::new(timeline, TargetKind::Overwrite, key, at) })
+                Some(Self {
+                    operations,
+                    client,
+                    ..Self::new(timeline, TargetKind::Overwrite, key, at)
+                })
             }
             DiagnosisSubject::Replica(node, key) => {
-                let Some(conflict) = find_conflicts(timeline, *key).swap_remove(node.index()) else {
+                let Some(conflict) = find_conflicts(timeline, *key).swap_remove(node.index())
+                else {
                     return Self::for_stale_replica(timeline, *node, *key);
                 };
                 let writes = [conflict.here.id, conflict.there.id].into_iter();
-                let operations = writes.map(|write| writing_operation(timeline, write).map(as_on_line));
+                let operations =
+                    writes.map(|write| writing_operation(timeline, write).map(as_on_line));
                 let (operations, now) = (operations.collect::<Option<_>>()?, timeline.position());
-                Some(Self { operations, ..Self::new(timeline, TargetKind::Conflict, *key, now) })
+                Some(Self {
+                    operations,
+                    ..Self::new(timeline, TargetKind::Conflict, *key, now)
+                })
             }
         }
     }
@@ -103,25 +144,61 @@ impl PreventionTarget {
         let (failed, seed) = (tally.refused + tally.timed_out, timeline.seed());
         let scenario = Arc::clone(timeline.simulation().scenario());
         let costs = OperationCosts::of(timeline);
-        Self { kind, operations, at, client: None, key, write: None, commands, failed, costs, scenario, seed }
+        Self {
+            kind,
+            operations,
+            at,
+            client: None,
+            key,
+            write: None,
+            commands,
+            failed,
+            costs,
+            scenario,
+            seed,
+        }
     }
 
     /// The target is a read that would be stale now.
     fn for_stale_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
         let (read, op) = stale_read_here(timeline, node, key)?;
-        let (at, client, cause) = (timeline.position(), Some(read.client), CommandSource::Program);
-        let mut target =
-            Self { client, ..Self::new(timeline, TargetKind::Anomaly(AnomalyKind::StaleRead), key, at) };
-        target.operations.push(TargetOperation { op, must_succeed: true });
-        let logged = LoggedCommand { at, op, command: Command::Submit(read), cause, overlaps: false };
-        target.commands.push(TimedCommand::new(timeline, &logged, target.commands.last()));
+        let (at, client, cause) = (
+            timeline.position(),
+            Some(read.client),
+            CommandSource::Program,
+        );
+        let mut target = Self {
+            client,
+            ..Self::new(
+                timeline,
+                TargetKind::Anomaly(AnomalyKind::StaleRead),
+                key,
+                at,
+            )
+        };
+        target.operations.push(TargetOperation {
+            op,
+            must_succeed: true,
+        });
+        let logged = LoggedCommand {
+            at,
+            op,
+            command: Command::Submit(read),
+            cause,
+            overlaps: false,
+        };
+        target
+            .commands
+            .push(TimedCommand::new(timeline, &logged, target.commands.last()));
         Some(target)
     }
 
     /// Its time in another run: as long after the last command as on the line.
     pub(super) fn moment_in(&self, other: &CommandReplay) -> SimTime {
         let last = other.repeated.last();
-        last.map_or(self.at.at, |last| last.done.at + self.at.at.since(last.timed.original.at.at))
+        last.map_or(self.at.at, |last| {
+            last.done.at + self.at.at.since(last.timed.original.at.at)
+        })
     }
 
     pub(super) fn log(&self) -> impl Iterator<Item = &LoggedCommand> {
@@ -132,19 +209,33 @@ impl PreventionTarget {
 /// The operation that made a write, while the history has it.
 pub(super) fn writing_operation(timeline: &Timeline, write: WriteId) -> Option<OperationId> {
     let mut operations = timeline.history().operations.iter().rev();
-    operations.find(|operation| operation.write() == Some(write)).map(|operation| operation.op)
+    operations
+        .find(|operation| operation.write() == Some(write))
+        .map(|operation| operation.op)
 }
 
 /// A read of this replica that would be stale now, and the operation that it would be.
-fn stale_read_here(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<(ClientOperation, OperationId)> {
+fn stale_read_here(
+    timeline: &Timeline,
+    node: NodeId,
+    key: KeyId,
+) -> Option<(ClientOperation, OperationId)> {
     let simulation = timeline.simulation();
     simulation.is_owner(node, key).then_some(())?;
     let clients = simulation.clients().iter().enumerate();
     let clients = clients.map(|(index, client)| (client.node != node, ClientId::at(index)));
-    let (_, client) =
-        clients.filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id)).min()?;
+    let (_, client) = clients
+        .filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id))
+        .min()?;
     let (action, node) = (KeyOperation::Read, Some(node));
-    let read = ClientOperation { client, node, key, action, level: None, wait: None };
+    let read = ClientOperation {
+        client,
+        node,
+        key,
+        action,
+        level: None,
+        wait: None,
+    };
     let (mut copy, op) = (SimulationFork::of(timeline), simulation.next_op());
     let until = simulation.position().at + TIME_LIMIT;
     copy.apply(&Command::Submit(read.clone())).then_some(())?;

@@ -56,7 +56,9 @@ impl WriteHistory {
         if timeline.pruned().is_some() {
             return None;
         }
-        let version = replay(timeline, |simulation, facts| find_version(simulation, facts, write))?;
+        let version = replay(timeline, |simulation, facts| {
+            find_version(simulation, facts, write)
+        })?;
         let mut observer = WriteObserver::new(version, timeline.simulation().node_ids().count());
         replay(timeline, |simulation, facts| {
             observer.observe_step(simulation, facts);
@@ -67,10 +69,18 @@ impl WriteHistory {
 }
 
 /// Calls `find` at the beginning and with the facts of each step up to the playhead, until it has a result.
-fn replay<T>(line: &Timeline, mut find: impl FnMut(&Simulation, &[&Fact]) -> Option<T>) -> Option<T> {
+fn replay<T>(
+    line: &Timeline,
+    mut find: impl FnMut(&Simulation, &[&Fact]) -> Option<T>,
+) -> Option<T> {
     let (mut run, mut seen) = (line.restarted(), 0);
     loop {
-        let mut facts: Vec<_> = run.journal().facts().rev().take_while(|fact| fact.at.step > seen).collect();
+        let mut facts: Vec<_> = run
+            .journal()
+            .facts()
+            .rev()
+            .take_while(|fact| fact.at.step > seen)
+            .collect();
         facts.reverse();
         let found = find(run.simulation(), &facts);
         seen = run.position().step;
@@ -83,7 +93,9 @@ fn replay<T>(line: &Timeline, mut find: impl FnMut(&Simulation, &[&Fact]) -> Opt
 /// The version of a write that the last step accepted, or of an initial value.
 fn find_version(simulation: &Simulation, facts: &[&Fact], write: WriteId) -> Option<Arc<Version>> {
     if simulation.position().step == 0 {
-        let copies = simulation.key_ids().flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
+        let copies = simulation
+            .key_ids()
+            .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));
         let mut versions = copies.flat_map(|(node, key)| simulation.held(node, key).all_versions());
         return versions.find(|version| version.id == write).cloned();
     }
@@ -111,13 +123,18 @@ impl WriteObserver {
 
     fn observe_step(&mut self, simulation: &Simulation, facts: &[&Fact]) {
         if simulation.position().step == 0 {
-            self.holds = simulation.node_ids().map(|node| self.is_held(simulation, node)).collect();
+            self.holds = simulation
+                .node_ids()
+                .map(|node| self.is_held(simulation, node))
+                .collect();
         }
         for fact in facts {
             self.observe_operation(fact);
         }
         for fact in facts {
-            let Some((node, ending)) = self.possible_ending(&fact.kind, simulation) else { continue };
+            let Some((node, ending)) = self.possible_ending(&fact.kind, simulation) else {
+                continue;
+            };
             let is_held = self.is_held(simulation, node);
             let was_held = std::mem::replace(&mut self.holds[node.index()], is_held);
             let is_rejected = matches!(ending, Some(WriteEnding::LostTo(_)));
@@ -125,38 +142,72 @@ impl WriteObserver {
                 self.arrivals.push((node, fact.at.at));
             } else if !is_held && (was_held || is_rejected) {
                 // A crash is the cause of the loss that follows it in the same step.
-                let mut later = facts.iter().filter_map(|fact| self.possible_ending(&fact.kind, simulation));
-                let ending =
-                    ending.or_else(|| later.find_map(|(other, ending)| ending.filter(|_| other == node)));
-                self.endings.push((ending.unwrap_or(WriteEnding::DiskLost), node, fact.at));
+                let mut later = facts
+                    .iter()
+                    .filter_map(|fact| self.possible_ending(&fact.kind, simulation));
+                let ending = ending
+                    .or_else(|| later.find_map(|(other, ending)| ending.filter(|_| other == node)));
+                self.endings
+                    .push((ending.unwrap_or(WriteEnding::DiskLost), node, fact.at));
             }
         }
     }
 
     fn is_held(&self, simulation: &Simulation, node: NodeId) -> bool {
-        simulation.held(node, self.version.key).contains(&self.version)
+        simulation
+            .held(node, self.version.key)
+            .contains(&self.version)
     }
 
     fn observe_operation(&mut self, fact: &Fact) {
         match &fact.kind {
-            &EventKind::Asked { op, client, node, key, .. } if key == self.version.key => {
+            &EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                ..
+            } if key == self.version.key => {
                 let has_read = self.readers.get(&client).copied();
-                self.open.insert(op, ObservedRequest { op, client, node, at: fact.at.at, has_read });
+                self.open.insert(
+                    op,
+                    ObservedRequest {
+                        op,
+                        client,
+                        node,
+                        at: fact.at.at,
+                        has_read,
+                    },
+                );
             }
             EventKind::Redirected { op, to, .. } => {
-                self.open.entry(*op).and_modify(|request| request.node = *to);
+                self.open
+                    .entry(*op)
+                    .and_modify(|request| request.node = *to);
             }
             EventKind::Accepted { op, node, version } => {
-                let Some(request) = self.open.get(op) else { return };
-                let request = ObservedRequest { node: *node, ..*request };
-                self.writes.insert(version.id, (Arc::clone(version), request, fact.at));
+                let Some(request) = self.open.get(op) else {
+                    return;
+                };
+                let request = ObservedRequest {
+                    node: *node,
+                    ..*request
+                };
+                self.writes
+                    .insert(version.id, (Arc::clone(version), request, fact.at));
             }
-            EventKind::Answered { op, outcome: OperationOutcome::Found(found) } => {
-                let Some(request) = self.open.remove(op) else { return };
+            EventKind::Answered {
+                op,
+                outcome: OperationOutcome::Found(found),
+            } => {
+                let Some(request) = self.open.remove(op) else {
+                    return;
+                };
                 let has_it = found.shows(&self.version);
                 *self.readers.entry(request.client).or_default() |= has_it;
                 if has_it {
-                    self.first_read.get_or_insert((request.client, request.node, fact.at.at));
+                    self.first_read
+                        .get_or_insert((request.client, request.node, fact.at.at));
                     self.reads += 1;
                 }
             }
@@ -175,50 +226,94 @@ impl WriteObserver {
     ) -> Option<(NodeId, Option<WriteEnding>)> {
         let is_ours = |key: &KeyId| *key == self.version.key;
         let version = |node, write: &WriteId| {
-            let held =
-                simulation.held(node, self.version.key).all_versions().iter().find(|it| it.id == *write);
-            held.or(self.writes.get(write).map(|(version, ..)| version)).cloned()
+            let held = simulation
+                .held(node, self.version.key)
+                .all_versions()
+                .iter()
+                .find(|it| it.id == *write);
+            held.or(self.writes.get(write).map(|(version, ..)| version))
+                .cloned()
         };
         Some(match event {
-            EventKind::Stored { node, key, write, .. } if is_ours(key) => {
-                (*node, Some(WriteEnding::ReplacedBy(version(*node, write)?)))
-            }
-            EventKind::Rejected { node, write, winner, .. } if *write == self.version.id => {
+            EventKind::Stored {
+                node, key, write, ..
+            } if is_ours(key) => (*node, Some(WriteEnding::ReplacedBy(version(*node, write)?))),
+            EventKind::Rejected {
+                node,
+                write,
+                winner,
+                ..
+            } if *write == self.version.id => {
                 (*node, Some(WriteEnding::LostTo(version(*node, winner)?)))
             }
             EventKind::Discarded { node, key, why, .. } if is_ours(key) => {
                 (*node, Some(WriteEnding::Discarded(*why)))
             }
-            EventKind::Purged { node, key, .. } if is_ours(key) => (*node, Some(WriteEnding::Purged)),
+            EventKind::Purged { node, key, .. } if is_ours(key) => {
+                (*node, Some(WriteEnding::Purged))
+            }
             EventKind::NodeFault { node, .. } => (*node, None),
             _ => return None,
         })
     }
 
     fn finish(self, timeline: &Timeline) -> WriteHistory {
-        let own = self.writes.get(&self.version.id).map(|(_, request, accepted)| (*request, *accepted));
+        let own = self
+            .writes
+            .get(&self.version.id)
+            .map(|(_, request, accepted)| (*request, *accepted));
         let is_merged = timeline.simulation().settings().is_crdt(self.version.key);
         let mut findings = match own {
             // A counter or a set does not keep its first version apart from the updates.
             None if is_merged => {
                 let findings = vec![WriteFinding::Initial];
-                return WriteHistory { version: self.version, findings, subject: None };
+                return WriteHistory {
+                    version: self.version,
+                    findings,
+                    subject: None,
+                };
             }
             None => vec![WriteFinding::Initial],
-            Some((ObservedRequest { op, client, node, .. }, accepted)) => vec![
-                WriteFinding::Written { client, node, at: accepted.at },
-                WriteFinding::Answer { client, node, answer: self.answers.get(&op).cloned() },
+            Some((
+                ObservedRequest {
+                    op, client, node, ..
+                },
+                accepted,
+            )) => vec![
+                WriteFinding::Written {
+                    client,
+                    node,
+                    at: accepted.at,
+                },
+                WriteFinding::Answer {
+                    client,
+                    node,
+                    answer: self.answers.get(&op).cloned(),
+                },
             ],
         };
-        findings.extend((!self.arrivals.is_empty()).then(|| WriteFinding::Stored(self.arrivals.clone())));
-        let read = |(client, node, at)| WriteFinding::Read { client, node, at, later_reads: self.reads - 1 };
+        findings.extend(
+            (!self.arrivals.is_empty()).then(|| WriteFinding::Stored(self.arrivals.clone())),
+        );
+        let read = |(client, node, at)| WriteFinding::Read {
+            client,
+            node,
+            at,
+            later_reads: self.reads - 1,
+        };
         findings.extend(self.first_read.filter(|_| !is_merged).map(read));
         findings.extend(self.grouped_endings());
         let overwrite = own.and_then(|own| self.blind_overwrite(own));
         findings.extend(overwrite.iter().map(|(finding, _)| finding.clone()));
         findings.extend(self.present_state(timeline.simulation()));
-        let subject = self.stale_replica(timeline).or(overwrite.and_then(|(_, subject)| subject));
-        WriteHistory { version: self.version, findings, subject }
+        let subject = self
+            .stale_replica(timeline)
+            .or(overwrite.and_then(|(_, subject)| subject));
+        WriteHistory {
+            version: self.version,
+            findings,
+            subject,
+        }
     }
 
     /// One finding for each cause, with each replica once.
@@ -231,7 +326,9 @@ impl WriteObserver {
                 None => groups.push((ending.clone(), vec![(*node, at.at)])),
             }
         }
-        groups.into_iter().map(|(ending, places)| WriteFinding::Ended(ending, places))
+        groups
+            .into_iter()
+            .map(|(ending, places)| WriteFinding::Ended(ending, places))
     }
 
     /// The first write that replaced this one, if it came from another client that had not read this one.
@@ -239,25 +336,46 @@ impl WriteObserver {
         &self,
         (own, accepted): (ObservedRequest, RunPosition),
     ) -> Option<(WriteFinding, Option<DiagnosisSubject>)> {
-        let (replacing, at) = self.endings.iter().find_map(|(ending, _, at)| match ending {
-            WriteEnding::ReplacedBy(version) => Some((version.id, *at)),
-            _ => None,
-        })?;
+        let (replacing, at) = self
+            .endings
+            .iter()
+            .find_map(|(ending, _, at)| match ending {
+                WriteEnding::ReplacedBy(version) => Some((version.id, *at)),
+                _ => None,
+            })?;
         let (version, other, arrived) = self.writes.get(&replacing)?;
         (other.client != own.client && other.has_read != Some(true)).then_some(())?;
         let (client, key) = (other.client, self.version.key);
         let was_overtaken = other.at < own.at && *arrived > accepted;
-        let finding =
-            WriteFinding::Unseen { client, version: Arc::clone(version), sent: other.at, was_overtaken };
-        let overwrite = BlindOverwrite { key, replaced: own.op, replacing: other.op, client, at };
+        let finding = WriteFinding::Unseen {
+            client,
+            version: Arc::clone(version),
+            sent: other.at,
+            was_overtaken,
+        };
+        let overwrite = BlindOverwrite {
+            key,
+            replaced: own.op,
+            replacing: other.op,
+            client,
+            at,
+        };
         // A condition needs a version that the client has read.
-        Some((finding, other.has_read.map(|_| DiagnosisSubject::Overwrite(overwrite))))
+        Some((
+            finding,
+            other
+                .has_read
+                .map(|_| DiagnosisSubject::Overwrite(overwrite)),
+        ))
     }
 
     fn present_state(&self, simulation: &Simulation) -> Vec<WriteFinding> {
         let held = |node: NodeId| simulation.held(node, self.version.key);
-        let holders = simulation.node_ids().filter(|node| self.is_held(simulation, *node));
-        let (showing, hiding): (Vec<_>, Vec<_>) = holders.partition(|node| held(*node).shows(&self.version));
+        let holders = simulation
+            .node_ids()
+            .filter(|node| self.is_held(simulation, *node));
+        let (showing, hiding): (Vec<_>, Vec<_>) =
+            holders.partition(|node| held(*node).shows(&self.version));
         let logged: Vec<NodeId> = simulation.hiding(&self.version).collect();
         let logged = (!logged.is_empty()).then_some(WriteFinding::Logged(logged));
         if showing.is_empty() && hiding.is_empty() {
@@ -266,22 +384,37 @@ impl WriteObserver {
             return vec![WriteFinding::Merged(showing)];
         }
         let sibling = |node: &NodeId| {
-            let sibling = held(*node).versions().iter().find(|other| other.id != self.version.id)?;
-            Some(WriteFinding::Beside { node: *node, sibling: Arc::clone(sibling) })
+            let sibling = held(*node)
+                .versions()
+                .iter()
+                .find(|other| other.id != self.version.id)?;
+            Some(WriteFinding::Beside {
+                node: *node,
+                sibling: Arc::clone(sibling),
+            })
         };
         let beside = showing.iter().find_map(sibling);
         let shown = (!showing.is_empty()).then_some(WriteFinding::Shown(showing));
         let hidden = (!hiding.is_empty()).then_some(WriteFinding::Hidden(hiding));
-        [shown, beside, hidden, logged].into_iter().flatten().collect()
+        [shown, beside, hidden, logged]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     /// The first replica that is stale for lack of this write.
     fn stale_replica(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
         let (simulation, key) = (timeline.simulation(), self.version.key);
         let misses = |node: &NodeId| {
-            let staleness = timeline.ledger().staleness(key, simulation.held(*node, key), simulation);
+            let staleness =
+                timeline
+                    .ledger()
+                    .staleness(key, simulation.held(*node, key), simulation);
             staleness.is_some_and(|staleness| staleness.missing.contains(&self.version.id))
         };
-        simulation.owners(key).find(misses).map(|node| DiagnosisSubject::Replica(node, key))
+        simulation
+            .owners(key)
+            .find(misses)
+            .map(|node| DiagnosisSubject::Replica(node, key))
     }
 }

@@ -20,7 +20,9 @@ const MAX_LISTED: usize = 40;
 
 /// Judges the least number of moves, and that some cure stops each winning attack. Empty for other presets.
 pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
-    let Some(start) = GameRun::new(scenario) else { return Vec::new() };
+    let Some(start) = GameRun::new(scenario) else {
+        return Vec::new();
+    };
     let search = LevelSearch::of(&start, CHECK_BUDGET);
     let result = |what: &str, verdict| ExpectationResult::other(start.level.line, what, verdict);
     let judge = |mistake| Verdict::from_evidence(mistake, RunPosition::default());
@@ -28,28 +30,50 @@ pub fn check_level(scenario: &Arc<Scenario>) -> Vec<ExpectationResult> {
         let why = if search.has_endless_story {
             "the story is too long and was cut off; shorten its pauses".into()
         } else {
-            format!("the search gave up after {} games; allow fewer moves or turns", search.games)
+            format!(
+                "the search gave up after {} games; allow fewer moves or turns",
+                search.games
+            )
         };
         return vec![result("the least number of moves", Verdict::Unknown(why))];
     }
-    let mut results = vec![result("the least number of moves", judge(least_moves_mistake(&start, &search)))];
+    let mut results = vec![result(
+        "the least number of moves",
+        judge(least_moves_mistake(&start, &search)),
+    )];
     if !start.level.cures.is_empty() {
-        results.push(result("the cures", judge(check_cures(&start, &search).err())));
+        results.push(result(
+            "the cures",
+            judge(check_cures(&start, &search).err()),
+        ));
     }
     results
 }
 
 fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> {
-    if let Some(unused) = (0..start.level.rules.len().max(1)).find(|rule| !search.offered.contains(rule)) {
+    if let Some(unused) =
+        (0..start.level.rules.len().max(1)).find(|rule| !search.offered.contains(rule))
+    {
         let number = unused + 1;
-        return Some(format!("move {number} of `allow` is possible at no turn; see its `at`, and `turns`"));
+        return Some(format!(
+            "move {number} of `allow` is possible at no turn; see its `at`, and `turns`"
+        ));
     }
     let (claimed, best) = (start.level.least_moves, search.wins.first());
     match best {
-        Some(moves) if moves.is_empty() => Some("the story reaches the goal without any move".into()),
+        Some(moves) if moves.is_empty() => {
+            Some("the story reaches the goal without any move".into())
+        }
         _ if best.map(Vec::len) == claimed => None,
-        Some(moves) => Some(format!("write `least: {}`. {}", moves.len(), way_text(start, moves))),
-        None => Some(format!("write `least: never`: none of the {} games wins", search.games)),
+        Some(moves) => Some(format!(
+            "write `least: {}`. {}",
+            moves.len(),
+            way_text(start, moves)
+        )),
+        None => Some(format!(
+            "write `least: never`: none of the {} games wins",
+            search.games
+        )),
     }
 }
 
@@ -57,11 +81,23 @@ fn check_cures(start: &GameRun, search: &LevelSearch) -> Result<(), String> {
     if search.wins.is_empty() {
         return Err("no attack wins, so there is nothing to cure; remove `cures`".into());
     }
-    let begin = |cure| with_cure(start, cure).map_err(|why| format!("{}: {why}", quoted(&cure.say)));
-    let cured: Vec<GameRun> = start.level.cures.iter().map(begin).collect::<Result<_, _>>()?;
-    let beats_all = |moves: &&Vec<PlayedMove>| !cured.iter().any(|run| repeat_attack(run, moves).is_lost());
+    let begin =
+        |cure| with_cure(start, cure).map_err(|why| format!("{}: {why}", quoted(&cure.say)));
+    let cured: Vec<GameRun> = start
+        .level
+        .cures
+        .iter()
+        .map(begin)
+        .collect::<Result<_, _>>()?;
+    let beats_all =
+        |moves: &&Vec<PlayedMove>| !cured.iter().any(|run| repeat_attack(run, moves).is_lost());
     let unstopped = search.wins.iter().find(beats_all);
-    unstopped.map_or(Ok(()), |moves| Err(format!("no cure stops this attack. {}", way_text(start, moves))))
+    unstopped.map_or(Ok(()), |moves| {
+        Err(format!(
+            "no cure stops this attack. {}",
+            way_text(start, moves)
+        ))
+    })
 }
 
 fn way_text(start: &GameRun, moves: &[PlayedMove]) -> String {
@@ -74,32 +110,54 @@ pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
     let search = LevelSearch::of(&start, CHECK_BUDGET);
     let mut text = format!("{}\n{}\n", scenario.title, search_text(&start, &search));
     for moves in search.wins.iter().take(MAX_LISTED) {
-        let _ = writeln!(text, "  {}: {}", pluralize(moves.len() as u64, "move"), way_text(&start, moves));
+        let _ = writeln!(
+            text,
+            "  {}: {}",
+            pluralize(moves.len() as u64, "move"),
+            way_text(&start, moves)
+        );
     }
     if search.wins.len() > MAX_LISTED {
         let _ = writeln!(text, "  and {} more", search.wins.len() - MAX_LISTED);
     }
     for cure in &start.level.cures {
         let _ = writeln!(text, "cure: {}", cure.say);
-        let lines =
-            with_cure(&start, cure).map_or_else(|why| vec![why], |cured| cure_lines(&start, &cured, &search));
+        let lines = with_cure(&start, cure)
+            .map_or_else(|why| vec![why], |cured| cure_lines(&start, &cured, &search));
         text.extend(lines.iter().map(|line| format!("  {line}\n")));
     }
     Some(text)
 }
 
 fn search_text(start: &GameRun, search: &LevelSearch) -> String {
-    let (games, moves) = (pluralize(search.games, "game"), pluralize(start.level.max_moves as u64, "move"));
-    let extent = if search.is_complete() { "complete" } else { "NOT complete" };
-    format!("{games} with up to {moves}, {} won; the search is {extent}", search.wins.len())
+    let (games, moves) = (
+        pluralize(search.games, "game"),
+        pluralize(start.level.max_moves as u64, "move"),
+    );
+    let extent = if search.is_complete() {
+        "complete"
+    } else {
+        "NOT complete"
+    };
+    format!(
+        "{games} with up to {moves}, {} won; the search is {extent}",
+        search.wins.len()
+    )
 }
 
 fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<String> {
-    let stopped = search.wins.iter().filter(|moves| repeat_attack(cured, moves).is_lost()).count();
+    let stopped = search
+        .wins
+        .iter()
+        .filter(|moves| repeat_attack(cured, moves).is_lost())
+        .count();
     let price = calm_prices(start, cured);
     let mut lines = vec![
         format!("stops {stopped} of these {} attacks", search.wins.len()),
-        format!("against it: {}", search_text(cured, &LevelSearch::of(cured, CHECK_BUDGET))),
+        format!(
+            "against it: {}",
+            search_text(cured, &LevelSearch::of(cured, CHECK_BUDGET))
+        ),
     ];
     lines.extend((!price.is_empty()).then(|| format!("without any move {}", price.join(", "))));
     lines

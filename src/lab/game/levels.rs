@@ -32,5 +32,8 @@ pub fn builtin_level_names() -> impl Iterator<Item = &'static str> + Clone {
 pub fn builtin_level(name: &str) -> Option<NamedLevel> {
     let (name, text) = LEVELS.iter().find(|(known, _)| *known == name)?;
     let scenario = Scenario::from_text(name, text.as_bytes()).ok()?;
-    Some(NamedLevel { name: (*name).to_owned(), scenario: Arc::new(scenario) })
+    Some(NamedLevel {
+        name: (*name).to_owned(),
+        scenario: Arc::new(scenario),
+    })
 }

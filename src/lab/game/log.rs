@@ -34,28 +34,60 @@ pub enum LogKind {
 pub fn run_log(run: &GameRun) -> Vec<LogLine> {
     let timeline = &run.timeline;
     let (mut lines, mut steps): (Vec<LogLine>, Vec<u64>) = (Vec::new(), Vec::new());
-    for fact in timeline.journal().facts().filter(|fact| !is_detail(fact, timeline)) {
+    for fact in timeline
+        .journal()
+        .facts()
+        .filter(|fact| !is_detail(fact, timeline))
+    {
         steps.push(fact.at.step);
         // A sender repeats a message that a partition stops.
         let is_repeated = |line: &LogLine| {
             let is_drop = |line: &&LogLine| line.kind == LogKind::Event(EventCategory::Died);
-            lines.iter().rev().take_while(is_drop).any(|earlier| earlier.text == line.text)
+            lines
+                .iter()
+                .rev()
+                .take_while(is_drop)
+                .any(|earlier| earlier.text == line.text)
         };
         let line = event_line(fact, timeline).filter(|line| !is_repeated(line));
         lines.extend(line);
     }
     steps.dedup();
-    for anomaly in steps.into_iter().flat_map(|step| anomaly_lines(timeline, step)) {
+    for anomaly in steps
+        .into_iter()
+        .flat_map(|step| anomaly_lines(timeline, step))
+    {
         // The reasons behind it are the debrief's.
-        let text = plain(anomaly.text.split(", and none will").next().unwrap_or_default());
-        lines.push(LogLine { at: anomaly.at, kind: LogKind::Event(anomaly.category), text });
+        let text = plain(
+            anomaly
+                .text
+                .split(", and none will")
+                .next()
+                .unwrap_or_default(),
+        );
+        lines.push(LogLine {
+            at: anomaly.at,
+            kind: LogKind::Event(anomaly.category),
+            text,
+        });
     }
     for (at, text) in &run.said {
-        lines.push(LogLine { at: *at, kind: LogKind::Story, text: text.to_string() });
+        lines.push(LogLine {
+            at: *at,
+            kind: LogKind::Story,
+            text: text.to_string(),
+        });
     }
     for played in &run.moves {
-        let text = format!("Your move: {}", move_text(played.game_move, played.before.subject, run));
-        lines.push(LogLine { at: played.at, kind: LogKind::Move, text });
+        let text = format!(
+            "Your move: {}",
+            move_text(played.game_move, played.before.subject, run)
+        );
+        lines.push(LogLine {
+            at: played.at,
+            kind: LogKind::Move,
+            text,
+        });
     }
     // A stable sort: anomalies, sentences and moves follow the events of their step.
     lines.sort_by_key(|line| line.at.step);
@@ -65,52 +97,93 @@ pub fn run_log(run: &GameRun) -> Vec<LogLine> {
 /// True for the inner work of a protocol, and for the fact of a move, which has a line of its own.
 fn is_detail(fact: &Fact, timeline: &Timeline) -> bool {
     match &fact.kind {
-        EventKind::Dropped { kind, carries: None, .. } => !matches!(
+        EventKind::Dropped {
             kind,
-            MessageKind::Read | MessageKind::Digest | MessageKind::Forward | MessageKind::ForwardReply
+            carries: None,
+            ..
+        } => !matches!(
+            kind,
+            MessageKind::Read
+                | MessageKind::Digest
+                | MessageKind::Forward
+                | MessageKind::ForwardReply
         ),
         // A replica showed only the newest of the writes that it gives up together.
-        EventKind::Discarded { node, key, write, .. } => timeline.journal().facts().any(|other| {
+        EventKind::Discarded {
+            node, key, write, ..
+        } => timeline.journal().facts().any(|other| {
             matches!(&other.kind, EventKind::Discarded { node: at, key: of, write: newer, .. }
                 if other.at == fact.at && (at, of) == (node, key) && newer > write)
         }),
         EventKind::Replication { news, .. } => matches!(
             news,
-            ReplicationEvent::Resynced { how: Resync::Partial { .. }, .. }
-                | ReplicationEvent::AgreedDown { .. }
+            ReplicationEvent::Resynced {
+                how: Resync::Partial { .. },
+                ..
+            } | ReplicationEvent::AgreedDown { .. }
                 | ReplicationEvent::Authorised { .. }
                 | ReplicationEvent::Trusted { .. }
         ),
-        EventKind::PartitionStarted { .. } | EventKind::MessageFault { .. } | EventKind::ConfigChanged(_) => {
-            Narrator { timeline }.line(fact).is_some_and(|line| line.cause.as_deref() == Some(PLAYER))
-        }
+        EventKind::PartitionStarted { .. }
+        | EventKind::MessageFault { .. }
+        | EventKind::ConfigChanged(_) => Narrator { timeline }
+            .line(fact)
+            .is_some_and(|line| line.cause.as_deref() == Some(PLAYER)),
         _ => false,
     }
 }
 
 /// Goals depend on the OK for a write, so it has a line even if it comes at once.
 fn write_answer(fact: &Fact, timeline: &Timeline) -> Option<(EventCategory, String)> {
-    let EventKind::Answered { op, outcome } = &fact.kind else { return None };
-    let operation = timeline.history().operation(*op).filter(|operation| !operation.act.is_read())?;
+    let EventKind::Answered { op, outcome } = &fact.kind else {
+        return None;
+    };
+    let operation = timeline
+        .history()
+        .operation(*op)
+        .filter(|operation| !operation.act.is_read())?;
     let (category, answer) = match outcome {
-        OperationOutcome::Written(_) => (EventCategory::Acknowledged, "got an OK: the write is confirmed"),
-        OperationOutcome::TimedOut { .. } => {
-            (EventCategory::Failed, "waited in vain for an OK: the write is NOT confirmed")
-        }
+        OperationOutcome::Written(_) => (
+            EventCategory::Acknowledged,
+            "got an OK: the write is confirmed",
+        ),
+        OperationOutcome::TimedOut { .. } => (
+            EventCategory::Failed,
+            "waited in vain for an OK: the write is NOT confirmed",
+        ),
         _ => return None,
     };
-    Some((category, format!("{} {answer}", timeline.simulation().names().client(operation.client))))
+    Some((
+        category,
+        format!(
+            "{} {answer}",
+            timeline.simulation().names().client(operation.client)
+        ),
+    ))
 }
 
 fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
     let names = timeline.simulation().names();
-    let line = |category, text| Some(LogLine { at: fact.at, kind: LogKind::Event(category), text });
+    let line = |category, text| {
+        Some(LogLine {
+            at: fact.at,
+            kind: LogKind::Event(category),
+            text,
+        })
+    };
     if let Some((category, text)) = write_answer(fact, timeline) {
         return line(category, text);
     }
     let told = Narrator { timeline }.line(fact)?;
     let text = match fact.kind {
-        EventKind::Dropped { from, to, kind, carries, reason, .. } => {
+        EventKind::Dropped {
+            from,
+            to,
+            kind,
+            carries,
+            reason,
+            ..
+        } => {
             let why = match reason {
                 DropReason::Lost => "it was dropped",
                 DropReason::Partition(_) => "the line is cut",
@@ -120,8 +193,18 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
             let message = message_text((from, kind, carries), timeline);
             format!("{message} did not reach {}: {why}", names.node(to))
         }
-        EventKind::Discarded { node, key, write, why, .. } => {
-            let (node, key, value) = (names.node(node), names.key(key), write_value(write, timeline)?);
+        EventKind::Discarded {
+            node,
+            key,
+            write,
+            why,
+            ..
+        } => {
+            let (node, key, value) = (
+                names.node(node),
+                names.key(key),
+                write_value(write, timeline)?,
+            );
             if why == DiscardReason::Crashed {
                 format!("{node} lost {key}={value} in the crash")
             } else {
@@ -130,15 +213,30 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
         }
         EventKind::PartitionHealed { .. } => "a cut line works again".into(),
         EventKind::Redirected { from, to, .. } => {
-            format!("{} passed the request on to {}", names.node(from), names.node(to))
+            format!(
+                "{} passed the request on to {}",
+                names.node(from),
+                names.node(to)
+            )
         }
-        EventKind::Replication { node, news: ReplicationEvent::BecameReplica { of, .. } } => match of {
-            Some(of) => format!("{} takes its copies from {} now", names.node(node), names.node(of)),
+        EventKind::Replication {
+            node,
+            news: ReplicationEvent::BecameReplica { of, .. },
+        } => match of {
+            Some(of) => format!(
+                "{} takes its copies from {} now",
+                names.node(node),
+                names.node(of)
+            ),
             None => format!("{} is no longer the primary", names.node(node)),
         },
-        EventKind::Replication { news: ReplicationEvent::Sql(_), .. } => plain(&told.text),
+        EventKind::Replication {
+            news: ReplicationEvent::Sql(_),
+            ..
+        } => plain(&told.text),
         EventKind::Replication { .. } => {
-            let ends = [": term ", ", term ", " in term ", ", offset "].map(|detail| told.text.find(detail));
+            let ends = [": term ", ", term ", " in term ", ", offset "]
+                .map(|detail| told.text.find(detail));
             let end = ends.into_iter().flatten().min().unwrap_or(told.text.len());
             told.text[..end]
                 .replace(", the user promoted it", " by hand")
@@ -155,7 +253,10 @@ fn plain(text: &str) -> String {
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         let after_number = part.trim_start_matches(|c: char| c.is_ascii_digit());
-        match after_number.strip_prefix(')').filter(|_| after_number.len() < part.len()) {
+        match after_number
+            .strip_prefix(')')
+            .filter(|_| after_number.len() < part.len())
+        {
             Some(rest) => plain += rest,
             None => plain.extend([" (w", part]),
         }
@@ -167,8 +268,15 @@ fn plain(text: &str) -> String {
 pub(super) fn turn_text(turn: &OpenTurn) -> String {
     let after = &turn.after.timeline;
     let here = after.position();
-    let text = format!("Next, at {}: {}.", here.at, subject_text(turn.upcoming.subject, &turn.after));
-    let mut facts = after.journal().facts().filter(|fact| fact.at.step == here.step);
+    let text = format!(
+        "Next, at {}: {}.",
+        here.at,
+        subject_text(turn.upcoming.subject, &turn.after)
+    );
+    let mut facts = after
+        .journal()
+        .facts()
+        .filter(|fact| fact.at.step == here.step);
     let is_timer = turn.upcoming.subject == TurnSubject::Timer;
     match facts.find_map(|fact| event_line(fact, after)) {
         Some(effect) if is_timer => format!("{text} The log will say: \"{}\".", effect.text),

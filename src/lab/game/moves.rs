@@ -26,16 +26,26 @@ impl GameMove {
     pub(super) fn all(level: &GameLevel) -> Vec<Self> {
         let mut moves = Vec::new();
         for (rule, MoveRule { kind, replicas, .. }) in level.rules.iter().enumerate() {
-            let plain = Self { rule, replica: None, other_end: None };
+            let plain = Self {
+                rule,
+                replica: None,
+                other_end: None,
+            };
             if !kind.hits_replicas() {
                 moves.push(plain);
                 continue;
             }
             for (index, replica) in replicas.iter().enumerate() {
-                let single = Self { replica: Some(*replica), ..plain };
+                let single = Self {
+                    replica: Some(*replica),
+                    ..plain
+                };
                 if *kind == MoveKind::Cut {
                     let ends = &replicas[index + 1..];
-                    moves.extend(ends.iter().map(|end| Self { other_end: Some(*end), ..single }));
+                    moves.extend(ends.iter().map(|end| Self {
+                        other_end: Some(*end),
+                        ..single
+                    }));
                 } else {
                     moves.push(single);
                 }
@@ -52,21 +62,36 @@ impl GameMove {
         simulation: &Simulation,
     ) -> Option<Vec<Command>> {
         let span = SimDuration(rule.amount.unsigned_abs());
-        let on_message = |fault| Some(Command::Message { id: message?, fault });
+        let on_message = |fault| {
+            Some(Command::Message {
+                id: message?,
+                fault,
+            })
+        };
         let on_replica = |fault| Some(Command::Fault(fault, self.replica?));
         let partition = |shape: PartitionShape| {
-            let is_new = simulation.partitions().active().iter().all(|active| active.shape != shape);
+            let is_new = simulation
+                .partitions()
+                .active()
+                .iter()
+                .all(|active| active.shape != shape);
             is_new.then_some(Command::Partition { name: None, shape })
         };
         let commands = vec![match rule.kind {
             MoveKind::Drop => on_message(MessageFault::Drop)?,
             MoveKind::Delay => on_message(MessageFault::Delay(span))?,
             MoveKind::Hold => on_message(MessageFault::Hold)?,
-            MoveKind::Reorder => on_message(MessageFault::Delay(overtaking_delay(message?, simulation)?))?,
+            MoveKind::Reorder => {
+                on_message(MessageFault::Delay(overtaking_delay(message?, simulation)?))?
+            }
             MoveKind::Release => {
-                let held =
-                    simulation.messages().filter_map(|message| Some((message.held_since()?, message.id)));
-                Command::Message { id: held.min()?.1, fault: MessageFault::Deliver }
+                let held = simulation
+                    .messages()
+                    .filter_map(|message| Some((message.held_since()?, message.id)));
+                Command::Message {
+                    id: held.min()?.1,
+                    fault: MessageFault::Deliver,
+                }
             }
             MoveKind::Partition => partition(PartitionShape::Isolate(self.replica?))?,
             MoveKind::Cut => partition(PartitionShape::Link(self.replica?, self.other_end?))?,
@@ -77,8 +102,13 @@ impl GameMove {
             MoveKind::Restart => on_replica(NodeFault::Restart)?,
             MoveKind::Freeze => on_replica(NodeFault::Freeze)?,
             MoveKind::Clock => {
-                let node = self.replica.filter(|node| simulation.skew(*node) != rule.amount)?;
-                Command::Skew { node, offset: rule.amount }
+                let node = self
+                    .replica
+                    .filter(|node| simulation.skew(*node) != rule.amount)?;
+                Command::Skew {
+                    node,
+                    offset: rule.amount,
+                }
             }
             MoveKind::Promote => Command::Promote(self.replica?, PromotionMethod::Hand),
         }];
@@ -99,8 +129,13 @@ impl GameMove {
 /// The delay with which a message arrives just after the next one to the same replica.
 fn overtaking_delay(id: MessageId, simulation: &Simulation) -> Option<SimDuration> {
     let first = simulation.messages().find(|message| message.id == id)?;
-    let follows = |other: &MessageView| other.id != id && other.to == first.to && other.blocked_by.is_none();
-    let next = simulation.messages().filter(follows).map(|other| other.arrives).min()?;
+    let follows =
+        |other: &MessageView| other.id != id && other.to == first.to && other.blocked_by.is_none();
+    let next = simulation
+        .messages()
+        .filter(follows)
+        .map(|other| other.arrives)
+        .min()?;
     Some(SimDuration(next.since(first.arrives).0 + OVERTAKING_GAP.0))
 }
 
@@ -112,5 +147,12 @@ fn slow_links(node: NodeId, latency: SimDuration, simulation: &Simulation) -> Op
         scope: LinkSelector::Between(node, other),
         change: LinkChange::Delay(slow.clone()),
     };
-    Some(simulation.node_ids().filter(is_other).map(command).collect()).filter(|all: &Vec<_>| !all.is_empty())
+    Some(
+        simulation
+            .node_ids()
+            .filter(is_other)
+            .map(command)
+            .collect(),
+    )
+    .filter(|all: &Vec<_>| !all.is_empty())
 }

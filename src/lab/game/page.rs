@@ -42,7 +42,8 @@ pub enum TextTone {
 
 const INTRODUCTION: &str = "Several machines (replicas) keep copies of the same data and send each other messages. You are the \
                             network between them, and you are up to no good.";
-const RULES: &str = "The story waits for you before things happen. Then make a move, or just let it happen.";
+const RULES: &str =
+    "The story waits for you before things happen. Then make a move, or just let it happen.";
 
 impl GameSession {
     pub fn page(&self) -> GamePage<'_> {
@@ -51,30 +52,47 @@ impl GameSession {
             (GameStage::Playing, _, Some(position)) => self.playing(position),
             (GameStage::Debrief(proof), _, Some(position)) => self.debrief(&position.run, *proof),
             (GameStage::CureMenu, _, Some(position)) => self.cure_menu(&position.run),
-            (GameStage::CureResult(trial), _, Some(position)) => self.cure_result(trial, &position.run),
+            (GameStage::CureResult(trial), _, Some(position)) => {
+                self.cure_result(trial, &position.run)
+            }
             _ => self.level_list(),
         };
-        page.outcome.extend(self.note.clone().map(|note| (TextTone::Hint, note)));
+        page.outcome
+            .extend(self.note.clone().map(|note| (TextTone::Hint, note)));
         page
     }
 
     fn level_list(&self) -> GamePage<'_> {
-        let records = || self.levels.iter().map(|level| self.progress.of(&level.name));
+        let records = || {
+            self.levels
+                .iter()
+                .map(|level| self.progress.of(&level.name))
+        };
         let entry = |(index, record)| {
             let result = match record {
                 None => String::new(),
                 Some(LevelRecord { moves: None, .. }) => "  [solved]".into(),
-                Some(LevelRecord { moves: Some(moves), cured }) => {
+                Some(LevelRecord {
+                    moves: Some(moves),
+                    cured,
+                }) => {
                     let defended = if cured { ", defended" } else { "" };
                     format!("  [won, {}{defended}]", pluralize(moves as u64, "move"))
                 }
             };
             let level: &NamedLevel = &self.levels[index];
-            (format!("{}{result}", level.scenario.title), GameChoice::Level(index))
+            (
+                format!("{}{result}", level.scenario.title),
+                GameChoice::Level(index),
+            )
         };
         GamePage {
             title: "You are the network".into(),
-            status: format!("{} of {} solved", records().flatten().count(), self.levels.len()),
+            status: format!(
+                "{} of {} solved",
+                records().flatten().count(),
+                self.levels.len()
+            ),
             text: vec![(TextTone::Plain, INTRODUCTION.into())],
             question: "Which level?".into(),
             choices: records().enumerate().map(entry).collect(),
@@ -86,7 +104,11 @@ impl GameSession {
     /// The parts that all pages of a level share.
     fn level_page<'a>(&self, run: &'a GameRun) -> GamePage<'a> {
         GamePage {
-            title: format!("Level {}: {}", self.current + 1, self.levels[self.current].scenario.title),
+            title: format!(
+                "Level {}: {}",
+                self.current + 1,
+                self.levels[self.current].scenario.title
+            ),
             text: vec![(TextTone::Goal, format!("Goal: {}", run.level.goal))],
             run: Some(run),
             question: "What now?".into(),
@@ -97,7 +119,13 @@ impl GameSession {
 
     fn briefing<'a>(&self, start: &'a GameRun) -> GamePage<'a> {
         let mut page = self.level_page(start);
-        page.text.insert(0, (TextTone::Plain, self.levels[self.current].scenario.about.clone()));
+        page.text.insert(
+            0,
+            (
+                TextTone::Plain,
+                self.levels[self.current].scenario.about.clone(),
+            ),
+        );
         let moves = pluralize(start.level.max_moves as u64, "move");
         GamePage {
             outcome: vec![(TextTone::Plain, format!("You have {moves}. {RULES}"))],
@@ -117,27 +145,49 @@ impl GameSession {
         };
         if let Some(turn) = &position.turn {
             page.question = turn_text(turn);
-            page.choices.push(("Let it happen".into(), GameChoice::Pass));
+            page.choices
+                .push(("Let it happen".into(), GameChoice::Pass));
             for &offer in &turn.offers {
-                page.choices.push((move_text(offer, turn.upcoming.subject, run), GameChoice::Move(offer)));
+                page.choices.push((
+                    move_text(offer, turn.upcoming.subject, run),
+                    GameChoice::Move(offer),
+                ));
             }
         } else if position.is_won() {
             page.outcome.push((TextTone::Success, win_text(run)));
-            page.choices.push(("Why did that work?".into(), GameChoice::Debrief));
-            page.choices.push(("Play this level again".into(), GameChoice::Begin));
+            page.choices
+                .push(("Why did that work?".into(), GameChoice::Debrief));
+            page.choices
+                .push(("Play this level again".into(), GameChoice::Begin));
             page.choices.push(self.onward());
         } else {
-            let ending = if run.is_cut_off() { "too long and was cut off" } else { "over" };
-            let text = format!("The story is {ending}. {}", with_obstacle("You missed the goal", run));
+            let ending = if run.is_cut_off() {
+                "too long and was cut off"
+            } else {
+                "over"
+            };
+            let text = format!(
+                "The story is {ending}. {}",
+                with_obstacle("You missed the goal", run)
+            );
             page.outcome.push((TextTone::Failure, text));
             page.choices.push(("Try again".into(), GameChoice::Begin));
-            page.choices.push(("I say that it cannot be done".into(), GameChoice::ClaimImpossible));
+            page.choices.push((
+                "I say that it cannot be done".into(),
+                GameChoice::ClaimImpossible,
+            ));
         }
         page
     }
 
     fn debrief<'a>(&self, run: &'a GameRun, proof: Option<u64>) -> GamePage<'a> {
-        let (level, mut page) = (&run.level, GamePage { run: None, ..self.level_page(run) });
+        let (level, mut page) = (
+            &run.level,
+            GamePage {
+                run: None,
+                ..self.level_page(run)
+            },
+        );
         page.text.retain(|_| proof.is_some());
         page.text.push(match proof {
             Some(games) => {
@@ -147,12 +197,26 @@ impl GameSession {
             }
             None => (TextTone::Aside, format!("Your attack: {}", attack_text(run))),
         });
-        page.text.extend(level.debrief.lines().map(|line| (TextTone::Plain, line.to_owned())));
+        page.text.extend(
+            level
+                .debrief
+                .lines()
+                .map(|line| (TextTone::Plain, line.to_owned())),
+        );
         let never_promised = |text| (TextTone::Goal, format!("This system never promised {text}"));
-        page.text.extend(level.never_promised.iter().map(never_promised));
-        page.text.extend(level.source.iter().map(|text| (TextTone::Aside, format!("Source: {text}"))));
+        page.text
+            .extend(level.never_promised.iter().map(never_promised));
+        page.text.extend(
+            level
+                .source
+                .iter()
+                .map(|text| (TextTone::Aside, format!("Source: {text}"))),
+        );
         if proof.is_none() && !level.cures.is_empty() {
-            page.choices.push(("Change sides: stop your own attack".into(), GameChoice::CureMenu));
+            page.choices.push((
+                "Change sides: stop your own attack".into(),
+                GameChoice::CureMenu,
+            ));
         }
         page.choices.push(self.onward());
         page
@@ -161,7 +225,10 @@ impl GameSession {
     fn onward(&self) -> (String, GameChoice) {
         let next = self.current + 1;
         match self.levels.get(next) {
-            Some(level) => (format!("Next level: {}", level.scenario.title), GameChoice::Level(next)),
+            Some(level) => (
+                format!("Next level: {}", level.scenario.title),
+                GameChoice::Level(next),
+            ),
             None => ("Back to the list of levels".into(), GameChoice::Levels),
         }
     }
@@ -169,7 +236,11 @@ impl GameSession {
     fn cure_menu<'a>(&self, won: &'a GameRun) -> GamePage<'a> {
         let cures = won.level.cures.iter().enumerate();
         let entry = |(index, cure): (usize, &CureConfig)| {
-            let mark = if self.tried_cures.contains(&index) { " [tried]" } else { "" };
+            let mark = if self.tried_cures.contains(&index) {
+                " [tried]"
+            } else {
+                ""
+            };
             (format!("{}{mark}", cure.say), GameChoice::Cure(index))
         };
         let task = "Now the machines are yours. Change one setting so that the same attack fails.";
@@ -177,7 +248,10 @@ impl GameSession {
         GamePage {
             text: vec![
                 (TextTone::Goal, task.into()),
-                (TextTone::Plain, format!("The attacker's goal: {}", won.level.goal)),
+                (
+                    TextTone::Plain,
+                    format!("The attacker's goal: {}", won.level.goal),
+                ),
                 (TextTone::Aside, format!("The attack: {}", attack_text(won))),
             ],
             run: None,
@@ -192,17 +266,24 @@ impl GameSession {
         let cure = &won.level.cures[trial.cure];
         let other_cure = ("Try another setting".to_owned(), GameChoice::CureMenu);
         let mut page = GamePage {
-            text: vec![(TextTone::Goal, format!("The same attack, with: {}", cure.say))],
+            text: vec![(
+                TextTone::Goal,
+                format!("The same attack, with: {}", cure.say),
+            )],
             ..self.level_page(&trial.end.run)
         };
         let Some(search) = &trial.search else {
-            page.outcome.push((TextTone::Failure, "The attack still works.".into()));
+            page.outcome
+                .push((TextTone::Failure, "The attack still works.".into()));
             page.choices = vec![other_cure, self.onward()];
             return page;
         };
         let mut verdict = vec![with_obstacle("The attack fails", &trial.end.run)];
         if let missing @ 1.. = won.moves.len() - trial.end.run.moves.len() {
-            verdict.push(format!("{} could not be made any more.", pluralize(missing as u64, "move")));
+            verdict.push(format!(
+                "{} could not be made any more.",
+                pluralize(missing as u64, "move")
+            ));
         }
         if search.is_proof() {
             verdict.push("Every other attack that this level allows fails, too.".into());
@@ -210,7 +291,8 @@ impl GameSession {
             verdict.push("But the search finds another attack that wins.".into());
         }
         page.outcome.push((TextTone::Success, verdict.join(" ")));
-        page.outcome.push((TextTone::Plain, price_text(trial, cure.price.as_deref())));
+        page.outcome
+            .push((TextTone::Plain, price_text(trial, cure.price.as_deref())));
         page.choices = vec![self.onward(), other_cure];
         page
     }
@@ -219,7 +301,10 @@ impl GameSession {
 /// The sentence, with the fact that keeps the goal from holding.
 fn with_obstacle(sentence: &str, run: &GameRun) -> String {
     let obstacle = obstacle_text(&run.level.reached, &run.timeline).filter(|_| !run.is_cut_off());
-    obstacle.map_or_else(|| format!("{sentence}."), |obstacle| format!("{sentence}: {obstacle}."))
+    obstacle.map_or_else(
+        || format!("{sentence}."),
+        |obstacle| format!("{sentence}: {obstacle}."),
+    )
 }
 
 fn win_text(run: &GameRun) -> String {
@@ -237,10 +322,18 @@ fn win_text(run: &GameRun) -> String {
 fn price_text(trial: &CureTrial, stated: Option<&str>) -> String {
     let mut under_attack = trial.attack_prices.clone();
     under_attack.retain(|price| !trial.calm_prices.contains(price));
-    let measured =
-        [("Without any attack", trial.calm_prices.join(", ")), ("Under attack", under_attack.join(", "))];
+    let measured = [
+        ("Without any attack", trial.calm_prices.join(", ")),
+        ("Under attack", under_attack.join(", ")),
+    ];
     let measured = measured.iter().filter(|(_, prices)| !prices.is_empty());
-    let parts: Vec<String> =
-        measured.map(|(when, prices)| format!("{when}, {prices}.")).chain(stated.map(Into::into)).collect();
-    if parts.is_empty() { "This story shows no price.".into() } else { format!("Price: {}", parts.join(" ")) }
+    let parts: Vec<String> = measured
+        .map(|(when, prices)| format!("{when}, {prices}."))
+        .chain(stated.map(Into::into))
+        .collect();
+    if parts.is_empty() {
+        "This story shows no price.".into()
+    } else {
+        format!("Price: {}", parts.join(" "))
+    }
 }

@@ -30,7 +30,12 @@ impl GamePosition {
             let mut ahead = run.clone();
             let upcoming = loop {
                 match ahead.step() {
-                    StepOutcome::Over => return Self { run: ahead, turn: None },
+                    StepOutcome::Over => {
+                        return Self {
+                            run: ahead,
+                            turn: None,
+                        };
+                    }
                     StepOutcome::Happened(event) => break event,
                     StepOutcome::Background => {}
                 }
@@ -42,7 +47,14 @@ impl GamePosition {
             let mut offers = GameMove::all(&run.level);
             offers.retain(|offer| run.commands(*offer, upcoming).is_some());
             if !offers.is_empty() {
-                return Self { run, turn: Some(OpenTurn { upcoming, offers, after: Box::new(ahead) }) };
+                return Self {
+                    run,
+                    turn: Some(OpenTurn {
+                        upcoming,
+                        offers,
+                        after: Box::new(ahead),
+                    }),
+                };
             }
             run = ahead;
         }
@@ -63,13 +75,21 @@ impl GamePosition {
     /// Lets the upcoming event happen.
     #[must_use]
     pub fn pass(self) -> Self {
-        if let Some(turn) = self.turn { Self::next(*turn.after) } else { self }
+        if let Some(turn) = self.turn {
+            Self::next(*turn.after)
+        } else {
+            self
+        }
     }
 
     /// The position after a move; the same one if the move is not on offer.
     #[must_use]
     pub fn play(&self, game_move: GameMove) -> Self {
-        let Some(turn) = self.turn.as_ref().filter(|turn| turn.offers.contains(&game_move)) else {
+        let Some(turn) = self
+            .turn
+            .as_ref()
+            .filter(|turn| turn.offers.contains(&game_move))
+        else {
             return self.clone();
         };
         let mut run = self.run.clone();
@@ -80,11 +100,17 @@ impl GamePosition {
     /// Lets all remaining turns pass.
     #[must_use]
     pub fn finish(self) -> Self {
-        if let Some(turn) = self.turn { Self::end(*turn.after) } else { self }
+        if let Some(turn) = self.turn {
+            Self::end(*turn.after)
+        } else {
+            self
+        }
     }
 
     pub fn is_won(&self) -> bool {
-        self.turn.is_none() && !self.run.is_cut_off() && self.run.timeline.meets(&self.run.level.reached)
+        self.turn.is_none()
+            && !self.run.is_cut_off()
+            && self.run.timeline.meets(&self.run.level.reached)
     }
 
     /// A story that was cut off is neither won nor lost.

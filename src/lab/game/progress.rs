@@ -29,6 +29,9 @@ impl GameProgress {
     }
 
     pub fn merge(&mut self, other: &Self) {
-        other.0.iter().for_each(|(level, record)| self.record(level, *record));
+        other
+            .0
+            .iter()
+            .for_each(|(level, record)| self.record(level, *record));
     }
 }

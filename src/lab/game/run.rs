@@ -81,7 +81,10 @@ impl GameRun {
 
     /// The number of turns with this subject so far.
     pub(super) fn repetition(&self, subject: TurnSubject) -> usize {
-        self.passed.iter().filter(|passed| **passed == subject).count()
+        self.passed
+            .iter()
+            .filter(|passed| **passed == subject)
+            .count()
     }
 
     /// The smallest piece of progress: one event, one step of the story, or a second without either. An event that is no turn
@@ -104,7 +107,9 @@ impl GameRun {
 
     fn step_within(&mut self, limit: SimTime) -> StepOutcome {
         let outcome = self.perform_step(limit);
-        let StepOutcome::Happened(event) = outcome else { return outcome };
+        let StepOutcome::Happened(event) = outcome else {
+            return outcome;
+        };
         if !self.level.turns.contains(&event.kind) {
             return StepOutcome::Background;
         }
@@ -120,14 +125,21 @@ impl GameRun {
         let now = self.timeline.position().at;
         if let Some(due) = self.endings.iter().position(|(at, _)| *at <= now) {
             // The story or another move may have ended it already.
-            drop(self.timeline.apply(self.endings.remove(due).1, CommandSource::Program));
+            drop(
+                self.timeline
+                    .apply(self.endings.remove(due).1, CommandSource::Program),
+            );
             return StepOutcome::Background;
         }
         if std::mem::take(&mut self.owes_event) {
             return self.advance(&RunTarget::Time(now), limit);
         }
-        let story = self.runner.is_about_to_command(&self.timeline).then(|| self.runner.next());
-        let is_open = !self.endings.is_empty() || self.timeline.simulation().operations_with_timeout() > 0;
+        let story = self
+            .runner
+            .is_about_to_command(&self.timeline)
+            .then(|| self.runner.next());
+        let is_open =
+            !self.endings.is_empty() || self.timeline.simulation().operations_with_timeout() > 0;
         let (place, commands) = (self.runner.position, self.timeline.applied_commands());
         let poll = self.runner.poll(&mut self.timeline);
         if self.timeline.applied_commands() > commands {
@@ -140,8 +152,8 @@ impl GameRun {
             }
             RunnerPoll::Pending(_) => {}
             RunnerPoll::StepDone(done) => {
-                let is_true =
-                    done.failed.is_none() && done.verdicts.iter().all(|(_, verdict)| verdict.holds());
+                let is_true = done.failed.is_none()
+                    && done.verdicts.iter().all(|(_, verdict)| verdict.holds());
                 if let Some(LessonPrompt::Text(text)) = done.said.filter(|_| is_true) {
                     self.said.push((self.timeline.position(), text));
                 }
@@ -151,42 +163,80 @@ impl GameRun {
             }
             RunnerPoll::Finished => return StepOutcome::Over,
         }
-        story.map_or(StepOutcome::Background, |step| StepOutcome::Happened(UpcomingEvent::of_story(step)))
+        story.map_or(StepOutcome::Background, |step| {
+            StepOutcome::Happened(UpcomingEvent::of_story(step))
+        })
     }
 
     /// If the last command changed the status of a replica, the end of an earlier move must not undo that.
     fn forget_overtaken_ending(&mut self) {
-        if let Some(Command::Fault(_, node)) = self.timeline.log().last().map(|logged| &logged.command) {
-            self.endings.retain(|(_, ending)| !matches!(ending, Command::Fault(_, other) if other == node));
+        if let Some(Command::Fault(_, node)) =
+            self.timeline.log().last().map(|logged| &logged.command)
+        {
+            self.endings
+                .retain(|(_, ending)| !matches!(ending, Command::Fault(_, other) if other == node));
         }
     }
 
     fn advance(&mut self, target: &RunTarget, limit: SimTime) -> StepOutcome {
         let later = limit.min(self.timeline.position().at + CHECK_INTERVAL);
-        let limit = self.endings.iter().map(|(at, _)| *at).fold(later, SimTime::min);
+        let limit = self
+            .endings
+            .iter()
+            .map(|(at, _)| *at)
+            .fold(later, SimTime::min);
         if !target.advance(&mut self.timeline, limit) {
             return StepOutcome::Background;
         }
         let step = self.timeline.position().step;
-        let facts = self.timeline.journal().facts().rev().take_while(|fact| fact.at.step == step);
+        let facts = self
+            .timeline
+            .journal()
+            .facts()
+            .rev()
+            .take_while(|fact| fact.at.step == step);
         UpcomingEvent::of_facts(facts, self.timeline.history())
             .map_or(StepOutcome::Background, StepOutcome::Happened)
     }
 
     /// The commands of a move before this event; `None` if the move is impossible.
-    pub(super) fn commands(&self, game_move: GameMove, before: UpcomingEvent) -> Option<Vec<Command>> {
-        game_move.commands(self.level.rules.get(game_move.rule)?, before.message, self.timeline.simulation())
+    pub(super) fn commands(
+        &self,
+        game_move: GameMove,
+        before: UpcomingEvent,
+    ) -> Option<Vec<Command>> {
+        game_move.commands(
+            self.level.rules.get(game_move.rule)?,
+            before.message,
+            self.timeline.simulation(),
+        )
     }
 
     /// Makes a move if it is possible.
     pub(super) fn make(&mut self, game_move: GameMove, before: UpcomingEvent) {
-        let Some(commands) = self.commands(game_move, before) else { return };
+        let Some(commands) = self.commands(game_move, before) else {
+            return;
+        };
         let (at, repetition) = (self.timeline.position(), self.repetition(before.subject));
-        self.moves.push(PlayedMove { at, before, repetition, game_move });
+        self.moves.push(PlayedMove {
+            at,
+            before,
+            repetition,
+            game_move,
+        });
         self.owes_event = !matches!(before.subject, TurnSubject::Step(_));
         for command in commands {
-            let is_release = matches!(command, Command::Message { fault: MessageFault::Deliver, .. });
-            drop(self.timeline.apply(command, CommandSource::Key(PLAYER.into())));
+            let is_release = matches!(
+                command,
+                Command::Message {
+                    fault: MessageFault::Deliver,
+                    ..
+                }
+            );
+            drop(
+                self.timeline
+                    .apply(command, CommandSource::Key(PLAYER.into())),
+            );
             if is_release {
                 // The message arrives before the story goes on.
                 self.timeline.advance_to(at.at);
@@ -195,6 +245,9 @@ impl GameRun {
         self.forget_overtaken_ending();
         let rule = &self.level.rules[game_move.rule];
         let ending = || game_move.ending(rule.kind, self.timeline.simulation());
-        self.endings.extend(rule.duration.and_then(|span| Some((at.at + span, ending()?))));
+        self.endings.extend(
+            rule.duration
+                .and_then(|span| Some((at.at + span, ending()?))),
+        );
     }
 }

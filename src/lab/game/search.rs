@@ -28,8 +28,13 @@ pub(super) struct LevelSearch {
 
 impl LevelSearch {
     pub(super) fn of(start: &GameRun, budget: u64) -> Self {
-        let mut search =
-            Self { games: 0, wins: Vec::new(), offered: BTreeSet::new(), has_endless_story: false, budget };
+        let mut search = Self {
+            games: 0,
+            wins: Vec::new(),
+            offered: BTreeSet::new(),
+            has_endless_story: false,
+            budget,
+        };
         search.explore(0, GamePosition::next(start.clone()));
         search.wins.sort_by_key(Vec::len);
         search
@@ -47,7 +52,9 @@ impl LevelSearch {
     /// `paid`: the steps of the run that the budget has paid for.
     fn explore(&mut self, mut paid: u64, mut position: GamePosition) {
         loop {
-            self.budget = self.budget.saturating_sub(position.run.steps - paid + STEPS_PER_COPY);
+            self.budget = self
+                .budget
+                .saturating_sub(position.run.steps - paid + STEPS_PER_COPY);
             paid = position.run.steps;
             if self.budget == 0 {
                 return;

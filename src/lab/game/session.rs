@@ -82,8 +82,16 @@ pub struct GameSession {
 impl GameSession {
     /// Begins with the list of levels, at the first one that is not solved.
     pub fn new(levels: Vec<NamedLevel>, progress: GameProgress) -> Self {
-        let current = levels.iter().position(|level| progress.of(&level.name).is_none()).unwrap_or(0);
-        Self { levels, current, progress, ..Self::default() }
+        let current = levels
+            .iter()
+            .position(|level| progress.of(&level.name).is_none())
+            .unwrap_or(0);
+        Self {
+            levels,
+            current,
+            progress,
+            ..Self::default()
+        }
     }
 
     /// Does nothing for a choice that the stage lacks. If the story went on, returns the time from which it did.
@@ -104,14 +112,22 @@ impl GameSession {
                 return Some(SimTime::ZERO);
             }
             GameChoice::Pass | GameChoice::Move(_) if is_playing => {
-                let here = self.positions.last().filter(|here| !here.offers().is_empty())?;
+                let here = self
+                    .positions
+                    .last()
+                    .filter(|here| !here.offers().is_empty())?;
                 let from = here.run.timeline.position().at;
-                let next =
-                    if let GameChoice::Move(it) = choice { here.play(it) } else { here.clone().pass() };
+                let next = if let GameChoice::Move(it) = choice {
+                    here.play(it)
+                } else {
+                    here.clone().pass()
+                };
                 self.go_to(next);
                 return Some(from);
             }
-            GameChoice::Undo if is_playing && self.positions.len() > 1 => drop(self.positions.pop()),
+            GameChoice::Undo if is_playing && self.positions.len() > 1 => {
+                drop(self.positions.pop());
+            }
             GameChoice::Undo if is_playing => self.note = Some("This is the first turn.".into()),
             GameChoice::Hint if is_playing || matches!(self.stage, GameStage::Briefing) => {
                 self.note = self.next_hint();
@@ -127,7 +143,10 @@ impl GameSession {
 
     fn go_to(&mut self, position: GamePosition) {
         if position.is_won() {
-            self.record(LevelRecord { moves: Some(position.run.moves.len()), cured: false });
+            self.record(LevelRecord {
+                moves: Some(position.run.moves.len()),
+                cured: false,
+            });
         }
         self.positions.push(position);
         self.tried_cures.clear();
@@ -135,16 +154,24 @@ impl GameSession {
     }
 
     fn record(&mut self, result: LevelRecord) {
-        self.progress.record(&self.levels[self.current].name, result);
+        self.progress
+            .record(&self.levels[self.current].name, result);
     }
 
     /// The author's hints, then the engine's solution, then the first hint again.
     fn next_hint(&mut self) -> Option<String> {
         let start = self.start.as_ref()?;
-        let (hints, index) = (&start.level.hints, self.hints_shown % (start.level.hints.len() + 1));
+        let (hints, index) = (
+            &start.level.hints,
+            self.hints_shown % (start.level.hints.len() + 1),
+        );
         self.hints_shown += 1;
         if let Some(hint) = hints.get(index) {
-            let then = if index + 1 == hints.len() { " (The next hint is the solution.)" } else { "" };
+            let then = if index + 1 == hints.len() {
+                " (The next hint is the solution.)"
+            } else {
+                ""
+            };
             return Some(format!("Hint: {hint}{then}"));
         }
         let search = LevelSearch::of(start, SCREEN_BUDGET);
@@ -169,7 +196,8 @@ impl GameSession {
                 let moves = pluralize(moves.len() as u64, "move");
                 format!("It can be done. The search found a way with {moves}.")
             }
-            None => "This level is too large for a quick search. `laggard check` searches longer.".into(),
+            None => "This level is too large for a quick search. `laggard check` searches longer."
+                .into(),
         });
     }
 
@@ -177,11 +205,13 @@ impl GameSession {
     fn try_cure(&mut self, index: usize) -> Option<SimTime> {
         let (start, won) = (self.start.as_ref()?, self.positions.last()?);
         let cured = with_cure(start, start.level.cures.get(index)?);
-        let cured =
-            cured.map_err(|why| self.note = Some(format!("This setting cannot be used: {why}."))).ok()?;
+        let cured = cured
+            .map_err(|why| self.note = Some(format!("This setting cannot be used: {why}.")))
+            .ok()?;
         let end = repeat_attack(&cured, &won.run.moves);
         if end.run.is_cut_off() {
-            self.note = Some("With this setting the story is too long to be played to its end.".into());
+            self.note =
+                Some("With this setting the story is too long to be played to its end.".into());
             return None;
         }
         let trial = CureTrial {
@@ -191,7 +221,10 @@ impl GameSession {
             search: (!end.is_won()).then(|| LevelSearch::of(&cured, SCREEN_BUDGET)),
             end,
         };
-        self.record(LevelRecord { moves: Some(won.run.moves.len()), cured: !trial.end.is_won() });
+        self.record(LevelRecord {
+            moves: Some(won.run.moves.len()),
+            cured: !trial.end.is_won(),
+        });
         self.tried_cures.push(index);
         self.stage = GameStage::CureResult(Box::new(trial));
         Some(SimTime::ZERO)

@@ -23,7 +23,12 @@ pub(super) enum TurnSubject {
     /// The index of a step of the script.
     Step(usize),
     /// A message reaches a replica.
-    Arrival { from: NodeId, to: NodeId, kind: MessageKind, carries: Option<WriteId> },
+    Arrival {
+        from: NodeId,
+        to: NodeId,
+        kind: MessageKind,
+        carries: Option<WriteId>,
+    },
     /// The request of a client reaches the primary.
     Request { op: OperationId, to: NodeId },
     /// A replica acts without a message.
@@ -32,25 +37,46 @@ pub(super) enum TurnSubject {
 
 impl UpcomingEvent {
     pub(super) fn of_story(step: usize) -> Self {
-        Self { kind: TurnKind::Story, subject: TurnSubject::Step(step), message: None }
+        Self {
+            kind: TurnKind::Story,
+            subject: TurnSubject::Step(step),
+            message: None,
+        }
     }
 
     /// The event behind the facts of one step; `None` for background work and for a message that does not arrive.
-    pub(super) fn of_facts<'a>(facts: impl Iterator<Item = &'a Fact>, history: &RunHistory) -> Option<Self> {
-        let (mut arrival, mut changes_data, mut answers, mut has_news) = (None, false, false, false);
+    pub(super) fn of_facts<'a>(
+        facts: impl Iterator<Item = &'a Fact>,
+        history: &RunHistory,
+    ) -> Option<Self> {
+        let (mut arrival, mut changes_data, mut answers, mut has_news) =
+            (None, false, false, false);
         for fact in facts {
             match fact.kind {
-                EventKind::Delivered { message, from, to, kind, carries, .. } => {
+                EventKind::Delivered {
+                    message,
+                    from,
+                    to,
+                    kind,
+                    carries,
+                    ..
+                } => {
                     arrival = Some((message, from, to, kind, carries));
                 }
                 EventKind::Stored { .. } | EventKind::Discarded { .. } => changes_data = true,
                 EventKind::Answered { .. } => answers = true,
-                EventKind::Replication { .. } | EventKind::LivenessChanged { .. } => has_news = true,
+                EventKind::Replication { .. } | EventKind::LivenessChanged { .. } => {
+                    has_news = true;
+                }
                 _ => {}
             }
         }
         let Some((message, from, to, kind, carries)) = arrival else {
-            let timer = Self { kind: TurnKind::Timers, subject: TurnSubject::Timer, message: None };
+            let timer = Self {
+                kind: TurnKind::Timers,
+                subject: TurnSubject::Timer,
+                message: None,
+            };
             return (changes_data || answers || has_news).then_some(timer);
         };
         let is_answer = matches!(kind, MessageKind::ReadReply | MessageKind::ForwardReply);
@@ -61,12 +87,23 @@ impl UpcomingEvent {
             (answers || !kind.is_gossip()).then_some(TurnKind::Messages)?
         };
         // A request does not name its operation; the history does, if only one of its sender is open.
-        let mut open =
-            history.operations.iter().filter(|it| it.answer.is_none() && it.contacts.last() == Some(&from));
+        let mut open = history
+            .operations
+            .iter()
+            .filter(|it| it.answer.is_none() && it.contacts.last() == Some(&from));
         let subject = match (kind == MessageKind::Forward).then(|| (open.next(), open.next())) {
             Some((Some(only), None)) => TurnSubject::Request { op: only.op, to },
-            _ => TurnSubject::Arrival { from, to, kind, carries },
+            _ => TurnSubject::Arrival {
+                from,
+                to,
+                kind,
+                carries,
+            },
         };
-        Some(Self { kind: turn, subject, message: Some(message) })
+        Some(Self {
+            kind: turn,
+            subject,
+            message: Some(message),
+        })
     }
 }

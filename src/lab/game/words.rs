@@ -7,8 +7,8 @@ use super::{
 };
 use crate::{
     action::{
-        ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault, OperationCondition,
-        OperationKind, ReadCondition,
+        ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
+        OperationCondition, OperationKind, ReadCondition,
     },
     base::{NodeId, SimDuration, WriteId, describe_skew},
     check::Verdict,
@@ -20,11 +20,22 @@ use crate::{
 
 /// The value of a write as text.
 pub(super) fn write_value(write: WriteId, timeline: &Timeline) -> Option<String> {
-    let mut accepted =
-        timeline.history().operations.iter().filter_map(|operation| operation.accepted.as_ref());
-    let written =
-        accepted.find(|accepted| accepted.version.id == write).map(|accepted| &accepted.version.value);
-    let initial = || timeline.simulation().scenario().initial.get(write.index()).map(|(_, value)| value);
+    let mut accepted = timeline
+        .history()
+        .operations
+        .iter()
+        .filter_map(|operation| operation.accepted.as_ref());
+    let written = accepted
+        .find(|accepted| accepted.version.id == write)
+        .map(|accepted| &accepted.version.value);
+    let initial = || {
+        timeline
+            .simulation()
+            .scenario()
+            .initial
+            .get(write.index())
+            .map(|(_, value)| value)
+    };
     written.or_else(initial).map(ToString::to_string)
 }
 
@@ -35,18 +46,22 @@ pub fn message_cargo(
     timeline: &Timeline,
 ) -> (&'static str, Option<String>) {
     let name = match kind {
-        MessageKind::Write | MessageKind::Stream | MessageKind::RegionWrites | MessageKind::PartialResync => {
-            "copy"
-        }
+        MessageKind::Write
+        | MessageKind::Stream
+        | MessageKind::RegionWrites
+        | MessageKind::PartialResync => "copy",
         MessageKind::FullResync => "full copy",
-        MessageKind::WriteAck | MessageKind::StreamAck | MessageKind::RepairAck | MessageKind::HintAck => {
-            "receipt"
-        }
+        MessageKind::WriteAck
+        | MessageKind::StreamAck
+        | MessageKind::RepairAck
+        | MessageKind::HintAck => "receipt",
         MessageKind::Read => "question",
         MessageKind::GetAck => "request for a receipt",
         MessageKind::ReadReply | MessageKind::Digest | MessageKind::ForwardReply => "answer",
         MessageKind::Forward => "request",
-        MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare | MessageKind::Repair => "repair",
+        MessageKind::Sync | MessageKind::SyncReply | MessageKind::Compare | MessageKind::Repair => {
+            "repair"
+        }
         MessageKind::Hint => "late copy",
         MessageKind::RequestVote => "request for a vote",
         MessageKind::Vote => "vote",
@@ -62,7 +77,10 @@ pub(super) fn message_text(
 ) -> String {
     let (name, value) = message_cargo(kind, carries, timeline);
     let value = value.map_or_else(String::new, |value| format!(" with \"{value}\""));
-    format!("{}'s {name}{value}", timeline.simulation().names().node(from))
+    format!(
+        "{}'s {name}{value}",
+        timeline.simulation().names().node(from)
+    )
 }
 
 /// An event in the present tense.
@@ -71,21 +89,48 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
     let names = simulation.names();
     match subject {
         TurnSubject::Timer => "a timer rings".into(),
-        TurnSubject::Arrival { from, to, kind, carries } => {
-            format!("{} reaches {}", message_text((from, kind, carries), &run.timeline), names.node(to))
+        TurnSubject::Arrival {
+            from,
+            to,
+            kind,
+            carries,
+        } => {
+            format!(
+                "{} reaches {}",
+                message_text((from, kind, carries), &run.timeline),
+                names.node(to)
+            )
         }
         TurnSubject::Request { op, to } => {
-            let operation = run.timeline.history().operations.iter().find(|operation| operation.op == op);
+            let operation = run
+                .timeline
+                .history()
+                .operations
+                .iter()
+                .find(|operation| operation.op == op);
             let request = operation.map_or("a request".into(), |operation| {
-                let value = operation.act.argument().map_or_else(String::new, |value| format!("={value}"));
+                let value = operation
+                    .act
+                    .argument()
+                    .map_or_else(String::new, |value| format!("={value}"));
                 let (client, key) = (names.client(operation.client), names.key(operation.key));
-                format!("{client}'s request to {} {key}{value}", operation.act.verb())
+                format!(
+                    "{client}'s request to {} {key}{value}",
+                    operation.act.verb()
+                )
             });
             format!("{request} reaches {}", names.node(to))
         }
         TurnSubject::Step(step) => {
-            let command = simulation.scenario().script.get(step).and_then(step_command);
-            command.map_or_else(|| "the story goes on".into(), |command| command_text(command, run))
+            let command = simulation
+                .scenario()
+                .script
+                .get(step)
+                .and_then(step_command);
+            command.map_or_else(
+                || "the story goes on".into(),
+                |command| command_text(command, run),
+            )
         }
     }
 }
@@ -94,11 +139,25 @@ fn command_text(command: &Command, run: &GameRun) -> String {
     let scenario = run.timeline.simulation().scenario();
     let names = run.timeline.simulation().names();
     match command {
-        Command::Submit(ClientOperation { client, key, action, .. }) => {
-            let client = scenario.client(*client).map_or("a client", |client| &client.name);
-            let key = run.timeline.simulation().keys().get(key.index()).map_or("a key", |key| key);
+        Command::Submit(ClientOperation {
+            client,
+            key,
+            action,
+            ..
+        }) => {
+            let client = scenario
+                .client(*client)
+                .map_or("a client", |client| &client.name);
+            let key = run
+                .timeline
+                .simulation()
+                .keys()
+                .get(key.index())
+                .map_or("a key", |key| key);
             match (action, action.argument()) {
-                (KeyOperation::Write { .. }, Some(value)) => format!("{client} writes {key}={value}"),
+                (KeyOperation::Write { .. }, Some(value)) => {
+                    format!("{client} writes {key}={value}")
+                }
                 (KeyOperation::Update(_), _) => format!("{client} changes {key}"),
                 _ => format!("{client} {}s {key}", action.verb()),
             }
@@ -108,7 +167,10 @@ fn command_text(command: &Command, run: &GameRun) -> String {
         Command::Partition { .. } => "a partition begins".into(),
         Command::Heal(_) => "a partition ends".into(),
         Command::Fault(..) | Command::Promote(..) | Command::Admin(..) | Command::Repair(_) => {
-            format!("an operator tries to {}", commands_text(std::slice::from_ref(command), &names))
+            format!(
+                "an operator tries to {}",
+                commands_text(std::slice::from_ref(command), &names)
+            )
         }
         Command::Set(_) | Command::SetLink { .. } => "a setting changes".into(),
         _ => "the story goes on".into(),
@@ -122,11 +184,21 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
         TurnSubject::Arrival { to, .. } | TurnSubject::Request { to, .. } => names.node(to),
         TurnSubject::Step(_) | TurnSubject::Timer => "",
     };
-    let [replica, other_end] =
-        [game_move.replica, game_move.other_end].map(|node| node.map_or("", |node| names.node(node)));
-    let MoveRule { kind, duration, amount, text, .. } = &run.level.rules[game_move.rule];
+    let [replica, other_end] = [game_move.replica, game_move.other_end]
+        .map(|node| node.map_or("", |node| names.node(node)));
+    let MoveRule {
+        kind,
+        duration,
+        amount,
+        text,
+        ..
+    } = &run.level.rules[game_move.rule];
     if let Some(text) = text {
-        let first = if kind.hits_replicas() { replica } else { receiver };
+        let first = if kind.hits_replicas() {
+            replica
+        } else {
+            receiver
+        };
         return text.replacen("{}", first, 1).replace("{}", other_end);
     }
     let span = span_text(SimDuration(amount.unsigned_abs()));
@@ -163,21 +235,35 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
 fn span_text(span: SimDuration) -> String {
     const SECOND: u64 = SimDuration::secs(1).0;
     let is_in_seconds = span.0.is_multiple_of(SECOND) && !span.0.is_multiple_of(60 * SECOND);
-    if is_in_seconds { format!("{}s", span.0 / SECOND) } else { span.to_string() }
+    if is_in_seconds {
+        format!("{}s", span.0 / SECOND)
+    } else {
+        span.to_string()
+    }
 }
 
 /// A fact of the run that keeps `goal` from holding; `None` if no single one does.
 pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<String> {
-    let Verdict::Violated(evidence) = timeline.judge(goal) else { return None };
+    let Verdict::Violated(evidence) = timeline.judge(goal) else {
+        return None;
+    };
     match goal {
         Condition::All(parts) => parts.iter().find_map(|part| obstacle_text(part, timeline)),
         Condition::Any(parts) => {
             let first = obstacle_text(parts.first()?, timeline)?;
-            parts.iter().all(|part| obstacle_text(part, timeline).as_ref() == Some(&first)).then_some(first)
+            parts
+                .iter()
+                .all(|part| obstacle_text(part, timeline).as_ref() == Some(&first))
+                .then_some(first)
         }
-        Condition::LastOperation { kind, client, expected: OperationCondition::Outcome(wanted) } => {
-            let owner =
-                client.map_or("the".into(), |it| format!("{}'s", timeline.simulation().names().client(it)));
+        Condition::LastOperation {
+            kind,
+            client,
+            expected: OperationCondition::Outcome(wanted),
+        } => {
+            let owner = client.map_or("the".into(), |it| {
+                format!("{}'s", timeline.simulation().names().client(it))
+            });
             let result = match (kind, wanted) {
                 (_, ExpectedOutcome::Stale) => return None,
                 (OperationKind::Write, ExpectedOutcome::Ok) => "write was not confirmed",
@@ -189,7 +275,12 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
         }
         Condition::Replica { .. }
         | Condition::LastRead(ReadCondition::Returns(_))
-        | Condition::Available(_) => evidence.first()?.text.split(", expected").next().map(Into::into),
+        | Condition::Available(_) => evidence
+            .first()?
+            .text
+            .split(", expected")
+            .next()
+            .map(Into::into),
         _ => None,
     }
 }
@@ -199,7 +290,10 @@ pub(super) fn attack_text(run: &GameRun) -> String {
     let sentence = |played: &PlayedMove| {
         let (subject, at) = (played.before.subject, played.at.at);
         let game_move = move_text(played.game_move, subject, run);
-        format!("At {at}, before {}: {game_move}.", subject_text(subject, run))
+        format!(
+            "At {at}, before {}: {game_move}.",
+            subject_text(subject, run)
+        )
     };
     run.moves.iter().map(sentence).collect::<Vec<_>>().join(" ")
 }

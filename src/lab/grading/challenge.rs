@@ -51,7 +51,12 @@ pub struct SubmissionGrade {
 
 impl SubmissionGrade {
     pub fn refused(reason: String) -> Self {
-        Self { result: GradeResult::Refused, commands: None, line: None, reason }
+        Self {
+            result: GradeResult::Refused,
+            commands: None,
+            line: None,
+            reason,
+        }
     }
 }
 
@@ -67,16 +72,23 @@ impl Challenge {
         let goal = scenario.goal.clone().filter(|_| scenario.allowed_actions.is_some()).ok_or(
             "is no challenge\nhelp: name the challenge first; it has `play.actions`: docs/writing-lessons.md",
         )?;
-        let reader = SubmissionReader::new(Arc::clone(&scenario))
-            .ok_or("is too long\nhelp: it must leave room for a script within the size of a preset")?;
-        Ok(Self { scenario, goal, reader })
+        let reader = SubmissionReader::new(Arc::clone(&scenario)).ok_or(
+            "is too long\nhelp: it must leave room for a script within the size of a preset",
+        )?;
+        Ok(Self {
+            scenario,
+            goal,
+            reader,
+        })
     }
 
     /// The same on every machine. Capitals and the Unicode form of the name make no difference.
     pub fn student_seed(&self, student: &str) -> Seed {
         let mix = |seed: Seed, number: u64| seed.stream(RandomPurpose::Prediction, [number, 0]);
         let lowercase = student.to_lowercase();
-        let mixed = lowercase.nfc().fold(self.scenario.seed, |seed, c| Seed(mix(seed, c.into()).bits()));
+        let mixed = lowercase.nfc().fold(self.scenario.seed, |seed, c| {
+            Seed(mix(seed, c.into()).bits())
+        });
         Seed(FIRST_SEED + mix(mixed, 0).below(SEED_COUNT))
     }
 
@@ -91,25 +103,50 @@ impl Challenge {
             Err(problem) => (GradeResult::Refused, None, Some(problem)),
             Ok(steps) => {
                 let commands = steps.iter().filter_map(step_command).count();
-                let problem = self.check_moves(&steps).and_then(|()| self.play(steps, seed)).err();
-                let result = if problem.is_some() { GradeResult::Fail } else { GradeResult::Pass };
+                let problem = self
+                    .check_moves(&steps)
+                    .and_then(|()| self.play(steps, seed))
+                    .err();
+                let result = if problem.is_some() {
+                    GradeResult::Fail
+                } else {
+                    GradeResult::Pass
+                };
                 (result, Some(commands), problem)
             }
         };
-        let (line, reason) = problem.map(|problem| (problem.line, problem.text)).unwrap_or_default();
-        SubmissionGrade { result, commands, line, reason }
+        let (line, reason) = problem
+            .map(|problem| (problem.line, problem.text))
+            .unwrap_or_default();
+        SubmissionGrade {
+            result,
+            commands,
+            line,
+            reason,
+        }
     }
 
     fn check_moves(&self, steps: &[ScriptStep]) -> Result<(), SubmissionProblem> {
         let moves = self.goal.actions;
-        let commands: Vec<&ScriptStep> = steps.iter().filter(|step| step_command(step).is_some()).collect();
+        let commands: Vec<&ScriptStep> = steps
+            .iter()
+            .filter(|step| step_command(step).is_some())
+            .collect();
         if commands.is_empty() {
             let text = "the script only waits; it needs a command".into();
             return Err(SubmissionProblem { line: None, text });
         }
-        let Some(extra) = commands.get(moves) else { return Ok(()) };
-        let text = format!("the challenge allows only {}", pluralize(moves as u64, "command"));
-        Err(SubmissionProblem { line: Some(extra.line), text })
+        let Some(extra) = commands.get(moves) else {
+            return Ok(());
+        };
+        let text = format!(
+            "the challenge allows only {}",
+            pluralize(moves as u64, "command")
+        );
+        Err(SubmissionProblem {
+            line: Some(extra.line),
+            text,
+        })
     }
 
     fn play(&self, mut script: Vec<ScriptStep>, seed: Seed) -> Result<(), SubmissionProblem> {
@@ -120,7 +157,10 @@ impl Challenge {
                 step.action = StepAction::Pause(SimDuration::ZERO);
             }
         }
-        let scenario = Arc::new(Scenario { script, ..Scenario::clone(&self.scenario) });
+        let scenario = Arc::new(Scenario {
+            script,
+            ..Scenario::clone(&self.scenario)
+        });
         let mut timeline = Timeline::new(Arc::clone(&scenario), seed);
         play_to_goal(&self.goal, &mut timeline).map_err(|missed| {
             let (step, text) = match missed {
@@ -128,7 +168,10 @@ impl Challenge {
                 MissedGoal::StepFailed { step, why } => (Some(step), why),
                 MissedGoal::NotReached => (None, "the steps do not reach the goal".into()),
             };
-            SubmissionProblem { line: step.map(|step| scenario.script[step].line), text }
+            SubmissionProblem {
+                line: step.map(|step| scenario.script[step].line),
+                text,
+            }
         })
     }
 }

@@ -37,12 +37,16 @@ pub(super) struct SubmissionProblem {
 impl From<DocumentErrors> for SubmissionProblem {
     fn from(errors: DocumentErrors) -> Self {
         let first = &errors.list()[0];
-        Self { line: first.range.map(|range| range.line), text: error_text(first) }
+        Self {
+            line: first.range.map(|range| range.line),
+            text: error_text(first),
+        }
     }
 }
 
 fn error_text(DocumentError { message, help, .. }: &DocumentError) -> String {
-    help.as_ref().map_or_else(|| message.clone(), |help| format!("{message}; {help}"))
+    help.as_ref()
+        .map_or_else(|| message.clone(), |help| format!("{message}; {help}"))
 }
 
 #[derive(Debug)]
@@ -62,23 +66,32 @@ struct SubmissionFile {
 impl SubmissionFile {
     /// The paths of the items; none if there is no list at `path`.
     fn items(&self, path: &DocumentPath) -> Vec<DocumentPath> {
-        let Some(ValueShape::List(count)) = shape(&self.document, path) else { return Vec::new() };
+        let Some(ValueShape::List(count)) = shape(&self.document, path) else {
+            return Vec::new();
+        };
         (0..count).map(|index| path.index(index)).collect()
     }
 
     /// A problem at `path`, or at the nearest setting above it that the file has.
     fn problem(&self, path: &DocumentPath, text: impl Into<String>) -> SubmissionProblem {
-        SubmissionProblem { line: Some(self.document.key_range(path).line), text: text.into() }
+        SubmissionProblem {
+            line: Some(self.document.key_range(path).line),
+            text: text.into(),
+        }
     }
 
     /// Moves a problem of the joined preset to its place in this file.
     fn locate(&self, errors: &DocumentErrors) -> SubmissionProblem {
         let first = &errors.list()[0];
         match &first.path.0[..] {
-            [PathSegment::Key(section), rest @ ..] if section == "script" => {
-                self.problem(&DocumentPath([&self.script.0, rest].concat()), error_text(first))
-            }
-            _ => SubmissionProblem { line: None, text: error_text(first) },
+            [PathSegment::Key(section), rest @ ..] if section == "script" => self.problem(
+                &DocumentPath([&self.script.0, rest].concat()),
+                error_text(first),
+            ),
+            _ => SubmissionProblem {
+                line: None,
+                text: error_text(first),
+            },
         }
     }
 }
@@ -91,22 +104,44 @@ impl SubmissionReader {
         for section in document.keys_in_order(&DocumentPath::root()) {
             if !LEFT_OUT_SECTIONS.contains(&section) {
                 preset_head.extend([section, ": "]);
-                append_value(&mut preset_head, &document, &DocumentPath::root().key(section))?;
+                append_value(
+                    &mut preset_head,
+                    &document,
+                    &DocumentPath::root().key(section),
+                )?;
                 preset_head.push('\n');
             }
         }
         preset_head.push_str("script:\n");
-        Some(Self { challenge, document, preset_head })
+        Some(Self {
+            challenge,
+            document,
+            preset_head,
+        })
     }
 
     /// The steps of a submission that keeps to the rules. They have the lines of its file.
-    pub(super) fn read(&self, bytes: &[u8], seed: Seed) -> Result<Vec<ScriptStep>, SubmissionProblem> {
+    pub(super) fn read(
+        &self,
+        bytes: &[u8],
+        seed: Seed,
+    ) -> Result<Vec<ScriptStep>, SubmissionProblem> {
         let is_blank = |line: &[u8]| line.trim_ascii().first().is_none_or(|first| *first == b'#');
         if bytes.split(|byte| *byte == b'\n').all(is_blank) {
-            return Err(SubmissionProblem { line: None, text: NO_STEPS.into() });
+            return Err(SubmissionProblem {
+                line: None,
+                text: NO_STEPS.into(),
+            });
         }
-        let (document, root) = (DocumentTree::new("the submission", bytes)?, DocumentPath::root());
-        let script = if document.is_map() { root.key("script") } else { root };
+        let (document, root) = (
+            DocumentTree::new("the submission", bytes)?,
+            DocumentPath::root(),
+        );
+        let script = if document.is_map() {
+            root.key("script")
+        } else {
+            root
+        };
         let file = SubmissionFile { document, script };
         self.check_sections(&file)?;
         let preset = self.join(&file)?;
@@ -118,7 +153,8 @@ impl SubmissionReader {
         let first_line = self.preset_head.lines().count() + 1;
         for step in &mut steps {
             let path = file.script.index(step.line - first_line);
-            self.check_step(step).map_err(|forbidden| file.problem(&path, forbidden.to_string()))?;
+            self.check_step(step)
+                .map_err(|forbidden| file.problem(&path, forbidden.to_string()))?;
             step.line = file.document.line(&path);
         }
         Ok(steps)
@@ -126,11 +162,20 @@ impl SubmissionReader {
 
     fn check_sections(&self, file: &SubmissionFile) -> Result<(), SubmissionProblem> {
         let root = DocumentPath::root();
-        let mut ignored = HARMLESS_IN_PLAY.map(|key| root.key("play").key(key)).to_vec();
-        ignored.extend(HARMLESS_SECTIONS.iter().chain(&["script", "seed", "keys"]).map(|key| root.key(*key)));
+        let mut ignored = HARMLESS_IN_PLAY
+            .map(|key| root.key("play").key(key))
+            .to_vec();
+        ignored.extend(
+            HARMLESS_SECTIONS
+                .iter()
+                .chain(&["script", "seed", "keys"])
+                .map(|key| root.key(*key)),
+        );
         for section in file.document.keys_in_order(&root) {
             let path = root.key(section);
-            if let Some(changed) = first_difference((&self.document, &file.document), &path, &ignored) {
+            if let Some(changed) =
+                first_difference((&self.document, &file.document), &path, &ignored)
+            {
                 let has = |document: &DocumentTree| document.source_text(&changed).is_some();
                 let text = match (has(&self.document), has(&file.document)) {
                     (true, true) => format!("`{changed}` differs from the challenge"),
@@ -151,18 +196,34 @@ impl SubmissionReader {
     fn check_keys(&self, file: &SubmissionFile) -> Result<(), SubmissionProblem> {
         let document = &file.document;
         let name = |path: &DocumentPath| {
-            document.non_text_scalar(path).map(str::to_owned).or_else(|| document.scalar_text(path))
+            document
+                .non_text_scalar(path)
+                .map(str::to_owned)
+                .or_else(|| document.scalar_text(path))
         };
-        let mut known: BTreeSet<String> = self.challenge.keys.iter().map(ToString::to_string).collect();
+        let mut known: BTreeSet<String> = self
+            .challenge
+            .keys
+            .iter()
+            .map(ToString::to_string)
+            .collect();
         let mut uses = file.items(&DocumentPath::root().key("keys"));
         for step in file.items(&file.script) {
             known.extend(name(&step.key("new_key")));
-            uses.extend(document.keys_in_order(&step).into_iter().map(|action| step.key(action).key("key")));
+            uses.extend(
+                document
+                    .keys_in_order(&step)
+                    .into_iter()
+                    .map(|action| step.key(action).key("key")),
+            );
         }
         uses.iter().try_for_each(|path| match name(path) {
             Some(key) if !known.contains(&key) => {
                 let keys = self.challenge.keys.join(", ");
-                Err(file.problem(path, format!("the challenge has no key {}; it has {keys}", quoted(&key))))
+                Err(file.problem(
+                    path,
+                    format!("the challenge has no key {}; it has {keys}", quoted(&key)),
+                ))
             }
             _ => Ok(()),
         })
@@ -192,20 +253,37 @@ impl SubmissionReader {
         seed: Seed,
     ) -> Result<(), SubmissionProblem> {
         let path = DocumentPath::root().key("seed");
-        let Some(source) = file.document.source_text(&path) else { return Ok(()) };
-        let written = file.document.scalar_text(&path).and_then(|text| text.parse().ok()).map(Seed);
-        let is_saved = steps.iter().any(|step| matches!(step.timing, StepTiming::AtPosition(_)));
+        let Some(source) = file.document.source_text(&path) else {
+            return Ok(());
+        };
+        let written = file
+            .document
+            .scalar_text(&path)
+            .and_then(|text| text.parse().ok())
+            .map(Seed);
+        let is_saved = steps
+            .iter()
+            .any(|step| matches!(step.timing, StepTiming::AtPosition(_)));
         if written == Some(seed) || written == Some(self.challenge.seed) && !is_saved {
             return Ok(());
         }
-        Err(file
-            .problem(&path, format!("`seed` is {}, but this student's seed is {}", quoted(source), seed.0)))
+        Err(file.problem(
+            &path,
+            format!(
+                "`seed` is {}, but this student's seed is {}",
+                quoted(source),
+                seed.0
+            ),
+        ))
     }
 
     fn check_step(&self, step: &ScriptStep) -> Result<(), ForbiddenCommand> {
         if matches!(step.action, StepAction::Compare(_)) {
             let allowed = self.challenge.allowed_actions.clone().unwrap_or_default();
-            return Err(ForbiddenCommand::Action { name: "compare", allowed });
+            return Err(ForbiddenCommand::Action {
+                name: "compare",
+                allowed,
+            });
         }
         step_command(step).map_or(Ok(()), |command| check_command(&self.challenge, command))
     }

@@ -20,7 +20,11 @@ pub(super) enum ValueShape<'a> {
 pub(super) fn shape<'a>(document: &'a DocumentTree, path: &DocumentPath) -> Option<ValueShape<'a>> {
     let source = document.source_text(path)?;
     let text = || document.scalar_text(path).map(|text| to_inline_yaml(&text));
-    if let Some(scalar) = document.non_text_scalar(path).map(str::to_owned).or_else(text) {
+    if let Some(scalar) = document
+        .non_text_scalar(path)
+        .map(str::to_owned)
+        .or_else(text)
+    {
         return Some(ValueShape::Scalar(scalar));
     }
     let keys = document.keys_in_order(path);
@@ -35,7 +39,11 @@ pub(super) fn shape<'a>(document: &'a DocumentTree, path: &DocumentPath) -> Opti
 }
 
 /// Appends the value at `path` on one line. `None` if `text` outgrows a preset: aliases can repeat a long value very often.
-pub(super) fn append_value(text: &mut String, document: &DocumentTree, path: &DocumentPath) -> Option<()> {
+pub(super) fn append_value(
+    text: &mut String,
+    document: &DocumentTree,
+    path: &DocumentPath,
+) -> Option<()> {
     match shape(document, path)? {
         ValueShape::Scalar(scalar) => text.push_str(&scalar),
         ValueShape::List(items) => {
@@ -47,7 +55,11 @@ pub(super) fn append_value(text: &mut String, document: &DocumentTree, path: &Do
         }
         ValueShape::Map(keys) => {
             for (index, key) in keys.into_iter().enumerate() {
-                text.extend([if index == 0 { "{" } else { ", " }, &to_inline_yaml(&key), ": "]);
+                text.extend([
+                    if index == 0 { "{" } else { ", " },
+                    &to_inline_yaml(&key),
+                    ": ",
+                ]);
                 append_value(text, document, &path.key(key))?;
             }
             text.push('}');
@@ -69,7 +81,9 @@ pub(super) fn first_difference(
     match (shape(original, path), shape(copy, path)) {
         (Some(ValueShape::Map(old)), Some(ValueShape::Map(new))) => {
             let removed = old.iter().filter(|key| !new.contains(key));
-            new.iter().chain(removed).find_map(|key| below(path.key(*key)))
+            new.iter()
+                .chain(removed)
+                .find_map(|key| below(path.key(*key)))
         }
         (Some(ValueShape::List(old)), Some(ValueShape::List(new))) => {
             (0..old.max(new)).find_map(|index| below(path.index(index)))

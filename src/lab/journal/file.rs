@@ -47,8 +47,13 @@ impl JournalFolder {
     pub fn last_session(&self, preset: Option<&str>) -> Option<EndedSession> {
         self.journals().into_iter().find_map(|(_, path)| {
             let (header, _) = read_header(&mut BufReader::new(open_unlocked(&path).ok()?)).ok()?;
-            let session = EndedSession { path, title: header.title };
-            preset.is_none_or(|text| *text == *header.preset).then_some(session)
+            let session = EndedSession {
+                path,
+                title: header.title,
+            };
+            preset
+                .is_none_or(|text| *text == *header.preset)
+                .then_some(session)
         })
     }
 
@@ -56,14 +61,29 @@ impl JournalFolder {
     fn journals(&self) -> Vec<(u64, PathBuf)> {
         let journal = |entry: fs::DirEntry| {
             let name = entry.file_name().into_string().ok()?;
-            let number = name.strip_prefix("session-")?.strip_suffix(JOURNAL_ENDING)?.strip_suffix('.')?;
+            let number = name
+                .strip_prefix("session-")?
+                .strip_suffix(JOURNAL_ENDING)?
+                .strip_suffix('.')?;
             let metadata = entry.metadata().ok().filter(fs::Metadata::is_file)?;
-            Some((metadata.modified().ok(), number.parse::<u32>().ok()?, entry.path()))
+            Some((
+                metadata.modified().ok(),
+                number.parse::<u32>().ok()?,
+                entry.path(),
+            ))
         };
-        let mut found: Vec<_> =
-            fs::read_dir(&self.0).into_iter().flatten().flatten().filter_map(journal).collect();
+        let mut found: Vec<_> = fs::read_dir(&self.0)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .filter_map(journal)
+            .collect();
         found.sort();
-        found.into_iter().rev().map(|(_, number, path)| (number.into(), path)).collect()
+        found
+            .into_iter()
+            .rev()
+            .map(|(_, number, path)| (number.into(), path))
+            .collect()
     }
 
     /// A new journal that begins with `text`. After an error no file stays.
@@ -76,13 +96,24 @@ impl JournalFolder {
             let path = self.0.join(format!("session-{number}.{JOURNAL_ENDING}"));
             match create_private(&path) {
                 Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-                file => break JournalFile { path, file: file?, length: 0, reserved: 0 },
+                file => {
+                    break JournalFile {
+                        path,
+                        file: file?,
+                        length: 0,
+                        reserved: 0,
+                    };
+                }
             }
         };
         // A file system without locks still keeps the journal.
         let _ = journal.file.lock();
         journal.append(text)?;
-        for (_, path) in older.iter().skip(KEPT_JOURNALS).filter(|(_, path)| open_unlocked(path).is_ok()) {
+        for (_, path) in older
+            .iter()
+            .skip(KEPT_JOURNALS)
+            .filter(|(_, path)| open_unlocked(path).is_ok())
+        {
             let _ = fs::remove_file(path);
         }
         Ok(journal)
@@ -107,7 +138,12 @@ impl EndedSession {
             fs::copy(&self.path, self.path.with_extension("damaged"))?;
         }
         file.set_len(run.length)?;
-        let journal = JournalFile { path: self.path.clone(), file, length: run.length, reserved: run.length };
+        let journal = JournalFile {
+            path: self.path.clone(),
+            file,
+            length: run.length,
+            reserved: run.length,
+        };
         Ok((run, journal))
     }
 }
@@ -126,7 +162,10 @@ impl JournalFile {
         let missing = (self.length + bytes).saturating_sub(self.reserved);
         if missing > 0 {
             let blanks = missing.next_multiple_of(RESERVE_STEP);
-            self.write_at(self.reserved, &b" ".repeat(usize::try_from(blanks).map_err(io::Error::other)?))?;
+            self.write_at(
+                self.reserved,
+                &b" ".repeat(usize::try_from(blanks).map_err(io::Error::other)?),
+            )?;
             self.reserved += blanks;
         }
         Ok(())

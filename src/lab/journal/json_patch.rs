@@ -6,7 +6,12 @@ use serde_json::Value as Json;
 pub(super) type JsonChange = (Vec<String>, Json);
 
 /// Adds the changes that turn `old` into `new`. An object or a list that has lost something is replaced as a whole.
-pub(super) fn diff(old: Option<&Json>, new: &Json, path: &mut Vec<String>, changes: &mut Vec<JsonChange>) {
+pub(super) fn diff(
+    old: Option<&Json>,
+    new: &Json,
+    path: &mut Vec<String>,
+    changes: &mut Vec<JsonChange>,
+) {
     let mut descend = |name: String, old: Option<&Json>, new: &Json| {
         path.push(name);
         diff(old, new, path, changes);
@@ -14,8 +19,11 @@ pub(super) fn diff(old: Option<&Json>, new: &Json, path: &mut Vec<String>, chang
     };
     match (old, new) {
         (Some(old), new) if old == new => {}
-        (Some(Json::Object(old)), Json::Object(new)) if old.keys().all(|name| new.contains_key(name)) => {
-            new.iter().for_each(|(name, value)| descend(name.clone(), old.get(name), value));
+        (Some(Json::Object(old)), Json::Object(new))
+            if old.keys().all(|name| new.contains_key(name)) =>
+        {
+            new.iter()
+                .for_each(|(name, value)| descend(name.clone(), old.get(name), value));
         }
         (Some(Json::Array(old)), Json::Array(new)) if old.len() <= new.len() => {
             for (index, value) in new.iter().enumerate() {
@@ -61,11 +69,17 @@ mod tests {
             json!({"class": {"people": [{"vote": 0}, {"vote": 1}, {"vote": null}], "0": []}, "story": 3}),
             json!({"class": {"people": []}, "story": [1, 2]}),
         ];
-        for (old, new) in documents.iter().flat_map(|old| documents.iter().map(move |new| (old, new))) {
+        for (old, new) in documents
+            .iter()
+            .flat_map(|old| documents.iter().map(move |new| (old, new)))
+        {
             let (mut patched, mut changes) = (old.clone(), Vec::new());
             diff(Some(old), new, &mut Vec::new(), &mut changes);
             assert_eq!(changes.is_empty(), old == new);
-            changes.into_iter().try_for_each(|change| apply(&mut patched, change)).expect("valid paths");
+            changes
+                .into_iter()
+                .try_for_each(|change| apply(&mut patched, change))
+                .expect("valid paths");
             assert_eq!(patched, *new);
         }
     }
@@ -79,6 +93,9 @@ mod tests {
             &mut Vec::new(),
             &mut changes,
         );
-        assert_eq!(changes, [(vec!["1".to_owned(), "vote".to_owned()], json!(1))]);
+        assert_eq!(
+            changes,
+            [(vec!["1".to_owned(), "vote".to_owned()], json!(1))]
+        );
     }
 }

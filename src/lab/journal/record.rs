@@ -86,7 +86,12 @@ pub enum JournalReadError {
 impl JournalRecord {
     pub(super) fn start(scenario: &Scenario, seed: Seed) -> Self {
         let (title, preset) = (scenario.title.clone(), Arc::clone(&scenario.text));
-        Self::Start(JournalHeader { version: VERSION.into(), title, preset, seed: seed.0 })
+        Self::Start(JournalHeader {
+            version: VERSION.into(),
+            title,
+            preset,
+            seed: seed.0,
+        })
     }
 
     pub(super) fn append_to(&self, text: &mut String) {
@@ -96,7 +101,10 @@ impl JournalRecord {
     }
 
     fn parse(line: &[u8]) -> Option<Self> {
-        let (sum, json) = str::from_utf8(line).ok()?.strip_suffix('\n')?.split_once(' ')?;
+        let (sum, json) = str::from_utf8(line)
+            .ok()?
+            .strip_suffix('\n')?
+            .split_once(' ')?;
         (sum == checksum(json.as_bytes())).then(|| serde_json::from_str(json).ok())?
     }
 }
@@ -116,19 +124,28 @@ fn read_line(reader: &mut impl BufRead) -> io::Result<Vec<u8>> {
 }
 
 /// The first record, and the bytes of its line.
-pub(super) fn read_header(reader: &mut impl BufRead) -> Result<(JournalHeader, u64), JournalReadError> {
+pub(super) fn read_header(
+    reader: &mut impl BufRead,
+) -> Result<(JournalHeader, u64), JournalReadError> {
     let line = read_line(reader)?;
     match JournalRecord::parse(&line) {
-        Some(JournalRecord::Start(header)) if header.version == VERSION => Ok((header, line.len() as u64)),
-        Some(JournalRecord::Start(header)) => {
-            Err(JournalReadError::OtherVersion(header.version.escape_debug().collect()))
+        Some(JournalRecord::Start(header)) if header.version == VERSION => {
+            Ok((header, line.len() as u64))
         }
+        Some(JournalRecord::Start(header)) => Err(JournalReadError::OtherVersion(
+            header.version.escape_debug().collect(),
+        )),
         _ => Err(JournalReadError::NoJournal),
     }
 }
 
 /// A journal with a run up to `end`, and without the secrets of a class.
-pub fn encode_journal(scenario: &Scenario, seed: Seed, log: &[LoggedCommand], end: RunPosition) -> String {
+pub fn encode_journal(
+    scenario: &Scenario,
+    seed: Seed,
+    log: &[LoggedCommand],
+    end: RunPosition,
+) -> String {
     let mut text = String::new();
     JournalRecord::start(scenario, seed).append_to(&mut text);
     for logged in log {
@@ -145,7 +162,10 @@ impl SavedRun {
         let scenario = Scenario::from_text("the journal", header.preset.as_bytes())
             .map_err(|problems| JournalReadError::InvalidPreset(problems.to_string()))?;
         let mut run = Self {
-            scenario: Arc::new(Scenario { seed: Seed(header.seed), ..scenario }),
+            scenario: Arc::new(Scenario {
+                seed: Seed(header.seed),
+                ..scenario
+            }),
             commands: Vec::new(),
             end: RunPosition::default(),
             state: Json::Object(serde_json::Map::new()),
@@ -154,7 +174,10 @@ impl SavedRun {
         };
         for number in 2.. {
             let line = read_line(&mut reader)?;
-            if JournalRecord::parse(&line).and_then(|record| run.apply(record)).is_none() {
+            if JournalRecord::parse(&line)
+                .and_then(|record| run.apply(record))
+                .is_none()
+            {
                 run.damaged_line = line.ends_with(b"\n").then_some(number);
                 break;
             }
@@ -165,7 +188,10 @@ impl SavedRun {
 
     /// `None` if the record makes no sense here.
     fn apply(&mut self, record: JournalRecord) -> Option<()> {
-        let after = |last: &LoggedCommand| RunPosition { step: last.at.step.saturating_add(1), ..last.at };
+        let after = |last: &LoggedCommand| RunPosition {
+            step: last.at.step.saturating_add(1),
+            ..last.at
+        };
         match record {
             JournalRecord::Start(_) => return None,
             JournalRecord::Command(command) => {
@@ -178,15 +204,18 @@ impl SavedRun {
             }
             JournalRecord::End(end) => self.end = end,
             JournalRecord::State(changes) => {
-                changes.into_iter().try_for_each(|change| json_patch::apply(&mut self.state, change))?;
+                changes
+                    .into_iter()
+                    .try_for_each(|change| json_patch::apply(&mut self.state, change))?;
             }
         }
         Some(())
     }
 
     pub fn damage_warning(&self) -> Option<String> {
-        self.damaged_line
-            .map(|line| format!("line {line} of the journal is damaged: the session ends before it"))
+        self.damaged_line.map(|line| {
+            format!("line {line} of the journal is damaged: the session ends before it")
+        })
     }
 
     /// `None` if the session had no such part.
@@ -203,13 +232,29 @@ impl SavedRun {
             format!("keys={}", to_inline_yaml(&keys)),
             format!("seed={}", self.scenario.seed.0),
         ];
-        let world = self.scenario.with_changes(&changes).map_err(JournalReadError::InvalidPreset)?;
-        let commands = self.commands.into_iter().map(|given| (given.at, StepAction::Do(given.command)));
+        let world = self
+            .scenario
+            .with_changes(&changes)
+            .map_err(JournalReadError::InvalidPreset)?;
+        let commands = self
+            .commands
+            .into_iter()
+            .map(|given| (given.at, StepAction::Do(given.command)));
         let step = |(index, (at, action))| {
             let timing = StepTiming::AtPosition(at);
-            ScriptStep { timing, action, claim: None, note: None, line: index + 1, text: String::new() }
+            ScriptStep {
+                timing,
+                action,
+                claim: None,
+                note: None,
+                line: index + 1,
+                text: String::new(),
+            }
         };
         let last = (self.end, StepAction::Pause(SimDuration::ZERO));
-        Ok(Scenario { script: commands.chain([last]).enumerate().map(step).collect(), ..world })
+        Ok(Scenario {
+            script: commands.chain([last]).enumerate().map(step).collect(),
+            ..world
+        })
     }
 }

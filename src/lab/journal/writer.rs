@@ -67,7 +67,11 @@ struct RunJournal {
 
 impl JournalWriter {
     pub fn new(folder: Option<JournalFolder>, class: Arc<Classroom>) -> Self {
-        Self { folder, class, ..Self::default() }
+        Self {
+            folder,
+            class,
+            ..Self::default()
+        }
     }
 
     pub(in crate::lab) fn set_state(&mut self, part: StatePart, state: Json) {
@@ -88,7 +92,9 @@ impl JournalWriter {
         self.begin(laboratory);
         self.record(laboratory);
         let consequence = "the server refuses writes";
-        self.write(consequence, |file, unwritten| file.reserve((unwritten.len() + REQUEST_BYTES) as u64))
+        self.write(consequence, |file, unwritten| {
+            file.reserve((unwritten.len() + REQUEST_BYTES) as u64)
+        })
     }
 
     /// Appends everything that has changed.
@@ -100,18 +106,30 @@ impl JournalWriter {
             self.begin(laboratory);
         }
         self.record(laboratory);
-        let append = |file: &mut JournalFile, text: &mut String| file.append(text).map(|()| text.clear());
-        let is_complete = self.journal.as_ref().is_none_or(|journal| journal.unwritten.is_empty());
-        let is_complete = is_complete || self.write("a kill would lose the last commands", append).is_ok();
+        let append =
+            |file: &mut JournalFile, text: &mut String| file.append(text).map(|()| text.clear());
+        let is_complete = self
+            .journal
+            .as_ref()
+            .is_none_or(|journal| journal.unwritten.is_empty());
+        let is_complete = is_complete
+            || self
+                .write("a kill would lose the last commands", append)
+                .is_ok();
         if let Some(journal) = self.journal.as_mut().filter(|_| is_complete) {
             journal.written_steps = laboratory.timeline().end().step;
-            self.superseded.take().into_iter().for_each(JournalFile::remove);
+            self.superseded
+                .take()
+                .into_iter()
+                .for_each(JournalFile::remove);
         }
     }
 
     /// False if the disk has refused the command at this position.
     pub(in crate::lab) fn has_kept(&self, command: RunPosition) -> bool {
-        self.journal.as_ref().is_none_or(|journal| command.step < journal.written_steps)
+        self.journal
+            .as_ref()
+            .is_none_or(|journal| command.step < journal.written_steps)
     }
 
     /// Ends the journal if the laboratory has begun another run.
@@ -120,36 +138,59 @@ impl JournalWriter {
         if self.run == laboratory.run_number {
             return;
         }
-        let ended = self.journal.take().and_then(|journal| journal.file).or(self.superseded.take());
+        let ended = self
+            .journal
+            .take()
+            .and_then(|journal| journal.file)
+            .or(self.superseded.take());
         self.superseded = ended.filter(|_| laboratory.superseded_run() == Some(self.run));
         self.run = laboratory.run_number;
         let scenario = laboratory.timeline().simulation().scenario();
-        let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario)) else {
+        let Some((run, file)) = resumed.filter(|(run, _)| Arc::ptr_eq(&run.scenario, scenario))
+        else {
             return;
         };
-        self.class.restore(run.state(StatePart::Class).unwrap_or_default());
+        self.class
+            .restore(run.state(StatePart::Class).unwrap_or_default());
         // The screen sends its state again when it has taken over the saved one.
         self.parts.remove(&StatePart::Screen);
         let (commands, end, state) = (run.commands.len(), run.end, run.state.clone());
-        let mut journal = RunJournal { file: Some(file), commands, end, state, ..RunJournal::default() };
-        self.parts.iter().for_each(|(part, state)| journal.set_state(*part, state));
+        let mut journal = RunJournal {
+            file: Some(file),
+            commands,
+            end,
+            state,
+            ..RunJournal::default()
+        };
+        self.parts
+            .iter()
+            .for_each(|(part, state)| journal.set_state(*part, state));
         self.journal = Some(journal);
     }
 
     fn begin(&mut self, laboratory: &Laboratory) {
         let timeline = laboratory.timeline();
         if self.journal.is_none() && self.folder.is_some() {
-            let mut journal =
-                RunJournal { state: Json::Object(serde_json::Map::new()), ..RunJournal::default() };
-            journal.push(&JournalRecord::start(timeline.simulation().scenario(), timeline.seed()));
-            self.parts.iter().for_each(|(part, state)| journal.set_state(*part, state));
+            let mut journal = RunJournal {
+                state: Json::Object(serde_json::Map::new()),
+                ..RunJournal::default()
+            };
+            journal.push(&JournalRecord::start(
+                timeline.simulation().scenario(),
+                timeline.seed(),
+            ));
+            self.parts
+                .iter()
+                .for_each(|(part, state)| journal.set_state(*part, state));
             self.journal = Some(journal);
         }
     }
 
     fn record(&mut self, laboratory: &mut Laboratory) {
         let first_change = laboratory.take_first_change();
-        let Some(journal) = &mut self.journal else { return };
+        let Some(journal) = &mut self.journal else {
+            return;
+        };
         let timeline = laboratory.timeline();
         let has_changed_past = journal.record_commands(timeline, first_change);
         let (end, was_answered) = (timeline.end(), journal.take_answers(timeline));
@@ -164,7 +205,11 @@ impl JournalWriter {
             journal.story = story;
         }
         let (class, clients) = (self.class.state(), timeline.simulation().clients().len());
-        if journal.class.as_ref().is_none_or(|(old, count)| !Arc::ptr_eq(old, &class) || *count != clients) {
+        if journal
+            .class
+            .as_ref()
+            .is_none_or(|(old, count)| !Arc::ptr_eq(old, &class) || *count != clients)
+        {
             journal.set_state(StatePart::Class, &class);
             journal.class = Some((class, clients));
         }
@@ -178,7 +223,9 @@ impl JournalWriter {
         action: impl FnOnce(&mut JournalFile, &mut String) -> io::Result<()>,
     ) -> Result<(), String> {
         use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
-        let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else { return Ok(()) };
+        let (Some(folder), Some(journal)) = (&self.folder, &mut self.journal) else {
+            return Ok(());
+        };
         let file = match &mut journal.file {
             Some(file) => Ok(file),
             None => folder.create(&journal.unwritten).map(|file| {
@@ -194,7 +241,11 @@ impl JournalWriter {
         let is_full = matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge);
         // A read-only home or container never has room, and the laboratory must work there.
         let gives_up = journal.file.is_none() && !is_full;
-        let consequence = if gives_up { "a kill would lose this session" } else { consequence };
+        let consequence = if gives_up {
+            "a kill would lose this session"
+        } else {
+            consequence
+        };
         self.failure = Some(format!("{consequence}: {why} ({})", folder.0.display()).into());
         if gives_up {
             (self.folder, self.journal) = (None, None);
@@ -219,8 +270,12 @@ impl RunJournal {
         for logged in timeline.log().iter().skip(known) {
             self.push(&JournalRecord::Command(logged.clone()));
             self.commands += 1;
-            self.end = RunPosition { step: logged.at.step + 1, ..logged.at };
-            self.unanswered.extend(matches!(logged.command, Command::Submit(_)).then_some(logged.op));
+            self.end = RunPosition {
+                step: logged.at.step + 1,
+                ..logged.at
+            };
+            self.unanswered
+                .extend(matches!(logged.command, Command::Submit(_)).then_some(logged.op));
         }
         first_change.is_some()
     }
@@ -228,14 +283,24 @@ impl RunJournal {
     /// True if a client has got an answer since the last call. A resumed run must not begin before that answer.
     fn take_answers(&mut self, timeline: &Timeline) -> bool {
         let before = self.unanswered.len();
-        self.unanswered.retain(|op| timeline.history().operation(*op).is_some_and(|it| it.answer.is_none()));
+        self.unanswered.retain(|op| {
+            timeline
+                .history()
+                .operation(*op)
+                .is_some_and(|it| it.answer.is_none())
+        });
         self.unanswered.len() < before
     }
 
     fn set_state(&mut self, part: StatePart, state: &impl Serialize) {
         let new = serde_json::to_value(state).unwrap_or_default();
         let mut changes = Vec::new();
-        json_patch::diff(self.state.get(part.name()), &new, &mut vec![part.name().to_owned()], &mut changes);
+        json_patch::diff(
+            self.state.get(part.name()),
+            &new,
+            &mut vec![part.name().to_owned()],
+            &mut changes,
+        );
         if !changes.is_empty() {
             self.push(&JournalRecord::State(changes));
             if let Json::Object(parts) = &mut self.state {

@@ -18,7 +18,11 @@ const DIAGNOSIS_SLICE: u64 = 4_000;
 type Moment = (u64, RunPosition, usize);
 
 fn moment(timeline: &Timeline) -> Moment {
-    (timeline.generation(), timeline.position(), timeline.applied_commands())
+    (
+        timeline.generation(),
+        timeline.position(),
+        timeline.applied_commands(),
+    )
 }
 
 #[derive(Debug, Default)]
@@ -38,16 +42,25 @@ impl ActiveDiagnoses {
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
         let ((node, key), simulation) = (self.explained?, timeline.simulation());
         let of_replica = || DiagnosisSubject::at(timeline, node, key);
-        (node.index() < simulation.scenario().replicas.len() && key.index() < simulation.keys().len())
-            .then(|| self.explained_read().map_or_else(of_replica, |read| read.subject(timeline)))
+        (node.index() < simulation.scenario().replicas.len()
+            && key.index() < simulation.keys().len())
+        .then(|| {
+            self.explained_read()
+                .map_or_else(of_replica, |read| read.subject(timeline))
+        })
     }
 
     pub(super) fn explained_anomaly(&self, timeline: &Timeline) -> Option<Arc<Anomaly>> {
-        if let DiagnosisSubject::Anomaly(anomaly) = self.subject(timeline)? { Some(anomaly) } else { None }
+        if let DiagnosisSubject::Anomaly(anomaly) = self.subject(timeline)? {
+            Some(anomaly)
+        } else {
+            None
+        }
     }
 
     fn explained_read(&self) -> Option<ToldRead> {
-        self.told_read.filter(|read| Some((read.node, read.key)) == self.explained)
+        self.told_read
+            .filter(|read| Some((read.node, read.key)) == self.explained)
     }
 
     /// Works for a slice on the question of the user, then on convergence.
@@ -60,9 +73,13 @@ impl ActiveDiagnoses {
         let now = moment(timeline);
         // While the clock runs and nobody gives a command, the result stays valid.
         let is_valid = |(line, at, commands): Moment| {
-            (line, commands) == (now.0, now.2) && (at == now.1 || clock == ClockState::Running && at < now.1)
+            (line, commands) == (now.0, now.2)
+                && (at == now.1 || clock == ClockState::Running && at < now.1)
         };
-        let known = self.convergence.take().filter(|(moment, _)| is_valid(*moment));
+        let known = self
+            .convergence
+            .take()
+            .filter(|(moment, _)| is_valid(*moment));
         let known = known.unwrap_or_else(|| (now, Diagnosis::for_convergence(timeline)));
         let is_answered = self.is_answered();
         let (_, diagnosis) = self.convergence.insert(known);
@@ -79,7 +96,8 @@ impl ActiveDiagnoses {
         {
             let now = moment(timeline);
             let known = known.filter(|(moment, about, _)| *moment == now && *about == subject);
-            let diagnosis = known.map_or_else(|| Diagnosis::new(timeline, &subject), |(.., known)| known);
+            let diagnosis =
+                known.map_or_else(|| Diagnosis::new(timeline, &subject), |(.., known)| known);
             let (.., diagnosis) = self.subject.insert((now, subject, diagnosis));
             diagnosis.advance(DIAGNOSIS_SLICE);
         }
@@ -99,22 +117,35 @@ impl ActiveDiagnoses {
 
     /// True if the question of the user needs no more work.
     pub(super) fn is_answered(&self) -> bool {
-        self.subject.as_ref().is_none_or(|(.., diagnosis)| diagnosis.is_over())
+        self.subject
+            .as_ref()
+            .is_none_or(|(.., diagnosis)| diagnosis.is_over())
     }
 
     pub(super) fn are_over(&self) -> bool {
-        self.is_answered() && self.convergence.as_ref().is_none_or(|(_, diagnosis)| diagnosis.is_over())
+        self.is_answered()
+            && self
+                .convergence
+                .as_ref()
+                .is_none_or(|(_, diagnosis)| diagnosis.is_over())
     }
 
     pub(super) fn explanation(&self, timeline: &Timeline) -> Explanation {
-        let Some(subject) = self.subject(timeline) else { return Explanation::default() };
-        let known = self.subject.as_ref().filter(|(_, about, _)| *about == subject);
+        let Some(subject) = self.subject(timeline) else {
+            return Explanation::default();
+        };
+        let known = self
+            .subject
+            .as_ref()
+            .filter(|(_, about, _)| *about == subject);
         let untried = DiagnosisResult::default();
         let findings = known.map_or(&untried, |(.., diagnosis)| diagnosis.findings());
         let read = self.explained_read().map(|read| read.op);
         let mut explanation = Narrator { timeline }.explanation(&subject, read, findings);
         if self.subject.is_none() {
-            explanation.lines.push("Press Space to pause. Then I try what would help.".into());
+            explanation
+                .lines
+                .push("Press Space to pause. Then I try what would help.".into());
         }
         explanation
     }

@@ -71,7 +71,8 @@ impl PendingCall {
 
     /// The position of its command, unless that is a read.
     pub(in crate::lab) fn write_position(&self) -> Option<RunPosition> {
-        let is_read = matches!(&self.logged.command, Command::Submit(it) if it.action == KeyOperation::Read);
+        let is_read =
+            matches!(&self.logged.command, Command::Submit(it) if it.action == KeyOperation::Read);
         (!is_read).then_some(self.logged.at)
     }
 
@@ -82,9 +83,21 @@ impl PendingCall {
 }
 
 impl Laboratory {
-    pub(in crate::lab) fn submit_call(&mut self, call: ExternalCall) -> Result<PendingCall, CallError> {
-        let ExternalCall { client, participant, at: node, key, action, level, when_paused, cause, caller } =
-            call;
+    pub(in crate::lab) fn submit_call(
+        &mut self,
+        call: ExternalCall,
+    ) -> Result<PendingCall, CallError> {
+        let ExternalCall {
+            client,
+            participant,
+            at: node,
+            key,
+            action,
+            level,
+            when_paused,
+            cause,
+            caller,
+        } = call;
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
         }
@@ -100,13 +113,18 @@ impl Laboratory {
         let simulation = self.timeline.simulation();
         let mut commands = Vec::new();
         let named = simulation.client_named(&client.name);
-        let is_own = |client: &ClientId| participant.as_ref().is_none_or(|own| own.contains(*client));
+        let is_own =
+            |client: &ClientId| participant.as_ref().is_none_or(|own| own.contains(*client));
         let client = named.filter(is_own).unwrap_or_else(|| {
             commands.extend(named.map(Command::Leave));
             commands.push(Command::Join(client));
             ClientId::at(simulation.clients().len())
         });
-        let known = simulation.keys().iter().position(|known| *known == key).map(KeyId::at);
+        let known = simulation
+            .keys()
+            .iter()
+            .position(|known| *known == key)
+            .map(KeyId::at);
         let next_key = KeyId::next_free(simulation.keys());
         match action.kind() {
             _ if known.is_some() => {}
@@ -114,7 +132,14 @@ impl Laboratory {
             OperationKind::Write => commands.push(Command::AddKey(key)),
         }
         let key = known.unwrap_or(next_key);
-        commands.push(Command::Submit(ClientOperation { client, node, key, action, level, wait: None }));
+        commands.push(Command::Submit(ClientOperation {
+            client,
+            node,
+            key,
+            action,
+            level,
+            wait: None,
+        }));
         commands.iter().try_for_each(check_texts)?;
         if commands.len() > 1 {
             // A refused call must leave no new key and no new client behind.
@@ -126,11 +151,17 @@ impl Laboratory {
         }
         self.finish_reached_run();
         let logged = self.timeline.log()[self.timeline.applied_commands() - 1].clone();
-        Ok(PendingCall { logged, when_paused })
+        Ok(PendingCall {
+            logged,
+            when_paused,
+        })
     }
 
     /// Answers at once, and changes nothing in the run.
-    pub(in crate::lab) fn answer_from_copy(&mut self, call: CopyCall) -> Result<RunOperation, CallError> {
+    pub(in crate::lab) fn answer_from_copy(
+        &mut self,
+        call: CopyCall,
+    ) -> Result<RunOperation, CallError> {
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
         }
@@ -152,7 +183,11 @@ impl Laboratory {
 
     /// Performs the next event, also while the clock stands. Returns false if there is none.
     pub(in crate::lab) fn run_next_event(&mut self) -> bool {
-        let at = if self.replay.is_some() { Some(SimTime::ZERO) } else { self.timeline.next_at() };
+        let at = if self.replay.is_some() {
+            Some(SimTime::ZERO)
+        } else {
+            self.timeline.next_at()
+        };
         let Some(at) = at else { return false };
         self.run_due_steps(at, 1);
         self.finish_reached_run();
@@ -160,7 +195,10 @@ impl Laboratory {
     }
 
     /// `None` while the answer can still come.
-    pub(in crate::lab) fn call_result(&self, call: &PendingCall) -> Option<Result<RunOperation, CallError>> {
+    pub(in crate::lab) fn call_result(
+        &self,
+        call: &PendingCall,
+    ) -> Option<Result<RunOperation, CallError>> {
         let logged = &call.logged;
         if self.timeline.check_reachable(logged.at).is_err() {
             return Some(Err(CallError::Forgotten));
@@ -172,7 +210,9 @@ impl Laboratory {
         match self.timeline.history().operation(logged.op) {
             None => Some(Err(CallError::Forgotten)),
             Some(operation) if operation.answer.is_some() => Some(Ok(operation.clone())),
-            Some(_) => self.is_blocked_by_pause(call.when_paused).then_some(Err(CallError::PausedDuringCall)),
+            Some(_) => self
+                .is_blocked_by_pause(call.when_paused)
+                .then_some(Err(CallError::PausedDuringCall)),
         }
     }
 

@@ -24,7 +24,9 @@ impl Laboratory {
 
     /// Time must not pass beyond the invitation.
     pub(super) fn limit_to_invitation(&self, until: SimTime) -> SimTime {
-        self.invitation_at.filter(|_| self.is_newcomer()).map_or(until, |at| at.min(until))
+        self.invitation_at
+            .filter(|_| self.is_newcomer())
+            .map_or(until, |at| at.min(until))
     }
 
     /// Stops the clock and shows the written key, if the time of the invitation has come and a replica is stale.

@@ -1,6 +1,8 @@
 //! What the screen draws under the timeline: the lane of a condition, and the curve of an anomaly. Both advance in slices.
 
-use crate::lab::{StatusMessage, TrackedCondition, condition_lane::ConditionTracker, diagnosis::LuckSurvey};
+use crate::lab::{
+    StatusMessage, TrackedCondition, condition_lane::ConditionTracker, diagnosis::LuckSurvey,
+};
 
 use super::state::Laboratory;
 
@@ -18,16 +20,28 @@ impl Laboratory {
     }
 
     pub(super) fn track(&mut self, condition: Option<TrackedCondition>) {
-        self.tracker = condition.and_then(|condition| ConditionTracker::new(condition, &self.timeline));
+        self.tracker =
+            condition.and_then(|condition| ConditionTracker::new(condition, &self.timeline));
     }
 
     /// Starts the curve of the explained anomaly, else of the last one. Ends a curve, unless another anomaly is explained.
     pub(super) fn toggle_luck_survey(&mut self) {
         let explained = self.diagnoses.explained_anomaly(&self.timeline);
-        if self.survey.take().is_some_and(|survey| explained.as_ref().is_none_or(|it| survey.is_about(it))) {
+        if self
+            .survey
+            .take()
+            .is_some_and(|survey| explained.as_ref().is_none_or(|it| survey.is_about(it)))
+        {
             return;
         }
-        let last = || self.timeline.ledger().anomalies().iter().next_back().cloned();
+        let last = || {
+            self.timeline
+                .ledger()
+                .anomalies()
+                .iter()
+                .next_back()
+                .cloned()
+        };
         let Some(anomaly) = explained.or_else(last) else {
             return self.notify(StatusMessage::NoEarlierAnomaly);
         };
@@ -47,7 +61,9 @@ impl Laboratory {
     }
 
     pub(super) fn has_unfinished_lane(&self) -> bool {
-        self.tracker.as_ref().is_some_and(|tracker| tracker.is_behind)
+        self.tracker
+            .as_ref()
+            .is_some_and(|tracker| tracker.is_behind)
             || self.survey.as_ref().is_some_and(|survey| !survey.is_over())
     }
 }

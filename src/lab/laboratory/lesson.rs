@@ -8,8 +8,8 @@ use crate::{
     base::{RunPosition, SimDuration, SimTime},
     classroom::participants::NAME_PREFIX,
     lab::{
-        ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView, StatusMessage,
-        StepResult, Timeline,
+        ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView,
+        StatusMessage, StepResult, Timeline,
         script::{DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptPosition},
         step_parts::is_prompt,
     },
@@ -29,14 +29,21 @@ impl PerformedStep {
     /// True if it lies after the playhead. Another line has other steps, so only the time counts there.
     fn is_ahead(&self, timeline: &Timeline) -> bool {
         let here = timeline.position();
-        if self.generation == timeline.generation() { self.at > here } else { self.at.at > here.at }
+        if self.generation == timeline.generation() {
+            self.at > here
+        } else {
+            self.at.at > here.at
+        }
     }
 }
 
 impl Laboratory {
     /// Adapts the script to a playhead that has travelled.
     pub(super) fn sync_script_position(&mut self) {
-        let before = self.performed_steps.iter().take_while(|step| !step.is_ahead(&self.timeline));
+        let before = self
+            .performed_steps
+            .iter()
+            .take_while(|step| !step.is_ahead(&self.timeline));
         self.steps_before_playhead = before.count();
         if self.timeline.is_in_past() {
             // At this moment the present step may not have begun.
@@ -69,7 +76,8 @@ impl Laboratory {
     fn is_before_story(&self) -> bool {
         let applied = &self.timeline.log()[..self.timeline.applied_commands()];
         // The user may have gone back to the beginning of a story, and given commands there.
-        let is_own_run = self.script.next == 0 && !applied.is_empty() && applied.iter().all(is_by_user);
+        let is_own_run =
+            self.script.next == 0 && !applied.is_empty() && applied.iter().all(is_by_user);
         (self.runner.next() == 0 || is_own_run)
             && self.awaited_by_script().is_none()
             && !self.scenario.script.is_empty()
@@ -80,7 +88,10 @@ impl Laboratory {
     fn restart_for_story(&mut self) {
         let log = self.timeline.log();
         let is_untouched = self.timeline.end() == RunPosition::default();
-        if is_untouched || is_prepared(log, self.scenario.phones) || self.timeline.pruned().is_some() {
+        if is_untouched
+            || is_prepared(log, self.scenario.phones)
+            || self.timeline.pruned().is_some()
+        {
             return;
         }
         let has_commands = !log.is_empty();
@@ -94,7 +105,11 @@ impl Laboratory {
         self.cache.forget_past();
         self.runner.go_to(0, SimTime::ZERO);
         self.performed_steps.clear();
-        (self.steps_before_playhead, self.run_until, self.script.focus) = (0, None, None);
+        (
+            self.steps_before_playhead,
+            self.run_until,
+            self.script.focus,
+        ) = (0, None, None);
         self.refresh_script_view();
         self.set_clock(self.clock);
     }
@@ -102,7 +117,9 @@ impl Laboratory {
     /// Goes on to the next sentence or question. If the script is already on its way there, the run reaches the awaited
     /// event as fast as possible.
     pub(super) fn next_sentence(&mut self) {
-        let awaited = self.awaited_by_script().filter(|_| self.clock == ClockState::Running);
+        let awaited = self
+            .awaited_by_script()
+            .filter(|_| self.clock == ClockState::Running);
         if let Some(limit) = awaited.map(|run_until| run_until.target.limit()) {
             self.fast_forward_to = Some(limit);
         } else {
@@ -121,12 +138,19 @@ impl Laboratory {
     pub(super) fn previous_sentence(&mut self) {
         self.run_until = None;
         self.skip_passed_steps();
-        let last_before =
-            |end: usize| self.performed_steps[..end].iter().rposition(|step| step.view.said.is_some());
+        let last_before = |end: usize| {
+            self.performed_steps[..end]
+                .iter()
+                .rposition(|step| step.view.said.is_some())
+        };
         let last = last_before(self.steps_before_playhead);
         let here = self.timeline.position().at;
         let is_present = last.is_some_and(|last| self.performed_steps[last].at.at == here);
-        if let Some(step) = if is_present { last.and_then(last_before) } else { last } {
+        if let Some(step) = if is_present {
+            last.and_then(last_before)
+        } else {
+            last
+        } {
             self.steps_before_playhead = step;
             self.repeat_next_step();
         } else {
@@ -151,7 +175,12 @@ impl Laboratory {
 
     fn repeat_next_step(&mut self) -> bool {
         let index = self.steps_before_playhead;
-        let Some(PerformedStep { at, generation, view, .. }) = self.performed_steps.get(index).cloned()
+        let Some(PerformedStep {
+            at,
+            generation,
+            view,
+            ..
+        }) = self.performed_steps.get(index).cloned()
         else {
             return false;
         };
@@ -172,7 +201,11 @@ impl Laboratory {
 
     /// Shows the run that the present step compares with, or removes it.
     fn update_lesson_comparison(&mut self) {
-        let wanted = self.script.focus.as_ref().and_then(|focus| focus.comparison.clone());
+        let wanted = self
+            .script
+            .focus
+            .as_ref()
+            .and_then(|focus| focus.comparison.clone());
         if wanted != self.lesson_comparison {
             self.lesson_comparison.clone_from(&wanted);
             self.compare_with(wanted.map(CompareWith::Change));
@@ -183,7 +216,9 @@ impl Laboratory {
     pub(super) fn forget_future(&mut self) {
         let before = self.steps_before_playhead;
         if let Some(next) = self.performed_steps.get(before) {
-            let last = before.checked_sub(1).map(|last| self.performed_steps[last].at.at);
+            let last = before
+                .checked_sub(1)
+                .map(|last| self.performed_steps[last].at.at);
             self.runner.go_to(next.step, last.unwrap_or(SimTime::ZERO));
             self.performed_steps.truncate(before);
             self.script.said = None;
@@ -194,7 +229,8 @@ impl Laboratory {
     /// Goes back to the step of a command that the user has undone.
     pub(super) fn rewind_script(&mut self, undone: &LoggedCommand) {
         if let Some(step) = self.runner.undo_step(undone) {
-            self.performed_steps.retain(|performed| performed.step < step);
+            self.performed_steps
+                .retain(|performed| performed.step < step);
             self.steps_before_playhead = self.performed_steps.len();
             self.run_until = None;
             (self.script.focus, self.script.said) = (None, None);
@@ -210,7 +246,9 @@ impl Laboratory {
     /// Returns true if the script may go on at once.
     fn perform_one_step(&mut self) -> bool {
         // If the step is already under way, the clock has changed for it.
-        let clock_before = self.awaited_by_script().map(|run_until| run_until.clock_after);
+        let clock_before = self
+            .awaited_by_script()
+            .map(|run_until| run_until.clock_after);
         if self.repeat_steps() {
             return false;
         }
@@ -225,7 +263,12 @@ impl Laboratory {
                 let description = format!("this step is done: {step}");
                 let clock_after = clock_before.unwrap_or(self.clock);
                 let fast_forward = self.fast_forward_for(&target);
-                self.run_until = Some(RunUntil { target, description, by_script: true, clock_after });
+                self.run_until = Some(RunUntil {
+                    target,
+                    description,
+                    by_script: true,
+                    clock_after,
+                });
                 self.set_clock(ClockState::Running);
                 self.fast_forward_to = fast_forward;
                 false
@@ -245,7 +288,9 @@ impl Laboratory {
 
     /// Returns true if another step has begun.
     fn follow_step_focus(&mut self) -> bool {
-        let Some(focus) = self.runner.new_focus(self.script.focus.as_ref()) else { return false };
+        let Some(focus) = self.runner.new_focus(self.script.focus.as_ref()) else {
+            return false;
+        };
         self.script.focus = Some(focus);
         self.follow_step_key();
         true
@@ -301,16 +346,30 @@ impl Laboratory {
         // A failed claim is shown rather than one that holds.
         let failing = result.verdicts.iter().find(|(_, verdict)| !verdict.holds());
         let shown = failing.or(result.verdicts.last());
-        self.script.claim_result = shown.map(|(what, verdict)| ((*what).to_owned(), verdict.holds()));
+        self.script.claim_result =
+            shown.map(|(what, verdict)| ((*what).to_owned(), verdict.holds()));
         if let Some(why) = &result.failed {
-            self.notify(StatusMessage::StepFailed { step: result.step, why: why.clone() });
+            self.notify(StatusMessage::StepFailed {
+                step: result.step,
+                why: why.clone(),
+            });
         }
         let is_silent = said.is_none() && failing.is_none() && result.failed.is_none();
         let (at, generation) = (self.timeline.position(), self.timeline.generation());
-        let view = ScriptView { said, ..self.script.clone() };
+        let view = ScriptView {
+            said,
+            ..self.script.clone()
+        };
         self.performed_steps.truncate(self.steps_before_playhead);
         let (step, began, has_failed) = (result.step, result.began, result.failed.is_some());
-        self.performed_steps.push(PerformedStep { step, began, has_failed, at, generation, view });
+        self.performed_steps.push(PerformedStep {
+            step,
+            began,
+            has_failed,
+            at,
+            generation,
+            view,
+        });
         self.steps_before_playhead = self.performed_steps.len();
         self.step_result = Some(result);
         self.refresh_script_view();
@@ -327,12 +386,19 @@ impl Laboratory {
             matches!(step.timing, StepTiming::Next)
                 && !matches!(step.action, StepAction::Pause(_) | StepAction::Until(..))
         };
-        let mut upcoming = self.scenario.script.iter().skip(self.runner.next()).take_while(is_immediate);
+        let mut upcoming = self
+            .scenario
+            .script
+            .iter()
+            .skip(self.runner.next())
+            .take_while(is_immediate);
         self.script_advance == ScriptAdvance::Sentence && upcoming.any(is_prompt)
     }
 
     pub(super) fn awaited_by_script(&self) -> Option<&RunUntil> {
-        self.run_until.as_ref().filter(|run_until| run_until.by_script)
+        self.run_until
+            .as_ref()
+            .filter(|run_until| run_until.by_script)
     }
 
     /// The time to go to as fast as possible, if the user should not wait for the target.
@@ -345,9 +411,15 @@ impl Laboratory {
                 if self.scenario.lesson.is_some() =>
             {
                 let is_known = matches!(target, RunTarget::Time(_));
-                let end = if is_known { limit } else { target.reached_at(&self.timeline).unwrap_or(limit) };
+                let end = if is_known {
+                    limit
+                } else {
+                    target.reached_at(&self.timeline).unwrap_or(limit)
+                };
                 let is_long = self.speed.wall_duration(end.since(now)) > LONG_LESSON_WAIT;
-                is_long.then(|| SimTime(end.0.saturating_sub(LEAD_IN.0))).filter(|time| *time > now)
+                is_long
+                    .then(|| SimTime(end.0.saturating_sub(LEAD_IN.0)))
+                    .filter(|time| *time > now)
             }
             (_, RunTarget::Time(_)) => {
                 Some(limit).filter(|_| self.speed.wall_duration(limit.since(now)) > LONG_WAIT)
@@ -361,16 +433,29 @@ impl Laboratory {
     pub(super) fn phone_access(&self) -> PhoneAccess {
         let has_begun = self.runner.next() > 0 || self.awaited_by_script().is_some();
         let goes_on = self.runner.next() < self.scenario.script.len()
-            || self.script.said.as_ref().is_some_and(|said| self.still_says(said))
+            || self
+                .script
+                .said
+                .as_ref()
+                .is_some_and(|said| self.still_says(said))
             || (self.scenario.lesson.is_some() && !self.scenario.is_saved_session());
         let is_story = (has_begun && goes_on) || self.goal_attempt.is_some();
-        if is_story { self.scenario.phones } else { PhoneAccess::Shared }
+        if is_story {
+            self.scenario.phones
+        } else {
+            PhoneAccess::Shared
+        }
     }
 
     pub(super) fn script_view(&self) -> ScriptView {
-        let mut view = ScriptView { phones: self.phone_access(), ..self.script.clone() };
+        let mut view = ScriptView {
+            phones: self.phone_access(),
+            ..self.script.clone()
+        };
         view.said = view.said.filter(|said| self.still_says(said));
-        view.waits_for = self.awaited_by_script().map(|run_until| run_until.description.clone());
+        view.waits_for = self
+            .awaited_by_script()
+            .map(|run_until| run_until.description.clone());
         let is_change = |logged: &LoggedCommand| is_by_user(logged) && !is_read(&logged.command);
         view.changed_by_user = view.said.is_some()
             && (self.timeline.pruned().is_some() || self.timeline.log().iter().any(is_change));
@@ -384,12 +469,16 @@ impl Laboratory {
         if here.at != said_at.at {
             return false;
         }
-        let newest = self.timeline.log()[..self.timeline.applied_commands()].iter().rev();
+        let newest = self.timeline.log()[..self.timeline.applied_commands()]
+            .iter()
+            .rev();
         let mut since = newest.take_while(|logged| logged.at.step >= said_at.step);
         if let LessonPrompt::Question { .. } = said {
             here.step >= said_at.step && since.all(is_by_user)
         } else {
-            let reads = since.take_while(|logged| is_by_user(logged) && is_read(&logged.command)).count();
+            let reads = since
+                .take_while(|logged| is_by_user(logged) && is_read(&logged.command))
+                .count();
             here.step == said_at.step + reads as u64
         }
     }
@@ -401,9 +490,14 @@ impl Laboratory {
         self.script.next = repeated.map_or(self.runner.next(), |performed| performed.step);
         let (before, after) = script.split_at(self.script.next.min(script.len()));
         let said = before.iter().filter(|step| is_prompt(step)).count();
-        self.script.prompt_counts = (said, said + after.iter().filter(|step| is_prompt(step)).count());
+        self.script.prompt_counts = (
+            said,
+            said + after.iter().filter(|step| is_prompt(step)).count(),
+        );
         let names = self.timeline.simulation().names();
-        self.script.upcoming = after.first().map(|step| step_text(step, self.focus, &names));
+        self.script.upcoming = after
+            .first()
+            .map(|step| step_text(step, self.focus, &names));
     }
 }
 
@@ -419,7 +513,8 @@ fn is_read(command: &Command) -> bool {
 fn is_prepared(log: &[LoggedCommand], phones: PhoneAccess) -> bool {
     use Command::{Join, Set, SetClient, SetLink};
     let commands = || log.iter().map(|logged| &logged.command);
-    let is_setting = |command: &Command| matches!(command, Set(_) | SetLink { .. } | SetClient { .. });
+    let is_setting =
+        |command: &Command| matches!(command, Set(_) | SetLink { .. } | SetClient { .. });
     let is_phone =
         |command: &Command| matches!(command, Join(client) if client.name.starts_with(NAME_PREFIX));
     (!log.is_empty() && commands().all(is_setting))

@@ -8,7 +8,8 @@ use crate::{
     base::RunPosition,
     check::Verdict,
     lab::{
-        ClockState, CommandSource, LoggedCommand, ReloadReport, ScriptView, StatusMessage, StepResult,
+        ClockState, CommandSource, LoggedCommand, ReloadReport, ScriptView, StatusMessage,
+        StepResult,
         challenge_rules::check_command,
         command_translation::CommandTranslator,
         comparison::ComparisonRun,
@@ -35,19 +36,34 @@ impl Laboratory {
             let steps = self.steps_on_line();
             waypoints = self.story_waypoints(steps, scenario);
             // After a switch to a branch, the log may have commands of steps that the story has taken back.
-            let begun = steps.iter().map(|it| it.step).chain(self.runner.began.map(|_| self.runner.next()));
-            let lines: BTreeSet<usize> = begun.map(|step| self.scenario.script[step].line).collect();
+            let begun = steps
+                .iter()
+                .map(|it| it.step)
+                .chain(self.runner.began.map(|_| self.runner.next()));
+            let lines: BTreeSet<usize> =
+                begun.map(|step| self.scenario.script[step].line).collect();
             let is_session = scenario.is_saved_session();
-            let is_in_story =
-                |logged| script_line(logged).is_some_and(|line| is_session || lines.contains(&line));
+            let is_in_story = |logged| {
+                script_line(logged).is_some_and(|line| is_session || lines.contains(&line))
+            };
             // At one position, a command comes after the story and the playhead. The sort below is stable.
-            let commands = self.timeline.log().iter().filter(|logged| !is_in_story(logged));
-            let waypoint =
-                |it: &LoggedCommand| Waypoint { at: it.at, action: WaypointAction::Command(it.clone()) };
+            let commands = self
+                .timeline
+                .log()
+                .iter()
+                .filter(|logged| !is_in_story(logged));
+            let waypoint = |it: &LoggedCommand| Waypoint {
+                at: it.at,
+                action: WaypointAction::Command(it.clone()),
+            };
             waypoints.extend(commands.map(waypoint));
         }
         waypoints.sort_by_key(|waypoint| waypoint.at.by_time());
-        ReloadPlan { waypoints, translator: CommandTranslator::of(&self.timeline), ..ReloadPlan::default() }
+        ReloadPlan {
+            waypoints,
+            translator: CommandTranslator::of(&self.timeline),
+            ..ReloadPlan::default()
+        }
     }
 
     /// The performed steps, up to the first whose command is on another branch.
@@ -66,35 +82,62 @@ impl Laboratory {
         let (playhead, end) = (self.timeline.position(), self.timeline.end());
         if new.is_saved_session() {
             // A command of the user in the past has cut off the rest of the session.
-            let given = self.timeline.log().iter().filter(|logged| !is_by_user(logged)).count();
+            let given = self
+                .timeline
+                .log()
+                .iter()
+                .filter(|logged| !is_by_user(logged))
+                .count();
             let is_cut = self.scenario.is_saved_session() && !self.timeline.branches().is_empty();
             let begin = BeginStep(if is_cut { given } else { new.script.len() });
-            let all = [(RunPosition::default(), begin), (playhead, Playhead), (end, End), (end, FinishStep)];
+            let all = [
+                (RunPosition::default(), begin),
+                (playhead, Playhead),
+                (end, End),
+                (end, FinishStep),
+            ];
             return all.map(|(at, action)| Waypoint { at, action }).into();
         }
         let counterparts = align_scripts(&self.scenario.script, &new.script);
         let begin = |step: usize| BeginStep(counterparts[step].map_or(0, |new| new + 1));
-        let mut all: Vec<_> =
-            steps.iter().flat_map(|it| [(it.began, begin(it.step)), (it.at, FinishStep)]).collect();
-        let under_way = self.runner.began.filter(|_| steps.len() == self.performed_steps.len());
+        let mut all: Vec<_> = steps
+            .iter()
+            .flat_map(|it| [(it.began, begin(it.step)), (it.at, FinishStep)])
+            .collect();
+        let under_way = self
+            .runner
+            .began
+            .filter(|_| steps.len() == self.performed_steps.len());
         all.extend(under_way.map(|began| (began, begin(self.runner.next()))));
         let mut before = 2 * self.steps_before_playhead.min(steps.len());
         let is_awaited = self.awaited_by_script().is_some();
         // A resumed session does not know when its steps began.
-        let last_end = before.checked_sub(1).map_or(RunPosition::default(), |last| all[last].0);
+        let last_end = before
+            .checked_sub(1)
+            .map_or(RunPosition::default(), |last| all[last].0);
         let has_begun = all.get(before).is_some_and(|(began, _)| {
             is_awaited || began.by_time().max(last_end.by_time()) < playhead.by_time()
         });
         before += usize::from(has_begun);
         let is_in_step = has_begun && (is_awaited || before < all.len());
-        all.insert(before, (playhead, if is_in_step { PlayheadInStep } else { Playhead }));
+        all.insert(
+            before,
+            (playhead, if is_in_step { PlayheadInStep } else { Playhead }),
+        );
         all.extend((end != playhead).then_some((end, End)));
         // After an undo, steps have a wrong number of events before them. Their order must stay.
         let mut earliest = RunPosition::default();
         let in_order = |(index, (at, action)): (usize, (RunPosition, _))| {
-            let at = if index < before && at.by_time() > playhead.by_time() { playhead } else { at };
+            let at = if index < before && at.by_time() > playhead.by_time() {
+                playhead
+            } else {
+                at
+            };
             earliest = std::cmp::max_by_key(earliest, at, |at| at.by_time());
-            Waypoint { at: earliest, action }
+            Waypoint {
+                at: earliest,
+                action,
+            }
         };
         all.into_iter().enumerate().map(in_order).collect()
     }
@@ -110,7 +153,8 @@ impl Laboratory {
 
     /// Goes on by one event or one step of the script. Returns false once the run is at the next waypoint.
     fn approach_waypoint(&mut self, plan: &mut ReloadPlan) -> bool {
-        let poll = (self.runner.next() < plan.script_end).then(|| self.runner.poll(&mut self.timeline));
+        let poll =
+            (self.runner.next() < plan.script_end).then(|| self.runner.poll(&mut self.timeline));
         let awaited = match poll {
             Some(RunnerPoll::StepDone(result)) => {
                 plan.story_problems.extend(problems_of(&result));
@@ -127,12 +171,16 @@ impl Laboratory {
             (WaypointAction::FinishStep | WaypointAction::PlayheadInStep, None) => return false,
             (WaypointAction::FinishStep, Some(awaited)) => awaited,
             _ if waypoint.state(&self.timeline).is_some() => return false,
-            (_, Some(awaited @ RunTarget::Moment(step))) if step.by_time() <= moment.by_time() => awaited,
+            (_, Some(awaited @ RunTarget::Moment(step))) if step.by_time() <= moment.by_time() => {
+                awaited
+            }
             _ => &waypoint,
         };
         let stop = match &awaited {
             Some(awaited @ (RunTarget::Time(_) | RunTarget::Moment(_))) => awaited.limit(),
-            Some(awaited) => awaited.limit().min(self.timeline.position().at + CHECK_INTERVAL),
+            Some(awaited) => awaited
+                .limit()
+                .min(self.timeline.position().at + CHECK_INTERVAL),
             None => moment.at,
         };
         target.advance(&mut self.timeline, stop);
@@ -140,7 +188,8 @@ impl Laboratory {
     }
 
     fn pass_waypoint(&mut self, plan: &mut ReloadPlan) {
-        let (Waypoint { at, action }, here) = (&plan.waypoints[plan.passed], self.timeline.position());
+        let (Waypoint { at, action }, here) =
+            (&plan.waypoints[plan.passed], self.timeline.position());
         plan.passed += 1;
         match action {
             WaypointAction::BeginStep(end) => plan.script_end = plan.script_end.max(*end),
@@ -148,7 +197,11 @@ impl Laboratory {
             WaypointAction::Command(logged) => {
                 if let Err(why) = self.repeat_command(logged, &plan.translator) {
                     let command = logged.command.name();
-                    plan.skipped.push(ReloadProblem::NotRepeated { command, at: at.at, why });
+                    plan.skipped.push(ReloadProblem::NotRepeated {
+                        command,
+                        at: at.at,
+                        why,
+                    });
                 }
                 // A command that the new run lacks is no step of it.
                 plan.anchor.0.step += u64::from(self.timeline.position() == here);
@@ -169,12 +222,19 @@ impl Laboratory {
         if matches!(&logged.command, Command::AddKey(key) if simulation.keys().contains(key)) {
             return Ok(());
         }
-        if self.goal_attempt.as_ref().is_some_and(|attempt| !attempt.allows_command(&self.timeline)) {
+        if self
+            .goal_attempt
+            .as_ref()
+            .is_some_and(|attempt| !attempt.allows_command(&self.timeline))
+        {
             return Err(SkipReason::NoActionLeft);
         }
         let command = translator.translate(logged, simulation)?;
-        check_command(&self.scenario, &command).map_err(|why| SkipReason::Refused(why.to_string()))?;
-        self.timeline.apply(command, logged.cause.clone()).map_err(|why| SkipReason::Refused(why.to_string()))
+        check_command(&self.scenario, &command)
+            .map_err(|why| SkipReason::Refused(why.to_string()))?;
+        self.timeline
+            .apply(command, logged.cause.clone())
+            .map_err(|why| SkipReason::Refused(why.to_string()))
     }
 
     /// Brings the playhead, the story and the controls to where they are in `old`.
@@ -201,7 +261,10 @@ impl Laboratory {
         if ledger.tally.stale_reads == 0 {
             self.stale_read_awaited = old.stale_read_awaited;
         }
-        self.breakpoint = old.breakpoint.map(|it| Breakpoint { count: ledger.anomalies().count(), ..it });
+        self.breakpoint = old.breakpoint.map(|it| Breakpoint {
+            count: ledger.anomalies().count(),
+            ..it
+        });
         if old.lesson_comparison.is_none() && self.lesson_comparison.is_none() {
             self.compare_with(old.comparison.as_ref().and_then(ComparisonRun::difference));
         }
@@ -210,11 +273,17 @@ impl Laboratory {
             let (simulation, view) = (line.simulation(), line.simulation().view());
             let clients = view.clients.into_iter().map(|client| client.name);
             let replicas = view.replicas.into_iter().map(|replica| replica.name);
-            (simulation.keys().to_vec(), clients.collect::<Vec<_>>(), replicas.collect::<Vec<_>>())
+            (
+                simulation.keys().to_vec(),
+                clients.collect::<Vec<_>>(),
+                replicas.collect::<Vec<_>>(),
+            )
         });
         let tracker = old.tracker.as_ref().filter(|_| names == old_names);
         self.track(tracker.map(|tracker| tracker.condition.clone()));
-        let Some(awaited) = old.awaited_by_script() else { return self.set_clock(old.clock) };
+        let Some(awaited) = old.awaited_by_script() else {
+            return self.set_clock(old.clock);
+        };
         // The story was on its way to the next sentence. If the step is shorter now, it may be there.
         let is_step_done = self.runner.next() >= script_end;
         self.set_clock(awaited.clock_after);
@@ -235,9 +304,17 @@ impl Laboratory {
         }
         problems.extend(plan.skipped);
         problems.extend(self.timeline.pruned().map(|_| ReloadProblem::TooLong));
-        problems.extend(self.timeline.branches().first().map(|_| ReloadProblem::BranchesGone));
+        problems.extend(
+            self.timeline
+                .branches()
+                .first()
+                .map(|_| ReloadProblem::BranchesGone),
+        );
         let is_complete = !problems.iter().any(ReloadProblem::loses_commands);
-        ReloadReport { problems, superseded_run: is_complete.then_some(self.run_number) }
+        ReloadReport {
+            problems,
+            superseded_run: is_complete.then_some(self.run_number),
+        }
     }
 
     /// The run that this one has played again without a loss.
@@ -247,18 +324,38 @@ impl Laboratory {
 }
 
 fn script_line(logged: &LoggedCommand) -> Option<usize> {
-    if let CommandSource::Script(line) = logged.cause { Some(line) } else { None }
+    if let CommandSource::Script(line) = logged.cause {
+        Some(line)
+    } else {
+        None
+    }
 }
 
 fn problems_of(result: &StepResult) -> impl Iterator<Item = ReloadProblem> {
     let line = result.line;
-    let claims = result.verdicts.iter().filter_map(move |(what, verdict)| match verdict {
-        Verdict::Holds => None,
-        Verdict::Unknown(why) => Some(ReloadProblem::ClaimUnknown { line, what, why: why.clone() }),
-        Verdict::Violated(evidence) => {
-            let why: Vec<&str> = evidence.iter().map(|evidence| &*evidence.text).collect();
-            Some(ReloadProblem::ClaimFails { line, what, why: why.join("; ") })
-        }
-    });
-    result.failed.clone().map(|why| ReloadProblem::StepFails { line, why }).into_iter().chain(claims)
+    let claims = result
+        .verdicts
+        .iter()
+        .filter_map(move |(what, verdict)| match verdict {
+            Verdict::Holds => None,
+            Verdict::Unknown(why) => Some(ReloadProblem::ClaimUnknown {
+                line,
+                what,
+                why: why.clone(),
+            }),
+            Verdict::Violated(evidence) => {
+                let why: Vec<&str> = evidence.iter().map(|evidence| &*evidence.text).collect();
+                Some(ReloadProblem::ClaimFails {
+                    line,
+                    what,
+                    why: why.join("; "),
+                })
+            }
+        });
+    result
+        .failed
+        .clone()
+        .map(|why| ReloadProblem::StepFails { line, why })
+        .into_iter()
+        .chain(claims)
 }

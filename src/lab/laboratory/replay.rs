@@ -16,7 +16,8 @@ use crate::{
 };
 
 use super::state::{
-    JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, StaleReadAction, StoryProgress,
+    JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, StaleReadAction,
+    StoryProgress,
 };
 
 impl Laboratory {
@@ -37,7 +38,9 @@ impl Laboratory {
     pub(super) fn advance_replay(&mut self, steps: usize) -> bool {
         let more = match &mut self.replay {
             Some(PendingReplay::Line(rewrite)) => rewrite.advance(steps),
-            Some(PendingReplay::Fresh(fresh, source)) => (0..steps).all(|_| fresh.replay_step(source)),
+            Some(PendingReplay::Fresh(fresh, source)) => {
+                (0..steps).all(|_| fresh.replay_step(source))
+            }
             None => return false,
         };
         if !more {
@@ -76,7 +79,11 @@ impl Laboratory {
                 }
                 target.advance(&mut self.timeline, target.limit());
             }
-            RunnerPoll::StepDone(StepResult { step, failed: Some(why), .. }) => {
+            RunnerPoll::StepDone(StepResult {
+                step,
+                failed: Some(why),
+                ..
+            }) => {
                 failure.get_or_insert_with(|| format!("step {} of the session: {why}", step + 1));
             }
             RunnerPoll::StepDone(_) => {}
@@ -89,8 +96,16 @@ impl Laboratory {
     fn journal_step(&mut self, replay: &mut JournalReplay) -> bool {
         let SavedRun { commands, end, .. } = &*replay.run;
         // A step that was performed before an undo has a wrong number of events before it, but the right time.
-        let step = replay.story.performed.get(replay.steps).filter(|(_, at)| at.by_time() <= end.by_time());
-        match (self.timeline.replay_step(commands, step.map_or(*end, |(_, at)| *at)), step) {
+        let step = replay
+            .story
+            .performed
+            .get(replay.steps)
+            .filter(|(_, at)| at.by_time() <= end.by_time());
+        match (
+            self.timeline
+                .replay_step(commands, step.map_or(*end, |(_, at)| *at)),
+            step,
+        ) {
             (Ok(true), _) => {}
             (Ok(false), Some((step, _))) => {
                 // The journal has given the command of the step already.
@@ -106,7 +121,10 @@ impl Laboratory {
             }
             (Err(given), _) => {
                 self.timeline.truncate_future();
-                let why = format!("the session ends early: its {} cannot be repeated", given.command.name());
+                let why = format!(
+                    "the session ends early: its {} cannot be repeated",
+                    given.command.name()
+                );
                 self.notify(StatusMessage::SessionFailed(why));
                 return false;
             }
@@ -120,7 +138,9 @@ impl Laboratory {
             ReplaySource::Session(failure) => {
                 fresh.timeline.seek(RunPosition::default());
                 fresh.runner = ScriptRunner::finished(Arc::clone(&fresh.scenario));
-                fresh.notify(failure.map_or(StatusMessage::SavedSession, StatusMessage::SessionFailed));
+                fresh.notify(
+                    failure.map_or(StatusMessage::SavedSession, StatusMessage::SessionFailed),
+                );
                 fresh.refresh_script_view();
             }
             ReplaySource::Journal(_) => fresh.first_stale_read = self.first_stale_read,
@@ -132,7 +152,9 @@ impl Laboratory {
 
     /// Brings the compared run towards the playhead. Returns true if it still lags.
     pub(super) fn advance_comparison(&mut self, steps: usize) -> bool {
-        let Some(comparison) = &mut self.comparison else { return false };
+        let Some(comparison) = &mut self.comparison else {
+            return false;
+        };
         let lagged = comparison.lags;
         let lags = !comparison.follow(&self.timeline, steps);
         // Time stood still while it lagged.
@@ -141,14 +163,18 @@ impl Laboratory {
     }
 
     pub(super) fn comparison_lags(&self) -> bool {
-        self.comparison.as_ref().is_some_and(|comparison| comparison.lags)
+        self.comparison
+            .as_ref()
+            .is_some_and(|comparison| comparison.lags)
     }
 
     pub(super) fn cancel_replay(&mut self) {
         if self.comparison_lags() {
             self.comparison = None;
             self.clock_changed = true;
-            self.notify(StatusMessage::NoComparison("you stopped the comparison".into()));
+            self.notify(StatusMessage::NoComparison(
+                "you stopped the comparison".into(),
+            ));
         }
         if self.replay.take().is_some() {
             self.deferred_requests.clear();
@@ -159,7 +185,11 @@ impl Laboratory {
 
     /// The present replay and its progress.
     pub(super) fn replay_status(&self) -> Option<String> {
-        if let Some(comparison) = self.comparison.as_ref().filter(|comparison| comparison.lags) {
+        if let Some(comparison) = self
+            .comparison
+            .as_ref()
+            .filter(|comparison| comparison.lags)
+        {
             let progress = comparison.progress(&self.timeline);
             return Some(format!("playing the run to compare with: {progress} %"));
         }
@@ -175,10 +205,14 @@ impl Laboratory {
             PendingReplay::Fresh(fresh, source) => {
                 let given = fresh.timeline.pruned_commands() + fresh.timeline.log().len();
                 let (what, done, all) = match source {
-                    ReplaySource::Session(_) => {
-                        ("as it was saved", fresh.runner.next(), fresh.scenario.script.len())
+                    ReplaySource::Session(_) => (
+                        "as it was saved",
+                        fresh.runner.next(),
+                        fresh.scenario.script.len(),
+                    ),
+                    ReplaySource::Journal(journal) => {
+                        ("as it ended", given, journal.run.commands.len())
                     }
-                    ReplaySource::Journal(journal) => ("as it ended", given, journal.run.commands.len()),
                     ReplaySource::Reload(plan) => {
                         ("with the changed preset", plan.passed, plan.waypoints.len())
                     }
@@ -200,8 +234,11 @@ impl Laboratory {
             RewriteKind::Undone(undone) => {
                 self.rewind_script(&undone);
                 let text = self.command_text(&undone.command);
-                let message =
-                    if was_in_past { StatusMessage::UndoneInThePast } else { StatusMessage::Undone };
+                let message = if was_in_past {
+                    StatusMessage::UndoneInThePast
+                } else {
+                    StatusMessage::Undone
+                };
                 self.notify(message(text));
             }
             RewriteKind::Redone(redone) => {
@@ -221,7 +258,10 @@ impl Laboratory {
             Command::Leave(client) => Some(*client),
             _ => None,
         };
-        match client.and_then(|client| clients.get(client.index())).filter(|_| clients.len() > 1) {
+        match client
+            .and_then(|client| clients.get(client.index()))
+            .filter(|_| clients.len() > 1)
+        {
             Some(client) => format!("{} by {}", command.name(), client.name),
             None => command.name().to_owned(),
         }
@@ -232,7 +272,10 @@ impl Laboratory {
     pub(super) fn load(&mut self, scenario: Arc<Scenario>, start: LaboratoryOptions) {
         let fresh = Self::new(scenario, start);
         if fresh.scenario.is_saved_session() {
-            self.start_replay(PendingReplay::Fresh(Box::new(fresh), ReplaySource::Session(None)));
+            self.start_replay(PendingReplay::Fresh(
+                Box::new(fresh),
+                ReplaySource::Session(None),
+            ));
         } else {
             self.replace_with(fresh);
         }
@@ -249,7 +292,11 @@ impl Laboratory {
 
     pub(in crate::lab) fn story_progress(&self) -> StoryProgress {
         StoryProgress {
-            performed: self.performed_steps.iter().map(|performed| (performed.step, performed.at)).collect(),
+            performed: self
+                .performed_steps
+                .iter()
+                .map(|performed| (performed.step, performed.at))
+                .collect(),
             position: self.runner.position,
             is_attempt: self.goal_attempt.is_some(),
         }
@@ -259,8 +306,17 @@ impl Laboratory {
     pub(in crate::lab) fn resume(&mut self, run: Arc<SavedRun>) {
         let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
         let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
-        fresh.goal_attempt = run.scenario.goal.clone().filter(|_| story.is_attempt).map(GoalAttempt::new);
-        let source = ReplaySource::Journal(JournalReplay { run, story, steps: 0 });
+        fresh.goal_attempt = run
+            .scenario
+            .goal
+            .clone()
+            .filter(|_| story.is_attempt)
+            .map(GoalAttempt::new);
+        let source = ReplaySource::Journal(JournalReplay {
+            run,
+            story,
+            steps: 0,
+        });
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
@@ -269,20 +325,38 @@ impl Laboratory {
         let source = ReplaySource::Reload(Box::new(self.plan_reload(&scenario)));
         let mut fresh = Self::for_replay(scenario, seed);
         let is_attempt = self.goal_attempt.is_some() || fresh.scenario.allowed_actions.is_some();
-        fresh.goal_attempt = fresh.scenario.goal.clone().filter(|_| is_attempt).map(GoalAttempt::new);
+        fresh.goal_attempt = fresh
+            .scenario
+            .goal
+            .clone()
+            .filter(|_| is_attempt)
+            .map(GoalAttempt::new);
         self.start_replay(PendingReplay::Fresh(Box::new(fresh), source));
     }
 
     fn for_replay(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
-        Self::new(scenario, LaboratoryOptions { seed, first_stale_read, clock })
+        Self::new(
+            scenario,
+            LaboratoryOptions {
+                seed,
+                first_stale_read,
+                clock,
+            },
+        )
     }
 
     /// Begins the preset again, so that the user can try to reach its goal.
     pub(super) fn try_goal(&mut self) {
-        let Some(goal) = self.scenario.goal.clone() else { return };
+        let Some(goal) = self.scenario.goal.clone() else {
+            return;
+        };
         let (seed, first_stale_read) = (self.timeline.seed(), self.first_stale_read);
-        let start = LaboratoryOptions { seed, first_stale_read, clock: ClockState::Stopped };
+        let start = LaboratoryOptions {
+            seed,
+            first_stale_read,
+            clock: ClockState::Stopped,
+        };
         self.load(Arc::clone(&self.scenario), start);
         self.stale_read_awaited = StaleReadAction::Ignore;
         self.goal_attempt = Some(GoalAttempt::new(goal));

@@ -8,8 +8,8 @@ use crate::{
     base::{KeyId, RunPosition, Seed, SimTime},
     check::{AnomalyKind, ConsistencyChecker},
     lab::{
-        ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport, SavedRun, ScriptView, Speed,
-        StatusMessage, Timeline, TimelineRewrite,
+        ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport, SavedRun,
+        ScriptView, Speed, StatusMessage, Timeline, TimelineRewrite,
         class_copy::ClassCopy,
         comparison::ComparisonRun,
         condition_lane::ConditionTracker,
@@ -226,7 +226,10 @@ impl Laboratory {
     }
 
     fn open(scenario: Arc<Scenario>, start: LaboratoryOptions, slice: Option<usize>) -> Self {
-        let mut laboratory = Self { slice, ..Self::new(Arc::clone(&scenario), start) };
+        let mut laboratory = Self {
+            slice,
+            ..Self::new(Arc::clone(&scenario), start)
+        };
         if scenario.is_saved_session() {
             laboratory.load(scenario, start);
         }

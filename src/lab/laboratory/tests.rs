@@ -12,7 +12,11 @@ use crate::{
 };
 
 fn start() -> LaboratoryOptions {
-    LaboratoryOptions { seed: Seed(1), first_stale_read: StaleReadAction::Ignore, clock: ClockState::Running }
+    LaboratoryOptions {
+        seed: Seed(1),
+        first_stale_read: StaleReadAction::Ignore,
+        clock: ClockState::Running,
+    }
 }
 
 fn scenario() -> Arc<Scenario> {
@@ -21,7 +25,11 @@ fn scenario() -> Arc<Scenario> {
 }
 
 fn write(value: &str) -> LaboratoryRequest {
-    let act = KeyOperation::Write { value: Value::text(value), context: CausalContext::Last, stamp: None };
+    let act = KeyOperation::Write {
+        value: Value::text(value),
+        context: CausalContext::Last,
+        stamp: None,
+    };
     let ask = ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(0)),
@@ -44,7 +52,11 @@ fn busy(mut laboratory: Laboratory) -> Laboratory {
     drop(laboratory.handle(write("early")));
     drop(laboratory.handle(LaboratoryRequest::Wait(SimDuration::secs(5))));
     drop(laboratory.run_to_completion(100, usize::MAX, |_| ()));
-    assert!(laboratory.timeline().position().step > 1_000, "{:?}", laboratory.timeline().position());
+    assert!(
+        laboratory.timeline().position().step > 1_000,
+        "{:?}",
+        laboratory.timeline().position()
+    );
     laboratory
 }
 
@@ -60,26 +72,50 @@ fn driven(laboratory: &mut Laboratory) -> usize {
 
 fn picture(laboratory: &Laboratory) -> String {
     let timeline = laboratory.timeline();
-    format!("{:?} {:?} {:?}", timeline.simulation().view(), timeline.log(), timeline.ledger())
+    format!(
+        "{:?} {:?} {:?}",
+        timeline.simulation().view(),
+        timeline.log(),
+        timeline.ledger()
+    )
 }
 
 #[test]
 fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done() {
     let (mut sliced, mut whole) = (busy(sliced()), busy(Laboratory::new(scenario(), start())));
     let before = picture(&sliced);
-    assert_eq!(sliced.handle(LaboratoryRequest::Undo), Ok(None), "nothing has come of it yet");
-    assert!(sliced.snapshot().replay_status.is_some_and(|words| words.contains("without the write")));
+    assert_eq!(
+        sliced.handle(LaboratoryRequest::Undo),
+        Ok(None),
+        "nothing has come of it yet"
+    );
+    assert!(
+        sliced
+            .snapshot()
+            .replay_status
+            .is_some_and(|words| words.contains("without the write"))
+    );
     drop(sliced.handle(write("later")));
-    assert_eq!(sliced.handle(LaboratoryRequest::CancelReplay), Ok(Some(StatusMessage::ReplayCancelled)));
+    assert_eq!(
+        sliced.handle(LaboratoryRequest::CancelReplay),
+        Ok(Some(StatusMessage::ReplayCancelled))
+    );
     assert_eq!((driven(&mut sliced), picture(&sliced)), (0, before.clone()));
 
     drop(sliced.handle(LaboratoryRequest::Undo));
     drop(sliced.handle(write("later")));
     let refused = sliced.submit_commands(Vec::new(), &CommandSource::Program);
-    assert_eq!(refused, Err(CallError::Replaying), "the clock does not stand");
+    assert_eq!(
+        refused,
+        Err(CallError::Replaying),
+        "the clock does not stand"
+    );
     assert_eq!(picture(&sliced), before);
     assert!(driven(&mut sliced) > 10);
-    assert_eq!(whole.handle(LaboratoryRequest::Undo), Ok(Some(StatusMessage::Undone("write".into()))));
+    assert_eq!(
+        whole.handle(LaboratoryRequest::Undo),
+        Ok(Some(StatusMessage::Undone("write".into())))
+    );
     drop(whole.handle(write("later")));
     assert_eq!(picture(&sliced), picture(&whole));
     assert!(sliced.snapshot().replay_status.is_none());
@@ -97,8 +133,14 @@ fn another_run_is_shown_once_it_has_come_to_where_the_line_is() {
             assert!(laboratory.handle(LaboratoryRequest::CancelReplay).is_err());
         }
         assert_eq!(driven(&mut laboratory) == 0, stopped);
-        let there = laboratory.snapshot().comparison.map(|comparison| comparison.other.view.position.at);
-        assert_eq!(there, (!stopped).then(|| laboratory.timeline().position().at));
+        let there = laboratory
+            .snapshot()
+            .comparison
+            .map(|comparison| comparison.other.view.position.at);
+        assert_eq!(
+            there,
+            (!stopped).then(|| laboratory.timeline().position().at)
+        );
     }
 }
 
@@ -116,20 +158,32 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
             drop(laboratory.handle(LaboratoryRequest::CancelReplay));
         }
         assert_eq!(driven(&mut laboratory) == 0, stopped);
-        assert_eq!(laboratory.timeline().position(), if stopped { RunPosition::default() } else { end });
+        assert_eq!(
+            laboratory.timeline().position(),
+            if stopped { RunPosition::default() } else { end }
+        );
     }
 }
 
 #[test]
 fn a_long_reload_comes_to_the_same_in_slices_and_can_be_stopped() {
     let mut laboratory = busy(sliced());
-    let (before, log) = (laboratory.timeline().position(), laboratory.timeline().log().to_vec());
-    for (request, runs) in [(LaboratoryRequest::CancelReplay, 0), (LaboratoryRequest::Frame, 1)] {
+    let (before, log) = (
+        laboratory.timeline().position(),
+        laboratory.timeline().log().to_vec(),
+    );
+    for (request, runs) in [
+        (LaboratoryRequest::CancelReplay, 0),
+        (LaboratoryRequest::Frame, 1),
+    ] {
         drop(laboratory.handle(LaboratoryRequest::Reload(scenario(), Seed(1))));
         assert!(laboratory.snapshot().replay_status.is_some());
         drop(laboratory.handle(request));
         while laboratory.advance_replay(100) {}
         let timeline = laboratory.timeline();
-        assert_eq!((timeline.position(), timeline.log(), laboratory.run_number), (before, &log[..], runs));
+        assert_eq!(
+            (timeline.position(), timeline.log(), laboratory.run_number),
+            (before, &log[..], runs)
+        );
     }
 }

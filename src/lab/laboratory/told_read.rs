@@ -14,8 +14,15 @@ impl Laboratory {
     /// The read that the script just judged, else the one that just ended. A question is about a read to come.
     pub(super) fn told_read(&self) -> Option<ToldRead> {
         let commands = &self.timeline.log()[..self.timeline.applied_commands()];
-        let is_by_script = commands.last().is_some_and(|last| matches!(last.cause, CommandSource::Script(_)));
-        let judged = match self.script.said.as_ref().filter(|said| is_by_script && self.still_says(said)) {
+        let is_by_script = commands
+            .last()
+            .is_some_and(|last| matches!(last.cause, CommandSource::Script(_)));
+        let judged = match self
+            .script
+            .said
+            .as_ref()
+            .filter(|said| is_by_script && self.still_says(said))
+        {
             Some(LessonPrompt::Question { .. }) => return None,
             Some(LessonPrompt::Text(_)) => self.judged_read(),
             None => None,
@@ -26,23 +33,52 @@ impl Laboratory {
     /// The answer to a question since the sentence before the present one, else the last read if a claim judges it.
     fn judged_read(&self) -> Option<ToldRead> {
         let step = |performed: &PerformedStep| &self.scenario.script[performed.step];
-        let (sentence, earlier) = self.performed_steps.get(..self.steps_before_playhead)?.split_last()?;
-        let recent = || earlier.iter().rev().take_while(|performed| !is_prompt(step(performed)));
-        let is_answer =
-            |it: &&PerformedStep| matches!(step(it).action, StepAction::Request { returns: Some(_), .. });
+        let (sentence, earlier) = self
+            .performed_steps
+            .get(..self.steps_before_playhead)?
+            .split_last()?;
+        let recent = || {
+            earlier
+                .iter()
+                .rev()
+                .take_while(|performed| !is_prompt(step(performed)))
+        };
+        let is_answer = |it: &&PerformedStep| {
+            matches!(
+                step(it).action,
+                StepAction::Request {
+                    returns: Some(_),
+                    ..
+                }
+            )
+        };
         let Some(answer) = recent().find(is_answer) else {
-            let claims = recent().chain([sentence]).filter_map(|performed| step(performed).claim.as_ref());
-            let judges_read =
-                claims.flat_map(simple_conditions).any(|it| matches!(it, Condition::LastRead(_)));
-            let last = self.timeline.ledger().last_read.as_ref().filter(|_| judges_read)?;
+            let claims = recent()
+                .chain([sentence])
+                .filter_map(|performed| step(performed).claim.as_ref());
+            let judges_read = claims
+                .flat_map(simple_conditions)
+                .any(|it| matches!(it, Condition::LastRead(_)));
+            let last = self
+                .timeline
+                .ledger()
+                .last_read
+                .as_ref()
+                .filter(|_| judges_read)?;
             return ToldRead::of(&self.timeline, last.op);
         };
         let client = submitted(step(answer))?.client;
-        let read = self.timeline.history().operations.iter().rev().find(|operation| {
-            operation.client == client
-                && *operation.act == KeyOperation::Read
-                && operation.invoked.at <= answer.at
-        })?;
+        let read = self
+            .timeline
+            .history()
+            .operations
+            .iter()
+            .rev()
+            .find(|operation| {
+                operation.client == client
+                    && *operation.act == KeyOperation::Read
+                    && operation.invoked.at <= answer.at
+            })?;
         ToldRead::of(&self.timeline, read.op)
     }
 }

@@ -7,7 +7,8 @@ use crate::{
     base::{KeyId, RunPosition, SimTime},
     check::{Anomaly, AnomalyKind},
     lab::{
-        ANOMALY_SEARCH_LIMIT, AwaitedEvent, CannotTravel, ClockState, StatusMessage, Timeline, quiescence,
+        ANOMALY_SEARCH_LIMIT, AwaitedEvent, CannotTravel, ClockState, StatusMessage, Timeline,
+        quiescence,
         script::{DEFAULT_LIMIT, RunTarget},
     },
     sentences::condition_text,
@@ -38,7 +39,11 @@ impl Laboratory {
     pub(super) fn step_on(&mut self) {
         let is_over = quiescence::is_quiescent(&self.timeline);
         self.travel(|timeline| {
-            if is_over { Err(CannotTravel::Quiescent) } else { timeline.step_visibly(MAX_STEPS_TO_VISIBLE) }
+            if is_over {
+                Err(CannotTravel::Quiescent)
+            } else {
+                timeline.step_visibly(MAX_STEPS_TO_VISIBLE)
+            }
         });
     }
 
@@ -52,7 +57,12 @@ impl Laboratory {
 
     pub(super) fn seek_end(&mut self) {
         // A saved session no longer plays by itself there.
-        if self.notification.message.take_if(|message| *message == StatusMessage::SavedSession).is_some() {
+        if self
+            .notification
+            .message
+            .take_if(|message| *message == StatusMessage::SavedSession)
+            .is_some()
+        {
             self.notification.number += 1;
         }
         self.seek(self.timeline.end());
@@ -70,13 +80,22 @@ impl Laboratory {
 
     pub(super) fn next_anomaly(&mut self) {
         let here = self.timeline.position().step;
-        if let Some(at) = self.timeline.known_anomalies().after(here).map(|anomaly| anomaly.at) {
+        if let Some(at) = self
+            .timeline
+            .known_anomalies()
+            .after(here)
+            .map(|anomaly| anomaly.at)
+        {
             return self.seek_anomaly(at);
         }
         self.seek(self.timeline.end());
         if quiescence::is_quiescent(&self.timeline) {
             let any = self.timeline.ledger().anomalies().count() > 0;
-            self.notify(if any { StatusMessage::NoLaterAnomaly } else { StatusMessage::NoAnomaly });
+            self.notify(if any {
+                StatusMessage::NoLaterAnomaly
+            } else {
+                StatusMessage::NoAnomaly
+            });
         } else {
             self.search_anomaly(None);
         }
@@ -87,15 +106,30 @@ impl Laboratory {
         self.stop();
         let deadline = self.timeline.position().at + ANOMALY_SEARCH_LIMIT;
         let count = self.timeline.ledger().anomalies().count();
-        let target = RunTarget::Anomaly { kind, count, deadline };
+        let target = RunTarget::Anomaly {
+            kind,
+            count,
+            deadline,
+        };
         let (description, clock_after) = ("the next anomaly".into(), ClockState::Stopped);
-        self.run_until = Some(RunUntil { target, description, by_script: false, clock_after });
+        self.run_until = Some(RunUntil {
+            target,
+            description,
+            by_script: false,
+            clock_after,
+        });
         self.fast_forward_to = Some(deadline);
     }
 
     pub(super) fn previous_anomaly(&mut self) {
         let here = self.timeline.position().step;
-        match self.timeline.ledger().anomalies().before(here).map(|anomaly| anomaly.at) {
+        match self
+            .timeline
+            .ledger()
+            .anomalies()
+            .before(here)
+            .map(|anomaly| anomaly.at)
+        {
             Some(at) => self.seek_anomaly(at),
             None => self.notify(StatusMessage::NoEarlierAnomaly),
         }
@@ -115,27 +149,37 @@ impl Laboratory {
             self.stale_read_awaited = StaleReadAction::Ignore;
         }
         self.notification.number += 1;
-        self.notification.message = anomalies_text(&self.timeline, at.step).map(StatusMessage::Anomaly);
+        self.notification.message =
+            anomalies_text(&self.timeline, at.step).map(StatusMessage::Anomaly);
     }
 
     pub(super) fn set_breakpoint(&mut self, kind: Option<AnomalyKind>) {
-        self.breakpoint = Some(Breakpoint { kind, count: self.timeline.ledger().anomalies().count() });
+        self.breakpoint = Some(Breakpoint {
+            kind,
+            count: self.timeline.ledger().anomalies().count(),
+        });
         self.play();
         self.notify(StatusMessage::BreakpointSet(kind));
     }
 
     pub(super) fn clear_breakpoint(&mut self) {
         let breakpoint = self.breakpoint.take();
-        self.notify(breakpoint.map_or(StatusMessage::NoBreakpoint, |_| StatusMessage::BreakpointCleared));
+        self.notify(breakpoint.map_or(StatusMessage::NoBreakpoint, |_| {
+            StatusMessage::BreakpointCleared
+        }));
     }
 
     /// Stops the clock and returns true if the anomaly of the breakpoint has come.
     fn check_breakpoint(&mut self) -> bool {
         let anomalies = self.timeline.ledger().anomalies();
-        let Some(Breakpoint { kind, count }) = &mut self.breakpoint else { return false };
+        let Some(Breakpoint { kind, count }) = &mut self.breakpoint else {
+            return false;
+        };
         // After a step back, later anomalies are new again.
         *count = anomalies.count().min(*count);
-        let Some(at) = anomalies.since(*count, *kind).map(|anomaly| anomaly.at) else { return false };
+        let Some(at) = anomalies.since(*count, *kind).map(|anomaly| anomaly.at) else {
+            return false;
+        };
         self.breakpoint = None;
         self.stop();
         self.chosen_clock = ClockState::Stopped;
@@ -151,8 +195,16 @@ impl Laboratory {
             self.notify(why);
         } else {
             let deadline = self.timeline.position().at + DEFAULT_LIMIT;
-            let target = RunTarget::Condition { condition, deadline };
-            self.run_until = Some(RunUntil { target, description, by_script: false, clock_after });
+            let target = RunTarget::Condition {
+                condition,
+                deadline,
+            };
+            self.run_until = Some(RunUntil {
+                target,
+                description,
+                by_script: false,
+                clock_after,
+            });
             self.set_clock(ClockState::Running);
         }
     }
@@ -167,22 +219,37 @@ impl Laboratory {
             self.notify(why);
         } else {
             let deadline = self.timeline.position().at + DEFAULT_LIMIT;
-            let target = RunTarget::Event { goal, count, deadline };
+            let target = RunTarget::Event {
+                goal,
+                count,
+                deadline,
+            };
             let (description, clock_after) = (goal.to_string(), ClockState::Stopped);
-            self.run_until = Some(RunUntil { target, description, by_script: false, clock_after });
+            self.run_until = Some(RunUntil {
+                target,
+                description,
+                by_script: false,
+                clock_after,
+            });
             self.set_clock(ClockState::Running);
         }
     }
 
     /// True if the awaited event has come, false if it can no longer come.
     fn awaited_result(&self) -> Option<bool> {
-        self.run_until.as_ref().and_then(|run_until| run_until.target.state(&self.timeline))
+        self.run_until
+            .as_ref()
+            .and_then(|run_until| run_until.target.state(&self.timeline))
     }
 
     /// Stops the clock and returns true at a reached goal, a breakpoint or the first stale read. A fast-forward ignores
     /// the last two.
     fn check_stops(&mut self) -> bool {
-        if self.goal_attempt.as_mut().is_some_and(|attempt| attempt.check(&self.timeline)) {
+        if self
+            .goal_attempt
+            .as_mut()
+            .is_some_and(|attempt| attempt.check(&self.timeline))
+        {
             self.stop();
             return true;
         }
@@ -209,7 +276,8 @@ impl Laboratory {
     /// True once, after the first stale read.
     fn take_first_stale_read(&mut self) -> bool {
         self.timeline.ledger().tally.stale_reads > 0
-            && mem::replace(&mut self.stale_read_awaited, StaleReadAction::Ignore) != StaleReadAction::Ignore
+            && mem::replace(&mut self.stale_read_awaited, StaleReadAction::Ignore)
+                != StaleReadAction::Ignore
     }
 
     /// If the awaited event has come or can no longer come, reports it or goes on with the script.
@@ -219,19 +287,37 @@ impl Laboratory {
         }
         let stopped = self.check_stops();
         self.give_up_if_unreachable();
-        let Some(reached) = self.awaited_result() else { return };
-        let Some(RunUntil { target, description, by_script, clock_after }) = self.run_until.take() else {
+        let Some(reached) = self.awaited_result() else {
+            return;
+        };
+        let Some(RunUntil {
+            target,
+            description,
+            by_script,
+            clock_after,
+        }) = self.run_until.take()
+        else {
             return;
         };
         if let RunTarget::Anomaly { kind, count, .. } = target {
             self.stop();
-            match self.timeline.ledger().anomalies().since(count, kind).map(|anomaly| anomaly.at) {
+            match self
+                .timeline
+                .ledger()
+                .anomalies()
+                .since(count, kind)
+                .map(|anomaly| anomaly.at)
+            {
                 Some(at) => self.report_anomalies_at(at),
                 None => self.notify(StatusMessage::NoAnomalyInTime),
             }
             return;
         }
-        self.set_clock(if stopped { ClockState::Stopped } else { clock_after });
+        self.set_clock(if stopped {
+            ClockState::Stopped
+        } else {
+            clock_after
+        });
         if by_script {
             if stopped {
                 // The script finishes its present step, and goes no further.
@@ -249,12 +335,21 @@ impl Laboratory {
 
     /// The script has its own limits, so it never gives up here.
     fn give_up_if_unreachable(&mut self) {
-        let Some(RunUntil { target, by_script: false, .. }) = &self.run_until else { return };
+        let Some(RunUntil {
+            target,
+            by_script: false,
+            ..
+        }) = &self.run_until
+        else {
+            return;
+        };
         if self.clock == ClockState::Stopped || self.awaited_result().is_some() {
             return;
         }
         let why = match target {
-            RunTarget::Condition { condition, .. } => quiescence::why_never(condition, &self.timeline),
+            RunTarget::Condition { condition, .. } => {
+                quiescence::why_never(condition, &self.timeline)
+            }
             RunTarget::Event { .. } => quiescence::quiescence_message(&self.timeline),
             _ => None,
         };
@@ -265,7 +360,9 @@ impl Laboratory {
 
     /// True if the laboratory searches for an anomaly although nothing more will happen.
     pub(super) fn is_search_futile(&self) -> bool {
-        self.run_until.as_ref().is_some_and(|it| matches!(it.target, RunTarget::Anomaly { .. }))
+        self.run_until
+            .as_ref()
+            .is_some_and(|it| matches!(it.target, RunTarget::Anomaly { .. }))
             && quiescence::is_quiescent(&self.timeline)
     }
 
@@ -288,7 +385,10 @@ impl Laboratory {
             if ends || !self.step(until) {
                 let now = self.timeline.position().at;
                 // After a fast-forward, a running clock goes on from here.
-                self.clock_changed |= self.fast_forward_to.take_if(|time| ends || now >= *time).is_some();
+                self.clock_changed |= self
+                    .fast_forward_to
+                    .take_if(|time| ends || now >= *time)
+                    .is_some();
                 return false;
             }
         }
@@ -299,8 +399,14 @@ impl Laboratory {
     /// wall clock wakes the actor late, and a script's durations must not grow by that.
     fn step(&mut self, due: SimTime) -> bool {
         let is_exact = |it: &&RunUntil| it.by_script || matches!(it.target, RunTarget::Moment(_));
-        let exact = self.run_until.as_ref().filter(is_exact).map(|it| &it.target);
-        exact.unwrap_or(&RunTarget::Time(due)).advance(&mut self.timeline, due)
+        let exact = self
+            .run_until
+            .as_ref()
+            .filter(is_exact)
+            .map(|it| &it.target);
+        exact
+            .unwrap_or(&RunTarget::Time(due))
+            .advance(&mut self.timeline, due)
     }
 }
 
@@ -314,5 +420,9 @@ fn anomalies_text(timeline: &Timeline, step: u64) -> Option<String> {
         return Some(format!("{number}/{total} {text}"));
     }
     let kinds: Vec<&str> = others.iter().map(|anomaly| anomaly.kind.name()).collect();
-    Some(format!("{number}-{}/{total} {text}; and {}", number + others.len() as u64, kinds.join(", ")))
+    Some(format!(
+        "{number}-{}/{total} {text}; and {}",
+        number + others.len() as u64,
+        kinds.join(", ")
+    ))
 }

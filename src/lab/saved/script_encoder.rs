@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy, ClientSpec,
-        Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault, PromotionMethod, ReplicaWait,
-        ReplicationFactor, RoutingPolicy, SettingChange, WritePrecondition,
+        AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
+        ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
+        PromotionMethod, ReplicaWait, ReplicationFactor, RoutingPolicy, SettingChange,
+        WritePrecondition,
     },
     base::{ClientId, NodeId},
     data::{CrdtUpdate, Value},
@@ -14,7 +15,8 @@ use crate::{
     scenario::{
         Scenario,
         file::{
-            self, Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig, WriteStep,
+            self, Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig,
+            WriteStep,
         },
     },
 };
@@ -30,9 +32,22 @@ pub(super) struct ScriptEncoder<'a> {
 
 impl<'a> ScriptEncoder<'a> {
     pub(super) fn of(scenario: &'a Scenario) -> Self {
-        let skews = scenario.replicas.iter().map(|replica| replica.skew).collect();
-        let clients = scenario.clients.iter().map(|client| Arc::clone(&client.name)).collect();
-        Self { scenario, keys: scenario.keys.clone(), clients, skews }
+        let skews = scenario
+            .replicas
+            .iter()
+            .map(|replica| replica.skew)
+            .collect();
+        let clients = scenario
+            .clients
+            .iter()
+            .map(|client| Arc::clone(&client.name))
+            .collect();
+        Self {
+            scenario,
+            keys: scenario.keys.clone(),
+            clients,
+            skews,
+        }
     }
 
     /// The step without its moment. `None` if a preset cannot express the command.
@@ -61,9 +76,21 @@ impl<'a> ScriptEncoder<'a> {
                     by => file::PromoteStep::By(file::PromotionConfig { replica, by }),
                 });
             }
-            Command::Admin(node, AdminOrder { task, primary, duration }) => {
+            Command::Admin(
+                node,
+                AdminOrder {
+                    task,
+                    primary,
+                    duration,
+                },
+            ) => {
                 let primary = primary.map(|primary| self.node(primary));
-                step.admin = Some(file::AdminStep { at: self.node(node), task, primary, duration });
+                step.admin = Some(file::AdminStep {
+                    at: self.node(node),
+                    task,
+                    primary,
+                    duration,
+                });
             }
             Command::Repair(node) => {
                 step.repair = Some(node.map_or_else(|| "all".into(), |node| self.node(node)));
@@ -72,11 +99,16 @@ impl<'a> ScriptEncoder<'a> {
                 let ahead = self.skews.get_mut(node.index())?;
                 let by = SignedDuration(offset.checked_sub(*ahead)?);
                 *ahead = offset;
-                step.skew = Some(file::SkewStep { replica: self.node(node), by });
+                step.skew = Some(file::SkewStep {
+                    replica: self.node(node),
+                    by,
+                });
             }
             Command::SetLink { scope, change } => step.set = Some(self.link(scope, change)),
             Command::Set(setting) => step.set = Some(self.setting(setting)),
-            Command::SetClient { client, change } => step.set = Some(self.client_change(client, change)?),
+            Command::SetClient { client, change } => {
+                step.set = Some(self.client_change(client, change)?);
+            }
             Command::Workload(switch) => step.workload = Some(switch),
             Command::Message { id, fault } => {
                 let (fault, by) = match fault {
@@ -86,7 +118,11 @@ impl<'a> ScriptEncoder<'a> {
                     MessageFault::Hold => (file::MessageFaultKind::Hold, None),
                     MessageFault::Delay(by) => (file::MessageFaultKind::Delay, Some(by)),
                 };
-                step.message = Some(file::MessageStep { number: id.0.into(), fault, by });
+                step.message = Some(file::MessageStep {
+                    number: id.0.into(),
+                    fault,
+                    by,
+                });
             }
         }
         Some(step)
@@ -101,7 +137,12 @@ impl<'a> ScriptEncoder<'a> {
     }
 
     fn client_spec(&self, client: &ClientSpec) -> Option<file::ClientConfig> {
-        let ClientPolicy { guarantees, mechanism, when_unable, route } = &client.policy;
+        let ClientPolicy {
+            guarantees,
+            mechanism,
+            when_unable,
+            route,
+        } = &client.policy;
         // Presets have one level for reads and writes.
         (client.read_level == client.write_level).then_some(())?;
         let has_guarantees = !guarantees.is_empty();
@@ -124,36 +165,90 @@ impl<'a> ScriptEncoder<'a> {
         let level = operation.level.map(level);
         match operation.action {
             KeyOperation::Read => step.read = Some(file::ReadStep { by, at, key, level }),
-            KeyOperation::Write { value, context, stamp } => {
-                let precondition = if let CausalContext::Conditional(it) = context { Some(it) } else { None };
+            KeyOperation::Write {
+                value,
+                context,
+                stamp,
+            } => {
+                let precondition = if let CausalContext::Conditional(it) = context {
+                    Some(it)
+                } else {
+                    None
+                };
                 let if_absent = (precondition == Some(WritePrecondition::Absent)).then_some(true);
                 let if_version = precondition.and_then(file::VersionPrecondition::of);
                 let context = self.write_context(&context);
                 if value.is_tombstone() && stamp.is_none() {
-                    step.delete =
-                        Some(file::DeleteStep { by, at, key, level, context, if_version, if_absent });
+                    step.delete = Some(file::DeleteStep {
+                        by,
+                        at,
+                        key,
+                        level,
+                        context,
+                        if_version,
+                        if_absent,
+                    });
                     return Some(());
                 }
-                let wait = operation.wait.map(|wait: ReplicaWait| file::ReplicaWaitConfig {
-                    replicas: Some(wait.replicas.into()),
-                    timeout: Some(wait.timeout),
-                });
-                let (value, stamp) = (literal(&value)?, stamp.map(|stamp| SignedDuration(stamp.time)));
-                let write =
-                    WriteStep { by, at, key, value, level, stamp, wait, if_absent, if_version, context };
+                let wait = operation
+                    .wait
+                    .map(|wait: ReplicaWait| file::ReplicaWaitConfig {
+                        replicas: Some(wait.replicas.into()),
+                        timeout: Some(wait.timeout),
+                    });
+                let (value, stamp) = (
+                    literal(&value)?,
+                    stamp.map(|stamp| SignedDuration(stamp.time)),
+                );
+                let write = WriteStep {
+                    by,
+                    at,
+                    key,
+                    value,
+                    level,
+                    stamp,
+                    wait,
+                    if_absent,
+                    if_version,
+                    context,
+                };
                 step.write = Some(write);
             }
             KeyOperation::Update(CrdtUpdate::Increment(amount)) => {
-                step.increment = Some(file::CounterStep { by, at, key, amount: Some(amount.into()), level });
+                step.increment = Some(file::CounterStep {
+                    by,
+                    at,
+                    key,
+                    amount: Some(amount.into()),
+                    level,
+                });
             }
             KeyOperation::Update(CrdtUpdate::Decrement(amount)) => {
-                step.decrement = Some(file::CounterStep { by, at, key, amount: Some(amount.into()), level });
+                step.decrement = Some(file::CounterStep {
+                    by,
+                    at,
+                    key,
+                    amount: Some(amount.into()),
+                    level,
+                });
             }
             KeyOperation::Update(CrdtUpdate::Add(value)) => {
-                step.add = Some(file::SetElementStep { by, at, key, value: literal(&value)?, level });
+                step.add = Some(file::SetElementStep {
+                    by,
+                    at,
+                    key,
+                    value: literal(&value)?,
+                    level,
+                });
             }
             KeyOperation::Update(CrdtUpdate::Remove(value)) => {
-                step.remove = Some(file::SetElementStep { by, at, key, value: literal(&value)?, level });
+                step.remove = Some(file::SetElementStep {
+                    by,
+                    at,
+                    key,
+                    value: literal(&value)?,
+                    level,
+                });
             }
         }
         Some(())
@@ -164,17 +259,23 @@ impl<'a> ScriptEncoder<'a> {
             CausalContext::None => Some(file::WriteContext::Word(CausalContext::None)),
             CausalContext::Vector(vector) => {
                 let entry = |(actor, count)| (self.scenario.actor_name(actor), count);
-                Some(file::WriteContext::Vector(vector.entries().map(entry).collect()))
+                Some(file::WriteContext::Vector(
+                    vector.entries().map(entry).collect(),
+                ))
             }
             CausalContext::Last | CausalContext::Conditional(_) => None,
         }
     }
 
     fn partition(&self, name: Option<&str>, shape: PartitionShape, step: &mut StepConfig) {
-        let mut config = PartitionConfig { name: name.map(Into::into), ..PartitionConfig::default() };
+        let mut config = PartitionConfig {
+            name: name.map(Into::into),
+            ..PartitionConfig::default()
+        };
         match shape {
             PartitionShape::Groups(groups) => {
-                let names = |group: Vec<NodeId>| group.into_iter().map(|node| self.node(node)).collect();
+                let names =
+                    |group: Vec<NodeId>| group.into_iter().map(|node| self.node(node)).collect();
                 let groups = groups.into_iter().map(names).collect();
                 if name.is_none() {
                     step.partition = Some(file::PartitionStep::Groups(groups));
@@ -224,10 +325,15 @@ impl<'a> ScriptEncoder<'a> {
             }
             SettingChange::Copies(ReplicationFactor::PerZone(copies)) => {
                 let replicas = self.scenario.replicas.iter();
-                let mut zones: Vec<_> = replicas.filter_map(|replica| replica.zone.as_ref()).collect();
+                let mut zones: Vec<_> = replicas
+                    .filter_map(|replica| replica.zone.as_ref())
+                    .collect();
                 zones.sort();
                 zones.dedup();
-                let copies = zones.into_iter().zip(copies).map(|(zone, n)| (zone.to_string(), n.into()));
+                let copies = zones
+                    .into_iter()
+                    .zip(copies)
+                    .map(|(zone, n)| (zone.to_string(), n.into()));
                 step.n = Some(ReplicationFactorConfig::PerZone(copies.collect()));
             }
             SettingChange::WriteLevel(write) => step.write = Some(level(write)),
@@ -244,7 +350,8 @@ impl<'a> ScriptEncoder<'a> {
                 step.anti_entropy = Some(rules.map_or(AntiEntropyConfig::Off(OffKeyword::Off), on));
             }
             SettingChange::Apply { standby, delay } => {
-                (step.apply, step.standby) = (Some(latency(delay)), standby.map(|node| self.node(node)));
+                (step.apply, step.standby) =
+                    (Some(latency(delay)), standby.map(|node| self.node(node)));
             }
             SettingChange::StandbyNames(names) => {
                 step.synchronous_standby_names =
@@ -262,9 +369,23 @@ impl<'a> ScriptEncoder<'a> {
     }
 
     fn client_change(&self, client: ClientId, change: ClientChange) -> Option<SettingsStep> {
-        let ClientChange { node, guarantees, mechanism: by, when_unable, route } = change;
+        let ClientChange {
+            node,
+            guarantees,
+            mechanism: by,
+            when_unable,
+            route,
+        } = change;
         let (client, at) = (Some(self.client(client)?), node.map(|node| self.node(node)));
-        Some(SettingsStep { client, guarantees, by, when_unable, route, at, ..SettingsStep::default() })
+        Some(SettingsStep {
+            client,
+            guarantees,
+            by,
+            when_unable,
+            route,
+            at,
+            ..SettingsStep::default()
+        })
     }
 }
 
@@ -275,22 +396,37 @@ fn latency(of: LatencyDistribution) -> file::LatencyConfig {
         Latency::Fixed(fixed) => return file::LatencyConfig::Fixed(fixed),
         Latency::Uniform { min, max } => config.uniform = Some(file::Uniform { min, max }),
         Latency::Exponential { mean } => config.exponential = Some(file::Exponential { mean }),
-        Latency::Normal { mean, deviation } => config.normal = Some(file::Normal { mean, deviation }),
-        Latency::Lognormal { median, sigma } => config.lognormal = Some(file::Lognormal { median, sigma }),
+        Latency::Normal { mean, deviation } => {
+            config.normal = Some(file::Normal { mean, deviation });
+        }
+        Latency::Lognormal { median, sigma } => {
+            config.lognormal = Some(file::Lognormal { median, sigma });
+        }
         Latency::Pareto { scale, shape } => config.pareto = Some(file::Pareto { scale, shape }),
         Latency::Mixture(parts) => {
             let parts = parts.iter().cloned();
-            let parts = parts.map(|(weight, of)| file::MixtureComponent { weight, of: latency(of) });
+            let parts = parts.map(|(weight, of)| file::MixtureComponent {
+                weight,
+                of: latency(of),
+            });
             config.mixture = Some(parts.collect());
         }
         Latency::Empirical(samples) => {
             let samples = Some(samples.to_vec());
-            config.empirical = Some(file::EmpiricalDistribution { samples, quantiles: None });
+            config.empirical = Some(file::EmpiricalDistribution {
+                samples,
+                quantiles: None,
+            });
         }
         Latency::Quantiles(points) => {
-            let quantiles = points.iter().map(|(at, is)| file::Quantile { at: *at, is: *is });
+            let quantiles = points
+                .iter()
+                .map(|(at, is)| file::Quantile { at: *at, is: *is });
             let quantiles = Some(quantiles.collect());
-            config.empirical = Some(file::EmpiricalDistribution { samples: None, quantiles });
+            config.empirical = Some(file::EmpiricalDistribution {
+                samples: None,
+                quantiles,
+            });
         }
     }
     file::LatencyConfig::Drawn(Box::new(config))

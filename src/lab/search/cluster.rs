@@ -16,7 +16,11 @@ const LINE_WIDTH: usize = 100;
 /// # Errors
 /// A sentence, if the scenario has no text.
 pub fn without_script(scenario: &Scenario) -> Result<Scenario, String> {
-    let head = format!("title: {}\nseed: {}\n", to_inline_yaml(&scenario.title), scenario.seed.0);
+    let head = format!(
+        "title: {}\nseed: {}\n",
+        to_inline_yaml(&scenario.title),
+        scenario.seed.0
+    );
     parse(&(head + &PresetSections::of(scenario)?.text(&scenario.keys)))
 }
 
@@ -39,17 +43,25 @@ impl PresetSections {
     pub(super) fn of(scenario: &Scenario) -> Result<Self, String> {
         // This resolves anchors, and quotes what another reader of YAML would take for a number.
         let plain = scenario.with_changes(&[])?;
-        serde_yaml::from_str(&plain.text).map(Self).map_err(|error| error.to_string())
+        serde_yaml::from_str(&plain.text)
+            .map(Self)
+            .map_err(|error| error.to_string())
     }
 
     /// Adds a second client if there is only one. It has the levels, guarantees and route of the first.
     pub(super) fn with_two_clients(&self, scenario: &Scenario) -> Self {
-        let [only] = &scenario.clients[..] else { return self.clone() };
+        let [only] = &scenario.clients[..] else {
+            return self.clone();
+        };
         let is_taken = |name: &str| {
             let mut places = scenario.replicas.iter();
-            *only.name == *name || places.any(|it| *it.name == *name || it.zone.as_deref() == Some(name))
+            *only.name == *name
+                || places.any(|it| *it.name == *name || it.zone.as_deref() == Some(name))
         };
-        let written = self.0.get("clients").and_then(|clients| clients[0].as_mapping());
+        let written = self
+            .0
+            .get("clients")
+            .and_then(|clients| clients[0].as_mapping());
         let named = |name: &str| {
             let mut client = written.cloned().unwrap_or_default();
             client.insert("name".into(), name.into());
@@ -62,9 +74,13 @@ impl PresetSections {
     }
 
     pub(super) fn text(&self, keys: &[Arc<str>]) -> String {
-        let sections = KEPT_SECTIONS.iter().filter_map(|name| Some((name, self.0.get(name)?)));
+        let sections = KEPT_SECTIONS
+            .iter()
+            .filter_map(|name| Some((name, self.0.get(name)?)));
         let sections = sections.filter(|(_, value)| !value.is_null());
-        let text: String = sections.map(|(name, value)| block(&format!("{name}:"), value, "")).collect();
+        let text: String = sections
+            .map(|(name, value)| block(&format!("{name}:"), value, ""))
+            .collect();
         format!("{text}keys: {}\n", to_inline_yaml(&keys))
     }
 }
@@ -94,7 +110,9 @@ fn block(head: &str, value: &Yaml, indent: &str) -> String {
         _ if line.len() <= LINE_WIDTH || head == "-" => return line,
         Yaml::Mapping(map) => {
             let entries = map.iter().filter(|(_, value)| !value.is_null());
-            entries.map(|(key, value)| block(&format!("{}:", to_inline_yaml(key)), value, &deeper)).collect()
+            entries
+                .map(|(key, value)| block(&format!("{}:", to_inline_yaml(key)), value, &deeper))
+                .collect()
         }
         Yaml::Sequence(items) if items.iter().any(Yaml::is_mapping) => {
             items.iter().map(|item| block("-", item, &deeper)).collect()

@@ -92,9 +92,18 @@ impl ScriptSearch {
     ///
     /// # Errors
     /// Lines for the user: the goal is malformed, holds from the start, or makes no sense in this cluster.
-    pub fn new(goal: &str, preset: &Arc<Scenario>, mut options: SearchOptions) -> Result<Self, String> {
-        let sections = PresetSections::of(preset)?.with_two_clients(preset).text(&at_least_two_keys(preset));
-        let cluster = Arc::new(parse(&format!("title: search\nseed: {}\n{sections}", options.seed.0))?);
+    pub fn new(
+        goal: &str,
+        preset: &Arc<Scenario>,
+        mut options: SearchOptions,
+    ) -> Result<Self, String> {
+        let sections = PresetSections::of(preset)?
+            .with_two_clients(preset)
+            .text(&at_least_two_keys(preset));
+        let cluster = Arc::new(parse(&format!(
+            "title: search\nseed: {}\n{sections}",
+            options.seed.0
+        ))?);
         let (written, goal) = (quoted(goal), SearchGoal::parse(goal, &cluster)?);
         let start = Timeline::new(Arc::clone(&cluster), options.seed);
         if goal.is_reached(&start) || goal.is_promise() {
@@ -104,12 +113,20 @@ impl ScriptSearch {
             ));
         }
         if goal.is_split_brain() && cluster.settings.protocol.group_of(NodeId(0)).is_none() {
-            return Err("a split brain has two primaries, and this cluster has none\n\
+            return Err(
+                "a split brain has two primaries, and this cluster has none\n\
                         help: 'lost write' looks for writes that replace each other"
-                .into());
+                    .into(),
+            );
         }
         let can_promote = |node| {
-            start.fork().apply(Command::Promote(node, PromotionMethod::Hand), CommandSource::Program).is_ok()
+            start
+                .fork()
+                .apply(
+                    Command::Promote(node, PromotionMethod::Hand),
+                    CommandSource::Program,
+                )
+                .is_ok()
         };
         let has_promotions = start.simulation().node_ids().any(can_promote);
         let is_usable = |fault: &FaultKind| {
@@ -117,7 +134,13 @@ impl ScriptSearch {
         };
         options.faults = FaultKind::ALL.into_iter().filter(is_usable).collect();
         let generator = ScheduleGenerator::new(start.simulation(), goal.subjects());
-        Ok(Self { original: Arc::clone(preset), cluster, goal, generator, options })
+        Ok(Self {
+            original: Arc::clone(preset),
+            cluster,
+            goal,
+            generator,
+            options,
+        })
     }
 
     /// The goal in a few words.
@@ -136,11 +159,17 @@ impl ScriptSearch {
     /// A sentence, if the written preset does not repeat the run. That is a bug.
     pub fn run(&self, on_progress: &(dyn Fn(u64) + Sync)) -> Result<SearchOutcome, String> {
         let (runs, faults) = (self.options.runs, self.options.faults.clone());
-        let round = SearchRound { number: 0, runs, faults, commands: COMMANDS };
+        let round = SearchRound {
+            number: 0,
+            runs,
+            faults,
+            commands: COMMANDS,
+        };
         Ok(match self.first_success(&round, on_progress) {
-            Ok((run, schedule)) => {
-                SearchOutcome::Found { run: run + 1, preset: self.write_preset(&self.simplest(schedule))? }
-            }
+            Ok((run, schedule)) => SearchOutcome::Found {
+                run: run + 1,
+                preset: self.write_preset(&self.simplest(schedule))?,
+            },
             Err(cut_off) => SearchOutcome::NotFound { cut_off },
         })
     }
@@ -150,15 +179,32 @@ impl ScriptSearch {
         let mut number = 0;
         let mut search = |severity: FaultSeverity, commands: RangeInclusive<usize>, runs: u64| {
             number += 1;
-            let faults = self.faults().iter().copied().filter(|fault| fault.severity() <= severity).collect();
-            let round = SearchRound { number, runs: runs.min(self.options.runs), faults, commands };
-            self.first_success(&round, &|_| ()).ok().map(|(_, schedule)| self.shrink(schedule))
+            let faults = self
+                .faults()
+                .iter()
+                .copied()
+                .filter(|fault| fault.severity() <= severity)
+                .collect();
+            let round = SearchRound {
+                number,
+                runs: runs.min(self.options.runs),
+                faults,
+                commands,
+            };
+            self.first_success(&round, &|_| ())
+                .ok()
+                .map(|(_, schedule)| self.shrink(schedule))
         };
         let mut best = self.shrink(schedule);
         if best.commands().count() > *SHORT_SCRIPTS.end() {
-            best = search(FaultSeverity::LostDisk, SHORT_SCRIPTS, 4 * SIMPLIFYING_RUNS).unwrap_or(best);
+            best = search(FaultSeverity::LostDisk, SHORT_SCRIPTS, 4 * SIMPLIFYING_RUNS)
+                .unwrap_or(best);
         }
-        for milder in [FaultSeverity::NoFault, FaultSeverity::Ordinary, FaultSeverity::Promotion] {
+        for milder in [
+            FaultSeverity::NoFault,
+            FaultSeverity::Ordinary,
+            FaultSeverity::Promotion,
+        ] {
             if best.severity() > milder {
                 best = search(milder, SHORT_SCRIPTS, SIMPLIFYING_RUNS).unwrap_or(best);
             }
@@ -177,7 +223,11 @@ impl ScriptSearch {
         round: &SearchRound,
         on_progress: &(dyn Fn(u64) + Sync),
     ) -> Result<(u64, Schedule), u64> {
-        let (next, first, cut_off) = (AtomicU64::new(0), AtomicU64::new(round.runs), AtomicU64::new(0));
+        let (next, first, cut_off) = (
+            AtomicU64::new(0),
+            AtomicU64::new(round.runs),
+            AtomicU64::new(0),
+        );
         let work = || {
             while let run = next.fetch_add(1, Relaxed)
                 && run < first.load(Relaxed)
@@ -202,7 +252,9 @@ impl ScriptSearch {
         let run = first.into_inner();
         let schedule = (run < round.runs).then(|| self.schedule(round, run));
         let schedule = schedule.and_then(|schedule| schedule.up_to_goal(&self.cluster, &self.goal));
-        schedule.map(|schedule| (run, schedule)).ok_or(cut_off.into_inner())
+        schedule
+            .map(|schedule| (run, schedule))
+            .ok_or(cut_off.into_inner())
     }
 
     fn schedule(&self, round: &SearchRound, run: u64) -> Schedule {
@@ -211,6 +263,9 @@ impl ScriptSearch {
         let is_calm = round.number == 0 && run < RUNS_WITHOUT_FAULTS.min(round.runs / 4);
         let faults = if is_calm { &[] } else { &round.faults[..] };
         let steps = self.generator.draw(random, faults, &round.commands);
-        Schedule { seed: Seed(seed.0.wrapping_add(run)), steps }
+        Schedule {
+            seed: Seed(seed.0.wrapping_add(run)),
+            steps,
+        }
     }
 }

@@ -17,28 +17,43 @@ use super::{
 impl ScriptSearch {
     /// Leaves out the added client and the unused keys, if the run shows the same without them.
     pub(super) fn write_preset(&self, schedule: &Schedule) -> Result<FoundPreset, String> {
-        let failure = || "the search reached the goal, but a preset does not repeat that run".to_owned();
+        let failure =
+            || "the search reached the goal, but a preset does not repeat that run".to_owned();
         let PlayResult::Reached(_, reached) = schedule.play(&self.cluster, &self.goal) else {
             return Err(failure());
         };
-        let steps: Option<Vec<String>> = schedule.steps.iter().map(|step| self.line(step)).collect();
+        let steps: Option<Vec<String>> =
+            schedule.steps.iter().map(|step| self.line(step)).collect();
         let (steps, claim) = (steps.ok_or_else(failure)?, self.goal.claim(&reached));
         let evidence = self.goal.evidence(&reached);
-        let sentence = evidence.clone().unwrap_or_else(|| format!("Now this holds: {}", self.goal.name));
+        let sentence = evidence
+            .clone()
+            .unwrap_or_else(|| format!("Now this holds: {}", self.goal.name));
         let mut script: Vec<String> = steps.iter().map(|step| format!("  - {step}\n")).collect();
         script.push(format!("  - say: {}\n", to_inline_yaml(&sentence)));
         script.extend(claim.iter().map(|claim| format!("    claim: {claim}\n")));
         let (script, head) = (script.concat(), self.head(schedule));
         // Some goals hold only for a moment.
         let lasting = claim.filter(|_| !self.goal.is_split_brain());
-        let endings = [lasting.map(|claim| format!("\nexpect:\n  - {claim}\n")), Some(String::new())];
+        let endings = [
+            lasting.map(|claim| format!("\nexpect:\n  - {claim}\n")),
+            Some(String::new()),
+        ];
         let own = PresetSections::of(&self.original)?;
         for sections in [&own, &own.with_two_clients(&self.original)] {
             for keys in [&self.used_keys(schedule), &self.cluster.keys] {
                 let start = format!("{head}\n{}\nscript:\n{script}", sections.text(keys));
-                let mut texts = endings.iter().flatten().map(|ending| format!("{start}{ending}"));
+                let mut texts = endings
+                    .iter()
+                    .flatten()
+                    .map(|ending| format!("{start}{ending}"));
                 if let Some(text) = texts.find(|text| self.is_proven(text, evidence.as_deref())) {
-                    return Ok(FoundPreset { text, steps, commands: schedule.commands().count(), sentence });
+                    return Ok(FoundPreset {
+                        text,
+                        steps,
+                        commands: schedule.commands().count(),
+                        sentence,
+                    });
                 }
             }
         }
@@ -47,8 +62,15 @@ impl ScriptSearch {
 
     fn head(&self, schedule: &Schedule) -> String {
         let title = to_inline_yaml(&format!("Found: {}", self.goal.name));
-        let about = format!("A search found this script. Its cluster is from: {}", self.original.title);
-        format!("title: {title}\nabout: {}\nseed: {}\n", to_inline_yaml(&about), schedule.seed.0)
+        let about = format!(
+            "A search found this script. Its cluster is from: {}",
+            self.original.title
+        );
+        format!(
+            "title: {title}\nabout: {}\nseed: {}\n",
+            to_inline_yaml(&about),
+            schedule.seed.0
+        )
     }
 
     fn line(&self, step: &ScheduleStep) -> Option<String> {
@@ -60,21 +82,39 @@ impl ScriptSearch {
 
     /// Never empty: a preset without keys would get the key `x`.
     fn used_keys(&self, schedule: &Schedule) -> Vec<Arc<str>> {
-        let key = |command: &Command| if let Command::Submit(it) = command { Some(it.key) } else { None };
-        let mut used: Vec<_> = schedule.commands().filter_map(key).chain(self.goal.subjects().keys).collect();
+        let key = |command: &Command| {
+            if let Command::Submit(it) = command {
+                Some(it.key)
+            } else {
+                None
+            }
+        };
+        let mut used: Vec<_> = schedule
+            .commands()
+            .filter_map(key)
+            .chain(self.goal.subjects().keys)
+            .collect();
         used.sort();
         used.dedup();
         if used.is_empty() {
             used.push(self.cluster.focus);
         }
-        used.iter().map(|key| Arc::clone(&self.cluster.keys[key.index()])).collect()
+        used.iter()
+            .map(|key| Arc::clone(&self.cluster.keys[key.index()]))
+            .collect()
     }
 
     /// True if `laggard check` accepts the text, and its run has the same evidence at the end of the script.
     fn is_proven(&self, text: &str, evidence: Option<&str>) -> bool {
-        let Ok(scenario) = parse(text).map(Arc::new) else { return false };
+        let Ok(scenario) = parse(text).map(Arc::new) else {
+            return false;
+        };
         let mut report = headless::run(&scenario, scenario.seed, |_, _| ());
-        let Some(end) = report.step_positions.last().filter(|_| report.exit_code() == 0) else {
+        let Some(end) = report
+            .step_positions
+            .last()
+            .filter(|_| report.exit_code() == 0)
+        else {
             return false;
         };
         report.timeline.seek(*end);

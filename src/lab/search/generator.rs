@@ -4,7 +4,10 @@
 use std::{ops::RangeInclusive, sync::Arc};
 
 use crate::{
-    action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod, RoutingPolicy},
+    action::{
+        ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod,
+        RoutingPolicy,
+    },
     base::{ClientId, KeyId, NodeId, RandomStream, SimDuration},
     data::{CrdtUpdate, Value, ValueKind},
     lab::distinct::distinct,
@@ -27,9 +30,14 @@ pub(super) const MAX_COMMANDS: usize = 10;
 /// One schedule uses at most this many replicas, and this many clients.
 const MAX_ACTORS: usize = 4;
 /// One more than [`MAX_COMMANDS`], since one may be the initial value.
-const COLOURS: [&str; 11] =
-    ["green", "red", "yellow", "purple", "orange", "teal", "pink", "brown", "grey", "white", "black"];
-const SKEWS: [SimDuration; 3] = [SimDuration::secs(1), SimDuration::secs(10), SimDuration::secs(60)];
+const COLOURS: [&str; 11] = [
+    "green", "red", "yellow", "purple", "orange", "teal", "pink", "brown", "grey", "white", "black",
+];
+const SKEWS: [SimDuration; 3] = [
+    SimDuration::secs(1),
+    SimDuration::secs(10),
+    SimDuration::secs(60),
+];
 /// A pause is a time scale of the cluster times one of these.
 const PAUSE_PERCENTS: [u32; 6] = [25, 60, 110, 150, 220, 450];
 
@@ -75,31 +83,61 @@ impl ScheduleGenerator {
         let links = network.profiles().into_iter().map(|link| &link.delay);
         let applies = settings.sql().into_iter().flat_map(|policy| &policy.apply);
         let short = links.chain(applies).map(LatencyDistribution::typical);
-        let periods =
-            [settings.anti_entropy.map(|it| it.every), settings.protocol.hints().map(|it| it.replay_every)];
+        let periods = [
+            settings.anti_entropy.map(|it| it.every),
+            settings.protocol.hints().map(|it| it.replay_every),
+        ];
         let long = [settings.timeout, settings.protocol.reaction_time()];
         let scales = |times: Vec<SimDuration>| {
             let times = distinct(times.into_iter().filter(|time| time.0 > 0));
-            if times.is_empty() { vec![SimDuration::millis(1)] } else { times }
+            if times.is_empty() {
+                vec![SimDuration::millis(1)]
+            } else {
+                times
+            }
         };
         let short_times = scales(short.collect());
-        let long_times = scales(long.into_iter().chain(periods.into_iter().flatten()).collect());
-        Self { cluster, goal, keys, owners, short_times, long_times }
+        let long_times = scales(
+            long.into_iter()
+                .chain(periods.into_iter().flatten())
+                .collect(),
+        );
+        Self {
+            cluster,
+            goal,
+            keys,
+            owners,
+            short_times,
+            long_times,
+        }
     }
 
     /// The value of the write with this index in its schedule. It differs from the key's initial value.
     pub(super) fn value(&self, key: KeyId, index: usize) -> Value {
-        let initial = self.cluster.initial.iter().find(|(known, _)| *known == key).map(|(_, value)| value);
+        let initial = self
+            .cluster
+            .initial
+            .iter()
+            .find(|(known, _)| *known == key)
+            .map(|(_, value)| value);
         if let Some(Value::Number(number)) = initial {
-            return Value::Number(number.wrapping_add(i64::try_from(index + 1).unwrap_or_default()));
+            return Value::Number(
+                number.wrapping_add(i64::try_from(index + 1).unwrap_or_default()),
+            );
         }
         let colours = COLOURS.into_iter().map(Value::text);
-        colours.filter(|colour| Some(colour) != initial).nth(index).unwrap_or(Value::Number(0))
+        colours
+            .filter(|colour| Some(colour) != initial)
+            .nth(index)
+            .unwrap_or(Value::Number(0))
     }
 
     /// Pauses as long as a client usually waits for an answer: a round trip, or the timeout.
     pub(super) fn waits(&self) -> [SimDuration; 2] {
-        [self.short_times[0].scaled(200), self.cluster.settings.timeout]
+        [
+            self.short_times[0].scaled(200),
+            self.cluster.settings.timeout,
+        ]
     }
 
     /// A number of commands from this range, and pauses between and after them.
@@ -114,12 +152,17 @@ impl ScheduleGenerator {
         let (fault_share, pause_share) = (draft.pick(&[5, 25, 50]), draft.pick(&[15, 50, 85]));
         let long_share = draft.pick(&[0, 0, 20]);
         // A failover takes long, and so does the repair after a fault.
-        let failover_share = if draft.faults.is_empty() { 0 } else { draft.pick(&[0, 40, 90]) };
+        let failover_share = if draft.faults.is_empty() {
+            0
+        } else {
+            draft.pick(&[0, 40, 90])
+        };
         let mut steps = Vec::new();
         for left in (0..commands).rev() {
-            let is_fault =
-                !draft.faults.is_empty() && draft.chance(if steps.is_empty() { 50 } else { fault_share });
-            let recovers = !draft.recoveries.is_empty() && draft.chance(if left == 0 { 35 } else { 15 });
+            let is_fault = !draft.faults.is_empty()
+                && draft.chance(if steps.is_empty() { 50 } else { fault_share });
+            let recovers =
+                !draft.recoveries.is_empty() && draft.chance(if left == 0 { 35 } else { 15 });
             let command = if recovers {
                 draft.recovery()
             } else if is_fault {
@@ -128,11 +171,16 @@ impl ScheduleGenerator {
                 draft.operation()
             };
             // Two such writes must not share an instant.
-            if stamped_key(&command, &self.cluster).is_some() && matches!(steps.last(), Some(Do(_))) {
+            if stamped_key(&command, &self.cluster).is_some() && matches!(steps.last(), Some(Do(_)))
+            {
                 steps.push(Pause(SimDuration::micros(10)));
             }
             steps.push(Do(command));
-            if draft.chance(if is_fault || recovers { failover_share } else { long_share }) {
+            if draft.chance(if is_fault || recovers {
+                failover_share
+            } else {
+                long_share
+            }) {
                 steps.push(draft.pause(&self.long_times));
             } else if left == 0 || draft.chance(pause_share) {
                 steps.push(draft.pause(&self.short_times));
@@ -147,7 +195,11 @@ impl ScheduleGenerator {
 }
 
 impl<'a> ScheduleDraft<'a> {
-    fn new(generator: &'a ScheduleGenerator, mut random: RandomStream, faults: &[FaultKind]) -> Self {
+    fn new(
+        generator: &'a ScheduleGenerator,
+        mut random: RandomStream,
+        faults: &[FaultKind],
+    ) -> Self {
         let (cluster, goal) = (&generator.cluster, &generator.goal);
         let mut clients = goal.clients.clone();
         for _ in 0..=random.index(MAX_ACTORS) {
@@ -159,15 +211,42 @@ impl<'a> ScheduleDraft<'a> {
             // The first replica is the usual primary, so it stays more often.
             for node in nodes.iter_mut().skip(random.index(2)) {
                 let owner = generator.owners[random.index(generator.owners.len())];
-                *node = if random.below(4) == 0 { NodeId::at(random.index(count)) } else { owner };
+                *node = if random.below(4) == 0 {
+                    NodeId::at(random.index(count))
+                } else {
+                    owner
+                };
             }
         }
         let victim = nodes[random.index(nodes.len()) * random.index(2)];
-        let keys = if random.below(2) == 0 { &generator.keys[..1] } else { &generator.keys[..] };
-        let faults = faults.iter().copied().filter(|_| faults.len() == 1 || random.below(5) < 2).collect();
-        let (reads, deletes) = ([0, 35, 50, 65][random.index(4)], [0, 0, 0, 30][random.index(4)]);
+        let keys = if random.below(2) == 0 {
+            &generator.keys[..1]
+        } else {
+            &generator.keys[..]
+        };
+        let faults = faults
+            .iter()
+            .copied()
+            .filter(|_| faults.len() == 1 || random.below(5) < 2)
+            .collect();
+        let (reads, deletes) = (
+            [0, 35, 50, 65][random.index(4)],
+            [0, 0, 0, 30][random.index(4)],
+        );
         let (writes, recoveries) = (0, Vec::new());
-        Self { generator, random, clients, keys, nodes, faults, victim, reads, deletes, writes, recoveries }
+        Self {
+            generator,
+            random,
+            clients,
+            keys,
+            nodes,
+            faults,
+            victim,
+            reads,
+            deletes,
+            writes,
+            recoveries,
+        }
     }
 
     fn chance(&mut self, percent: u64) -> bool {
@@ -187,12 +266,28 @@ impl<'a> ScheduleDraft<'a> {
     }
 
     fn operation(&mut self) -> Command {
-        let (client, key) = (self.clients[self.random.index(self.clients.len())], self.pick(self.keys));
-        let action = if self.chance(self.reads) { KeyOperation::Read } else { self.write(key) };
+        let (client, key) = (
+            self.clients[self.random.index(self.clients.len())],
+            self.pick(self.keys),
+        );
+        let action = if self.chance(self.reads) {
+            KeyOperation::Read
+        } else {
+            self.write(key)
+        };
         // A named replica would bypass the balancer or the sticky session that the preset asks about.
-        let route = self.generator.cluster.clients[client.index()].policy.effective_route();
+        let route = self.generator.cluster.clients[client.index()]
+            .policy
+            .effective_route();
         let node = (route == RoutingPolicy::Fixed && self.chance(75)).then(|| self.node());
-        Command::Submit(ClientOperation { client, node, key, action, level: None, wait: None })
+        Command::Submit(ClientOperation {
+            client,
+            node,
+            key,
+            action,
+            level: None,
+            wait: None,
+        })
     }
 
     fn write(&mut self, key: KeyId) -> KeyOperation {
@@ -201,7 +296,14 @@ impl<'a> ScheduleDraft<'a> {
         let value = if !wanted.is_empty() && self.chance(50) {
             wanted[self.random.index(wanted.len())].clone()
         } else {
-            generator.value(key, if removes { self.writes.saturating_sub(1) } else { self.writes })
+            generator.value(
+                key,
+                if removes {
+                    self.writes.saturating_sub(1)
+                } else {
+                    self.writes
+                },
+            )
         };
         self.writes += usize::from(!removes);
         KeyOperation::Update(match generator.cluster.settings.kind(key) {
@@ -217,13 +319,18 @@ impl<'a> ScheduleDraft<'a> {
     }
 
     fn recovery(&mut self) -> Command {
-        self.recoveries.swap_remove(self.random.index(self.recoveries.len()))
+        self.recoveries
+            .swap_remove(self.random.index(self.recoveries.len()))
     }
 
     fn fault(&mut self) -> Command {
         let index = self.random.index(self.faults.len());
         let hits_victim = self.faults[index] != FaultKind::Promote && self.chance(60);
-        let node = if hits_victim { self.victim } else { self.node() };
+        let node = if hits_victim {
+            self.victim
+        } else {
+            self.node()
+        };
         let until = |fault, end| (Command::Fault(fault, node), Some(Command::Fault(end, node)));
         let (fault, recovery) = match self.faults[index] {
             FaultKind::Partition => (self.partition(node), Some(Command::Heal(HealTarget::All))),
@@ -235,7 +342,9 @@ impl<'a> ScheduleDraft<'a> {
                 // Only once: a `skew` step counts from the one before it, but each step is encoded by itself.
                 self.faults.remove(index);
                 let by = self.pick(&SKEWS).0.cast_signed() * self.pick(&[-1, 1]);
-                let offset = self.generator.cluster.replicas[node.index()].skew.saturating_add(by);
+                let offset = self.generator.cluster.replicas[node.index()]
+                    .skew
+                    .saturating_add(by);
                 (Command::Skew { node, offset }, None)
             }
         };
@@ -249,13 +358,18 @@ impl<'a> ScheduleDraft<'a> {
         let zone = |node: NodeId| &cluster.replicas[node.index()].zone;
         let shape = match self.random.below(6) {
             0 if other != node => PartitionShape::Link(node, other),
-            1 if other != node => PartitionShape::OneWay { from: node, to: other },
+            1 if other != node => PartitionShape::OneWay {
+                from: node,
+                to: other,
+            },
             2 if other != node && cluster.replicas.len() > 3 => {
                 PartitionShape::Groups(vec![vec![node, other]])
             }
             3 if zone(other) != zone(node) => {
                 let all = (0..cluster.replicas.len()).map(NodeId::at);
-                PartitionShape::Groups(vec![all.filter(|member| zone(*member) == zone(node)).collect()])
+                PartitionShape::Groups(vec![
+                    all.filter(|member| zone(*member) == zone(node)).collect(),
+                ])
             }
             _ => return isolate(cluster, node),
         };
@@ -266,5 +380,8 @@ impl<'a> ScheduleDraft<'a> {
 /// The command of an `isolate` step.
 pub(super) fn isolate(cluster: &Scenario, node: NodeId) -> Command {
     let name = Some(Arc::clone(&cluster.replicas[node.index()].name));
-    Command::Partition { name, shape: PartitionShape::Isolate(node) }
+    Command::Partition {
+        name,
+        shape: PartitionShape::Isolate(node),
+    }
 }

@@ -45,7 +45,10 @@ impl Schedule {
     }
 
     pub(super) fn severity(&self) -> FaultSeverity {
-        self.commands().map(FaultSeverity::of).max().unwrap_or(FaultSeverity::NoFault)
+        self.commands()
+            .map(FaultSeverity::of)
+            .max()
+            .unwrap_or(FaultSeverity::NoFault)
     }
 
     /// Judges the goal after each step. Skips a command that the simulation refuses.
@@ -64,7 +67,9 @@ impl Schedule {
 
     /// The schedule up to the step after which the goal holds; `None` if it never does.
     pub(super) fn up_to_goal(mut self, cluster: &Arc<Scenario>, goal: &SearchGoal) -> Option<Self> {
-        let PlayResult::Reached(steps, _) = self.play(cluster, goal) else { return None };
+        let PlayResult::Reached(steps, _) = self.play(cluster, goal) else {
+            return None;
+        };
         self.steps.truncate(steps);
         Some(self)
     }
@@ -73,12 +78,24 @@ impl Schedule {
 /// As in a script, an operation waits for its client's previous answer, and a read for its own.
 fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResult> {
     let answer = |client, timeline: &mut Timeline| {
-        reach(&RunTarget::Answer { client, since: timeline.position().at }, timeline)
+        reach(
+            &RunTarget::Answer {
+                client,
+                since: timeline.position().at,
+            },
+            timeline,
+        )
     };
     match step {
-        ScheduleStep::Pause(span) => reach(&RunTarget::Time(timeline.position().at + *span), timeline),
+        ScheduleStep::Pause(span) => {
+            reach(&RunTarget::Time(timeline.position().at + *span), timeline)
+        }
         ScheduleStep::Do(command) => {
-            let operation = if let Command::Submit(operation) = command { Some(operation) } else { None };
+            let operation = if let Command::Submit(operation) = command {
+                Some(operation)
+            } else {
+                None
+            };
             operation.map_or(Ok(()), |operation| answer(operation.client, timeline))?;
             if has_equal_stamp(command, timeline) {
                 return Err(PlayResult::Missed);
@@ -92,16 +109,28 @@ fn perform(step: &ScheduleStep, timeline: &mut Timeline) -> Result<(), PlayResul
 
 /// The key of a write if timestamps decide between its versions.
 pub(super) fn stamped_key(command: &Command, cluster: &Scenario) -> Option<KeyId> {
-    let Command::Submit(ClientOperation { key, action: KeyOperation::Write { .. }, .. }) = command else {
+    let Command::Submit(ClientOperation {
+        key,
+        action: KeyOperation::Write { .. },
+        ..
+    }) = command
+    else {
         return None;
     };
-    cluster.settings.conflict_resolution(*key).uses_timestamps().then_some(*key)
+    cluster
+        .settings
+        .conflict_resolution(*key)
+        .uses_timestamps()
+        .then_some(*key)
 }
 
 /// Only simulated clients write twice in the same nanosecond. The tie of the stamps would hide the causes that real clusters have.
 fn has_equal_stamp(command: &Command, timeline: &Timeline) -> bool {
     let key = |command| stamped_key(command, timeline.simulation().scenario());
-    let mut now = timeline.log().iter().filter(|logged| logged.at.at == timeline.position().at);
+    let mut now = timeline
+        .log()
+        .iter()
+        .filter(|logged| logged.at.at == timeline.position().at);
     key(command).is_some() && now.any(|logged| key(&logged.command) == key(command))
 }
 

@@ -40,25 +40,44 @@ impl ScriptSearch {
     pub(super) fn shrink(&self, mut schedule: Schedule) -> Schedule {
         loop {
             let cost = self.cost(&schedule);
-            let simpler = self.variants(&schedule).into_iter().filter(|variant| self.cost(variant) < cost);
-            let mut reaching = simpler.filter_map(|variant| variant.up_to_goal(&self.cluster, &self.goal));
-            let Some(simpler) = reaching.next() else { return schedule };
+            let simpler = self
+                .variants(&schedule)
+                .into_iter()
+                .filter(|variant| self.cost(variant) < cost);
+            let mut reaching =
+                simpler.filter_map(|variant| variant.up_to_goal(&self.cluster, &self.goal));
+            let Some(simpler) = reaching.next() else {
+                return schedule;
+            };
             schedule = simpler;
         }
     }
 
     fn cost(&self, schedule: &Schedule) -> ScheduleCost {
-        let pauses =
-            || schedule.steps.iter().filter_map(|step| if let Pause(it) = step { Some(*it) } else { None });
+        let pauses = || {
+            schedule.steps.iter().filter_map(|step| {
+                if let Pause(it) = step {
+                    Some(*it)
+                } else {
+                    None
+                }
+            })
+        };
         let odd_pauses = pauses().filter(|pause| round_pauses().all(|round| round != *pause));
         let has_usual_values = self.with_usual_values(&schedule.steps) == schedule.steps;
         ScheduleCost {
             severity: schedule.severity(),
             commands: schedule.commands().count(),
-            faults: schedule.commands().filter(|command| !matches!(command, Command::Submit(_))).count(),
+            faults: schedule
+                .commands()
+                .filter(|command| !matches!(command, Command::Submit(_)))
+                .count(),
             steps: schedule.steps.len(),
-            details: schedule.commands().map(details).sum::<usize>() + usize::from(!has_usual_values),
-            digits: odd_pauses.map(|pause| pause.0.to_string().trim_end_matches('0').len()).sum(),
+            details: schedule.commands().map(details).sum::<usize>()
+                + usize::from(!has_usual_values),
+            digits: odd_pauses
+                .map(|pause| pause.0.to_string().trim_end_matches('0').len())
+                .sum(),
             paused: pauses().fold(0, |sum, pause| sum.saturating_add(pause.0)),
             has_own_seed: schedule.seed != self.cluster.seed,
         }
@@ -67,58 +86,102 @@ impl ScriptSearch {
     /// The changes that help most come first.
     fn variants(&self, Schedule { seed, steps }: &Schedule) -> Vec<Schedule> {
         let without = |gone: [usize; 2]| -> Vec<ScheduleStep> {
-            let kept = steps.iter().enumerate().filter(|(index, _)| !gone.contains(index));
+            let kept = steps
+                .iter()
+                .enumerate()
+                .filter(|(index, _)| !gone.contains(index));
             joined_pauses(kept.map(|(_, step)| step))
         };
         let indices = || 0..steps.len();
         let shorter: Vec<_> = indices().map(|index| without([index, index])).collect();
         let mut variants = shorter.clone();
         variants.push(joined_pauses(steps.iter()));
-        variants
-            .extend(indices().flat_map(|second| (0..second).map(move |first| [first, second])).map(without));
+        variants.extend(
+            indices()
+                .flat_map(|second| (0..second).map(move |first| [first, second]))
+                .map(without),
+        );
         for change in OPERATION_CHANGES {
-            variants.push(steps.iter().map(|step| with_changed_operation(step, change)).collect());
+            variants.push(
+                steps
+                    .iter()
+                    .map(|step| with_changed_operation(step, change))
+                    .collect(),
+            );
         }
         for (index, step) in steps.iter().enumerate() {
             for simpler in self.simpler_steps(step) {
-                variants
-                    .push(joined_pauses(steps[..index].iter().chain([&simpler]).chain(&steps[index + 1..])));
+                variants.push(joined_pauses(
+                    steps[..index]
+                        .iter()
+                        .chain([&simpler])
+                        .chain(&steps[index + 1..]),
+                ));
             }
         }
         // A short pause at the end may replace a long one before it.
         let wait = Pause(self.generator.waits()[0]);
-        variants.extend(shorter.iter().map(|steps| joined_pauses(steps.iter().chain([&wait]))));
+        variants.extend(
+            shorter
+                .iter()
+                .map(|steps| joined_pauses(steps.iter().chain([&wait]))),
+        );
         variants.push(self.with_usual_values(steps));
-        let mut variants: Vec<Schedule> =
-            variants.into_iter().map(|steps| Schedule { seed: *seed, steps }).collect();
-        variants.push(Schedule { seed: self.cluster.seed, steps: steps.clone() });
+        let mut variants: Vec<Schedule> = variants
+            .into_iter()
+            .map(|steps| Schedule { seed: *seed, steps })
+            .collect();
+        variants.push(Schedule {
+            seed: self.cluster.seed,
+            steps: steps.clone(),
+        });
         for seed in (1..=OTHER_SEEDS).map(|offset| Seed(seed.0.wrapping_add(offset))) {
-            variants.extend(shorter.iter().map(|steps| Schedule { seed, steps: steps.clone() }));
+            variants.extend(shorter.iter().map(|steps| Schedule {
+                seed,
+                steps: steps.clone(),
+            }));
         }
         variants
     }
 
     fn simpler_steps(&self, step: &ScheduleStep) -> Vec<ScheduleStep> {
-        let isolated =
-            |nodes: &[NodeId]| nodes.iter().map(|node| Do(isolate(&self.cluster, *node))).collect();
+        let isolated = |nodes: &[NodeId]| {
+            nodes
+                .iter()
+                .map(|node| Do(isolate(&self.cluster, *node)))
+                .collect()
+        };
         match step {
             Pause(pause) => {
-                let round =
-                    round_pauses().take_while(|round| round.0 / 3 <= pause.0.max(SimDuration::millis(1).0));
-                let units = (0..pause.0.max(1).ilog10()).rev().map(|exponent| 10_u64.pow(exponent + 1));
-                let rounded =
-                    units.flat_map(|unit| [pause.0 / unit * unit, (pause.0 / unit + 1).saturating_mul(unit)]);
+                let round = round_pauses()
+                    .take_while(|round| round.0 / 3 <= pause.0.max(SimDuration::millis(1).0));
+                let units = (0..pause.0.max(1).ilog10())
+                    .rev()
+                    .map(|exponent| 10_u64.pow(exponent + 1));
+                let rounded = units.flat_map(|unit| {
+                    [
+                        pause.0 / unit * unit,
+                        (pause.0 / unit + 1).saturating_mul(unit),
+                    ]
+                });
                 round.chain(rounded.map(SimDuration)).map(Pause).collect()
             }
             Do(Command::Partition { shape, .. }) => match shape {
-                PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => isolated(&[*a, *b]),
+                PartitionShape::Link(a, b) | PartitionShape::OneWay { from: a, to: b } => {
+                    isolated(&[*a, *b])
+                }
                 PartitionShape::Groups(groups) => isolated(&groups.concat()),
                 PartitionShape::Isolate(_) => Vec::new(),
             },
             // Some operations only let time pass.
             Do(_) => {
                 let changed = OPERATION_CHANGES.map(|change| with_changed_operation(step, change));
-                self.generator.waits().map(Pause).into_iter().chain(changed).collect()
+                self.generator
+                    .waits()
+                    .map(Pause)
+                    .into_iter()
+                    .chain(changed)
+                    .collect()
             }
         }
     }
@@ -146,7 +209,11 @@ const OPERATION_CHANGES: [OperationChange; 5] = [
     |operation| operation.key = KeyId(0),
     |operation| operation.node = None,
     |operation| {
-        if let KeyOperation::Write { value: value @ Value::Tombstone, .. } = &mut operation.action {
+        if let KeyOperation::Write {
+            value: value @ Value::Tombstone,
+            ..
+        } = &mut operation.action
+        {
             *value = Value::text("new");
         }
     },
@@ -163,10 +230,21 @@ fn with_changed_operation(step: &ScheduleStep, change: OperationChange) -> Sched
 
 fn details(command: &Command) -> usize {
     match command {
-        Command::Submit(ClientOperation { client, key, node, action, .. }) => {
+        Command::Submit(ClientOperation {
+            client,
+            key,
+            node,
+            action,
+            ..
+        }) => {
             // More than an unusual value, which replaces it first.
-            let delete =
-                2 * usize::from(matches!(action, KeyOperation::Write { value: Value::Tombstone, .. }));
+            let delete = 2 * usize::from(matches!(
+                action,
+                KeyOperation::Write {
+                    value: Value::Tombstone,
+                    ..
+                }
+            ));
             client.index() + key.index() + usize::from(node.is_some()) + delete
         }
         Command::Partition { name, .. } => usize::from(name.is_none()),
@@ -176,7 +254,9 @@ fn details(command: &Command) -> usize {
 
 /// 1ms, 2ms, 5ms, 10ms and so on, up to 500 s.
 fn round_pauses() -> impl Iterator<Item = SimDuration> {
-    (0..6).flat_map(|exponent| [1, 2, 5].map(|digit| SimDuration::millis(digit * 10_u64.pow(exponent))))
+    (0..6).flat_map(|exponent| {
+        [1, 2, 5].map(|digit| SimDuration::millis(digit * 10_u64.pow(exponent)))
+    })
 }
 
 fn joined_pauses<'a>(steps: impl Iterator<Item = &'a ScheduleStep>) -> Vec<ScheduleStep> {

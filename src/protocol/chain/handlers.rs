@@ -20,7 +20,9 @@ impl ReplicaProtocol for ChainReplica {
     /// The periodic run of each replica has a phase of its own.
     fn start(&mut self, ctx: &mut ReplicaContext) {
         self.configuration = ctx.inputs.master.configuration();
-        let phase = ctx.draws(RandomPurpose::CronPhase, self.cause_count).below(period(ctx).0);
+        let phase = ctx
+            .draws(RandomPurpose::CronPhase, self.cause_count)
+            .below(period(ctx).0);
         ctx.set_timer(Timer::Periodic, SimDuration(phase));
     }
 
@@ -30,7 +32,9 @@ impl ReplicaProtocol for ChainReplica {
     }
 
     fn on_message(&mut self, from: NodeId, body: &ProtocolMessage, ctx: &mut ReplicaContext) {
-        let ProtocolMessage::Chain(message) = body else { return };
+        let ProtocolMessage::Chain(message) = body else {
+            return;
+        };
         self.sync_with_master(ctx);
         match &message.body {
             // These two are valid in any configuration: the receiver knows the present one, and an answer
@@ -44,7 +48,9 @@ impl ReplicaProtocol for ChainReplica {
             }
             Body::Acknowledge { writes } => self.acknowledge(*writes, ctx),
             Body::RequestSnapshot => self.send_snapshot(from, ctx),
-            Body::Snapshot { writes, contents } => self.install_snapshot(from, *writes, contents, ctx),
+            Body::Snapshot { writes, contents } => {
+                self.install_snapshot(from, *writes, contents, ctx);
+            }
         }
     }
 
@@ -63,7 +69,11 @@ impl ReplicaProtocol for ChainReplica {
     }
 
     fn lose_disk(&mut self, _: &mut ReplicaContext) {
-        *self = Self { disk: DiskState::Lost, cause_count: self.cause_count, ..Self::default() };
+        *self = Self {
+            disk: DiskState::Lost,
+            cause_count: self.cause_count,
+            ..Self::default()
+        };
     }
 
     /// A replica that is back before the timeout keeps its position, unless it has lost its disk.
@@ -81,12 +91,21 @@ impl ReplicaProtocol for ChainReplica {
         0
     }
 
-    fn role_label(&self, me: NodeId, _: &ClusterSettings, master: &ChainMaster) -> Option<RoleLabel> {
+    fn role_label(
+        &self,
+        me: NodeId,
+        _: &ClusterSettings,
+        master: &ChainMaster,
+    ) -> Option<RoleLabel> {
         Some(match master.position(me) {
             Some(ChainPosition::Head) => RoleLabel::leader("HEAD", "HEAD"),
             Some(ChainPosition::Middle(before)) => {
                 let position = ordinal(before + 1);
-                RoleLabel { name: position.clone().into(), short: Some(position.into()), is_leader: false }
+                RoleLabel {
+                    name: position.clone().into(),
+                    short: Some(position.into()),
+                    is_leader: false,
+                }
             }
             Some(ChainPosition::Tail) => RoleLabel::new("TAIL", "TAIL"),
             Some(ChainPosition::Alone) => RoleLabel::leader("HEAD AND TAIL", "ALL"),

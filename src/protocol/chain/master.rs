@@ -70,19 +70,26 @@ impl ChainMaster {
     }
 
     pub(super) fn predecessor(&self, node: NodeId) -> Option<NodeId> {
-        self.order.windows(2).find(|pair| pair[1] == node).map(|pair| pair[0])
+        self.order
+            .windows(2)
+            .find(|pair| pair[1] == node)
+            .map(|pair| pair[0])
     }
 
     pub(super) fn successor(&self, node: NodeId) -> Option<NodeId> {
-        self.order.windows(2).find(|pair| pair[0] == node).map(|pair| pair[1])
+        self.order
+            .windows(2)
+            .find(|pair| pair[0] == node)
+            .map(|pair| pair[1])
     }
 
     /// `node` is alive. Removes all replicas that have been silent for longer than `timeout`. If all have
     /// been, all stay: the first one to return has every acknowledged write.
     pub(super) fn on_heartbeat(&mut self, node: NodeId, now: SimTime, timeout: SimDuration) {
         self.last_heard[node.index()] = Some(now);
-        let is_alive =
-            |node: &NodeId| self.last_heard[node.index()].is_some_and(|at| now.since(at) <= timeout);
+        let is_alive = |node: &NodeId| {
+            self.last_heard[node.index()].is_some_and(|at| now.since(at) <= timeout)
+        };
         if self.order.iter().any(is_alive) && !self.order.iter().all(is_alive) {
             self.order = self.order.iter().copied().filter(is_alive).collect();
             self.configuration += 1;

@@ -22,16 +22,25 @@ pub enum ChainMessageBody {
     /// A client's request, on its way to the head or the tail.
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
-    ForwardReply { op: OperationId, answer: OperationOutcome },
+    ForwardReply {
+        op: OperationId,
+        answer: OperationOutcome,
+    },
     /// Down the chain: apply these writes. `first` is the number of the first one, counted from 1.
-    Writes { first: u64, writes: Arc<[ChainWrite]> },
+    Writes {
+        first: u64,
+        writes: Arc<[ChainWrite]>,
+    },
     /// Up the chain: the tail has all writes up to this number. From a replica that joins: it has them
     /// itself.
     Acknowledge { writes: u64 },
     /// A replica outside the chain asks the tail for all data.
     RequestSnapshot,
     /// Replace your data by `contents`, the state after this many writes.
-    Snapshot { writes: u64, contents: Arc<[Arc<Version>]> },
+    Snapshot {
+        writes: u64,
+        contents: Arc<[Arc<Version>]>,
+    },
 }
 
 /// A write on its way down the chain, with the request that the tail answers.
@@ -52,10 +61,17 @@ impl MessageInfo for ChainMessage {
             ChainMessageBody::Snapshot { .. } => (1, MessageKind::FullResync),
         };
         let carries = match &self.body {
-            ChainMessageBody::ForwardReply { answer: OperationOutcome::Found(held), .. } => held.newest(),
+            ChainMessageBody::ForwardReply {
+                answer: OperationOutcome::Found(held),
+                ..
+            } => held.newest(),
             _ => self.versions().map(|version| version.id).max(),
         };
-        MessageHeader { own_cause: self.own_cause, carries, ..MessageHeader::on_channel(channel, kind) }
+        MessageHeader {
+            own_cause: self.own_cause,
+            carries,
+            ..MessageHeader::on_channel(channel, kind)
+        }
     }
 
     fn carries_write(&self, write: &Version) -> bool {

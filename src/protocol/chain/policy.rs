@@ -23,7 +23,9 @@ pub struct ChainPolicy {
 
 impl Default for ChainPolicy {
     fn default() -> Self {
-        Self { timeout: SimDuration::secs(2) }
+        Self {
+            timeout: SimDuration::secs(2),
+        }
     }
 }
 
@@ -33,7 +35,13 @@ impl ProtocolPolicy for ChainPolicy {
     }
 
     fn failover_description(&self) -> Option<(&'static str, String)> {
-        Some(("master", format!("after {} of silence a master takes a replica out", self.timeout)))
+        Some((
+            "master",
+            format!(
+                "after {} of silence a master takes a replica out",
+                self.timeout
+            ),
+        ))
     }
 
     fn order_description(&self) -> (&'static str, &'static str) {
@@ -55,7 +63,11 @@ impl ProtocolPolicy for ChainPolicy {
     }
 
     fn settings_error(&self) -> Option<ErrorText> {
-        let help = "only `timeout`, `latency_percent` and what concerns links and clients can be set";
-        Some(("a chain has no such setting: every write passes all, and the tail answers", help))
+        let help =
+            "only `timeout`, `latency_percent` and what concerns links and clients can be set";
+        Some((
+            "a chain has no such setting: every write passes all, and the tail answers",
+            help,
+        ))
     }
 }

@@ -67,7 +67,9 @@ pub(super) struct JoinState {
 }
 
 fn timeout(ctx: &ReplicaContext) -> SimDuration {
-    let Protocol::Chain(policy) = &ctx.inputs.settings.protocol else { return SimDuration::ZERO };
+    let Protocol::Chain(policy) = &ctx.inputs.settings.protocol else {
+        return SimDuration::ZERO;
+    };
     policy.timeout
 }
 
@@ -81,7 +83,10 @@ fn position(ctx: &ReplicaContext) -> Option<ChainPosition> {
 }
 
 impl ChainReplica {
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "every protocol has this constructor")]
+    #[expect(
+        clippy::trivially_copy_pass_by_ref,
+        reason = "every protocol has this constructor"
+    )]
     pub(in crate::protocol) fn new(_: NodeId, _: &ChainPolicy, _: Seed) -> Self {
         Self::default()
     }
@@ -95,8 +100,12 @@ impl ChainReplica {
             self.configuration = ctx.inputs.master.configuration();
             match position(ctx) {
                 None => self.request_snapshot(ctx),
-                Some(ChainPosition::Tail | ChainPosition::Alone) => self.acknowledge(self.applied_count, ctx),
-                Some(ChainPosition::Head | ChainPosition::Middle(_)) => self.resend_unacknowledged(ctx),
+                Some(ChainPosition::Tail | ChainPosition::Alone) => {
+                    self.acknowledge(self.applied_count, ctx);
+                }
+                Some(ChainPosition::Head | ChainPosition::Middle(_)) => {
+                    self.resend_unacknowledged(ctx);
+                }
             }
             self.end_handover(ctx);
         }
@@ -113,7 +122,11 @@ impl ChainReplica {
             }
         }
         // The joining replica has not caught up in time, and must ask again.
-        if self.join.paused_since.is_some_and(|at| ctx.now().since(at) > timeout(ctx)) {
+        if self
+            .join
+            .paused_since
+            .is_some_and(|at| ctx.now().since(at) > timeout(ctx))
+        {
             self.end_handover(ctx);
         }
     }
@@ -121,34 +134,55 @@ impl ChainReplica {
     /// Executes a request, or forwards it to the replica that can.
     pub(super) fn serve(&mut self, request: &Arc<ClientRequest>, ctx: &mut ReplicaContext) {
         let master = &*ctx.inputs.master;
-        let to = if request.is_read() { master.tail() } else { master.head() };
+        let to = if request.is_read() {
+            master.tail()
+        } else {
+            master.head()
+        };
         match to {
-            Some(to) if to != ctx.me => self.send(to, None, Body::Forward(Arc::clone(request)), ctx),
+            Some(to) if to != ctx.me => {
+                self.send(to, None, Body::Forward(Arc::clone(request)), ctx);
+            }
             _ if request.is_read() => {
                 let found = OperationOutcome::Found(ctx.store.held(request.key).clone());
                 self.reply(request, found, ctx);
             }
-            _ if self.join.paused_since.is_some() => self.join.paused_requests.push(Arc::clone(request)),
+            _ if self.join.paused_since.is_some() => {
+                self.join.paused_requests.push(Arc::clone(request));
+            }
             _ => self.write(request, ctx),
         }
     }
 
     /// The head adds a write to the order.
     fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut ReplicaContext) {
-        let Some(version) = next_version(request, ctx) else { return };
-        let write = ChainWrite { version: ctx.accept(request.op, version), request: Arc::clone(request) };
+        let Some(version) = next_version(request, ctx) else {
+            return;
+        };
+        let write = ChainWrite {
+            version: ctx.accept(request.op, version),
+            request: Arc::clone(request),
+        };
         self.apply_writes(&[write], Some(request.cause), ctx);
     }
 
     /// Applies the next writes of the order and passes them down the chain. The tail answers them.
-    fn apply_writes(&mut self, writes: &[ChainWrite], cause: Option<u64>, ctx: &mut ReplicaContext) {
+    fn apply_writes(
+        &mut self,
+        writes: &[ChainWrite],
+        cause: Option<u64>,
+        ctx: &mut ReplicaContext,
+    ) {
         let first = self.applied_count + 1;
         for write in writes {
             put(&write.version, ctx);
         }
         self.applied_count += writes.len() as u64;
         self.made_progress = true;
-        let body = || Body::Writes { first, writes: writes.into() };
+        let body = || Body::Writes {
+            first,
+            writes: writes.into(),
+        };
         for to in &self.join.joining_replicas {
             self.send(*to, cause, body(), ctx);
         }
@@ -165,11 +199,21 @@ impl ChainReplica {
     /// Sends the successor all writes that the tail may lack.
     fn resend_unacknowledged(&mut self, ctx: &mut ReplicaContext) {
         let successor = ctx.inputs.master.successor(ctx.me);
-        let Some(next) = successor.filter(|_| !self.unacknowledged.is_empty()) else { return };
+        let Some(next) = successor.filter(|_| !self.unacknowledged.is_empty()) else {
+            return;
+        };
         let writes = self.unacknowledged.iter().cloned().collect();
         let cause = self.next_cause(ctx);
         self.made_progress = true;
-        self.send(next, Some(cause), Body::Writes { first: self.acknowledged_count() + 1, writes }, ctx);
+        self.send(
+            next,
+            Some(cause),
+            Body::Writes {
+                first: self.acknowledged_count() + 1,
+                writes,
+            },
+            ctx,
+        );
     }
 
     /// Writes come from the predecessor, or from the tail to a replica that joins.
@@ -187,29 +231,55 @@ impl ChainReplica {
         if first > self.applied_count + 1 || is_joining && !self.join.has_prefix || is_paused {
             return;
         }
-        let known = usize::try_from(self.applied_count + 1 - first).unwrap_or(usize::MAX).min(writes.len());
+        let known = usize::try_from(self.applied_count + 1 - first)
+            .unwrap_or(usize::MAX)
+            .min(writes.len());
         if known < writes.len() {
             self.apply_writes(&writes[known..], None, ctx);
         }
         if is_joining {
-            self.send(from, None, Body::Acknowledge { writes: self.applied_count }, ctx);
+            self.send(
+                from,
+                None,
+                Body::Acknowledge {
+                    writes: self.applied_count,
+                },
+                ctx,
+            );
         } else if known > 0 && self.acknowledged_count() >= first {
             // The earlier acknowledgement was lost.
-            self.send(from, None, Body::Acknowledge { writes: self.acknowledged_count() }, ctx);
+            self.send(
+                from,
+                None,
+                Body::Acknowledge {
+                    writes: self.acknowledged_count(),
+                },
+                ctx,
+            );
         }
     }
 
     /// The tail has all writes up to number `writes`: tells the predecessor. If this is the tail, it also
     /// answers the clients.
     pub(super) fn acknowledge(&mut self, writes: u64, ctx: &mut ReplicaContext) {
-        let count = usize::try_from(writes.saturating_sub(self.acknowledged_count())).unwrap_or(usize::MAX);
+        let count =
+            usize::try_from(writes.saturating_sub(self.acknowledged_count())).unwrap_or(usize::MAX);
         let is_tail = ctx.inputs.master.tail() == Some(ctx.me);
-        let acknowledged: Vec<ChainWrite> =
-            self.unacknowledged.drain(..count.min(self.unacknowledged.len())).collect();
-        let Some(last) = acknowledged.last() else { return };
+        let acknowledged: Vec<ChainWrite> = self
+            .unacknowledged
+            .drain(..count.min(self.unacknowledged.len()))
+            .collect();
+        let Some(last) = acknowledged.last() else {
+            return;
+        };
         self.made_progress = true;
         if let Some(before) = ctx.inputs.master.predecessor(ctx.me) {
-            self.send(before, Some(last.request.cause), Body::Acknowledge { writes }, ctx);
+            self.send(
+                before,
+                Some(last.request.cause),
+                Body::Acknowledge { writes },
+                ctx,
+            );
         }
         for ChainWrite { version, request } in acknowledged.iter().filter(|_| is_tail) {
             self.reply(request, OperationOutcome::Written(version.id), ctx);
@@ -222,7 +292,9 @@ impl ChainReplica {
     }
 
     fn reply(&self, request: &ClientRequest, answer: OperationOutcome, ctx: &mut ReplicaContext) {
-        let ClientRequest { op, cause, client, .. } = *request;
+        let ClientRequest {
+            op, cause, client, ..
+        } = *request;
         if client == ctx.me {
             ctx.reply(op, answer);
         } else {
@@ -231,7 +303,14 @@ impl ChainReplica {
     }
 
     fn send(&self, to: NodeId, own_cause: Option<u64>, body: Body, ctx: &mut ReplicaContext) {
-        ctx.send(to, Box::new(ChainMessage { configuration: self.configuration, own_cause, body }));
+        ctx.send(
+            to,
+            Box::new(ChainMessage {
+                configuration: self.configuration,
+                own_cause,
+                body,
+            }),
+        );
     }
 
     /// A new seed key, for a message that no client's request has caused.
@@ -257,7 +336,10 @@ impl ChainReplica {
         if !self.join.joining_replicas.contains(&to) {
             self.join.joining_replicas.push(to);
         }
-        let body = Body::Snapshot { writes: self.applied_count, contents: ctx.store.versions() };
+        let body = Body::Snapshot {
+            writes: self.applied_count,
+            contents: ctx.store.versions(),
+        };
         self.send(to, None, body, ctx);
     }
 
@@ -287,7 +369,12 @@ impl ChainReplica {
     }
 
     /// A joining replica has all writes up to number `writes`. It becomes the tail once none is missing.
-    pub(super) fn on_joining_progress(&mut self, joining: NodeId, writes: u64, ctx: &mut ReplicaContext) {
+    pub(super) fn on_joining_progress(
+        &mut self,
+        joining: NodeId,
+        writes: u64,
+        ctx: &mut ReplicaContext,
+    ) {
         if writes == self.applied_count {
             ctx.inputs.master.append(joining);
             self.sync_with_master(ctx);

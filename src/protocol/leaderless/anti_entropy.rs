@@ -22,8 +22,8 @@
 use std::sync::Arc;
 
 use super::{
-    DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica, Placement,
-    ReplicaContext, Store,
+    DigestComparison, Digests, KeySubset, LeaderlessMessage as Message, LeaderlessReplica,
+    Placement, ReplicaContext, Store,
     message::{KeyContents, both_replicate, find_digest, leaf_of},
 };
 use crate::{
@@ -38,7 +38,11 @@ type Round = (u64, AntiEntropyMode);
 impl LeaderlessReplica {
     /// Opens a round with a few random peers.
     pub(super) fn start_round(&mut self, settings: AntiEntropy, ctx: &mut ReplicaContext) {
-        let (round, peers) = self.next_round(settings, (ctx.me, ctx.inputs.placement.nodes), ctx.inputs.seed);
+        let (round, peers) = self.next_round(
+            settings,
+            (ctx.me, ctx.inputs.placement.nodes),
+            ctx.inputs.seed,
+        );
         match settings.digest {
             DigestKind::Full => send_contents(peers, round, ctx),
             DigestKind::Vector => peers.for_each(|to| compare_keys(to, round, ctx)),
@@ -61,8 +65,9 @@ impl LeaderlessReplica {
         let mut stream = seed.stream(RandomPurpose::GossipPeers, [u64::from(me.0), round]);
         let draws = std::iter::repeat_with(move || stream.index(others));
         let peers = draws.map(move |other| NodeId::at(other + usize::from(other >= me.index())));
-        let peers =
-            peers.filter(move |node| selected.insert(*node)).take(usize::from(settings.fan_out).min(others));
+        let peers = peers
+            .filter(move |node| selected.insert(*node))
+            .take(usize::from(settings.fan_out).min(others));
         ((round, settings.style), peers)
     }
 
@@ -72,25 +77,52 @@ impl LeaderlessReplica {
         let round = (1 << 63) | (u64::from(ctx.me.0) << 40) | self.repairs;
         self.repairs += 1;
         let me = ctx.me;
-        let others = (0..usize::from(ctx.inputs.placement.nodes)).map(NodeId::at).filter(|node| *node != me);
+        let others = (0..usize::from(ctx.inputs.placement.nodes))
+            .map(NodeId::at)
+            .filter(|node| *node != me);
         send_contents(others, (round, AntiEntropyMode::PushPull), ctx);
     }
 
     /// Stores the data that this replica lacked, and sends the data that the other side asks for.
-    pub(super) fn on_round_message(&mut self, from: NodeId, message: &Message, ctx: &mut ReplicaContext) {
+    pub(super) fn on_round_message(
+        &mut self,
+        from: NodeId,
+        message: &Message,
+        ctx: &mut ReplicaContext,
+    ) {
         match message {
-            Message::Sync { round, exchange, contents } => {
+            Message::Sync {
+                round,
+                exchange,
+                contents,
+            } => {
                 if exchange.pushes() {
                     self.apply_contents(contents, ctx);
                 }
                 if exchange.pulls() {
-                    send_reply(from, *round, missing_at(from, contents, None, ctx), None, ctx);
+                    send_reply(
+                        from,
+                        *round,
+                        missing_at(from, contents, None, ctx),
+                        None,
+                        ctx,
+                    );
                 }
             }
-            Message::SyncReply { round, contents, wanted } => {
+            Message::SyncReply {
+                round,
+                contents,
+                wanted,
+            } => {
                 self.apply_contents(contents, ctx);
                 if wanted.is_some() {
-                    send_reply(from, *round, missing_at(from, contents, wanted.as_deref(), ctx), None, ctx);
+                    send_reply(
+                        from,
+                        *round,
+                        missing_at(from, contents, wanted.as_deref(), ctx),
+                        None,
+                        ctx,
+                    );
                 }
             }
             Message::Compare(comparison) => on_compare(from, comparison, ctx),
@@ -106,13 +138,24 @@ impl LeaderlessReplica {
 }
 
 /// Sends everything that this replica holds.
-fn send_contents(peers: impl Iterator<Item = NodeId>, (round, exchange): Round, ctx: &mut ReplicaContext) {
+fn send_contents(
+    peers: impl Iterator<Item = NodeId>,
+    (round, exchange): Round,
+    ctx: &mut ReplicaContext,
+) {
     let contents = ctx.store.shared_contents();
     if contents.is_empty() && exchange == AntiEntropyMode::Push {
         return;
     }
     for to in peers {
-        ctx.send(to, Message::Sync { round, exchange, contents: Arc::clone(&contents) });
+        ctx.send(
+            to,
+            Message::Sync {
+                round,
+                exchange,
+                contents: Arc::clone(&contents),
+            },
+        );
     }
 }
 
@@ -126,12 +169,23 @@ fn send_reply(
 ) {
     if wanted.is_some() || !contents.is_empty() {
         let (contents, wanted) = (contents.into(), wanted.map(Box::new));
-        ctx.send(to, Message::SyncReply { round, contents, wanted });
+        ctx.send(
+            to,
+            Message::SyncReply {
+                round,
+                contents,
+                wanted,
+            },
+        );
     }
 }
 
 fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mut ReplicaContext) {
-    let comparison = DigestComparison { round, exchange, digests };
+    let comparison = DigestComparison {
+        round,
+        exchange,
+        digests,
+    };
     ctx.send(to, Message::Compare(Arc::new(comparison)));
 }
 
@@ -139,7 +193,8 @@ fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mu
 fn compare_keys(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
     let (me, placement, exchange) = (ctx.me, ctx.inputs.placement, round.1);
     let concerns = |key| {
-        exchange.pushes() && placement.is_owner(to, key) || exchange.pulls() && placement.is_owner(me, key)
+        exchange.pushes() && placement.is_owner(to, key)
+            || exchange.pulls() && placement.is_owner(me, key)
     };
     send_key_digests(to, round, concerns, ctx);
 }
@@ -147,12 +202,22 @@ fn compare_keys(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
 /// Opens a comparison of Merkle trees.
 fn compare_trees(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
     let (me, placement, exchange) = (ctx.me, ctx.inputs.placement, round.1);
-    let is_shared =
-        |(key, held): (KeyId, &KeyState)| !held.is_empty() && both_replicate((me, to), key, placement);
+    let is_shared = |(key, held): (KeyId, &KeyState)| {
+        !held.is_empty() && both_replicate((me, to), key, placement)
+    };
     if exchange.pulls() || ctx.store.contents().any(is_shared) {
         let depth = ctx.store.tree_depth();
         let root = ctx.store.tree_level(to, (depth, 0), placement)[0];
-        send_digests(to, round, Digests::Nodes { depth, level: 0, hashes: [(0, root)].into() }, ctx);
+        send_digests(
+            to,
+            round,
+            Digests::Nodes {
+                depth,
+                level: 0,
+                hashes: [(0, root)].into(),
+            },
+            ctx,
+        );
     }
     if exchange.pushes() {
         offer_foreign_keys(to, round.0, ctx);
@@ -164,11 +229,24 @@ fn offer_foreign_keys(to: NodeId, round: u64, ctx: &mut ReplicaContext) {
     let (me, placement) = (ctx.me, ctx.inputs.placement);
     let is_foreign = |key| placement.is_owner(to, key) && !placement.is_owner(me, key);
     // A round of its own, so that its messages have other seed keys than the comparison of trees.
-    send_key_digests(to, (round | 1 << 62, AntiEntropyMode::Push), is_foreign, ctx);
+    send_key_digests(
+        to,
+        (round | 1 << 62, AntiEntropyMode::Push),
+        is_foreign,
+        ctx,
+    );
 }
 
-fn send_key_digests(to: NodeId, round: Round, concerns: impl Fn(KeyId) -> bool, ctx: &mut ReplicaContext) {
-    let held = ctx.store.contents().filter(|(key, held)| !held.is_empty() && concerns(*key));
+fn send_key_digests(
+    to: NodeId,
+    round: Round,
+    concerns: impl Fn(KeyId) -> bool,
+    ctx: &mut ReplicaContext,
+) {
+    let held = ctx
+        .store
+        .contents()
+        .filter(|(key, held)| !held.is_empty() && concerns(*key));
     let digests: Arc<[_]> = held.map(|(key, held)| (key, held.digest())).collect();
     if round.1.pulls() || !digests.is_empty() {
         send_digests(to, round, Digests::Keys(digests), ctx);
@@ -178,7 +256,9 @@ fn send_key_digests(to: NodeId, round: Round, concerns: impl Fn(KeyId) -> bool, 
 /// Takes the next step of a comparison: descends in the tree, or exchanges the keys that differ.
 fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaContext) {
     let placement = ctx.inputs.placement;
-    let &DigestComparison { round, exchange, .. } = comparison;
+    let &DigestComparison {
+        round, exchange, ..
+    } = comparison;
     if comparison.is_root() && exchange.pulls() {
         offer_foreign_keys(from, round, ctx);
     }
@@ -187,12 +267,20 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
         return;
     }
     let wanted = match &unequal {
-        KeySubset::Subtrees { depth, level, nodes } if level < depth => {
+        KeySubset::Subtrees {
+            depth,
+            level,
+            nodes,
+        } if level < depth => {
             let (depth, level) = (*depth, *level + 1);
             let own = ctx.store.tree_level(from, (depth, level), placement);
             let children = nodes.iter().flat_map(|node| [2 * node, 2 * node + 1]);
             let hashes = children.map(|node| (node, own[node as usize])).collect();
-            let digests = Digests::Nodes { depth, level, hashes };
+            let digests = Digests::Nodes {
+                depth,
+                level,
+                hashes,
+            };
             return send_digests(from, (round, exchange.reversed()), digests, ctx);
         }
         KeySubset::Subtrees { .. } => unequal.clone(),
@@ -201,7 +289,11 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
             KeySubset::Keys(keys.iter().filter(is_wanted).copied().collect())
         }
     };
-    let contents = if exchange.pulls() { missing_at(from, &[], Some(&unequal), ctx) } else { Vec::new() };
+    let contents = if exchange.pulls() {
+        missing_at(from, &[], Some(&unequal), ctx)
+    } else {
+        Vec::new()
+    };
     let wanted = (exchange.pushes() && !wanted.is_empty()).then_some(wanted);
     send_reply(from, round, contents, wanted, ctx);
 }
@@ -223,12 +315,21 @@ fn missing_at(
             && subset.is_none_or(|subset| subset.contains(*key, (ctx.me, peer), placement))
             && state_at_peer(*key).would_store(held, ctx.conflicts(*key))
     };
-    ctx.store.contents().filter(is_missing).map(|(key, held)| (key, held.clone())).collect()
+    ctx.store
+        .contents()
+        .filter(is_missing)
+        .map(|(key, held)| (key, held.clone()))
+        .collect()
 }
 
 impl Store {
     /// The hashes of one level of the Merkle tree over the keys that this replica and `other` replicate.
-    fn tree_level(&self, other: NodeId, (depth, level): (u8, u8), placement: Placement) -> Vec<u64> {
+    fn tree_level(
+        &self,
+        other: NodeId,
+        (depth, level): (u8, u8),
+        placement: Placement,
+    ) -> Vec<u64> {
         let mut hashes = vec![0; 1 << depth];
         for (key, held) in self.contents() {
             if both_replicate((self.me, other), key, placement) {
@@ -236,27 +337,52 @@ impl Store {
             }
         }
         for _ in level..depth {
-            hashes = hashes.chunks(2).map(|pair| mix(mix(pair[0]) ^ pair[1])).collect();
+            hashes = hashes
+                .chunks(2)
+                .map(|pair| mix(mix(pair[0]) ^ pair[1]))
+                .collect();
         }
         hashes
     }
 
     /// The keys or subtrees in which this store differs from the digests that `from` sent.
-    fn differences(&self, from: NodeId, comparison: &DigestComparison, placement: Placement) -> KeySubset {
+    fn differences(
+        &self,
+        from: NodeId,
+        comparison: &DigestComparison,
+        placement: Placement,
+    ) -> KeySubset {
         match &comparison.digests {
             Digests::Keys(digests) => {
-                let own = self.contents().filter(|(_, held)| !held.is_empty()).map(|(key, _)| key);
+                let own = self
+                    .contents()
+                    .filter(|(_, held)| !held.is_empty())
+                    .map(|(key, _)| key);
                 let mut keys: Vec<KeyId> = digests.iter().map(|(key, _)| *key).chain(own).collect();
                 keys.sort_unstable();
                 keys.dedup();
-                keys.retain(|key| find_digest(digests, *key).unwrap_or(0) != self.held(*key).digest());
+                keys.retain(|key| {
+                    find_digest(digests, *key).unwrap_or(0) != self.held(*key).digest()
+                });
                 KeySubset::Keys(keys.into())
             }
-            Digests::Nodes { depth, level, hashes } => {
+            Digests::Nodes {
+                depth,
+                level,
+                hashes,
+            } => {
                 let own = self.tree_level(from, (*depth, *level), placement);
                 let differs = |(node, hash): &&(u32, u64)| own.get(*node as usize) != Some(hash);
-                let nodes = hashes.iter().filter(differs).map(|(node, _)| *node).collect();
-                KeySubset::Subtrees { depth: *depth, level: *level, nodes }
+                let nodes = hashes
+                    .iter()
+                    .filter(differs)
+                    .map(|(node, _)| *node)
+                    .collect();
+                KeySubset::Subtrees {
+                    depth: *depth,
+                    level: *level,
+                    nodes,
+                }
             }
         }
     }

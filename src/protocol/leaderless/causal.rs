@@ -33,7 +33,11 @@ use crate::{
 pub(super) fn parts(held: &KeyState) -> Vec<KeyState> {
     match held {
         KeyState::Empty => Vec::new(),
-        KeyState::Siblings(_) => held.all_versions().iter().map(|v| KeyState::One(Arc::clone(v))).collect(),
+        KeyState::Siblings(_) => held
+            .all_versions()
+            .iter()
+            .map(|v| KeyState::One(Arc::clone(v)))
+            .collect(),
         KeyState::One(_) | KeyState::VectorSiblings(_) | KeyState::Crdt(_) => vec![held.clone()],
     }
 }
@@ -41,12 +45,15 @@ pub(super) fn parts(held: &KeyState) -> Vec<KeyState> {
 /// True if `held` includes `dependency` or something newer. One vector for several siblings may stand for one
 /// that was dropped: no replica can send that one any more.
 fn has_seen(held: &KeyState, dependency: &Version, settings: &ClusterSettings) -> bool {
-    let passed = matches!(held, KeyState::VectorSiblings(_)) && held.history().covers(dependency.dot);
+    let passed =
+        matches!(held, KeyState::VectorSiblings(_)) && held.history().covers(dependency.dot);
     passed || held.reflects(dependency, settings.conflict_resolution(dependency.key))
 }
 
 pub(super) fn has_no_dependencies(held: &KeyState) -> bool {
-    held.all_versions().iter().all(|version| version.dependencies.is_none())
+    held.all_versions()
+        .iter()
+        .all(|version| version.dependencies.is_none())
 }
 
 /// Decides which versions a replica may show, by the dependencies that it has now.
@@ -58,7 +65,11 @@ pub(crate) struct DependencyCheck<'a> {
 }
 
 fn dependency_check<'a>(ctx: &'a ReplicaContext) -> DependencyCheck<'a> {
-    DependencyCheck { store: ctx.store, placement: ctx.inputs.placement, settings: ctx.inputs.settings }
+    DependencyCheck {
+        store: ctx.store,
+        placement: ctx.inputs.placement,
+        settings: ctx.inputs.settings,
+    }
 }
 
 impl DependencyCheck<'_> {
@@ -72,16 +83,26 @@ impl DependencyCheck<'_> {
     }
 
     /// The dependencies that must come before the replica may show `held`.
-    pub(crate) fn blocked_by(self, held: &KeyState) -> impl DoubleEndedIterator<Item = &Arc<Version>> {
+    pub(crate) fn blocked_by(
+        self,
+        held: &KeyState,
+    ) -> impl DoubleEndedIterator<Item = &Arc<Version>> {
         let is_news = move |it: &&Arc<Version>| {
-            !self.store.held(it.key).reflects(it, self.settings.conflict_resolution(it.key))
+            !self
+                .store
+                .held(it.key)
+                .reflects(it, self.settings.conflict_resolution(it.key))
         };
-        held.all_versions().iter().filter(is_news).flat_map(move |version| {
-            // A later version of a key includes the earlier ones on which it was written.
-            let is_brought = move |it: &Version| it.key == version.key && has_seen(held, it, self.settings);
-            let dependencies = version.dependencies.iter().flat_map(|all| all.iter());
-            dependencies.filter(move |it| self.is_unmet(it) && !is_brought(it))
-        })
+        held.all_versions()
+            .iter()
+            .filter(is_news)
+            .flat_map(move |version| {
+                // A later version of a key includes the earlier ones on which it was written.
+                let is_brought =
+                    move |it: &Version| it.key == version.key && has_seen(held, it, self.settings);
+                let dependencies = version.dependencies.iter().flat_map(|all| all.iter());
+                dependencies.filter(move |it| self.is_unmet(it) && !is_brought(it))
+            })
     }
 
     /// The newest dependencies are the most likely to be missing.
@@ -112,10 +133,12 @@ impl DependencyCheck<'_> {
             for index in free.clone() {
                 let brings = |dependency: &Version| {
                     let mut states = free.iter().rev().map(|other| all[*other]);
-                    states
-                        .any(|(key, held)| key == dependency.key && has_seen(held, dependency, self.settings))
+                    states.any(|(key, held)| {
+                        key == dependency.key && has_seen(held, dependency, self.settings)
+                    })
                 };
-                let is_missing = |it: &&Arc<Version>| missing.contains(&Arc::as_ptr(it)) || !brings(it);
+                let is_missing =
+                    |it: &&Arc<Version>| missing.contains(&Arc::as_ptr(it)) || !brings(it);
                 if let Some(dependency) = self.blocked_by(all[index].1).rfind(is_missing) {
                     missing.insert(Arc::as_ptr(dependency));
                     free.retain(|other| *other != index);
@@ -164,17 +187,35 @@ impl LeaderlessReplica {
         }
         let mut is_dropped = false;
         for part in parts(held) {
-            let first = dependency_check(ctx).blocked_by(&part).next().map(|dependency| dependency.id);
-            let (Some(waits_for), Some(write)) = (first, part.newest()) else { continue };
-            if self.held_back.iter().any(|waiting| waiting.key == key && waiting.held == part) {
+            let first = dependency_check(ctx)
+                .blocked_by(&part)
+                .next()
+                .map(|dependency| dependency.id);
+            let (Some(waits_for), Some(write)) = (first, part.newest()) else {
+                continue;
+            };
+            if self
+                .held_back
+                .iter()
+                .any(|waiting| waiting.key == key && waiting.held == part)
+            {
                 continue;
             }
             if self.held_back.len() == MAX_HELD_BACK {
                 is_dropped = true;
                 continue;
             }
-            ctx.report(EventKind::HeldBack { node: ctx.me, key, write, waits_for });
-            self.held_back.push(HeldBackVersion { key, held: part, acknowledge: Vec::new() });
+            ctx.report(EventKind::HeldBack {
+                node: ctx.me,
+                key,
+                write,
+                waits_for,
+            });
+            self.held_back.push(HeldBackVersion {
+                key,
+                held: part,
+                acknowledge: Vec::new(),
+            });
         }
         self.release(ctx);
         !is_dropped && self.held_back_indexes(key, held).is_empty()
@@ -183,8 +224,11 @@ impl LeaderlessReplica {
     /// The indexes in `held_back` of the parts of `held`.
     fn held_back_indexes(&self, key: KeyId, held: &KeyState) -> Vec<usize> {
         let parts = parts(held);
-        let is_part = |waiting: &HeldBackVersion| waiting.key == key && parts.contains(&waiting.held);
-        (0..self.held_back.len()).filter(|index| is_part(&self.held_back[*index])).collect()
+        let is_part =
+            |waiting: &HeldBackVersion| waiting.key == key && parts.contains(&waiting.held);
+        (0..self.held_back.len())
+            .filter(|index| is_part(&self.held_back[*index]))
+            .collect()
     }
 
     /// Sends the acknowledgement to `from` once all of `held` is stored.
@@ -195,7 +239,10 @@ impl LeaderlessReplica {
     ) {
         for index in self.held_back_indexes(key, held) {
             let acknowledge = &mut self.held_back[index].acknowledge;
-            match acknowledge.iter_mut().find(|(to, of, _)| (*to, *of) == (from, op)) {
+            match acknowledge
+                .iter_mut()
+                .find(|(to, of, _)| (*to, *of) == (from, op))
+            {
                 Some((_, _, newest)) => *newest = attempt,
                 None => acknowledge.push((from, op, attempt)),
             }
@@ -206,10 +253,13 @@ impl LeaderlessReplica {
     /// on each other.
     fn release(&mut self, ctx: &mut ReplicaContext) {
         // N may have changed since: the replica drops versions of keys that it no longer replicates.
-        self.held_back.retain(|waiting| ctx.inputs.placement.is_owner(ctx.me, waiting.key));
+        self.held_back
+            .retain(|waiting| ctx.inputs.placement.is_owner(ctx.me, waiting.key));
         loop {
-            while let Some(index) =
-                self.held_back.iter().position(|it| dependency_check(ctx).may_show(&it.held))
+            while let Some(index) = self
+                .held_back
+                .iter()
+                .position(|it| dependency_check(ctx).may_show(&it.held))
             {
                 let waiting = self.held_back.remove(index);
                 self.deliver(waiting, ctx);
@@ -220,7 +270,11 @@ impl LeaderlessReplica {
                 return;
             }
             // From the end, so that the other indexes stay valid.
-            let released: Vec<_> = together.iter().rev().map(|index| self.held_back.remove(*index)).collect();
+            let released: Vec<_> = together
+                .iter()
+                .rev()
+                .map(|index| self.held_back.remove(*index))
+                .collect();
             for waiting in released.into_iter().rev() {
                 self.deliver(waiting, ctx);
             }
@@ -228,11 +282,19 @@ impl LeaderlessReplica {
     }
 
     fn deliver(&mut self, waiting: HeldBackVersion, ctx: &mut ReplicaContext) {
-        let HeldBackVersion { key, held, acknowledge } = waiting;
+        let HeldBackVersion {
+            key,
+            held,
+            acknowledge,
+        } = waiting;
         merge_into_store(key, &held, ctx);
         for (to, op, attempt) in acknowledge {
             let same = |(node, of, _): &(NodeId, OperationId, u32)| (*node, *of) == (to, op);
-            if !self.held_back.iter().any(|waiting| waiting.acknowledge.iter().any(same)) {
+            if !self
+                .held_back
+                .iter()
+                .any(|waiting| waiting.acknowledge.iter().any(same))
+            {
                 ctx.send(to, LeaderlessMessage::WriteAck { op, attempt });
             }
         }
@@ -240,12 +302,19 @@ impl LeaderlessReplica {
 
     /// The held-back versions, oldest first: key and data.
     pub(crate) fn held_back(&self) -> impl Iterator<Item = (KeyId, &KeyState)> {
-        self.held_back.iter().map(|waiting| (waiting.key, &waiting.held))
+        self.held_back
+            .iter()
+            .map(|waiting| (waiting.key, &waiting.held))
     }
 
     /// Merges `held` into the store and reports the changes. Ignores keys that this replica does not hold.
     /// Returns false if some of `held` must wait for other writes, or is dropped.
-    pub(super) fn apply_version(&mut self, key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) -> bool {
+    pub(super) fn apply_version(
+        &mut self,
+        key: KeyId,
+        held: &KeyState,
+        ctx: &mut ReplicaContext,
+    ) -> bool {
         if !self.holds_back() && ctx.store.held(key).is_same_write(held) || !ctx.owns(key) {
             return true;
         }
@@ -267,7 +336,11 @@ impl LeaderlessReplica {
 /// `held` without the versions whose stamps the clock rejects as implausible; `None` if it accepts all. It
 /// always accepts the replica's own writes and versions that it holds already. Counters and sets have no
 /// stamps to check.
-pub(super) fn plausible_part(key: KeyId, held: &KeyState, ctx: &ReplicaContext) -> Option<KeyState> {
+pub(super) fn plausible_part(
+    key: KeyId,
+    held: &KeyState,
+    ctx: &ReplicaContext,
+) -> Option<KeyState> {
     let clocks = ctx.inputs.settings.clocks;
     if clocks.accepts_all() {
         return None;
@@ -281,7 +354,11 @@ pub(super) fn plausible_part(key: KeyId, held: &KeyState, ctx: &ReplicaContext) 
         return None;
     }
     // Siblings that share one vector are accepted together or not at all.
-    Some(if matches!(held, KeyState::VectorSiblings(_)) { KeyState::Empty } else { held.filtered(believes) })
+    Some(if matches!(held, KeyState::VectorSiblings(_)) {
+        KeyState::Empty
+    } else {
+        held.filtered(believes)
+    })
 }
 
 /// Merges data into the store after its dependencies have come, and reports the result.
@@ -292,25 +369,43 @@ fn merge_into_store(key: KeyId, held: &KeyState, ctx: &mut ReplicaContext) {
         return;
     }
     let crdts = held.as_crdt().zip(ctx.store.held(key).as_crdt());
-    let write = crdts.and_then(|(new, old)| new.newest_unseen_by(old)).unwrap_or(write);
+    let write = crdts
+        .and_then(|(new, old)| new.newest_unseen_by(old))
+        .unwrap_or(write);
     // The store may hold some of several versions already.
     let several = (held.all_versions().len() > 1).then(|| ctx.store.held(key).write_ids());
-    match ctx.store.merge(key, held, ctx.inputs.settings.conflict_resolution(key)) {
+    match ctx
+        .store
+        .merge(key, held, ctx.inputs.settings.conflict_resolution(key))
+    {
         MergeOutcome::Unchanged => {}
         MergeOutcome::Rejected { winner, relation } => {
-            ctx.report(EventKind::Rejected { node: ctx.me, key, write, winner, relation });
+            ctx.report(EventKind::Rejected {
+                node: ctx.me,
+                key,
+                write,
+                winner,
+                relation,
+            });
         }
         MergeOutcome::Stored { over } => {
             let now = ctx.store.held(key);
             let newest_of = |old: Vec<WriteId>| {
                 let is_new = |id: &&WriteId| {
-                    old.binary_search(id).is_err() && held.all_versions().iter().any(|v| v.id == **id)
+                    old.binary_search(id).is_err()
+                        && held.all_versions().iter().any(|v| v.id == **id)
                 };
                 now.write_ids().iter().rev().find(is_new).copied()
             };
             let write = several.and_then(newest_of).unwrap_or(write);
             let content = now.digest();
-            ctx.report(EventKind::Stored { node: ctx.me, key, write, content, over });
+            ctx.report(EventKind::Stored {
+                node: ctx.me,
+                key,
+                write,
+                content,
+                over,
+            });
         }
     }
 }

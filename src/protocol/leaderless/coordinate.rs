@@ -13,18 +13,18 @@
 use std::sync::Arc;
 
 use super::{
-    ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome, Placement,
-    ReplicaContext, Timer, owners,
+    ClientRequest, CoordinatorAction, LeaderlessMessage, LeaderlessReplica, OperationOutcome,
+    Placement, ReplicaContext, Timer, owners,
     quorum::{
-        accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met, nearest_replicas,
-        shortage, stand_ins,
+        accepts_hint, count_eligible, counting_stand_ins, is_enough_alone, is_met,
+        nearest_replicas, shortage, stand_ins,
     },
     replica::{PendingWrite, UnacknowledgedWrite, push_bounded},
 };
 use crate::{
     action::{
-        CausalContext, ClusterSettings, CoordinatorRule, CountedReplicas, KeyOperation, OperationKind,
-        WritePropagation,
+        CausalContext, ClusterSettings, CoordinatorRule, CountedReplicas, KeyOperation,
+        OperationKind, WritePropagation,
     },
     base::{KeyId, NodeId, OperationId, WriteId},
     data::{CrdtState, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version},
@@ -36,24 +36,41 @@ const MAX_SEEN_REQUESTS: usize = 256;
 impl LeaderlessReplica {
     /// Executes a client's request, or forwards it to a replica that can.
     pub(super) fn coordinate(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
-        let ClientRequest { op, key, client, .. } = *request;
-        if !ctx.owns(key) && needs_replica_coordinator(ctx.inputs.settings, key, request.action.kind()) {
+        let ClientRequest {
+            op, key, client, ..
+        } = *request;
+        if !ctx.owns(key)
+            && needs_replica_coordinator(ctx.inputs.settings, key, request.action.kind())
+        {
             return forward(request, ctx);
         }
         if !is_enough_alone(request, ctx) {
             let healthy = owners(ctx.inputs.placement, key).filter(|node| ctx.is_available(*node));
             let healthy = healthy.chain(counting_stand_ins(key, ctx));
             let shortage = shortage(request.block_for, &healthy, ctx.inputs.placement);
-            if let Some((required, alive)) = shortage.filter(|_| !accepts_hint(request, ctx.inputs)) {
-                return reply(op, client, OperationOutcome::Unavailable { required, alive }, ctx);
+            if let Some((required, alive)) = shortage.filter(|_| !accepts_hint(request, ctx.inputs))
+            {
+                return reply(
+                    op,
+                    client,
+                    OperationOutcome::Unavailable { required, alive },
+                    ctx,
+                );
             }
         }
         match &*request.action {
             KeyOperation::Read => self.coordinate_read(request, ctx),
-            KeyOperation::Write { value: Value::Tombstone, .. } if has_no_revision_to_delete(key, ctx) => {
+            KeyOperation::Write {
+                value: Value::Tombstone,
+                ..
+            } if has_no_revision_to_delete(key, ctx) => {
                 reply(op, client, OperationOutcome::NotFound, ctx);
             }
-            KeyOperation::Write { value, context, stamp } => {
+            KeyOperation::Write {
+                value,
+                context,
+                stamp,
+            } => {
                 let version = new_version(request, value, context, *stamp, ctx);
                 self.coordinate_write(request, version, ctx);
             }
@@ -61,10 +78,18 @@ impl LeaderlessReplica {
         }
     }
 
-    fn coordinate_write(&mut self, request: &ClientRequest, version: Version, ctx: &mut ReplicaContext) {
+    fn coordinate_write(
+        &mut self,
+        request: &ClientRequest,
+        version: Version,
+        ctx: &mut ReplicaContext,
+    ) {
         let (key, id, version) = (request.key, version.id, ctx.accept(request.op, version));
         let conflicts = ctx.conflicts(key);
-        let mut held = ctx.store.held(key).put(version, conflicts, ctx.inputs.settings.truncate_at);
+        let mut held = ctx
+            .store
+            .held(key)
+            .put(version, conflicts, ctx.inputs.settings.truncate_at);
         let is_applied = self.apply_version(key, &held, ctx);
         if ctx.owns(key) && conflicts.keeps_siblings() && is_applied {
             // Dynamo sends the whole set of siblings, so that no context ever has a gap.
@@ -75,12 +100,18 @@ impl LeaderlessReplica {
 
     /// Updates a counter or a set. The whole resulting state travels, so that the history of a state never
     /// has a gap.
-    fn coordinate_update(&mut self, request: &ClientRequest, update: &CrdtUpdate, ctx: &mut ReplicaContext) {
+    fn coordinate_update(
+        &mut self,
+        request: &ClientRequest,
+        update: &CrdtUpdate,
+        ctx: &mut ReplicaContext,
+    ) {
         let key = request.key;
         let kind = ctx.inputs.settings.kind(key);
         // Its dependencies stay away: a state contains many writes, and does not wait because of one.
         let stamp = stamp_after(request, ctx);
-        let mut version = ctx.new_version(key, Value::Update(Arc::new(update.clone())), Some(stamp));
+        let mut version =
+            ctx.new_version(key, Value::Update(Arc::new(update.clone())), Some(stamp));
         let before = match ctx.store.held(key).as_crdt() {
             Some(state) => CrdtState::clone(state),
             None => CrdtState::after_disk_loss(kind, key),
@@ -100,7 +131,13 @@ impl LeaderlessReplica {
         (held, is_applied): (&KeyState, bool),
         ctx: &mut ReplicaContext,
     ) {
-        let ClientRequest { op, key, client, block_for, .. } = *request;
+        let ClientRequest {
+            op,
+            key,
+            client,
+            block_for,
+            ..
+        } = *request;
         let answer = OperationOutcome::Written(id);
         // A forwarded write may depend on data that has not come here yet. Then only the other replicas
         // count.
@@ -110,7 +147,14 @@ impl LeaderlessReplica {
         } else {
             let stand_ins = counting_stand_ins(key, ctx);
             let answered = if has_it { vec![ctx.me] } else { Vec::new() };
-            let write = PendingWrite { key, client, block_for, stand_ins, answered, answer };
+            let write = PendingWrite {
+                key,
+                client,
+                block_for,
+                stand_ins,
+                answered,
+                answer,
+            };
             self.pending_writes.insert(op, write);
         }
         if ctx.inputs.settings.propagation == WritePropagation::Direct || !ctx.owns(key) {
@@ -128,14 +172,29 @@ impl LeaderlessReplica {
         for to in owners(ctx.inputs.placement, key).filter(|to| *to != me) {
             if ctx.is_available(to) || !self.hand_off(to, request, (held, &stand_ins), ctx) {
                 let held = held.clone();
-                ctx.send(to, LeaderlessMessage::Write { op, key, held, attempt: 0, instead_of: None });
+                ctx.send(
+                    to,
+                    LeaderlessMessage::Write {
+                        op,
+                        key,
+                        held,
+                        attempt: 0,
+                        instead_of: None,
+                    },
+                );
                 if is_tracked {
                     sent_to.push(to);
                 }
             }
         }
         if !sent_to.is_empty() {
-            let write = UnacknowledgedWrite { cause, key, held: held.clone(), replicas: sent_to, attempt: 1 };
+            let write = UnacknowledgedWrite {
+                cause,
+                key,
+                held: held.clone(),
+                replicas: sent_to,
+                attempt: 1,
+            };
             self.track_acks(op, write, ctx);
         }
     }
@@ -150,11 +209,22 @@ impl LeaderlessReplica {
         ctx: &mut ReplicaContext,
     ) -> bool {
         let ClientRequest { op, cause, key, .. } = *request;
-        if let Some((node, instead_of)) = stand_ins.iter().find(|(_, target)| *target == to).copied() {
+        if let Some((node, instead_of)) =
+            stand_ins.iter().find(|(_, target)| *target == to).copied()
+        {
             ctx.record_action(op, key, CoordinatorAction::StoodIn { node, instead_of });
             if node != ctx.me {
                 let (held, instead_of) = (held.clone(), Some(instead_of));
-                ctx.send(node, LeaderlessMessage::Write { op, key, held, attempt: 0, instead_of });
+                ctx.send(
+                    node,
+                    LeaderlessMessage::Write {
+                        op,
+                        key,
+                        held,
+                        attempt: 0,
+                        instead_of,
+                    },
+                );
                 return true;
             }
         }
@@ -168,7 +238,9 @@ impl LeaderlessReplica {
     /// Counts an acknowledgement, and answers the client once they are enough.
     pub(super) fn count_ack(&mut self, op: OperationId, from: NodeId, ctx: &mut ReplicaContext) {
         let placement = ctx.inputs.placement;
-        let Some(write) = self.pending_writes.get_mut(op) else { return };
+        let Some(write) = self.pending_writes.get_mut(op) else {
+            return;
+        };
         // A hint counts at level ANY, and if its holder is a stand-in under sloppy quorums.
         let counts = write.block_for.counted == CountedReplicas::AllAndHints
             || placement.is_owner(from, write.key)
@@ -209,14 +281,16 @@ impl LeaderlessReplica {
 
     /// Forgets a write after its client has given up. Returns how many acknowledgements had come that count.
     pub(super) fn abandon_write(&mut self, op: OperationId, placement: Placement) -> u16 {
-        self.pending_writes
-            .remove(op)
-            .map_or(0, |write| count_eligible(write.block_for, write.answered.iter().copied(), placement))
+        self.pending_writes.remove(op).map_or(0, |write| {
+            count_eligible(write.block_for, write.answered.iter().copied(), placement)
+        })
     }
 
     /// Coordinates a request that another replica forwarded, until the client gives up.
     pub(super) fn on_forward(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
-        let ClientRequest { op, cause, timeout, .. } = *request;
+        let ClientRequest {
+            op, cause, timeout, ..
+        } = *request;
         // A link may deliver twice.
         if !self.seen_requests.contains(&(op, cause)) {
             push_bounded(&mut self.seen_requests, (op, cause), MAX_SEEN_REQUESTS);
@@ -246,19 +320,36 @@ fn new_version(
     version.dependencies.clone_from(&request.dependencies);
     // Leaderless replicas check no conditions: the simulation refuses conditional writes before this point.
     let seen = (*context != CausalContext::None).then_some(&request.context);
-    version.context = ctx.store.held(key).context_for_write(version.dot, seen, conflicts);
+    version.context = ctx
+        .store
+        .held(key)
+        .context_for_write(version.dot, seen, conflicts);
     let Dot { node, counter } = version.dot;
     if conflicts.keeps_revisions() {
         let parent = ctx.store.held(key).versions().first();
-        version.revisions = parent.map_or(&RevisionPath::NONE, |parent| &parent.revisions).child(value);
+        version.revisions = parent
+            .map_or(&RevisionPath::NONE, |parent| &parent.revisions)
+            .child(value);
     }
-    if conflicts.keeps_revisions() && !version.context.covers(Dot { node, counter: counter - 1 }) {
+    if conflicts.keeps_revisions()
+        && !version.context.covers(Dot {
+            node,
+            counter: counter - 1,
+        })
+    {
         // This actor's last write lost, or is held back. The next one must not seem to follow it.
         ctx.store.start_actor_epoch();
-        version.dot = ctx.store.next_dot((ctx.me, ctx.inputs.placement.nodes), key);
+        version.dot = ctx
+            .store
+            .next_dot((ctx.me, ctx.inputs.placement.nodes), key);
     }
     // Under last-write-wins contexts decide nothing: they only show people which writes were concurrent.
-    if let Some(max) = ctx.inputs.settings.truncate_at.filter(|_| conflicts.keeps_siblings()) {
+    if let Some(max) = ctx
+        .inputs
+        .settings
+        .truncate_at
+        .filter(|_| conflicts.keeps_siblings())
+    {
         version.context.keep_dates();
         version.context.truncate(usize::from(max), version.dot.node);
     }
@@ -268,23 +359,46 @@ fn new_version(
 /// The clock's next stamp, but later than those of all earlier versions that this write must follow, even if
 /// the clock is behind.
 fn stamp_after(request: &ClientRequest, ctx: &mut ReplicaContext) -> Timestamp {
-    let dependencies = request.dependencies.iter().flat_map(|dependencies| dependencies.iter());
-    let last = dependencies.filter(|version| version.key == request.key).map(|version| version.stamp).max();
-    ctx.clock.stamp_write_after(last, ctx.inputs.settings.clocks, ctx.inputs.clock)
+    let dependencies = request
+        .dependencies
+        .iter()
+        .flat_map(|dependencies| dependencies.iter());
+    let last = dependencies
+        .filter(|version| version.key == request.key)
+        .map(|version| version.stamp)
+        .max();
+    ctx.clock
+        .stamp_write_after(last, ctx.inputs.settings.clocks, ctx.inputs.clock)
 }
 
 /// True if only a replica of `key` may coordinate this operation.
-pub fn needs_replica_coordinator(settings: &ClusterSettings, key: KeyId, operation: OperationKind) -> bool {
-    let rule = settings.leaderless().map_or(CoordinatorRule::Any, |rules| rules.coordinator);
-    let keeps_history = settings.kind(key).is_crdt() || settings.conflict_resolution(key).keeps_siblings();
+pub fn needs_replica_coordinator(
+    settings: &ClusterSettings,
+    key: KeyId,
+    operation: OperationKind,
+) -> bool {
+    let rule = settings
+        .leaderless()
+        .map_or(CoordinatorRule::Any, |rules| rules.coordinator);
+    let keeps_history =
+        settings.kind(key).is_crdt() || settings.conflict_resolution(key).keeps_siblings();
     rule == CoordinatorRule::Replica || operation == OperationKind::Write && keeps_history
 }
 
 /// Forwards the request to the first replica of the key that this one believes up.
 fn forward(request: &ClientRequest, ctx: &mut ReplicaContext) {
-    let ClientRequest { op, key, block_for, client, .. } = *request;
+    let ClientRequest {
+        op,
+        key,
+        block_for,
+        client,
+        ..
+    } = *request;
     let Some(to) = nearest_replicas(key, ctx).into_iter().next() else {
-        let answer = OperationOutcome::Unavailable { required: block_for.count, alive: 0 };
+        let answer = OperationOutcome::Unavailable {
+            required: block_for.count,
+            alive: 0,
+        };
         return reply(op, client, answer, ctx);
     };
     ctx.record_action(op, key, CoordinatorAction::Forwarded { to });
@@ -292,7 +406,12 @@ fn forward(request: &ClientRequest, ctx: &mut ReplicaContext) {
 }
 
 /// Answers a client, through the replica that it asked.
-pub(super) fn reply(op: OperationId, client: NodeId, answer: OperationOutcome, ctx: &mut ReplicaContext) {
+pub(super) fn reply(
+    op: OperationId,
+    client: NodeId,
+    answer: OperationOutcome,
+    ctx: &mut ReplicaContext,
+) {
     if client == ctx.me {
         ctx.reply(op, answer);
     } else {

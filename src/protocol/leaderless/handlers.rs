@@ -1,8 +1,8 @@
 //! The trait [`ReplicaProtocol`] for leaderless replication.
 
 use super::{
-    ClientRequest, LeaderlessMessage as Message, LeaderlessReplica, Placement, ReplicaContext, Timer,
-    tombstones,
+    ClientRequest, LeaderlessMessage as Message, LeaderlessReplica, Placement, ReplicaContext,
+    Timer, tombstones,
 };
 use crate::{
     action::ClusterSettings,
@@ -25,9 +25,17 @@ impl ReplicaProtocol for LeaderlessReplica {
     }
 
     fn on_message(&mut self, from: NodeId, body: &ProtocolMessage, ctx: &mut ReplicaContext) {
-        let ProtocolMessage::Leaderless(message) = body else { return };
+        let ProtocolMessage::Leaderless(message) = body else {
+            return;
+        };
         match message {
-            Message::Write { op, key, held, attempt, instead_of } => {
+            Message::Write {
+                op,
+                key,
+                held,
+                attempt,
+                instead_of,
+            } => {
                 self.on_write((from, *op, *attempt), (*key, held), *instead_of, ctx);
             }
             Message::WriteAck { op, .. } => {
@@ -39,10 +47,22 @@ impl ReplicaProtocol for LeaderlessReplica {
             | Message::ReadReply { .. }
             | Message::Digest { .. }
             | Message::RepairAck { .. } => self.on_read_message(from, message, ctx),
-            Message::Repair { op, key, held, attempt } => {
+            Message::Repair {
+                op,
+                key,
+                held,
+                attempt,
+            } => {
                 if ctx.owns(*key) && self.apply_version(*key, held, ctx) {
                     let (op, content, attempt) = (*op, held.digest(), *attempt);
-                    ctx.send(from, Message::RepairAck { op, content, attempt });
+                    ctx.send(
+                        from,
+                        Message::RepairAck {
+                            op,
+                            content,
+                            attempt,
+                        },
+                    );
                 }
             }
             Message::Forward(request) => self.on_forward(request, ctx),
@@ -50,10 +70,22 @@ impl ReplicaProtocol for LeaderlessReplica {
             Message::Sync { .. } | Message::SyncReply { .. } | Message::Compare(_) => {
                 self.on_round_message(from, message, ctx);
             }
-            Message::Hint { cause, key, held, attempt } => {
+            Message::Hint {
+                cause,
+                key,
+                held,
+                attempt,
+            } => {
                 // Without an acknowledgement the sender keeps the hint and tries again later.
                 if self.apply_version(*key, held, ctx) {
-                    ctx.send(from, Message::HintAck { cause: *cause, key: *key, attempt: *attempt });
+                    ctx.send(
+                        from,
+                        Message::HintAck {
+                            cause: *cause,
+                            key: *key,
+                            attempt: *attempt,
+                        },
+                    );
                 }
             }
             Message::HintAck { cause, key, .. } => self.on_hint_ack(from, *key, *cause, ctx),
@@ -89,14 +121,30 @@ impl ReplicaProtocol for LeaderlessReplica {
     }
 
     fn crash(&mut self, ctx: &mut ReplicaContext) {
-        let Self { hints, synced, round, repairs, .. } = std::mem::take(self);
-        *self = Self { hints, synced, round, repairs, ..Self::default() };
+        let Self {
+            hints,
+            synced,
+            round,
+            repairs,
+            ..
+        } = std::mem::take(self);
+        *self = Self {
+            hints,
+            synced,
+            round,
+            repairs,
+            ..Self::default()
+        };
         self.restore_from_disk(ctx);
         self.hints.crash();
     }
 
     fn lose_disk(&mut self, _: &mut ReplicaContext) {
-        *self = Self { round: self.round, repairs: self.repairs, ..Self::default() };
+        *self = Self {
+            round: self.round,
+            repairs: self.repairs,
+            ..Self::default()
+        };
     }
 
     fn restart(&mut self, ctx: &mut ReplicaContext) {
@@ -105,7 +153,10 @@ impl ReplicaProtocol for LeaderlessReplica {
     }
 
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16 {
-        let read = self.pending_reads.remove(op).map(|read| read.received(placement));
+        let read = self
+            .pending_reads
+            .remove(op)
+            .map(|read| read.received(placement));
         read.unwrap_or_else(|| self.abandon_write(op, placement))
     }
 

@@ -33,11 +33,22 @@ impl LeaderlessReplica {
         held: &KeyState,
         ctx: &mut ReplicaContext,
     ) -> bool {
-        let rules = ctx.inputs.settings.protocol.hints().filter(|_| can_hint(target, ctx.inputs));
-        let (Some(rules), Some(write)) = (rules, held.newest()) else { return false };
+        let rules = ctx
+            .inputs
+            .settings
+            .protocol
+            .hints()
+            .filter(|_| can_hint(target, ctx.inputs));
+        let (Some(rules), Some(write)) = (rules, held.newest()) else {
+            return false;
+        };
         self.hints.replay_every = rules.replay_every;
         let since = ctx.now();
-        let hint = self.hints.hints.entry((target, key)).or_insert(Hint { cause, since, ..Hint::default() });
+        let hint = self.hints.hints.entry((target, key)).or_insert(Hint {
+            cause,
+            since,
+            ..Hint::default()
+        });
         let conflicts = ctx.conflicts(key);
         if let MergeOutcome::Stored { over } = hint.held.merge(held, conflicts) {
             (hint.cause, hint.attempt) = (cause, 0);
@@ -45,7 +56,13 @@ impl LeaderlessReplica {
                 // Siblings stay beside the new write, and the age of the oldest one counts.
                 hint.since = since;
             }
-            ctx.report(EventKind::HintStored { holder: ctx.me, target, key, write, over });
+            ctx.report(EventKind::HintStored {
+                holder: ctx.me,
+                target,
+                key,
+                write,
+                over,
+            });
         }
         if rules.holder == HintHolder::Next {
             (hint.on_disk, hint.is_file_closed) = (hint.held.clone(), true);
@@ -68,10 +85,20 @@ impl LeaderlessReplica {
         self.expire_hints(ctx);
         self.hints.flush();
         for ((target, key), hint) in &mut self.hints.hints {
-            if ctx.inputs.believed_up[target.index()] && std::mem::replace(&mut hint.is_file_closed, true) {
+            if ctx.inputs.believed_up[target.index()]
+                && std::mem::replace(&mut hint.is_file_closed, true)
+            {
                 let (cause, held, attempt) = (hint.cause, hint.held.clone(), hint.attempt);
                 hint.attempt += 1;
-                ctx.send(*target, LeaderlessMessage::Hint { cause, key: *key, held, attempt });
+                ctx.send(
+                    *target,
+                    LeaderlessMessage::Hint {
+                        cause,
+                        key: *key,
+                        held,
+                        attempt,
+                    },
+                );
             }
         }
         self.schedule_replay(ctx);
@@ -80,29 +107,59 @@ impl LeaderlessReplica {
     /// Deletes hints older than the grace of tombstones: they could bring back data that was deleted since
     /// (Cassandra does the same before it sends a hint).
     fn expire_hints(&mut self, ctx: &mut ReplicaContext) {
-        let Some(rules) = ctx.inputs.settings.protocol.tombstones() else { return };
+        let Some(rules) = ctx.inputs.settings.protocol.tombstones() else {
+            return;
+        };
         self.hints.hints.retain(|(target, key), hint| {
             let is_safe = ctx.now().since(hint.since) < rules.gc_grace;
             if let (false, Some(write)) = (is_safe, hint.held.newest()) {
-                ctx.report(EventKind::HintExpired { holder: ctx.me, target: *target, key: *key, write });
+                ctx.report(EventKind::HintExpired {
+                    holder: ctx.me,
+                    target: *target,
+                    key: *key,
+                    write,
+                });
             }
             is_safe
         });
     }
 
     /// `target` has stored a hint: deletes it, unless a newer write has been added to it.
-    pub(super) fn on_hint_ack(&mut self, target: NodeId, key: KeyId, cause: u64, ctx: &mut ReplicaContext) {
-        let hint = self.hints.hints.get(&(target, key)).filter(|hint| hint.cause == cause);
+    pub(super) fn on_hint_ack(
+        &mut self,
+        target: NodeId,
+        key: KeyId,
+        cause: u64,
+        ctx: &mut ReplicaContext,
+    ) {
+        let hint = self
+            .hints
+            .hints
+            .get(&(target, key))
+            .filter(|hint| hint.cause == cause);
         if let Some(write) = hint.and_then(|hint| hint.held.newest()) {
             self.hints.hints.remove(&(target, key));
-            ctx.report(EventKind::HintDelivered { holder: ctx.me, target, key, write });
+            ctx.report(EventKind::HintDelivered {
+                holder: ctx.me,
+                target,
+                key,
+                write,
+            });
         }
     }
 
     /// The time-out of a write: keeps a hint for each replica that has not acknowledged it.
     pub(super) fn hint_unacknowledged(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(write) = self.hints.candidates.remove(op) else { return };
-        let UnacknowledgedWrite { cause, key, held, replicas, .. } = write;
+        let Some(write) = self.hints.candidates.remove(op) else {
+            return;
+        };
+        let UnacknowledgedWrite {
+            cause,
+            key,
+            held,
+            replicas,
+            ..
+        } = write;
         for target in replicas {
             self.store_hint(target, (cause, key), &held, ctx);
         }
@@ -110,11 +167,18 @@ impl LeaderlessReplica {
 
     /// The hints that this replica keeps: target, key and data.
     pub(crate) fn hints(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
-        self.hints.hints.iter().map(|((target, key), hint)| (*target, *key, &hint.held))
+        self.hints
+            .hints
+            .iter()
+            .map(|((target, key), hint)| (*target, *key, &hint.held))
     }
 
     /// How many hints a crash would lose, in full or in part.
     pub(crate) fn hints_in_memory(&self) -> usize {
-        self.hints.hints.values().filter(|hint| hint.held != hint.on_disk).count()
+        self.hints
+            .hints
+            .values()
+            .filter(|hint| hint.held != hint.on_disk)
+            .count()
     }
 }

@@ -7,7 +7,9 @@ use crate::{
     action::AntiEntropyMode,
     base::{KeyId, NodeId, OperationId},
     data::{KeyState, Version},
-    protocol::{CorrelationId, MessageContents, MessageHeader, MessageInfo, MessageKind, OperationOutcome},
+    protocol::{
+        CorrelationId, MessageContents, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
+    },
 };
 
 /// Keys, sorted, and the sender's state of each.
@@ -17,35 +19,83 @@ pub(crate) type KeyContents = Arc<[(KeyId, KeyState)]>;
 #[derive(Debug, Clone)]
 pub enum LeaderlessMessage {
     /// A write for the receiver to store. `instead_of` is the replica of the key for which the receiver stands in.
-    Write { op: OperationId, key: KeyId, held: KeyState, attempt: u32, instead_of: Option<NodeId> },
+    Write {
+        op: OperationId,
+        key: KeyId,
+        held: KeyState,
+        attempt: u32,
+        instead_of: Option<NodeId>,
+    },
     /// The sender has stored the write.
     WriteAck { op: OperationId, attempt: u32 },
     /// A coordinator asks for the receiver's state of a key, or for its digest.
-    Read { op: OperationId, key: KeyId, want: ReadKind, attempt: u32 },
+    Read {
+        op: OperationId,
+        key: KeyId,
+        want: ReadKind,
+        attempt: u32,
+    },
     /// Answers a read by the sender's state.
-    ReadReply { op: OperationId, held: KeyState, attempt: u32 },
+    ReadReply {
+        op: OperationId,
+        held: KeyState,
+        attempt: u32,
+    },
     /// Answers a read by the digest of the sender's state.
-    Digest { op: OperationId, content: u64, attempt: u32 },
+    Digest {
+        op: OperationId,
+        content: u64,
+        attempt: u32,
+    },
     /// The result of a read, for a receiver that lacked some of it.
-    Repair { op: OperationId, key: KeyId, held: KeyState, attempt: u32 },
+    Repair {
+        op: OperationId,
+        key: KeyId,
+        held: KeyState,
+        attempt: u32,
+    },
     /// The sender has stored the state with the digest `content`.
-    RepairAck { op: OperationId, content: u64, attempt: u32 },
+    RepairAck {
+        op: OperationId,
+        content: u64,
+        attempt: u32,
+    },
     /// A client's request, for a replica of the key to coordinate.
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
-    ForwardReply { op: OperationId, answer: OperationOutcome },
+    ForwardReply {
+        op: OperationId,
+        answer: OperationOutcome,
+    },
     /// Opens a round of anti-entropy. After a push the receiver stores the contents; after a pull it sends back what they lack.
-    Sync { round: u64, exchange: AntiEntropyMode, contents: KeyContents },
+    Sync {
+        round: u64,
+        exchange: AntiEntropyMode,
+        contents: KeyContents,
+    },
     /// The data that the receiver lacked. After a comparison of digests, `wanted` asks for the keys that the
     /// sender lacks.
-    SyncReply { round: u64, contents: KeyContents, wanted: Option<Box<KeySubset>> },
+    SyncReply {
+        round: u64,
+        contents: KeyContents,
+        wanted: Option<Box<KeySubset>>,
+    },
     /// One step of a round that compares digests first.
     Compare(Arc<DigestComparison>),
     /// A write that the sender kept while it could not reach the receiver. `cause` is the seed key of the
     /// write.
-    Hint { cause: u64, key: KeyId, held: KeyState, attempt: u32 },
+    Hint {
+        cause: u64,
+        key: KeyId,
+        held: KeyState,
+        attempt: u32,
+    },
     /// The sender has stored the hint.
-    HintAck { cause: u64, key: KeyId, attempt: u32 },
+    HintAck {
+        cause: u64,
+        key: KeyId,
+        attempt: u32,
+    },
 }
 
 /// The answer that a read asks for.
@@ -70,7 +120,12 @@ impl MessageInfo for LeaderlessMessage {
             Self::ForwardReply { op, .. } => (Kind::ForwardReply, Some(*op), None, 0),
             Self::Sync { round, .. } => (Kind::Sync, None, Some(*round), 0),
             Self::SyncReply { round, .. } => (Kind::SyncReply, None, Some(*round), 0),
-            Self::Compare(comparison) => (Kind::Compare, None, Some(comparison.round), comparison.step()),
+            Self::Compare(comparison) => (
+                Kind::Compare,
+                None,
+                Some(comparison.round),
+                comparison.step(),
+            ),
             Self::Hint { cause, attempt, .. } => (Kind::Hint, None, Some(*cause), *attempt),
             Self::HintAck { cause, attempt, .. } => (Kind::HintAck, None, Some(*cause), *attempt),
         };
@@ -79,11 +134,20 @@ impl MessageInfo for LeaderlessMessage {
                 Some((CorrelationId::Op(*op), *key, held))
             }
             Self::Read { op, key, .. } => Some((CorrelationId::Op(*op), *key, &KeyState::Empty)),
-            Self::Hint { cause, key, held, .. } => Some((CorrelationId::Hint(*cause, *key), *key, held)),
+            Self::Hint {
+                cause, key, held, ..
+            } => Some((CorrelationId::Hint(*cause, *key), *key, held)),
             _ => None,
         };
         let carries = self.contents().filter_map(|(_, held)| held.newest()).max();
-        MessageHeader { attempt, own_cause, carries, op, asks, ..MessageHeader::of(kind) }
+        MessageHeader {
+            attempt,
+            own_cause,
+            carries,
+            op,
+            asks,
+            ..MessageHeader::of(kind)
+        }
     }
 
     fn carries_single_version(&self) -> bool {
@@ -97,7 +161,8 @@ impl MessageInfo for LeaderlessMessage {
     }
 
     fn carries_write(&self, write: &Version) -> bool {
-        self.contents().any(|(key, held)| key == Some(write.key) && held.contains(write))
+        self.contents()
+            .any(|(key, held)| key == Some(write.key) && held.contains(write))
     }
 }
 
@@ -106,17 +171,21 @@ impl LeaderlessMessage {
     #[inline]
     pub(crate) fn sender_state(&self) -> MessageContents<'_> {
         match self {
-            Self::Write { key, held, .. } | Self::Repair { key, held, .. } | Self::Hint { key, held, .. } => {
-                MessageContents::OneKey(*key, held)
-            }
+            Self::Write { key, held, .. }
+            | Self::Repair { key, held, .. }
+            | Self::Hint { key, held, .. } => MessageContents::OneKey(*key, held),
             Self::WriteAck { op, .. } | Self::RepairAck { op, .. } => {
                 MessageContents::Acknowledged(CorrelationId::Op(*op))
             }
             Self::HintAck { cause, key, .. } => {
                 MessageContents::Acknowledged(CorrelationId::Hint(*cause, *key))
             }
-            Self::ReadReply { op, held, .. } => MessageContents::Reply(CorrelationId::Op(*op), held),
-            Self::Digest { op, content, .. } => MessageContents::Digest(CorrelationId::Op(*op), *content),
+            Self::ReadReply { op, held, .. } => {
+                MessageContents::Reply(CorrelationId::Op(*op), held)
+            }
+            Self::Digest { op, content, .. } => {
+                MessageContents::Digest(CorrelationId::Op(*op), *content)
+            }
             Self::Sync { contents, .. } | Self::SyncReply { contents, .. } => {
                 MessageContents::ManyKeys(contents)
             }
@@ -129,18 +198,24 @@ impl LeaderlessMessage {
     /// The data that the receiver would store or return, with its key if the message names it.
     fn contents(&self) -> impl Iterator<Item = (Option<KeyId>, &KeyState)> {
         let (one, many) = match self {
-            Self::Write { key, held, .. } | Self::Hint { key, held, .. } | Self::Repair { key, held, .. } => {
-                (Some((Some(*key), held)), &[][..])
-            }
+            Self::Write { key, held, .. }
+            | Self::Hint { key, held, .. }
+            | Self::Repair { key, held, .. } => (Some((Some(*key), held)), &[][..]),
             Self::ReadReply { held, .. }
-            | Self::ForwardReply { answer: OperationOutcome::Found(held), .. } => {
-                (Some((None, held)), &[][..])
+            | Self::ForwardReply {
+                answer: OperationOutcome::Found(held),
+                ..
+            } => (Some((None, held)), &[][..]),
+            Self::Sync {
+                exchange: AntiEntropyMode::Push | AntiEntropyMode::PushPull,
+                contents,
+                ..
             }
-            Self::Sync { exchange: AntiEntropyMode::Push | AntiEntropyMode::PushPull, contents, .. }
             | Self::SyncReply { contents, .. } => (None, &**contents),
             _ => (None, &[][..]),
         };
-        one.into_iter().chain(many.iter().map(|(key, held)| (Some(*key), held)))
+        one.into_iter()
+            .chain(many.iter().map(|(key, held)| (Some(*key), held)))
     }
 }
 
@@ -159,7 +234,11 @@ pub enum Digests {
     Keys(Arc<[(KeyId, u64)]>),
     /// Some nodes of one level of a Merkle tree, from the left, with their hashes. The root is level 0, the
     /// leaves are level `depth`. The lowest `depth` bits of a key are the number of its leaf.
-    Nodes { depth: u8, level: u8, hashes: Arc<[(u32, u64)]> },
+    Nodes {
+        depth: u8,
+        level: u8,
+        hashes: Arc<[(u32, u64)]>,
+    },
 }
 
 #[derive(Debug, Clone)]
@@ -167,7 +246,11 @@ pub enum KeySubset {
     /// Sorted.
     Keys(Arc<[KeyId]>),
     /// All keys below these nodes that both sides replicate. The nodes are sorted.
-    Subtrees { depth: u8, level: u8, nodes: Arc<[u32]> },
+    Subtrees {
+        depth: u8,
+        level: u8,
+        nodes: Arc<[u32]>,
+    },
 }
 
 impl DigestComparison {
@@ -217,9 +300,15 @@ impl KeySubset {
     pub fn contains(&self, key: KeyId, pair: (NodeId, NodeId), placement: Placement) -> bool {
         match self {
             Self::Keys(keys) => keys.binary_search(&key).is_ok(),
-            Self::Subtrees { depth, level, nodes } => {
+            Self::Subtrees {
+                depth,
+                level,
+                nodes,
+            } => {
                 both_replicate(pair, key, placement)
-                    && nodes.binary_search(&(leaf_of(key, *depth) >> (depth - level))).is_ok()
+                    && nodes
+                        .binary_search(&(leaf_of(key, *depth) >> (depth - level)))
+                        .is_ok()
             }
         }
     }
@@ -253,5 +342,8 @@ pub(super) fn leaf_of(key: KeyId, depth: u8) -> u32 {
 }
 
 pub(super) fn find_digest(names: &[(KeyId, u64)], key: KeyId) -> Option<u64> {
-    names.binary_search_by_key(&key, |(k, _)| *k).ok().map(|index| names[index].1)
+    names
+        .binary_search_by_key(&key, |(k, _)| *k)
+        .ok()
+        .map(|index| names[index].1)
 }

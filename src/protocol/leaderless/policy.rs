@@ -76,8 +76,9 @@ impl ProtocolPolicy for LeaderlessPolicy {
 
     /// Others may still pass on the last heartbeat of a silent replica, so its silence begins later.
     fn reaction_time(&self) -> SimDuration {
-        let silence =
-            self.failure_detector.map_or(0, |rules| rules.timeout.0.saturating_add(rules.gossip_every.0));
+        let silence = self.failure_detector.map_or(0, |rules| {
+            rules.timeout.0.saturating_add(rules.gossip_every.0)
+        });
         SimDuration(silence.saturating_mul(2))
     }
 }
@@ -284,13 +285,19 @@ impl Default for FailureDetectorRules {
     /// Cassandra gossips once a second. The ten seconds are ours: its phi of 8 marks a node as down after
     /// some 18 s (8 ln 10 times the period of heartbeats), and the profile of Cassandra has that.
     fn default() -> Self {
-        Self { timeout: SimDuration::secs(10), gossip_every: SimDuration::secs(1) }
+        Self {
+            timeout: SimDuration::secs(10),
+            gossip_every: SimDuration::secs(1),
+        }
     }
 }
 
 impl Default for TombstoneRules {
     /// Cassandra's grace of ten days. The period of compaction is ours: in Cassandra it follows the load.
     fn default() -> Self {
-        Self { gc_grace: SimDuration::secs(864_000), compact_every: SimDuration::secs(60 * 60) }
+        Self {
+            gc_grace: SimDuration::secs(864_000),
+            compact_every: SimDuration::secs(60 * 60),
+        }
     }
 }

@@ -4,17 +4,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        ClusterSettings, ConsistencyLevel, CoordinatorRule, ErrorText, FailureDetectorRules, HintHolder,
-        HintRules, LateRequests, LeaderlessPolicy, LevelUsage, Protocol, Quorum, ReadRepair, ReadTargets,
-        SpeculationDelay, TombstoneRules, WritePropagation,
+        ClusterSettings, ConsistencyLevel, CoordinatorRule, ErrorText, FailureDetectorRules,
+        HintHolder, HintRules, LateRequests, LeaderlessPolicy, LevelUsage, Protocol, Quorum,
+        ReadRepair, ReadTargets, SpeculationDelay, TombstoneRules, WritePropagation,
     },
     base::SimDuration,
     data::ClockKind,
     scenario::{
         PresetChange,
         file::{
-            AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, DurationOrOff, HintsConfig,
-            OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either, settings::or_off,
+            AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, DurationOrOff,
+            HintsConfig, OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either,
+            settings::or_off,
         },
         path::PathRef,
         resolve::{PresetResolver, ProtocolConfig},
@@ -76,18 +77,27 @@ or_off!(
     "`off`, or how replicas find out by heartbeats which others are up."
 );
 
-or_off!(TombstonesOrOff(TombstoneRules), "`off` to keep tombstones for ever, or when replicas purge them.");
+or_off!(
+    TombstonesOrOff(TombstoneRules),
+    "`off` to keep tombstones for ever, or when replicas purge them."
+);
 
 impl ProtocolConfig for LeaderlessConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let copies = resolver.replication_factor(self.n.as_ref(), &at.key("n"));
         resolver.settings.set_copies(&copies);
-        let anti_entropy =
-            self.anti_entropy.as_ref().and_then(|a| resolver.anti_entropy(a, &at.key("anti_entropy")));
+        let anti_entropy = self
+            .anti_entropy
+            .as_ref()
+            .and_then(|a| resolver.anti_entropy(a, &at.key("anti_entropy")));
         resolver.settings.propagation = self.replicate;
         if self.replicate == WritePropagation::Gossip && anti_entropy.is_none() {
             let message = "nothing would carry a write on: gossip needs anti-entropy";
-            resolver.add_error(&at.key("replicate"), message, "add `anti_entropy: {every: 1s}` beside it");
+            resolver.add_error(
+                &at.key("replicate"),
+                message,
+                "add `anti_entropy: {every: 1s}` beside it",
+            );
         }
         resolver.settings.anti_entropy = anti_entropy;
         resolver.settings.protocol = Protocol::Leaderless(self.policy(resolver, at));
@@ -96,8 +106,10 @@ impl ProtocolConfig for LeaderlessConfig {
             None | Some(ConsistencyLevelConfig::Count(1)) => ConsistencyLevel::One,
             Some(level) => resolver.level(level, used, &at.key(key)),
         };
-        let (write, read) =
-            (level(self.write, LevelUsage::Write, "write"), level(self.read, LevelUsage::Read, "read"));
+        let (write, read) = (
+            level(self.write, LevelUsage::Write, "write"),
+            level(self.read, LevelUsage::Read, "read"),
+        );
         (resolver.settings.write_level, resolver.settings.read_level) = (write, read);
         resolver.settings.timeout = resolver.timeout(self.timeout, at);
         None
@@ -109,24 +121,41 @@ impl ProtocolConfig for LeaderlessConfig {
         let cluster = |set: &str, words: &str| PresetChange::new(format!("cluster.{set}"), words);
         let fewer = usize::from(now.copies) < replicas && now.per_zone.is_empty();
         let changes = [
-            Some(PresetChange::new("levels=quorum", "reads and writes at QUORUM")),
+            Some(PresetChange::new(
+                "levels=quorum",
+                "reads and writes at QUORUM",
+            )),
             Some(PresetChange::new("levels=all", "reads and writes at ALL")),
-            (now.clocks == ClockKind::Physical).then(|| cluster("clocks=hlc", "hybrid logical clocks")),
+            (now.clocks == ClockKind::Physical)
+                .then(|| cluster("clocks=hlc", "hybrid logical clocks")),
             now.conflicts
                 .uses_timestamps()
                 .then(|| cluster("conflicts=siblings", "siblings instead of last write wins")),
-            (rules.read_repair == ReadRepair::Off).then(|| own("read_repair=blocking", "read repair")),
-            rules
-                .hints
+            (rules.read_repair == ReadRepair::Off)
+                .then(|| own("read_repair=blocking", "read repair")),
+            rules.hints.is_none().then(|| {
+                own(
+                    "hints={replay_every: 1s}",
+                    "hinted handoff (looked after every second)",
+                )
+            }),
+            now.anti_entropy
                 .is_none()
-                .then(|| own("hints={replay_every: 1s}", "hinted handoff (looked after every second)")),
-            now.anti_entropy.is_none().then(|| own("anti_entropy={every: 1s}", "anti-entropy every second")),
+                .then(|| own("anti_entropy={every: 1s}", "anti-entropy every second")),
             (rules.quorum == Quorum::Sloppy).then(|| own("sloppy=false", "strict quorums")),
-            rules.tombstones.map(|_| own("tombstones.gc_grace=10d", "a grace for tombstones of ten days")),
+            rules.tombstones.map(|_| {
+                own(
+                    "tombstones.gc_grace=10d",
+                    "a grace for tombstones of ten days",
+                )
+            }),
             fewer.then(|| own(&format!("n={replicas}"), "a copy on every replica")),
             repair_in_time(now, rules).map(|every| {
                 let set = format!("anti_entropy={{every: {}ms}}", every.0 / 1_000_000);
-                own(&set, &format!("a repair within the grace of tombstones, every {every}"))
+                own(
+                    &set,
+                    &format!("a repair within the grace of tombstones, every {every}"),
+                )
             }),
         ];
         Some(changes.into_iter().flatten().collect())
@@ -145,36 +174,60 @@ fn repair_in_time(now: &ClusterSettings, rules: &LeaderlessPolicy) -> Option<Sim
 impl LeaderlessConfig {
     fn policy(&self, resolver: &mut PresetResolver, at: PathRef) -> LeaderlessPolicy {
         let mut pause = |pause: SimDuration, key| resolver.period(pause, "a period", &at.key(key));
-        let retransmit = self.retransmit.and_then(|it| it.0).map(|after| pause(after, "retransmit"));
+        let retransmit = self
+            .retransmit
+            .and_then(|it| it.0)
+            .map(|after| pause(after, "retransmit"));
         let speculative = self.speculative.and_then(|it| it.0).map(|it| match it {
             SpeculationDelay::After(after) => SpeculationDelay::After(pause(after, "speculative")),
             SpeculationDelay::Percentile(_) => it,
         });
         // A percentile comes from the profile of a system, and is ignored in this case.
-        if matches!(speculative, Some(SpeculationDelay::After(_))) && self.asks == ReadTargets::All {
+        if matches!(speculative, Some(SpeculationDelay::After(_))) && self.asks == ReadTargets::All
+        {
             let help = "write `asks: exactly` beside it, or leave it out";
-            resolver.add_error(&at.key("speculative"), "a read that asks all has nobody more to ask", help);
+            resolver.add_error(
+                &at.key("speculative"),
+                "a read that asks all has nobody more to ask",
+                help,
+            );
         }
         // A stand-in keeps a hint. If the preset turns hints off explicitly, there are no stand-ins.
-        let stand_in = self.sloppy.then(|| HintRules { holder: HintHolder::Next, ..HintRules::default() });
+        let stand_in = self.sloppy.then(|| HintRules {
+            holder: HintHolder::Next,
+            ..HintRules::default()
+        });
         LeaderlessPolicy {
             asks: self.asks,
             speculative,
             late: self.late,
             read_repair: self.read_repair,
             coordinator: self.coordinator,
-            quorum: if self.sloppy { Quorum::Sloppy } else { Quorum::Strict },
+            quorum: if self.sloppy {
+                Quorum::Sloppy
+            } else {
+                Quorum::Strict
+            },
             retransmit,
-            hints: self.hints.map_or(stand_in, |hints| resolver.hints(hints, &at.key("hints"))),
+            hints: self
+                .hints
+                .map_or(stand_in, |hints| resolver.hints(hints, &at.key("hints"))),
             failure_detector: self.failure_detector(resolver, &at.key("failure_detector")),
             tombstones: self.tombstones(resolver, &at.key("tombstones")),
             durability: resolver.durability(self.durability, &at.key("durability")),
         }
     }
 
-    fn failure_detector(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<FailureDetectorRules> {
-        let Some(FailureDetectorOrOff::On(detector)) = self.failure_detector else { return None };
-        let gossip_every = resolver.period(detector.gossip_every, "a period", &at.key("gossip_every"));
+    fn failure_detector(
+        &self,
+        resolver: &mut PresetResolver,
+        at: PathRef,
+    ) -> Option<FailureDetectorRules> {
+        let Some(FailureDetectorOrOff::On(detector)) = self.failure_detector else {
+            return None;
+        };
+        let gossip_every =
+            resolver.period(detector.gossip_every, "a period", &at.key("gossip_every"));
         let at = at.key("timeout");
         let timeout = resolver.nonzero_span(detector.timeout, "a timeout", &at);
         if timeout <= gossip_every {
@@ -185,7 +238,9 @@ impl LeaderlessConfig {
     }
 
     fn tombstones(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<TombstoneRules> {
-        let Some(TombstonesOrOff::On(rules)) = self.tombstones else { return None };
+        let Some(TombstonesOrOff::On(rules)) = self.tombstones else {
+            return None;
+        };
         resolver.span(rules.gc_grace, &at.key("gc_grace"));
         resolver.period(rules.compact_every, "a period", &at.key("compact_every"));
         Some(rules)

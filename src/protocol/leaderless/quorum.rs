@@ -8,7 +8,9 @@ use crate::{
 };
 
 fn count_in_zone(nodes: impl Iterator<Item = NodeId>, zone: ZoneId, placement: Placement) -> u16 {
-    let count = nodes.filter(|node| placement.topology().zone_of(*node) == Some(zone)).count();
+    let count = nodes
+        .filter(|node| placement.topology().zone_of(*node) == Some(zone))
+        .count();
     u16::try_from(count).unwrap_or(u16::MAX)
 }
 
@@ -26,7 +28,9 @@ pub(super) fn count_eligible(
         CountedReplicas::Zone(zone) => count_in_zone(nodes, zone, placement),
         CountedReplicas::EachZone => {
             let in_zones = placement.quorums();
-            in_zones.map(|(zone, quorum)| count_in_zone(nodes.clone(), zone, placement).min(quorum)).sum()
+            in_zones
+                .map(|(zone, quorum)| count_in_zone(nodes.clone(), zone, placement).min(quorum))
+                .sum()
         }
     }
 }
@@ -51,7 +55,12 @@ pub fn is_met(
 /// True if the coordinator holds the key, and the request needs no other replica.
 #[inline]
 pub(super) fn is_enough_alone(request: &ClientRequest, ctx: &ReplicaContext) -> bool {
-    ctx.owns(request.key) && is_met(request.block_for, [ctx.me].into_iter(), ctx.inputs.placement)
+    ctx.owns(request.key)
+        && is_met(
+            request.block_for,
+            [ctx.me].into_iter(),
+            ctx.inputs.placement,
+        )
 }
 
 /// If the `alive` replicas are too few: how many are required, and how many there are. If each zone must have
@@ -64,10 +73,18 @@ pub(super) fn shortage(
     if is_met(block_for, alive.clone(), placement) {
         return None;
     }
-    let zones = placement.quorums().filter(|_| block_for.counted == CountedReplicas::EachZone);
-    let mut counts = zones.map(|(zone, quorum)| (quorum, count_in_zone(alive.clone(), zone, placement)));
+    let zones = placement
+        .quorums()
+        .filter(|_| block_for.counted == CountedReplicas::EachZone);
+    let mut counts =
+        zones.map(|(zone, quorum)| (quorum, count_in_zone(alive.clone(), zone, placement)));
     let short = counts.find(|(quorum, alive)| alive < quorum);
-    Some(short.unwrap_or_else(|| (block_for.count, count_eligible(block_for, alive.clone(), placement))))
+    Some(short.unwrap_or_else(|| {
+        (
+            block_for.count,
+            count_eligible(block_for, alive.clone(), placement),
+        )
+    }))
 }
 
 /// The first of `candidates` that are just enough for `block_for`.
@@ -90,8 +107,9 @@ pub fn minimal_quorum(
 /// The replicas of `key` that the coordinator believes up: itself first, then those in its zone.
 pub(super) fn nearest_replicas(key: KeyId, ctx: &ReplicaContext) -> Vec<NodeId> {
     let zone = |node| ctx.inputs.placement.topology().zone_of(node);
-    let mut candidates: Vec<NodeId> =
-        owners(ctx.inputs.placement, key).filter(|node| ctx.is_available(*node)).collect();
+    let mut candidates: Vec<NodeId> = owners(ctx.inputs.placement, key)
+        .filter(|node| ctx.is_available(*node))
+        .collect();
     candidates.sort_by_key(|node| (*node != ctx.me, zone(*node) != zone(ctx.me)));
     candidates
 }
@@ -100,16 +118,33 @@ pub(super) fn nearest_replicas(key: KeyId, ctx: &ReplicaContext) -> Vec<NodeId> 
 /// The stand-ins are the next healthy nodes on the ring (Dynamo §4.6). Under strict quorums they keep hints,
 /// and do not count.
 pub(super) fn stand_ins(key: KeyId, ctx: &ReplicaContext) -> Vec<(NodeId, NodeId)> {
-    let keeps = |rules: &LeaderlessPolicy| rules.hints.is_some_and(|hints| hints.holder == HintHolder::Next);
-    if !ctx.inputs.settings.leaderless().is_some_and(|rules| rules.quorum == Quorum::Sloppy || keeps(rules)) {
+    let keeps = |rules: &LeaderlessPolicy| {
+        rules
+            .hints
+            .is_some_and(|hints| hints.holder == HintHolder::Next)
+    };
+    if !ctx
+        .inputs
+        .settings
+        .leaderless()
+        .is_some_and(|rules| rules.quorum == Quorum::Sloppy || keeps(rules))
+    {
         return Vec::new();
     }
     let mut pairs = Vec::new();
     for ring in ctx.inputs.placement.preference_list(key) {
-        let spare = ring.iter().filter(|(node, holds)| !holds && ctx.is_available(*node));
-        let missing = ring.iter().filter(|(node, holds)| *holds && !ctx.is_available(*node));
+        let spare = ring
+            .iter()
+            .filter(|(node, holds)| !holds && ctx.is_available(*node));
+        let missing = ring
+            .iter()
+            .filter(|(node, holds)| *holds && !ctx.is_available(*node));
         let missing = missing.filter(|(target, _)| can_hint(*target, ctx.inputs));
-        pairs.extend(spare.zip(missing).map(|((node, _), (target, _))| (*node, *target)));
+        pairs.extend(
+            spare
+                .zip(missing)
+                .map(|((node, _), (target, _))| (*node, *target)),
+        );
     }
     pairs
 }
@@ -117,7 +152,11 @@ pub(super) fn stand_ins(key: KeyId, ctx: &ReplicaContext) -> Vec<(NodeId, NodeId
 /// The stand-ins that count: none under strict quorums.
 pub(super) fn counting_stand_ins(key: KeyId, ctx: &ReplicaContext) -> Vec<NodeId> {
     let sloppy = ctx.inputs.settings.protocol.has_sloppy_quorum();
-    let stand_ins = if sloppy { stand_ins(key, ctx) } else { Vec::new() };
+    let stand_ins = if sloppy {
+        stand_ins(key, ctx)
+    } else {
+        Vec::new()
+    };
     stand_ins.into_iter().map(|(node, _)| node).collect()
 }
 
@@ -133,5 +172,9 @@ pub(super) fn accepts_hint(request: &ClientRequest, inputs: &ReplicaInputs) -> b
 /// `max_hint_window`).
 pub(super) fn can_hint(target: NodeId, inputs: &ReplicaInputs) -> bool {
     let rules = inputs.settings.protocol.hints();
-    rules.is_some_and(|rules| inputs.down_for(target).is_none_or(|down| down <= rules.window))
+    rules.is_some_and(|rules| {
+        inputs
+            .down_for(target)
+            .is_none_or(|down| down <= rules.window)
+    })
 }

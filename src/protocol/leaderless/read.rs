@@ -14,8 +14,8 @@
 use std::borrow::Cow;
 
 use super::{
-    ClientRequest, CoordinatorAction, LeaderlessMessage as Message, LeaderlessReplica, OperationOutcome,
-    ReadKind, ReplicaContext, Timer,
+    ClientRequest, CoordinatorAction, LeaderlessMessage as Message, LeaderlessReplica,
+    OperationOutcome, ReadKind, ReplicaContext, Timer,
     causal::plausible_part,
     coordinate::reply,
     quorum::{counting_stand_ins, is_enough_alone, is_met, minimal_quorum, nearest_replicas},
@@ -23,7 +23,9 @@ use super::{
     tombstones::is_purgeable,
 };
 use crate::{
-    action::{CountedReplicas, LeaderlessPolicy, Protocol, ReadRepair, ReadTargets, SpeculationDelay},
+    action::{
+        CountedReplicas, LeaderlessPolicy, Protocol, ReadRepair, ReadTargets, SpeculationDelay,
+    },
     base::{KeyId, NodeId, OperationId, SimDuration, SimTime},
     data::KeyState,
 };
@@ -33,10 +35,21 @@ const MAX_LATENCIES: usize = 100;
 
 impl LeaderlessReplica {
     pub(super) fn coordinate_read(&mut self, request: &ClientRequest, ctx: &mut ReplicaContext) {
-        let ClientRequest { op, cause, key, block_for, client, .. } = *request;
+        let ClientRequest {
+            op,
+            cause,
+            key,
+            block_for,
+            client,
+            ..
+        } = *request;
         let protocol = &ctx.inputs.settings.protocol;
         let asks = protocol.read_targets().unwrap_or_default();
-        let repairs = ctx.inputs.settings.leaderless().is_some_and(LeaderlessPolicy::repairs_every_read);
+        let repairs = ctx
+            .inputs
+            .settings
+            .leaderless()
+            .is_some_and(LeaderlessPolicy::repairs_every_read);
         if !repairs && is_enough_alone(request, ctx) {
             let found = self.visible_state(key, ctx).into_owned();
             return reply(op, client, OperationOutcome::Found(found), ctx);
@@ -54,18 +67,42 @@ impl LeaderlessReplica {
             if to == ctx.me {
                 merged = self.visible_state(key, ctx).into_owned();
                 let (content, kind) = (merged.digest(), ReadKind::Contents);
-                replies.push(ReadReply { node: to, content, kind, repaired_with: 0 });
+                replies.push(ReadReply {
+                    node: to,
+                    content,
+                    kind,
+                    repaired_with: 0,
+                });
             } else {
-                ctx.send(to, Message::Read { op, key, want, attempt: 0 });
+                ctx.send(
+                    to,
+                    Message::Read {
+                        op,
+                        key,
+                        want,
+                        attempt: 0,
+                    },
+                );
             }
             if asks == ReadTargets::Exactly {
                 want = ReadKind::Digest;
             }
         }
         let (stage, since) = (ReadStage::Asking, ctx.now());
-        let read =
-            PendingRead { key, cause, block_for, client, asked, replies, merged, stage, since, repairs: 0 };
-        let speculates = asks == ReadTargets::Exactly && block_for.counted != CountedReplicas::EachZone;
+        let read = PendingRead {
+            key,
+            cause,
+            block_for,
+            client,
+            asked,
+            replies,
+            merged,
+            stage,
+            since,
+            repairs: 0,
+        };
+        let speculates =
+            asks == ReadTargets::Exactly && block_for.counted != CountedReplicas::EachZone;
         if let Some(delay) = protocol.speculative().filter(|_| speculates) {
             let after = match delay {
                 SpeculationDelay::After(after) => after,
@@ -80,15 +117,37 @@ impl LeaderlessReplica {
     }
 
     /// Handles the read of another coordinator, or an answer to a read or a repair of this one.
-    pub(super) fn on_read_message(&mut self, from: NodeId, message: &Message, ctx: &mut ReplicaContext) {
+    pub(super) fn on_read_message(
+        &mut self,
+        from: NodeId,
+        message: &Message,
+        ctx: &mut ReplicaContext,
+    ) {
         match *message {
-            Message::Read { op, key, want: ReadKind::Contents, attempt } => {
+            Message::Read {
+                op,
+                key,
+                want: ReadKind::Contents,
+                attempt,
+            } => {
                 let held = self.visible_state(key, ctx).into_owned();
                 ctx.send(from, Message::ReadReply { op, held, attempt });
             }
-            Message::Read { op, key, want: ReadKind::Digest, attempt } => {
+            Message::Read {
+                op,
+                key,
+                want: ReadKind::Digest,
+                attempt,
+            } => {
                 let content = self.visible_state(key, ctx).digest();
-                ctx.send(from, Message::Digest { op, content, attempt });
+                ctx.send(
+                    from,
+                    Message::Digest {
+                        op,
+                        content,
+                        attempt,
+                    },
+                );
             }
             Message::ReadReply { op, ref held, .. } => self.on_read_reply(op, from, held, ctx),
             Message::Digest { op, content, .. } => self.on_digest(op, from, content, ctx),
@@ -102,8 +161,12 @@ impl LeaderlessReplica {
     fn latency_percentile(&self, percentile: u8, timeout: SimDuration) -> SimDuration {
         let mut all: Vec<SimDuration> = self.latencies.iter().copied().collect();
         all.sort_unstable();
-        let index = (all.len() * usize::from(percentile)).div_ceil(100).saturating_sub(1);
-        all.get(index).copied().unwrap_or(SimDuration(timeout.0 / 2))
+        let index = (all.len() * usize::from(percentile))
+            .div_ceil(100)
+            .saturating_sub(1);
+        all.get(index)
+            .copied()
+            .unwrap_or(SimDuration(timeout.0 / 2))
     }
 
     /// Records how long a read took that began at `since`.
@@ -131,10 +194,21 @@ impl LeaderlessReplica {
     }
 
     /// Merges an answer into the result, except for versions that the clock rejects by their stamps.
-    fn on_read_reply(&mut self, op: OperationId, from: NodeId, held: &KeyState, ctx: &mut ReplicaContext) {
-        let plausible = held.all_versions().first().and_then(|first| plausible_part(first.key, held, ctx));
+    fn on_read_reply(
+        &mut self,
+        op: OperationId,
+        from: NodeId,
+        held: &KeyState,
+        ctx: &mut ReplicaContext,
+    ) {
+        let plausible = held
+            .all_versions()
+            .first()
+            .and_then(|first| plausible_part(first.key, held, ctx));
         let held = plausible.as_ref().unwrap_or(held);
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         if read.record_reply(from, held.digest(), ReadKind::Contents) {
             read.merged.merge(held, ctx.conflicts(read.key));
             self.continue_read(op, ctx);
@@ -142,15 +216,25 @@ impl LeaderlessReplica {
     }
 
     fn on_digest(&mut self, op: OperationId, from: NodeId, content: u64, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         if read.record_reply(from, content, ReadKind::Digest) {
             self.continue_read(op, ctx);
         }
     }
 
     /// `from` has stored the repair with the digest `content`.
-    fn on_repair_ack(&mut self, op: OperationId, from: NodeId, content: u64, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+    fn on_repair_ack(
+        &mut self,
+        op: OperationId,
+        from: NodeId,
+        content: u64,
+        ctx: &mut ReplicaContext,
+    ) {
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         let reply = read.replies.iter_mut().find(|reply| reply.node == from);
         if let Some(reply) = reply.filter(|_| content == read.merged.digest()) {
             (reply.content, reply.kind) = (content, ReadKind::Contents);
@@ -160,16 +244,23 @@ impl LeaderlessReplica {
 
     /// Takes the next step if the answers so far are enough for it.
     fn continue_read(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         let (block_for, placement) = (read.block_for, ctx.inputs.placement);
         match read.stage {
             ReadStage::Asking => {
-                let is_enough = is_met(block_for, read.replies.iter().map(|reply| reply.node), placement);
+                let is_enough = is_met(
+                    block_for,
+                    read.replies.iter().map(|reply| reply.node),
+                    placement,
+                );
                 if !is_enough || read.full_replies().next().is_none() {
                     return;
                 }
                 let count = read.replies.len();
-                if read.matching_replies().count() == count || read.full_replies().count() == count {
+                if read.matching_replies().count() == count || read.full_replies().count() == count
+                {
                     self.finish_read(op, ctx);
                 } else {
                     self.reconcile(op, ctx);
@@ -195,18 +286,37 @@ impl LeaderlessReplica {
 
     /// Digests differ: asks the replicas that sent one for their contents.
     fn reconcile(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         read.stage = ReadStage::Reconciling;
         let key = read.key;
         ctx.record_action(op, key, CoordinatorAction::DigestsDiffered);
-        for reply in read.replies.iter().filter(|reply| reply.kind == ReadKind::Digest) {
-            ctx.send(reply.node, Message::Read { op, key, want: ReadKind::Contents, attempt: 1 });
+        for reply in read
+            .replies
+            .iter()
+            .filter(|reply| reply.kind == ReadKind::Digest)
+        {
+            ctx.send(
+                reply.node,
+                Message::Read {
+                    op,
+                    key,
+                    want: ReadKind::Contents,
+                    attempt: 1,
+                },
+            );
         }
     }
 
     /// The result is known: answers and repairs in the order that the rules say.
     fn finish_read(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        match ctx.inputs.settings.leaderless().map_or(ReadRepair::Off, |rules| rules.read_repair) {
+        match ctx
+            .inputs
+            .settings
+            .leaderless()
+            .map_or(ReadRepair::Off, |rules| rules.read_repair)
+        {
             ReadRepair::Off => {
                 if let Some(read) = self.pending_reads.remove(op) {
                     self.record_latency(read.since, ctx);
@@ -226,9 +336,16 @@ impl LeaderlessReplica {
 
     /// Answers the client, and keeps the read for replicas that answer late.
     fn reply_then_repair(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         read.stage = ReadStage::Answered;
-        let PendingRead { client, cause, since, .. } = *read;
+        let PendingRead {
+            client,
+            cause,
+            since,
+            ..
+        } = *read;
         let (found, is_complete) = (read.merged.clone(), read.replies.len() >= read.asked.len());
         self.record_latency(since, ctx);
         reply(op, client, OperationOutcome::Found(found), ctx);
@@ -242,7 +359,9 @@ impl LeaderlessReplica {
 
     /// Sends the merged result to each replica that answered with less.
     fn repair_stale_replicas(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         let (key, content, merged) = (read.key, read.merged.digest(), read.merged.clone());
         let Some(write) = merged.newest() else { return };
         let mut stale = Vec::new();
@@ -263,14 +382,24 @@ impl LeaderlessReplica {
             if to == ctx.me {
                 self.apply_version(key, &merged, ctx);
             } else {
-                ctx.send(to, Message::Repair { op, key, held: merged.clone(), attempt });
+                ctx.send(
+                    to,
+                    Message::Repair {
+                        op,
+                        key,
+                        held: merged.clone(),
+                        attempt,
+                    },
+                );
             }
         }
     }
 
     /// An answer is late: asks one more replica (Cassandra's manual, "Speculative retry").
     pub(super) fn speculate(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(read) = self.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.pending_reads.get_mut(op) else {
+            return;
+        };
         if read.stage != ReadStage::Asking {
             return;
         }
@@ -280,10 +409,20 @@ impl LeaderlessReplica {
             CountedReplicas::All | CountedReplicas::EachZone | CountedReplicas::AllAndHints => true,
         };
         let spare = |node: &NodeId| !read.asked.contains(node) && counts(*node);
-        let Some(to) = nearest_replicas(key, ctx).into_iter().find(spare) else { return };
+        let Some(to) = nearest_replicas(key, ctx).into_iter().find(spare) else {
+            return;
+        };
         read.asked.push(to);
         ctx.record_action(op, key, CoordinatorAction::Speculated { to });
-        ctx.send(to, Message::Read { op, key, want: ReadKind::Contents, attempt: 0 });
+        ctx.send(
+            to,
+            Message::Read {
+                op,
+                key,
+                want: ReadKind::Contents,
+                attempt: 0,
+            },
+        );
     }
 
     /// Pending reads that may still repair replicas under `rules`: key, and data found so far. A
@@ -291,7 +430,8 @@ impl LeaderlessReplica {
     pub fn repairing_reads(&self, rules: &Protocol) -> impl Iterator<Item = (KeyId, &KeyState)> {
         let all_repair = rules.has_read_repair();
         self.pending_reads.iter().filter_map(move |(_, read)| {
-            let repairs = all_repair || matches!(read.stage, ReadStage::Repairing | ReadStage::Answered);
+            let repairs =
+                all_repair || matches!(read.stage, ReadStage::Repairing | ReadStage::Answered);
             repairs.then_some((read.key, &read.merged))
         })
     }

@@ -107,7 +107,12 @@ impl OperationTable<UnacknowledgedWrite> {
 
     /// Each write for each replica that has not acknowledged it: receiver, key and data.
     pub(super) fn by_replica(&self) -> impl Iterator<Item = (NodeId, KeyId, &KeyState)> {
-        self.iter().flat_map(|(_, write)| write.replicas.iter().map(|node| (*node, write.key, &write.held)))
+        self.iter().flat_map(|(_, write)| {
+            write
+                .replicas
+                .iter()
+                .map(|node| (*node, write.key, &write.held))
+        })
     }
 }
 
@@ -221,13 +226,24 @@ impl PendingRead {
         match self.replies.iter_mut().find(|reply| reply.node == node) {
             Some(reply) if reply.kind == ReadKind::Contents || reply.kind == kind => return false,
             Some(reply) => (reply.content, reply.kind) = (content, kind),
-            None => self.replies.push(ReadReply { node, content, kind, repaired_with: 0 }),
+            None => self.replies.push(ReadReply {
+                node,
+                content,
+                kind,
+                repaired_with: 0,
+            }),
         }
         true
     }
 
-    fn nodes(&self, counts: impl Fn(&ReadReply) -> bool + Clone) -> impl Iterator<Item = NodeId> + Clone {
-        self.replies.iter().filter(move |reply| counts(reply)).map(|reply| reply.node)
+    fn nodes(
+        &self,
+        counts: impl Fn(&ReadReply) -> bool + Clone,
+    ) -> impl Iterator<Item = NodeId> + Clone {
+        self.replies
+            .iter()
+            .filter(move |reply| counts(reply))
+            .map(|reply| reply.node)
     }
 
     pub(super) fn full_replies(&self) -> impl Iterator<Item = NodeId> + Clone {
@@ -251,7 +267,9 @@ impl PendingRead {
     pub(super) fn received(&self, placement: Placement) -> u16 {
         match self.stage {
             ReadStage::Asking => count_eligible(self.block_for, self.nodes(|_| true), placement),
-            ReadStage::Reconciling => count_eligible(self.block_for, self.full_replies(), placement),
+            ReadStage::Reconciling => {
+                count_eligible(self.block_for, self.full_replies(), placement)
+            }
             ReadStage::Repairing | ReadStage::Answered => {
                 count_eligible(self.block_for, self.holders(placement), placement)
             }
@@ -281,17 +299,37 @@ impl LeaderlessReplica {
 
     /// Sends a write again to the replicas that have not acknowledged it.
     pub(super) fn retransmit(&mut self, op: OperationId, ctx: &mut ReplicaContext) {
-        let Some(mut write) = self.retransmissions.remove(op) else { return };
-        let Some(after) = ctx.inputs.settings.protocol.retransmit() else { return };
+        let Some(mut write) = self.retransmissions.remove(op) else {
+            return;
+        };
+        let Some(after) = ctx.inputs.settings.protocol.retransmit() else {
+            return;
+        };
         // A replica that has lost the key since, because N is smaller now, would never acknowledge.
-        write.replicas.retain(|node| ctx.inputs.placement.is_owner(*node, write.key));
+        write
+            .replicas
+            .retain(|node| ctx.inputs.placement.is_owner(*node, write.key));
         if write.replicas.is_empty() {
             return;
         }
-        let UnacknowledgedWrite { cause, key, attempt, .. } = write;
+        let UnacknowledgedWrite {
+            cause,
+            key,
+            attempt,
+            ..
+        } = write;
         for to in &write.replicas {
             let held = write.held.clone();
-            ctx.send(*to, LeaderlessMessage::Write { op, key, held, attempt, instead_of: None });
+            ctx.send(
+                *to,
+                LeaderlessMessage::Write {
+                    op,
+                    key,
+                    held,
+                    attempt,
+                    instead_of: None,
+                },
+            );
         }
         write.attempt += 1;
         self.retransmissions.insert(op, write);

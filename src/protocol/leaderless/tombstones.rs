@@ -22,7 +22,8 @@
 //! writes.
 
 use super::{
-    EventKind, LeaderlessReplica, ReplicaContext, Timer, primary::DiscardReason, replica::SyncedState,
+    EventKind, LeaderlessReplica, ReplicaContext, Timer, primary::DiscardReason,
+    replica::SyncedState,
 };
 use crate::{
     action::{ClusterSettings, Durability},
@@ -33,7 +34,9 @@ use crate::{
 /// True if `held` is a single tombstone older than the grace by this clock.
 pub(super) fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &ClusterSettings) -> bool {
     let rules = settings.protocol.tombstones();
-    let (Some(rules), KeyState::One(version)) = (rules, held) else { return false };
+    let (Some(rules), KeyState::One(version)) = (rules, held) else {
+        return false;
+    };
     let grace = i64::try_from(rules.gc_grace.0).unwrap_or(i64::MAX);
     settings.clocks != ClockKind::Lamport
         && version.value.is_tombstone()
@@ -43,12 +46,22 @@ pub(super) fn is_purgeable(held: &KeyState, clock: LocalTime, settings: &Cluster
 /// Purges every tombstone that is old enough.
 pub(super) fn compact(ctx: &mut ReplicaContext) {
     schedule_compaction(ctx);
-    let purgeable = |(_, held): &(_, &KeyState)| is_purgeable(held, ctx.inputs.clock, ctx.inputs.settings);
-    let keys: Vec<_> = ctx.store.contents().filter(purgeable).map(|(key, _)| key).collect();
+    let purgeable =
+        |(_, held): &(_, &KeyState)| is_purgeable(held, ctx.inputs.clock, ctx.inputs.settings);
+    let keys: Vec<_> = ctx
+        .store
+        .contents()
+        .filter(purgeable)
+        .map(|(key, _)| key)
+        .collect();
     for key in keys {
         if let Some(write) = ctx.store.held(key).newest() {
             ctx.store.purge(key);
-            ctx.report(EventKind::Purged { node: ctx.me, key, write });
+            ctx.report(EventKind::Purged {
+                node: ctx.me,
+                key,
+                write,
+            });
         }
     }
 }
@@ -64,14 +77,19 @@ impl LeaderlessReplica {
     /// Syncs the disk and sets the timer for the next time, unless a journal makes that needless.
     pub(super) fn sync_to_disk(&mut self, ctx: &mut ReplicaContext) {
         if let Durability::Snapshot { every } = ctx.inputs.settings.protocol.durability() {
-            self.synced = Some(Box::new(SyncedState { store: ctx.store.clone(), hints: self.hints.clone() }));
+            self.synced = Some(Box::new(SyncedState {
+                store: ctx.store.clone(),
+                hints: self.hints.clone(),
+            }));
             ctx.set_timer(Timer::SyncDisk, every);
         }
     }
 
     /// After a crash: returns to the last synced state, and reports the writes that are lost.
     pub(super) fn restore_from_disk(&mut self, ctx: &mut ReplicaContext) {
-        let Some(synced) = self.synced.as_deref() else { return };
+        let Some(synced) = self.synced.as_deref() else {
+            return;
+        };
         let before = std::mem::replace(ctx.store, synced.store.clone());
         self.hints = synced.hints.clone();
         ctx.store.adopt_counters(&before);
@@ -84,15 +102,26 @@ impl LeaderlessReplica {
             }
             has_lost_data = true;
             let is_kept = |id| now.all_versions().iter().any(|version| version.id == id);
-            let mut lost: Vec<WriteId> =
-                held.all_versions().iter().map(|version| version.id).filter(|id| !is_kept(*id)).collect();
+            let mut lost: Vec<WriteId> = held
+                .all_versions()
+                .iter()
+                .map(|version| version.id)
+                .filter(|id| !is_kept(*id))
+                .collect();
             if lost.is_empty() {
                 // No version is gone, yet the state differs: reports the newest one as a sign of that.
                 lost.extend(held.newest().or(instead));
             }
             for write in lost {
                 let why = DiscardReason::Crashed;
-                ctx.report(EventKind::Discarded { node: ctx.me, key, write, why, content, instead });
+                ctx.report(EventKind::Discarded {
+                    node: ctx.me,
+                    key,
+                    write,
+                    why,
+                    content,
+                    instead,
+                });
             }
         }
         if has_lost_data {

@@ -22,12 +22,23 @@ impl ReplicaSetMember {
         let replaced = ctx.store.held(version.key).versions().first().cloned();
         // At least the usual backlog, so that the member can report discarded writes.
         let capacity = ctx.policy.backlog.max(PrimaryPolicy::BACKLOG);
-        self.log.push(LogEntry { version: Arc::clone(version), replaced }, capacity);
+        self.log.push(
+            LogEntry {
+                version: Arc::clone(version),
+                replaced,
+            },
+            capacity,
+        );
         put(version, ctx);
     }
 
     /// Discards every write after `offset` that the log still has.
-    pub(super) fn discard_after(&mut self, offset: u64, why: DiscardReason, ctx: &mut MemberContext) {
+    pub(super) fn discard_after(
+        &mut self,
+        offset: u64,
+        why: DiscardReason,
+        ctx: &mut MemberContext,
+    ) {
         self.commit_point = self.commit_point.map(|known| known.min(offset));
         let mut undone = Vec::new();
         while self.log.end() > offset
@@ -48,7 +59,11 @@ impl ReplicaSetMember {
         self.rolled_back.drain(..surplus);
         if !undone.is_empty() {
             self.lineage = self.lineage.up_to(offset);
-            if self.disk.as_ref().is_some_and(|disk| disk.data.offset > offset) {
+            if self
+                .disk
+                .as_ref()
+                .is_some_and(|disk| disk.data.offset > offset)
+            {
                 self.disk = Some(self.snapshot(ctx));
             }
         }
@@ -66,7 +81,9 @@ impl ReplicaSetMember {
     /// Replaces all data by that of the primary.
     pub(super) fn install_snapshot(&mut self, answer: &ResyncAnswer, ctx: &mut MemberContext) {
         let data = &answer.data;
-        let common = self.lineage.common_offset(self.log.end(), &data.lineage, data.offset);
+        let common = self
+            .lineage
+            .common_offset(self.log.end(), &data.lineage, data.offset);
         self.discard_after(common, DiscardReason::Resynced, ctx);
         replace_all(&answer.versions, DiscardReason::Resynced, ctx);
         self.log.reset_to(data.offset);
@@ -80,15 +97,24 @@ impl ReplicaSetMember {
     }
 
     pub(super) fn snapshot(&self, ctx: &MemberContext) -> DiskSnapshot {
-        DiskSnapshot { data: self.data_set(), contents: ctx.store.versions() }
+        DiskSnapshot {
+            data: self.data_set(),
+            contents: ctx.store.versions(),
+        }
     }
 
     /// Writes a snapshot to disk if there are new writes.
     pub(super) fn save_snapshot(&mut self, ctx: &mut MemberContext) {
-        let Durability::Snapshot { every } = ctx.policy.durability else { return };
+        let Durability::Snapshot { every } = ctx.policy.durability else {
+            return;
+        };
         ctx.set_timer(MemberTimer::Snapshot, every);
         let offset = self.log.end();
-        if self.disk.as_ref().is_none_or(|disk| disk.data.offset != offset) {
+        if self
+            .disk
+            .as_ref()
+            .is_none_or(|disk| disk.data.offset != offset)
+        {
             self.disk = Some(self.snapshot(ctx));
             ctx.emit(ReplicationEvent::Saved { offset });
         }
@@ -96,7 +122,9 @@ impl ReplicaSetMember {
 
     /// After a crash: returns to the last snapshot. With a journal nothing is lost.
     pub(super) fn restore_from_disk(&mut self, ctx: &mut MemberContext) {
-        let Some(saved) = self.disk.clone() else { return };
+        let Some(saved) = self.disk.clone() else {
+            return;
+        };
         self.discard_after(saved.data.offset, DiscardReason::Crashed, ctx);
         replace_all(&saved.contents, DiscardReason::Crashed, ctx);
         self.log.reset_to(saved.data.offset);

@@ -22,8 +22,9 @@ use crate::{
 };
 
 use super::{
-    ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember, ReplicaSetMessage as Message,
-    ReplicationEvent, link::ConnectionState, member_context::MemberContext,
+    ElectionKind, MemberRole, MemberTimer, PromotionCause, ReplicaSetMember,
+    ReplicaSetMessage as Message, ReplicationEvent, link::ConnectionState,
+    member_context::MemberContext,
 };
 
 impl ReplicaSetMember {
@@ -34,9 +35,13 @@ impl ReplicaSetMember {
 
     /// `None` if members do not elect their primary.
     fn election_timeout(&self, ctx: &MemberContext) -> Option<SimDuration> {
-        let FailoverMode::Members { timeout } = ctx.policy.failover else { return None };
+        let FailoverMode::Members { timeout } = ctx.policy.failover else {
+            return None;
+        };
         // MongoDB: replElectionTimeoutOffsetLimitFraction, 0.15.
-        let offset = ctx.draws(RandomPurpose::ElectionDelay, self.term).below(timeout.0 * 15 / 100);
+        let offset = ctx
+            .draws(RandomPurpose::ElectionDelay, self.term)
+            .below(timeout.0 * 15 / 100);
         Some(SimDuration(timeout.0 + offset))
     }
 
@@ -50,7 +55,9 @@ impl ReplicaSetMember {
 
     /// Stands for election if no primary has been heard of for the timeout. Sets the timer again in any case.
     pub(super) fn check_election_timeout(&mut self, ctx: &mut MemberContext) {
-        let Some(timeout) = self.election_timeout(ctx) else { return };
+        let Some(timeout) = self.election_timeout(ctx) else {
+            return;
+        };
         let silent = ctx.now().since(self.election.last_heard);
         let after = if self.is_primary() {
             timeout
@@ -79,7 +86,14 @@ impl ReplicaSetMember {
     fn request_votes(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let (term, last) = (self.term, self.lineage.last_entry(self.log.end()));
         for to in self.others(ctx.me) {
-            ctx.send(to, Message::RequestVote { term, last, from: kind });
+            ctx.send(
+                to,
+                Message::RequestVote {
+                    term,
+                    last,
+                    from: kind,
+                },
+            );
         }
         self.check_majority(kind, ctx);
     }
@@ -104,7 +118,10 @@ impl ReplicaSetMember {
             return;
         }
         let is_eligible = |node| ctx.policy.priority(node) > 0 && ctx.is_believed_up(node);
-        let successors = self.followers.iter().filter(|follower| is_eligible(follower.node));
+        let successors = self
+            .followers
+            .iter()
+            .filter(|follower| is_eligible(follower.node));
         let successor = successors.max_by_key(|follower| (follower.acked, Reverse(follower.node)));
         if let Some(successor) = successor {
             ctx.send(successor.node, Message::StepUp { term: self.term });
@@ -112,21 +129,45 @@ impl ReplicaSetMember {
     }
 
     /// Handles requests for votes, votes, and the handoff of a primary that shuts down.
-    pub(super) fn on_election_message(&mut self, from: NodeId, message: &Message, ctx: &mut MemberContext) {
+    pub(super) fn on_election_message(
+        &mut self,
+        from: NodeId,
+        message: &Message,
+        ctx: &mut MemberContext,
+    ) {
         match *message {
-            Message::RequestVote { term, last, from: kind } => {
+            Message::RequestVote {
+                term,
+                last,
+                from: kind,
+            } => {
                 self.enter_term(term, ctx);
-                let is_eligible = term == self.term && last >= self.lineage.last_entry(self.log.end());
-                let is_granted = is_eligible && (kind != ElectionKind::Member || self.cast_vote(ctx));
-                ctx.send(from, Message::Vote { term: self.term, is_granted, from: kind });
+                let is_eligible =
+                    term == self.term && last >= self.lineage.last_entry(self.log.end());
+                let is_granted =
+                    is_eligible && (kind != ElectionKind::Member || self.cast_vote(ctx));
+                ctx.send(
+                    from,
+                    Message::Vote {
+                        term: self.term,
+                        is_granted,
+                        from: kind,
+                    },
+                );
             }
-            Message::Vote { term, is_granted, from: kind } => {
+            Message::Vote {
+                term,
+                is_granted,
+                from: kind,
+            } => {
                 self.enter_term(term, ctx);
                 if is_granted {
                     self.count_vote(from, term, kind, ctx);
                 }
             }
-            Message::StepUp { term } if term == self.term && !self.is_primary() => self.start_election(ctx),
+            Message::StepUp { term } if term == self.term && !self.is_primary() => {
+                self.start_election(ctx);
+            }
             _ => {}
         }
     }
@@ -147,7 +188,9 @@ impl ReplicaSetMember {
             ElectionKind::PreVote(_) => &mut self.election.pre_votes,
             ElectionKind::Member | ElectionKind::Monitor => &mut self.election.votes,
         };
-        let Some((_, votes)) = votes.as_mut().filter(|(asked, _)| *asked == term) else { return };
+        let Some((_, votes)) = votes.as_mut().filter(|(asked, _)| *asked == term) else {
+            return;
+        };
         if !votes.contains(&from) {
             votes.push(from);
             self.check_majority(kind, ctx);
@@ -157,7 +200,11 @@ impl ReplicaSetMember {
     /// A majority of pre-votes starts an election, and a majority of votes makes this member primary.
     fn check_majority(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
         let is_pre_vote = matches!(kind, ElectionKind::PreVote(_));
-        let votes = if is_pre_vote { &self.election.pre_votes } else { &self.election.votes };
+        let votes = if is_pre_vote {
+            &self.election.pre_votes
+        } else {
+            &self.election.votes
+        };
         let Some((term, votes)) = votes else { return };
         if self.is_primary() || *term != self.term || votes.len() < majority(self.group.len()) {
             return;

@@ -13,18 +13,23 @@ use std::mem;
 use crate::base::SimDuration;
 
 use super::{
-    MemberTimer, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent, Resync, ResyncAnswer, link::PeerLink,
-    member_context::MemberContext,
+    MemberTimer, ReplicaSetMember, ReplicaSetMessage, ReplicationEvent, Resync, ResyncAnswer,
+    link::PeerLink, member_context::MemberContext,
 };
 
 impl ReplicaSetMember {
     /// A replica needs all data. It repeats its request until it has them.
     pub(super) fn request_full_resync(&mut self, link: PeerLink, ctx: &mut MemberContext) {
-        if self.running_resyncs.iter().any(|(running, _)| running.node == link.node) {
+        if self
+            .running_resyncs
+            .iter()
+            .any(|(running, _)| running.node == link.node)
+        {
             return;
         }
         let is_first = self.awaiting_full_resync.is_empty();
-        self.awaiting_full_resync.retain(|waiting| waiting.node != link.node);
+        self.awaiting_full_resync
+            .retain(|waiting| waiting.node != link.node);
         self.awaiting_full_resync.push(link);
         if ctx.policy.sync_delay == SimDuration::ZERO {
             self.start_full_resyncs(ctx);
@@ -38,13 +43,19 @@ impl ReplicaSetMember {
         let duration = ctx.policy.sync_duration;
         for link in mem::take(&mut self.awaiting_full_resync) {
             // The request has crossed the finished copy on its way, or a partition has dropped that copy.
-            let is_copied = self.followers.iter().any(|follower| follower.link() == link);
+            let is_copied = self
+                .followers
+                .iter()
+                .any(|follower| follower.link() == link);
             if is_copied || duration == SimDuration::ZERO {
                 self.send_full_data(link, ctx);
             } else {
                 self.followers.retain(|follower| follower.node != link.node);
                 self.running_resyncs.push((link, ctx.now()));
-                ctx.emit(ReplicationEvent::StartedFullResync { replica: link.node, duration });
+                ctx.emit(ReplicationEvent::StartedFullResync {
+                    replica: link.node,
+                    duration,
+                });
                 ctx.set_timer(MemberTimer::FullResyncDone, duration);
             }
         }
@@ -62,9 +73,18 @@ impl ReplicaSetMember {
     }
 
     fn send_full_data(&mut self, link: PeerLink, ctx: &mut MemberContext) {
-        let answer =
-            ResyncAnswer { how: Resync::Full, data: self.data_set(), versions: ctx.store.versions() };
-        ctx.send(link.node, ReplicaSetMessage::Resync { session: link.session, answer });
+        let answer = ResyncAnswer {
+            how: Resync::Full,
+            data: self.data_set(),
+            versions: ctx.store.versions(),
+        };
+        ctx.send(
+            link.node,
+            ReplicaSetMessage::Resync {
+                session: link.session,
+                answer,
+            },
+        );
         self.add_follower(link, 0, ctx);
     }
 }

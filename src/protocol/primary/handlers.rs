@@ -16,10 +16,20 @@ use super::{MemberRole, ReplicaSetMember, member_context::MemberContext};
 
 impl ReplicaSetMember {
     /// Lets the member act, then handles the messages between it and its own monitor.
-    fn act(&mut self, replica: &mut ReplicaContext, run: impl FnOnce(&mut Self, &mut MemberContext)) {
-        let Some(policy) = replica.inputs.settings.primary() else { return };
+    fn act(
+        &mut self,
+        replica: &mut ReplicaContext,
+        run: impl FnOnce(&mut Self, &mut MemberContext),
+    ) {
+        let Some(policy) = replica.inputs.settings.primary() else {
+            return;
+        };
         let me = replica.me;
-        let mut ctx = MemberContext { replica, policy, local_messages: VecDeque::new() };
+        let mut ctx = MemberContext {
+            replica,
+            policy,
+            local_messages: VecDeque::new(),
+        };
         run(self, &mut ctx);
         while let Some(message) = ctx.local_messages.pop_front() {
             self.on_message(me, &message, &mut ctx);
@@ -81,16 +91,24 @@ impl ReplicaProtocol for ReplicaSetMember {
     /// Returns how many members are known to have the operation's write.
     fn abandon(&mut self, op: OperationId, _: Placement) -> u16 {
         self.regional.abandon(op);
-        self.replicating_writes.remove(op).map_or(0, |write| 1 + self.acknowledged(write.offset))
+        self.replicating_writes
+            .remove(op)
+            .map_or(0, |write| 1 + self.acknowledged(write.offset))
     }
 
-    fn role_label(&self, _: NodeId, settings: &ClusterSettings, _: &ChainMaster) -> Option<RoleLabel> {
+    fn role_label(
+        &self,
+        _: NodeId,
+        settings: &ClusterSettings,
+        _: &ChainMaster,
+    ) -> Option<RoleLabel> {
         Some(match (self.role, settings.regions()) {
             (MemberRole::Primary, None) => RoleLabel::leader("PRIMARY", "PRIM"),
             (MemberRole::Primary, Some(_)) => RoleLabel::leader("LEADER", "LEAD"),
-            (MemberRole::Replica { of: Some(_) }, _) => {
-                RoleLabel { short: None, ..RoleLabel::new("replica", "") }
-            }
+            (MemberRole::Replica { of: Some(_) }, _) => RoleLabel {
+                short: None,
+                ..RoleLabel::new("replica", "")
+            },
             (MemberRole::Replica { of: None }, None) => RoleLabel::new("no primary", "none"),
             (MemberRole::Replica { of: None }, Some(_)) => RoleLabel::new("no leader", "none"),
         })

@@ -27,7 +27,10 @@ pub(super) struct Follower {
 
 impl Follower {
     pub(super) fn link(&self) -> PeerLink {
-        PeerLink { node: self.node, session: self.session }
+        PeerLink {
+            node: self.node,
+            session: self.session,
+        }
     }
 }
 

@@ -73,12 +73,20 @@ impl ReplicationLog {
 
     /// Drops all entries. The next one will follow `offset`.
     pub(super) fn reset_to(&mut self, offset: u64) {
-        *self = Self { chunks: VecDeque::new(), start: offset, end: offset };
+        *self = Self {
+            chunks: VecDeque::new(),
+            start: offset,
+            end: offset,
+        };
     }
 
     /// The writes after `offset`, oldest first; `None` if the log has dropped some of them.
     pub(super) fn since(&self, offset: u64) -> Option<Arc<[Arc<Version>]>> {
-        Some(self.entries_after(offset)?.map(|entry| Arc::clone(&entry.version)).collect())
+        Some(
+            self.entries_after(offset)?
+                .map(|entry| Arc::clone(&entry.version))
+                .collect(),
+        )
     }
 
     /// As [`Self::since`], with the versions that the writes replaced.
@@ -100,7 +108,9 @@ impl ReplicationLog {
         if offset <= self.start || offset > self.end {
             return None;
         }
-        let index = usize::try_from((offset - self.start) / ENTRY_BYTES).ok()?.checked_sub(1)?;
+        let index = usize::try_from((offset - self.start) / ENTRY_BYTES)
+            .ok()?
+            .checked_sub(1)?;
         // Only the last chunk is ever short.
         let entry = self.chunks.get(index / CHUNK)?.get(index % CHUNK)?;
         Some(Some(entry.version.id))
@@ -127,7 +137,10 @@ mod tests {
     use proptest::prelude::*;
 
     fn entry(id: u32) -> LogEntry {
-        let dot = Dot { node: NodeId(0), counter: id };
+        let dot = Dot {
+            node: NodeId(0),
+            counter: id,
+        };
         let (key, value, stamp) = (KeyId(0), Value::Number(1), Timestamp::at(0));
         let version = Version {
             id: WriteId(id),
@@ -139,7 +152,10 @@ mod tests {
             revisions: crate::data::RevisionPath::NONE,
             dependencies: None,
         };
-        LogEntry { version: Arc::new(version), replaced: None }
+        LogEntry {
+            version: Arc::new(version),
+            replaced: None,
+        }
     }
 
     proptest! {

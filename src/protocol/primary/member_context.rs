@@ -54,11 +54,18 @@ impl MemberContext<'_, '_, '_> {
     }
 
     pub(super) fn emit(&mut self, event: ReplicationEvent) {
-        self.replica.report(EventKind::Replication { node: self.replica.me, news: event });
+        self.replica.report(EventKind::Replication {
+            node: self.replica.me,
+            news: event,
+        });
     }
 
     pub(super) fn is_believed_up(&self, node: NodeId) -> bool {
-        self.inputs.believed_up.get(node.index()).copied().unwrap_or(false)
+        self.inputs
+            .believed_up
+            .get(node.index())
+            .copied()
+            .unwrap_or(false)
     }
 
     /// The rules of the regions if they share one log; `None` if each accepts writes, or if there are no
@@ -70,7 +77,10 @@ impl MemberContext<'_, '_, '_> {
     /// True if every region accepts writes. Then stamps decide between them, and a leader confirms its role
     /// before a strong read.
     pub(super) fn uses_timestamps(&self) -> bool {
-        self.policy.regions.as_ref().is_some_and(|regions| regions.one_log.is_none())
+        self.policy
+            .regions
+            .as_ref()
+            .is_some_and(|regions| regions.one_log.is_none())
     }
 
     /// True if region `home` sends `version` to others: with one log every write, otherwise those that it

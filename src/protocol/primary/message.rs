@@ -16,7 +16,9 @@ use std::{slice, sync::Arc};
 use crate::{
     base::{NodeId, OperationId},
     data::Version,
-    protocol::{ClientRequest, Liveness, MessageHeader, MessageInfo, MessageKind, OperationOutcome},
+    protocol::{
+        ClientRequest, Liveness, MessageHeader, MessageInfo, MessageKind, OperationOutcome,
+    },
 };
 
 use super::{ConnectionId, EpochHistory, MemberRole, RegionMessage, ReplicationIdPair, Resync};
@@ -44,26 +46,54 @@ pub struct ResyncAnswer {
 #[derive(Debug, Clone)]
 pub enum ReplicaSetMessage {
     /// A replica that holds `data` asks for all later writes.
-    Psync { session: ConnectionId, data: DataSetInfo },
+    Psync {
+        session: ConnectionId,
+        data: DataSetInfo,
+    },
     /// The primary brings the replica up to date.
-    Resync { session: ConnectionId, answer: ResyncAnswer },
+    Resync {
+        session: ConnectionId,
+        answer: ResyncAnswer,
+    },
     /// The write that follows `start`.
-    Data { session: ConnectionId, term: u64, start: u64, version: Arc<Version> },
+    Data {
+        session: ConnectionId,
+        term: u64,
+        start: u64,
+        version: Arc<Version>,
+    },
     /// A replica has the stream up to `offset`. `round`: `None` in answer to `GetAck`, otherwise the periodic
     /// run.
-    Ack { session: ConnectionId, offset: u64, round: Option<u64> },
+    Ack {
+        session: ConnectionId,
+        offset: u64,
+        round: Option<u64>,
+    },
     /// The primary asks for an `Ack` at once.
     GetAck { session: ConnectionId },
     /// The primary is alive, at this offset. Without a session: to a member that does not follow it.
-    Ping { session: Option<ConnectionId>, term: u64, offset: u64, commit_point: Option<u64>, round: u64 },
+    Ping {
+        session: Option<ConnectionId>,
+        term: u64,
+        offset: u64,
+        commit_point: Option<u64>,
+        round: u64,
+    },
     /// The sender does not know this connection.
     Reset { session: ConnectionId },
     /// The sender is not the primary. `primary` is the one that it knows.
-    NotPrimary { session: ConnectionId, term: u64, primary: Option<NodeId> },
+    NotPrimary {
+        session: ConnectionId,
+        term: u64,
+        primary: Option<NodeId>,
+    },
     /// A client's request, for the primary.
     Forward(Arc<ClientRequest>),
     /// The answer for the client.
-    ForwardReply { op: OperationId, answer: OperationOutcome },
+    ForwardReply {
+        op: OperationId,
+        answer: OperationOutcome,
+    },
     /// A monitor asks a member for its state.
     Probe { round: u64 },
     /// The member's answer.
@@ -71,12 +101,24 @@ pub enum ReplicaSetMessage {
     /// A monitor asks another for its opinion of `primary`.
     AskDown { round: u64, primary: NodeId },
     /// The other monitor's answer.
-    Opinion { round: u64, primary: NodeId, opinion: Liveness },
+    Opinion {
+        round: u64,
+        primary: NodeId,
+        opinion: Liveness,
+    },
     /// A monitor or a member asks for a vote in `term`. `last` tells how far a member's log goes: the term of
     /// its last entry, and its offset.
-    RequestVote { term: u64, last: (u64, u64), from: ElectionKind },
+    RequestVote {
+        term: u64,
+        last: (u64, u64),
+        from: ElectionKind,
+    },
     /// The answer. A voter grants one vote in each term.
-    Vote { term: u64, is_granted: bool, from: ElectionKind },
+    Vote {
+        term: u64,
+        is_granted: bool,
+        from: ElectionKind,
+    },
     /// The primary shuts down: the receiver may stand for election at once. Travels behind all writes, so
     /// that the receiver has them.
     StepUp { term: u64 },
@@ -86,7 +128,11 @@ pub enum ReplicaSetMessage {
     /// A monitor orders a member to become primary in `term`.
     Promote { term: u64 },
     /// A monitor orders a member to follow `primary`, the primary since `term`.
-    Follow { term: u64, primary: NodeId, round: u64 },
+    Follow {
+        term: u64,
+        primary: NodeId,
+        round: u64,
+    },
     /// Between regions, and for reads within one.
     Region(Box<RegionMessage>),
 }
@@ -130,24 +176,41 @@ impl MessageInfo for ReplicaSetMessage {
             Self::Report { round, .. } => (3, Kind::Report, Some(*round)),
             Self::AskDown { round, .. } => (3, Kind::AskDown, Some(*round)),
             Self::Opinion { round, .. } => (3, Kind::Opinion, Some(*round)),
-            Self::RequestVote { term, from, .. } => (3, Kind::RequestVote, Some(from.seed_key(*term))),
+            Self::RequestVote { term, from, .. } => {
+                (3, Kind::RequestVote, Some(from.seed_key(*term)))
+            }
             Self::Vote { term, from, .. } => (3, Kind::Vote, Some(from.seed_key(*term))),
             Self::StepUp { term } => (1, Kind::FailoverCommand, Some(*term)),
-            Self::Promote { term } | Self::TakeOver { term } => (3, Kind::FailoverCommand, Some(*term)),
+            Self::Promote { term } | Self::TakeOver { term } => {
+                (3, Kind::FailoverCommand, Some(*term))
+            }
             Self::Follow { round, .. } => (3, Kind::FailoverCommand, Some(*round)),
             Self::Region(message) => return message.header(),
         };
         let carries = match self {
-            Self::ForwardReply { answer: OperationOutcome::Found(held), .. } => held.newest(),
+            Self::ForwardReply {
+                answer: OperationOutcome::Found(held),
+                ..
+            } => held.newest(),
             _ => self.versions().iter().map(|version| version.id).max(),
         };
-        MessageHeader { own_cause, carries, ..MessageHeader::on_channel(channel, kind) }
+        MessageHeader {
+            own_cause,
+            carries,
+            ..MessageHeader::on_channel(channel, kind)
+        }
     }
 
     fn is_streamed(&self) -> bool {
         matches!(
             self,
-            Self::Data { .. } | Self::Ack { .. } | Self::GetAck { .. } | Self::Ping { session: Some(_), .. }
+            Self::Data { .. }
+                | Self::Ack { .. }
+                | Self::GetAck { .. }
+                | Self::Ping {
+                    session: Some(_),
+                    ..
+                }
         )
     }
 
@@ -159,7 +222,11 @@ impl MessageInfo for ReplicaSetMessage {
 impl ElectionKind {
     /// The seed key of a vote or a request for one.
     fn seed_key(self, term: u64) -> u64 {
-        if let Self::PreVote(round) = self { term + ((u64::from(round) + 1) << 32) } else { term }
+        if let Self::PreVote(round) = self {
+            term + ((u64::from(round) + 1) << 32)
+        } else {
+            term
+        }
     }
 }
 

@@ -24,8 +24,8 @@ use crate::{
 };
 
 use super::{
-    ElectionKind, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message, ReplicationEvent,
-    member_context::MemberContext,
+    ElectionKind, MemberReport, MemberRole, MemberTimer, ReplicaSetMessage as Message,
+    ReplicationEvent, member_context::MemberContext,
 };
 
 /// After this time without success a monitor gives up an attempt, and may try again.
@@ -87,14 +87,31 @@ struct FailoverAttempt {
 
 impl Monitor {
     pub(super) fn new(primary: NodeId, group: &[NodeId]) -> Self {
-        let members = group.iter().map(|&node| MonitoredMember { node, ..Default::default() }).collect();
-        Self { epoch: 1, voted_epoch: 1, primary, config_epoch: 1, members, ..Self::default() }
+        let members = group
+            .iter()
+            .map(|&node| MonitoredMember {
+                node,
+                ..Default::default()
+            })
+            .collect();
+        Self {
+            epoch: 1,
+            voted_epoch: 1,
+            primary,
+            config_epoch: 1,
+            members,
+            ..Self::default()
+        }
     }
 
     /// Starts, or starts again after a crash: believes every member up.
     pub(super) fn start(&mut self, now: SimTime) {
         for member in &mut self.members {
-            *member = MonitoredMember { node: member.node, last_heard: now, ..Default::default() };
+            *member = MonitoredMember {
+                node: member.node,
+                last_heard: now,
+                ..Default::default()
+            };
         }
         self.forget_failover();
         self.not_before = now;
@@ -112,29 +129,51 @@ impl Monitor {
         match message {
             Message::Report { report, .. } => self.on_report(from, *report, ctx),
             Message::AskDown { round, primary } => {
-                let opinion = if *primary == self.primary { self.opinion_of_primary() } else { Liveness::Up };
-                ctx.send(from, Message::Opinion { round: *round, primary: *primary, opinion });
+                let opinion = if *primary == self.primary {
+                    self.opinion_of_primary()
+                } else {
+                    Liveness::Up
+                };
+                ctx.send(
+                    from,
+                    Message::Opinion {
+                        round: *round,
+                        primary: *primary,
+                        opinion,
+                    },
+                );
             }
-            Message::Opinion { primary, opinion, .. } if *primary == self.primary => {
+            Message::Opinion {
+                primary, opinion, ..
+            } if *primary == self.primary => {
                 self.agreeing.retain(|(node, _)| *node != from);
                 if *opinion == Liveness::Down {
                     self.agreeing.push((from, ctx.now()));
                 }
             }
             Message::RequestVote { term, .. } => self.vote(from, *term, ctx),
-            Message::Vote { term, is_granted: true, .. } => self.count_vote(from, *term, ctx),
+            Message::Vote {
+                term,
+                is_granted: true,
+                ..
+            } => self.count_vote(from, *term, ctx),
             _ => {}
         }
     }
 
     fn opinion_of_primary(&self) -> Liveness {
-        let primary = self.members.iter().find(|member| member.node == self.primary);
+        let primary = self
+            .members
+            .iter()
+            .find(|member| member.node == self.primary);
         primary.map_or(Liveness::Up, |member| member.opinion)
     }
 
     /// A member answered a probe.
     fn on_report(&mut self, from: NodeId, report: MemberReport, ctx: &mut MemberContext) {
-        let Some(index) = self.members.iter().position(|member| member.node == from) else { return };
+        let Some(index) = self.members.iter().position(|member| member.node == from) else {
+            return;
+        };
         let member = &mut self.members[index];
         member.last_heard = ctx.now();
         member.report = Some(report);
@@ -142,7 +181,11 @@ impl Monitor {
             member.opinion = Liveness::Up;
             ctx.emit(ReplicationEvent::Trusted { node: from });
         }
-        if let Some(primary) = report.role.primary(from).filter(|_| report.term > self.config_epoch) {
+        if let Some(primary) = report
+            .role
+            .primary(from)
+            .filter(|_| report.term > self.config_epoch)
+        {
             self.primary = primary;
             self.config_epoch = report.term;
             self.epoch = self.epoch.max(report.term);
@@ -156,9 +199,18 @@ impl Monitor {
 
     /// Demotes a member that wrongly believes that it is primary, but not at once. Until then it accepts
     /// writes, and all of them are lost.
-    fn check_role(&mut self, node: NodeId, index: usize, report: MemberReport, ctx: &mut MemberContext) {
+    fn check_role(
+        &mut self,
+        node: NodeId,
+        index: usize,
+        report: MemberReport,
+        ctx: &mut MemberContext,
+    ) {
         let (now, member) = (ctx.now(), &mut self.members[index]);
-        if member.last_role_check.is_some_and(|last| now.since(last) < ROLE_CHECK_PERIOD) {
+        if member
+            .last_role_check
+            .is_some_and(|last| now.since(last) < ROLE_CHECK_PERIOD)
+        {
             return;
         }
         member.last_role_check = Some(now);
@@ -172,12 +224,21 @@ impl Monitor {
     /// Orders a member to follow the primary.
     fn send_follow(&self, member: NodeId, ctx: &mut MemberContext) {
         let (term, primary, round) = (self.config_epoch, self.primary, self.round);
-        ctx.send(member, Message::Follow { term, primary, round });
+        ctx.send(
+            member,
+            Message::Follow {
+                term,
+                primary,
+                round,
+            },
+        );
     }
 
     /// The periodic run: probes all members, and considers a failover if the primary is silent.
     pub(super) fn on_timer(&mut self, ctx: &mut MemberContext) {
-        let Some(monitors) = ctx.policy.monitors() else { return };
+        let Some(monitors) = ctx.policy.monitors() else {
+            return;
+        };
         let (now, period) = (ctx.now(), monitors.period());
         // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
         // monitors with the same rounds would compete for ever. (Sentinel varies the period of its timer for
@@ -187,7 +248,9 @@ impl Monitor {
         ctx.set_timer(MemberTimer::Monitor, if waits { wait } else { period });
         // The monitor itself was paused, and knows nothing about the time in between (Sentinel: TILT).
         if now.since(self.last_run) > SimDuration(period.0 * 2) {
-            self.members.iter_mut().for_each(|member| member.last_heard = now);
+            self.members
+                .iter_mut()
+                .for_each(|member| member.last_heard = now);
         }
         self.last_run = now;
         self.round += 1;
@@ -214,8 +277,16 @@ impl Monitor {
     /// Asks the other monitors about the primary, and starts a failover once a quorum believes it down.
     fn consider_failover(&mut self, monitors: &MonitorRules, ctx: &mut MemberContext) {
         let now = ctx.now();
-        send_to_others(monitors, &Message::AskDown { round: self.round, primary: self.primary }, ctx);
-        self.agreeing.retain(|(_, at)| now.since(*at) <= OPINION_LIFETIME);
+        send_to_others(
+            monitors,
+            &Message::AskDown {
+                round: self.round,
+                primary: self.primary,
+            },
+            ctx,
+        );
+        self.agreeing
+            .retain(|(_, at)| now.since(*at) <= OPINION_LIFETIME);
         let agreeing = u16::try_from(1 + self.agreeing.len()).unwrap_or(u16::MAX);
         let was_objectively_down = self.is_objectively_down;
         self.is_objectively_down = agreeing >= monitors.quorum;
@@ -223,9 +294,16 @@ impl Monitor {
             return;
         }
         if !was_objectively_down {
-            ctx.emit(ReplicationEvent::AgreedDown { node: self.primary, agreeing });
+            ctx.emit(ReplicationEvent::AgreedDown {
+                node: self.primary,
+                agreeing,
+            });
         }
-        if self.attempt.as_ref().is_some_and(|attempt| now.since(attempt.since) >= RETRY_AFTER) {
+        if self
+            .attempt
+            .as_ref()
+            .is_some_and(|attempt| now.since(attempt.since) >= RETRY_AFTER)
+        {
             self.attempt = None;
         }
         if self.attempt.is_none() && now >= self.not_before {
@@ -237,16 +315,27 @@ impl Monitor {
         self.epoch += 1;
         let term = self.epoch;
         self.voted_epoch = term;
-        self.attempt = Some(FailoverAttempt { term, since: ctx.now(), votes: vec![ctx.me], promoted: None });
+        self.attempt = Some(FailoverAttempt {
+            term,
+            since: ctx.now(),
+            votes: vec![ctx.me],
+            promoted: None,
+        });
         self.delay_next_attempt(term, ctx);
-        let request = Message::RequestVote { term, last: (0, 0), from: ElectionKind::Monitor };
+        let request = Message::RequestVote {
+            term,
+            last: (0, 0),
+            from: ElectionKind::Monitor,
+        };
         send_to_others(monitors, &request, ctx);
         self.fail_over_if_authorised(ctx);
     }
 
     /// A monitor that starts an attempt, or votes for another's, waits before its own next attempt.
     fn delay_next_attempt(&mut self, term: u64, ctx: &MemberContext) {
-        let jitter = ctx.draws(RandomPurpose::ElectionDelay, term << 1 | 1).below(MAX_JITTER.0);
+        let jitter = ctx
+            .draws(RandomPurpose::ElectionDelay, term << 1 | 1)
+            .below(MAX_JITTER.0);
         self.not_before = ctx.now() + RETRY_AFTER + SimDuration(jitter);
     }
 
@@ -259,7 +348,14 @@ impl Monitor {
             self.attempt = None;
             self.delay_next_attempt(term, ctx);
         }
-        ctx.send(from, Message::Vote { term, is_granted, from: ElectionKind::Monitor });
+        ctx.send(
+            from,
+            Message::Vote {
+                term,
+                is_granted,
+                from: ElectionKind::Monitor,
+            },
+        );
     }
 
     fn count_vote(&mut self, from: NodeId, term: u64, ctx: &mut MemberContext) {
@@ -273,13 +369,21 @@ impl Monitor {
     }
 
     fn fail_over_if_authorised(&mut self, ctx: &mut MemberContext) {
-        let needed = ctx.policy.monitors().map_or(usize::MAX, MonitorRules::required_votes);
+        let needed = ctx
+            .policy
+            .monitors()
+            .map_or(usize::MAX, MonitorRules::required_votes);
         let candidate = self.best_candidate(ctx);
-        let Some(attempt) = &mut self.attempt else { return };
+        let Some(attempt) = &mut self.attempt else {
+            return;
+        };
         if attempt.promoted.is_some() || attempt.votes.len() < needed {
             return;
         }
-        let (term, votes) = (attempt.term, u16::try_from(attempt.votes.len()).unwrap_or(u16::MAX));
+        let (term, votes) = (
+            attempt.term,
+            u16::try_from(attempt.votes.len()).unwrap_or(u16::MAX),
+        );
         ctx.emit(ReplicationEvent::Authorised { term, votes });
         attempt.promoted = candidate;
         if let Some(to) = candidate {
@@ -294,9 +398,12 @@ impl Monitor {
     /// smallest run id.
     fn best_candidate(&self, ctx: &MemberContext) -> Option<NodeId> {
         let candidates = self.members.iter().filter_map(|member| {
-            let report = member.report.filter(|report| report.role != MemberRole::Primary)?;
+            let report = member
+                .report
+                .filter(|report| report.role != MemberRole::Primary)?;
             let priority = ctx.policy.priority(member.node);
-            let is_eligible = priority > 0 && member.node != self.primary && member.opinion == Liveness::Up;
+            let is_eligible =
+                priority > 0 && member.node != self.primary && member.opinion == Liveness::Up;
             is_eligible.then_some((priority, Reverse(report.offset), report.run_id, member.node))
         });
         candidates.min().map(|(_, _, _, node)| node)
@@ -305,9 +412,17 @@ impl Monitor {
     /// Orders replicas that follow another primary, or none, to follow the present one.
     fn redirect_replicas(&self, ctx: &mut MemberContext) {
         for member in &self.members {
-            let report =
-                member.report.filter(|_| member.opinion == Liveness::Up && member.node != self.primary);
-            let Some(MemberReport { role: MemberRole::Replica { of }, term, .. }) = report else { continue };
+            let report = member
+                .report
+                .filter(|_| member.opinion == Liveness::Up && member.node != self.primary);
+            let Some(MemberReport {
+                role: MemberRole::Replica { of },
+                term,
+                ..
+            }) = report
+            else {
+                continue;
+            };
             if of != Some(self.primary) && term <= self.config_epoch {
                 self.send_follow(member.node, ctx);
             }

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        ConsistencyLevel, Durability, ErrorText, LevelError, LevelUsage, OperationKind, PromotionMethod,
-        ProtocolPolicy, SettingGroup,
+        ConsistencyLevel, Durability, ErrorText, LevelError, LevelUsage, OperationKind,
+        PromotionMethod, ProtocolPolicy, SettingGroup,
     },
     base::{NodeId, SimDuration},
     data::ConflictResolution,
@@ -168,7 +168,10 @@ impl PrimaryPolicy {
     pub fn of(count: usize) -> Self {
         let members: Vec<NodeId> = (0..count).map(NodeId::at).collect();
         Self {
-            groups: vec![ReplicaSet { members, initial_primary: NodeId(0) }],
+            groups: vec![ReplicaSet {
+                members,
+                initial_primary: NodeId(0),
+            }],
             backlog: Self::BACKLOG,
             // Redis: `repl-ping-replica-period` is 10 s, but replicas acknowledge every second.
             ack_every: SimDuration::secs(1),
@@ -191,51 +194,84 @@ impl PrimaryPolicy {
     /// The name for the member that takes the writes. Each region has a leader, and several leaders at once
     /// are no split brain.
     pub fn leader_name(&self) -> &'static str {
-        if self.regions.is_some() { "leader" } else { "primary" }
+        if self.regions.is_some() {
+            "leader"
+        } else {
+            "primary"
+        }
     }
 
     /// The index of the replica set of `node`, which is also that of its region. Every replica is in a set.
     pub(super) fn group_index(&self, node: NodeId) -> usize {
-        self.groups.iter().position(|group| group.members.contains(&node)).unwrap_or(0)
+        self.groups
+            .iter()
+            .position(|group| group.members.contains(&node))
+            .unwrap_or(0)
     }
 
     pub fn group_of(&self, node: NodeId) -> Option<&ReplicaSet> {
-        self.groups.iter().find(|group| group.members.contains(&node))
+        self.groups
+            .iter()
+            .find(|group| group.members.contains(&node))
     }
 
     pub fn priority(&self, node: NodeId) -> u16 {
-        self.priorities.get(node.index()).copied().unwrap_or(Self::DEFAULT_PRIORITY)
+        self.priorities
+            .get(node.index())
+            .copied()
+            .unwrap_or(Self::DEFAULT_PRIORITY)
     }
 
     pub fn monitors(&self) -> Option<&MonitorRules> {
-        if let FailoverMode::Monitors(monitors) = &self.failover { Some(monitors) } else { None }
+        if let FailoverMode::Monitors(monitors) = &self.failover {
+            Some(monitors)
+        } else {
+            None
+        }
     }
 }
 
 impl ProtocolPolicy for PrimaryPolicy {
     fn leader_roles(&self) -> Option<(&'static str, &'static str)> {
-        Some((self.leader_name(), if self.regions.is_some() { "leaders" } else { "primaries" }))
+        Some((
+            self.leader_name(),
+            if self.regions.is_some() {
+                "leaders"
+            } else {
+                "primaries"
+            },
+        ))
     }
 
     fn failover_description(&self) -> Option<(&'static str, String)> {
         Some(match &self.failover {
             FailoverMode::Manual => ("by hand", "nobody promotes a replica but you (F)".into()),
             FailoverMode::Monitors(rules) => {
-                let (time, votes, all) = (rules.down_after, rules.required_votes(), rules.nodes.len());
+                let (time, votes, all) =
+                    (rules.down_after, rules.required_votes(), rules.nodes.len());
                 (
                     "monitors",
-                    format!("after {time} of silence {votes} of {all} monitors may promote a replica"),
+                    format!(
+                        "after {time} of silence {votes} of {all} monitors may promote a replica"
+                    ),
                 )
             }
             FailoverMode::Members { timeout } => (
                 "election",
-                format!("after {timeout} without a {} the members elect one by majority", self.leader_name()),
+                format!(
+                    "after {timeout} without a {} the members elect one by majority",
+                    self.leader_name()
+                ),
             ),
         })
     }
 
     fn order_description(&self) -> (&'static str, &'static str) {
-        let log = if self.regions.is_some() { "the log decides" } else { "the primary's log decides" };
+        let log = if self.regions.is_some() {
+            "the log decides"
+        } else {
+            "the primary's log decides"
+        };
         (log, "its primary")
     }
 
@@ -244,13 +280,26 @@ impl ProtocolPolicy for PrimaryPolicy {
     }
 
     fn conflicts(&self) -> Option<ConflictResolution> {
-        let one_order = self.regions.as_ref().is_none_or(|regions| regions.one_log.is_some());
-        Some(if one_order { ConflictResolution::LogOrder } else { ConflictResolution::LastWriteWins })
+        let one_order = self
+            .regions
+            .as_ref()
+            .is_none_or(|regions| regions.one_log.is_some());
+        Some(if one_order {
+            ConflictResolution::LogOrder
+        } else {
+            ConflictResolution::LastWriteWins
+        })
     }
 
     /// Where regions hold one table, a level says how fresh a read is. Writes have none.
-    fn check_level(&self, level: ConsistencyLevel, operation: OperationKind) -> Result<(), LevelError> {
-        let Some(regions) = &self.regions else { return level.reject_freshness() };
+    fn check_level(
+        &self,
+        level: ConsistencyLevel,
+        operation: OperationKind,
+    ) -> Result<(), LevelError> {
+        let Some(regions) = &self.regions else {
+            return level.reject_freshness();
+        };
         if operation == OperationKind::Write {
             return Err(LevelError::WritesByMajority);
         }
@@ -264,8 +313,7 @@ impl ProtocolPolicy for PrimaryPolicy {
 
     fn level_error(&self, level: ConsistencyLevel, used: LevelUsage) -> Option<ErrorText> {
         let is_read_concern = matches!(level, ConsistencyLevel::One | ConsistencyLevel::Majority);
-        let help =
-            "write `majority` to read only what a majority has, or `one`; `reads_from` says who answers";
+        let help = "write `majority` to read only what a majority has, or `one`; `reads_from` says who answers";
         let problem = ("under a primary a read asks one replica", help);
         (used == LevelUsage::Read && !is_read_concern).then_some(problem)
     }
@@ -273,11 +321,15 @@ impl ProtocolPolicy for PrimaryPolicy {
     fn promotion_error(&self, how: PromotionMethod) -> Option<ErrorText> {
         match (how, &self.failover) {
             (PromotionMethod::Sentinel, FailoverMode::Manual | FailoverMode::Members { .. }) => {
-                Some(("no monitors watch here", "write `by: hand`, or set `failover`"))
+                Some((
+                    "no monitors watch here",
+                    "write `by: hand`, or set `failover`",
+                ))
             }
-            (PromotionMethod::Failover, FailoverMode::Members { .. }) => {
-                Some(("the members elect their primary here", "write `by: hand`, or stop the primary"))
-            }
+            (PromotionMethod::Failover, FailoverMode::Members { .. }) => Some((
+                "the members elect their primary here",
+                "write `by: hand`, or stop the primary",
+            )),
             _ => None,
         }
     }
@@ -296,7 +348,8 @@ impl ProtocolPolicy for PrimaryPolicy {
 
     /// Members that elect their primary close a connection as soon as they believe the other end down.
     fn connection_timeout(&self) -> Option<SimDuration> {
-        let elects = matches!(self.failover, FailoverMode::Members { .. }) || self.regions.is_some();
+        let elects =
+            matches!(self.failover, FailoverMode::Members { .. }) || self.regions.is_some();
         (!elects).then_some(Self::CONNECTION_TIMEOUT)
     }
 
@@ -308,13 +361,25 @@ impl ProtocolPolicy for PrimaryPolicy {
         let failover = match &self.failover {
             FailoverMode::Manual => 0,
             // Monitors also wait before another attempt, and before they demote an old primary.
-            FailoverMode::Monitors(monitors) => monitors.down_after.0.saturating_add(SimDuration::secs(25).0),
+            FailoverMode::Monitors(monitors) => monitors
+                .down_after
+                .0
+                .saturating_add(SimDuration::secs(25).0),
             // The primary steps down, then a member stands.
             FailoverMode::Members { timeout } => timeout.0.saturating_mul(2),
         };
         // A leader asks the members of another region one after another, each after some time.
-        let members = self.groups.iter().map(|group| group.members.len() as u64).max().unwrap_or(0);
-        let periods = if self.regions.is_some() { members + 7 } else { 3 };
+        let members = self
+            .groups
+            .iter()
+            .map(|group| group.members.len() as u64)
+            .max()
+            .unwrap_or(0);
+        let periods = if self.regions.is_some() {
+            members + 7
+        } else {
+            3
+        };
         SimDuration(failover.saturating_add(self.ack_every.0.saturating_mul(periods)))
     }
 }

@@ -6,8 +6,9 @@ use serde::Deserialize;
 
 use crate::{
     action::{
-        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode,
-        MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern, ReadPreference,
+        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, ErrorText,
+        FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol,
+        ReadConcern, ReadPreference,
     },
     base::{NodeId, SimDuration},
     scenario::{
@@ -149,18 +150,28 @@ impl ProtocolConfig for PrimaryConfig {
         let changes = [
             Some(own("acks=majority", "writes acknowledged by a majority")),
             (replicas > 2).then(|| own(&all, "writes acknowledged by every replica")),
-            (policy.min_replicas == 0).then(|| own("min_replicas=1", "writes only while a replica follows")),
+            (policy.min_replicas == 0)
+                .then(|| own("min_replicas=1", "writes only while a replica follows")),
             replicas_answer.then(|| own("reads_from=primary", "reads from the primary only")),
-            (replicas_answer && policy.cut_off == DisconnectedReads::Answer)
-                .then(|| own("cut_off=refuse", "no reads from a replica without a primary")),
+            (replicas_answer && policy.cut_off == DisconnectedReads::Answer).then(|| {
+                own(
+                    "cut_off=refuse",
+                    "no reads from a replica without a primary",
+                )
+            }),
             (policy.durability != Durability::Journal)
                 .then(|| own("durability=journal", "a journal on disk")),
             (policy.sync_delay.0 > 0).then(|| own("sync_delay=0s", "a full copy without delay")),
             (policy.min_replicas > 0 && lag < policy.max_lag).then(|| {
-                own(&format!("max_lag={time}"), &format!("no writes after {time} without a replica"))
+                own(
+                    &format!("max_lag={time}"),
+                    &format!("no writes after {time} without a replica"),
+                )
             }),
         ];
-        let failovers = failover_changes(&policy.failover).into_iter().map(|(set, words)| own(&set, &words));
+        let failovers = failover_changes(&policy.failover)
+            .into_iter()
+            .map(|(set, words)| own(&set, &words));
         Some(changes.into_iter().flatten().chain(failovers).collect())
     }
 }
@@ -170,20 +181,37 @@ fn failover_changes(mode: &FailoverMode) -> Vec<(String, String)> {
     const EARLY: SimDuration = SimDuration::secs(1);
     let (path, present) = match mode {
         FailoverMode::Manual => {
-            return vec![("failover={after: 1s}".into(), "monitors that fail over after 1s".into())];
+            return vec![(
+                "failover={after: 1s}".into(),
+                "monitors that fail over after 1s".into(),
+            )];
         }
         FailoverMode::Monitors(monitors) => ("failover.after=TIME", monitors.down_after),
         FailoverMode::Members { timeout } => ("election={timeout: TIME}", *timeout),
     };
-    let times = [(EARLY < present).then_some(EARLY), Some(SimDuration(present.0.saturating_mul(10)))];
+    let times = [
+        (EARLY < present).then_some(EARLY),
+        Some(SimDuration(present.0.saturating_mul(10))),
+    ];
     let times = times.into_iter().flatten().map(duration_text);
-    times.map(|time| (path.replace("TIME", &time), format!("a failover after {time}"))).collect()
+    times
+        .map(|time| {
+            (
+                path.replace("TIME", &time),
+                format!("a failover after {time}"),
+            )
+        })
+        .collect()
 }
 
 /// As a preset writes it, to the millisecond.
 fn duration_text(span: SimDuration) -> String {
     let millis = span.0 / 1_000_000;
-    if millis.is_multiple_of(1_000) { format!("{}s", millis / 1_000) } else { format!("{millis}ms") }
+    if millis.is_multiple_of(1_000) {
+        format!("{}s", millis / 1_000)
+    } else {
+        format!("{millis}ms")
+    }
 }
 
 impl PrimaryConfig {
@@ -198,7 +226,11 @@ impl PrimaryConfig {
         PrimaryPolicy {
             backlog: self.backlog.map_or(usual.backlog, |size| size.0),
             ack_every: resolver.period(ack_every, "a period", &at.key("ack_every")),
-            max_lag: resolver.period(self.max_lag.unwrap_or(usual.max_lag), "a lag", &at.key("max_lag")),
+            max_lag: resolver.period(
+                self.max_lag.unwrap_or(usual.max_lag),
+                "a lag",
+                &at.key("max_lag"),
+            ),
             min_replicas: resolver.count_up_to(
                 self.min_replicas,
                 others,
@@ -206,7 +238,10 @@ impl PrimaryConfig {
                 &at.key("min_replicas"),
             ),
             cut_off: self.cut_off.unwrap_or(usual.cut_off),
-            sync_delay: resolver.span(self.sync_delay.unwrap_or(usual.sync_delay), &at.key("sync_delay")),
+            sync_delay: resolver.span(
+                self.sync_delay.unwrap_or(usual.sync_delay),
+                &at.key("sync_delay"),
+            ),
             sync_duration: resolver.span(sync_duration, &at.key("sync_duration")),
             reads_from: self.reads_from.unwrap_or(usual.reads_from),
             writes_elsewhere: self.writes_elsewhere.unwrap_or(usual.writes_elsewhere),
@@ -225,15 +260,26 @@ impl PrimaryConfig {
         }
     }
 
-    fn priorities(&self, resolver: &mut PresetResolver, mut usual: Vec<u16>, at: PathRef) -> Vec<u16> {
+    fn priorities(
+        &self,
+        resolver: &mut PresetResolver,
+        mut usual: Vec<u16>,
+        at: PathRef,
+    ) -> Vec<u16> {
         for (name, priority) in &self.priorities {
             let at = at.key(name);
             let Some(node) = resolver.replicas.find(name) else {
-                resolver.report.add_at_key(at.path(), format!("no replica is called {}", quoted(name)));
+                resolver
+                    .report
+                    .add_at_key(at.path(), format!("no replica is called {}", quoted(name)));
                 continue;
             };
             usual[node] = u16::try_from(*priority).unwrap_or_else(|_| {
-                resolver.add_error(&at, "this priority is too large", format!("{} is the largest", u16::MAX));
+                resolver.add_error(
+                    &at,
+                    "this priority is too large",
+                    format!("{} is the largest", u16::MAX),
+                );
                 u16::MAX
             });
         }
@@ -243,26 +289,43 @@ impl PrimaryConfig {
 
 impl MonitorConfig {
     fn monitors(&self, resolver: &mut PresetResolver, at: PathRef) -> MonitorRules {
-        let down_after = resolver.period(self.after.unwrap_or(DOWN_AFTER), "a time", &at.key("after"));
+        let down_after =
+            resolver.period(self.after.unwrap_or(DOWN_AFTER), "a time", &at.key("after"));
         let nodes = match &self.monitors {
-            None => (0..resolver.replicas.list().len()).map(NodeId::at).collect(),
+            None => (0..resolver.replicas.list().len())
+                .map(NodeId::at)
+                .collect(),
             Some(names) => places(names, resolver, &at.key("monitors")),
         };
         let quorum = self.quorum.unwrap_or(action::majority(nodes.len()) as u64);
         if quorum == 0 {
             let help = format!("write a number from 1 to {}", nodes.len());
-            resolver.add_error(&at.key("quorum"), "a quorum of 0 finds everybody down", help);
+            resolver.add_error(
+                &at.key("quorum"),
+                "a quorum of 0 finds everybody down",
+                help,
+            );
         }
         let max = u16::try_from(nodes.len()).unwrap_or(u16::MAX);
-        let quorum = resolver.count_up_to(quorum, max, "monitors", &at.key("quorum")).max(1);
-        MonitorRules { down_after, quorum, nodes }
+        let quorum = resolver
+            .count_up_to(quorum, max, "monitors", &at.key("quorum"))
+            .max(1);
+        MonitorRules {
+            down_after,
+            quorum,
+            nodes,
+        }
     }
 }
 
 fn places(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<NodeId> {
     let mut places: Vec<NodeId> = Vec::new();
     if names.is_empty() {
-        resolver.add_error(at, "nobody watches", "name the replicas beside which a monitor stands");
+        resolver.add_error(
+            at,
+            "nobody watches",
+            "name the replicas beside which a monitor stands",
+        );
     }
     for (index, name) in names.iter().enumerate() {
         let at = at.index(index);
@@ -274,5 +337,9 @@ fn places(names: &[String], resolver: &mut PresetResolver, at: PathRef) -> Vec<N
             places.push(node);
         }
     }
-    if places.is_empty() { vec![NodeId(0)] } else { places }
+    if places.is_empty() {
+        vec![NodeId(0)]
+    } else {
+        places
+    }
 }

@@ -57,7 +57,10 @@ impl ReplicaSetMember {
         if self.follows(from) && term > self.term {
             self.become_primary(term, PromotionCause::TookOver, ctx);
         } else if self.is_primary() && self.handover.is_none() {
-            self.handover = Some(Box::new(Handover { to: from, paused: Vec::new() }));
+            self.handover = Some(Box::new(Handover {
+                to: from,
+                paused: Vec::new(),
+            }));
             self.finish_handover(ctx);
         }
     }
@@ -65,7 +68,9 @@ impl ReplicaSetMember {
     /// Ends the handover once the successor has the whole log, or has disconnected. The writes that waited go
     /// to the new primary.
     pub(super) fn finish_handover(&mut self, ctx: &mut MemberContext) {
-        let Some(to) = self.handover.as_ref().map(|handover| handover.to) else { return };
+        let Some(to) = self.handover.as_ref().map(|handover| handover.to) else {
+            return;
+        };
         let successor = self.followers.iter().find(|follower| follower.node == to);
         if let Some(successor) = successor {
             if successor.acked < self.log.end() {
@@ -75,7 +80,12 @@ impl ReplicaSetMember {
             ctx.send(to, ReplicaSetMessage::TakeOver { term });
             self.follow(Some(to), term, ctx);
         }
-        for request in self.handover.take().into_iter().flat_map(|handover| handover.paused) {
+        for request in self
+            .handover
+            .take()
+            .into_iter()
+            .flat_map(|handover| handover.paused)
+        {
             if request.client == ctx.me {
                 self.route(&request, ctx);
             } else {

@@ -16,7 +16,10 @@ pub struct ReplicationId(pub u64);
 impl ReplicationId {
     /// The data set that begins with the leadership `actor`.
     pub(super) fn of(seed: Seed, actor: NodeId) -> Self {
-        Self(seed.stream(RandomPurpose::Replid, [u64::from(actor.0), 0]).bits())
+        Self(
+            seed.stream(RandomPurpose::Replid, [u64::from(actor.0), 0])
+                .bits(),
+        )
     }
 }
 
@@ -40,7 +43,11 @@ pub struct ReplicationIdPair {
 
 impl ReplicationIdPair {
     pub(super) fn new(replid: ReplicationId) -> Self {
-        Self { replid, previous: None, has_unshared_offset: false }
+        Self {
+            replid,
+            previous: None,
+            has_unshared_offset: false,
+        }
     }
 
     /// A promotion at `offset`. The old id stays valid for the part before it.
@@ -52,9 +59,15 @@ impl ReplicationIdPair {
 
     /// True if a replica of data set `replid` may resume at the byte `wanted` (its own offset plus one). The
     /// backlog contains the bytes after `kept.0` up to `kept.1`.
-    pub(super) fn can_resume(&self, (replid, wanted): (ReplicationId, u64), kept: (u64, u64)) -> bool {
+    pub(super) fn can_resume(
+        &self,
+        (replid, wanted): (ReplicationId, u64),
+        kept: (u64, u64),
+    ) -> bool {
         let same = replid == self.replid;
-        let before = self.previous.is_some_and(|(second, offset)| replid == second && wanted <= offset);
+        let before = self
+            .previous
+            .is_some_and(|(second, offset)| replid == second && wanted <= offset);
         (same || before) && wanted > kept.0 && wanted <= kept.1 + 1
     }
 }
@@ -85,7 +98,12 @@ impl EpochHistory {
 
     /// The history at `offset`, without later epochs.
     pub(super) fn up_to(&self, offset: u64) -> Self {
-        let kept = self.0.iter().filter(|epoch| epoch.start <= offset).count().max(1);
+        let kept = self
+            .0
+            .iter()
+            .filter(|epoch| epoch.start <= offset)
+            .count()
+            .max(1);
         Self(self.0[..kept].into())
     }
 
@@ -102,10 +120,17 @@ impl EpochHistory {
 
     /// The offset up to which this log, which ends at `end`, and the `other` agree; 0 if they share no epoch.
     pub fn common_offset(&self, end: u64, other: &Self, other_end: u64) -> u64 {
-        let index_in_other = |epoch: &LeaderEpoch| other.0.iter().rposition(|it| it.actor == epoch.actor);
-        let last_shared =
-            self.0.iter().enumerate().rev().find_map(|(i, epoch)| Some((i, index_in_other(epoch)?)));
-        last_shared.map_or(0, |(own, others)| self.end_of(own, end).min(other.end_of(others, other_end)))
+        let index_in_other =
+            |epoch: &LeaderEpoch| other.0.iter().rposition(|it| it.actor == epoch.actor);
+        let last_shared = self
+            .0
+            .iter()
+            .enumerate()
+            .rev()
+            .find_map(|(i, epoch)| Some((i, index_in_other(epoch)?)));
+        last_shared.map_or(0, |(own, others)| {
+            self.end_of(own, end).min(other.end_of(others, other_end))
+        })
     }
 
     fn end_of(&self, index: usize, end: u64) -> u64 {
@@ -133,7 +158,13 @@ mod tests {
         // Promoted at offset 300, now at 500; the backlog reaches back to 200.
         let mut identity = ReplicationIdPair::new(X);
         identity.shift(Y, 300);
-        assert_eq!(identity, ReplicationIdPair { previous: Some((X, 301)), ..ReplicationIdPair::new(Y) });
+        assert_eq!(
+            identity,
+            ReplicationIdPair {
+                previous: Some((X, 301)),
+                ..ReplicationIdPair::new(Y)
+            }
+        );
         let check = |replid, offset: u64, goes_on| {
             let continues = identity.can_resume((replid, offset + 1), (200, 500));
             assert_eq!(continues, goes_on, "{replid:?} at {offset}");
@@ -178,14 +209,21 @@ mod tests {
         let first = lineage(&[(1, 0), (2, 300)]);
         let mut often = first.clone();
         for lead in 0..1_000 {
-            often =
-                often.with(LeaderEpoch { actor: NodeId(10 + lead), term: 3 + u64::from(lead), start: 500 });
+            often = often.with(LeaderEpoch {
+                actor: NodeId(10 + lead),
+                term: 3 + u64::from(lead),
+                start: 500,
+            });
         }
         assert_eq!(often.common_offset(500, &first, 500), 500);
         assert_eq!(often.0.len(), 3, "the last may yet be written in");
         // A full resynchronisation leaves one epoch for all that came before it.
         let whole = lineage(&[(1, 500)]);
-        let next = whole.with(LeaderEpoch { actor: NodeId(2), term: 2, start: 500 });
+        let next = whole.with(LeaderEpoch {
+            actor: NodeId(2),
+            term: 2,
+            start: 500,
+        });
         assert_eq!(next.common_offset(500, &whole, 500), 500);
     }
 
@@ -194,7 +232,11 @@ mod tests {
         let check = |a: &[(u16, u64)], a_end, b: &[(u16, u64)], b_end, common| {
             let (a, b) = (lineage(a), lineage(b));
             assert_eq!(a.common_offset(a_end, &b, b_end), common);
-            assert_eq!(b.common_offset(b_end, &a, a_end), common, "the other way round");
+            assert_eq!(
+                b.common_offset(b_end, &a, a_end),
+                common,
+                "the other way round"
+            );
         };
         check(&[(0, 0)], 500, &[(0, 0)], 300, 300);
         // The new primary took over at 300; the old one went on to 500.
@@ -209,8 +251,14 @@ mod tests {
     #[test]
     fn a_vote_compares_the_term_of_the_last_entry_first() {
         let (old, new) = (lineage(&[(0, 0)]), lineage(&[(0, 0), (1, 300)]));
-        assert!(new.last_entry(400) > old.last_entry(900), "a later term beats a longer log");
-        assert!(new.last_entry(300) > old.last_entry(300), "a no-op is an entry, too");
+        assert!(
+            new.last_entry(400) > old.last_entry(900),
+            "a later term beats a longer log"
+        );
+        assert!(
+            new.last_entry(300) > old.last_entry(300),
+            "a no-op is an entry, too"
+        );
         assert!(old.last_entry(301) > old.last_entry(300));
     }
 }

@@ -46,20 +46,31 @@ pub(crate) fn brings_new_data(
     message: &Message,
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
-    let Some(member) = run.member(to) else { return false };
+    let Some(member) = run.member(to) else {
+        return false;
+    };
     let is_connected = match message {
         Message::Forward(request) => return !request.is_read(),
         Message::Resync { session, .. } | Message::Data { session, .. } => {
             member.upstream.has_session(*session)
         }
         Message::Region(message) => {
-            let RegionMessage::Writes { session, .. } = **message else { return false };
-            let region = run.settings().primary().map_or(0, |policy| policy.group_index(from));
+            let RegionMessage::Writes { session, .. } = **message else {
+                return false;
+            };
+            let region = run
+                .settings()
+                .primary()
+                .map_or(0, |policy| policy.group_index(from));
             member.regional.upstreams[region].link.has_session(session)
         }
         _ => false,
     };
-    is_connected && message.versions().iter().any(|version| !run.reflects(to, version))
+    is_connected
+        && message
+            .versions()
+            .iter()
+            .any(|version| !run.reflects(to, version))
 }
 
 impl Simulation {
@@ -86,18 +97,27 @@ impl Simulation {
 
     /// The primary that a member follows; `None` for a primary, and for a member that knows none.
     pub fn follows(&self, node: NodeId) -> Option<NodeId> {
-        if let MemberRole::Replica { of } = self.member(node)?.role { of } else { None }
+        if let MemberRole::Replica { of } = self.member(node)?.role {
+            of
+        } else {
+            None
+        }
     }
 
     /// What `primary` knows of `node`.
     fn follower(&self, primary: NodeId, node: NodeId) -> Option<&Follower> {
-        self.member(primary)?.followers.iter().find(|follower| follower.node == node)
+        self.member(primary)?
+            .followers
+            .iter()
+            .find(|follower| follower.node == node)
     }
 
     /// Bytes that the log of `node` lacks of that of `primary`; `None` if it has other writes instead.
     pub fn behind(&self, node: NodeId, primary: NodeId) -> Option<u64> {
         let (own, leading) = (self.member(node)?, self.member(primary)?);
-        let common = own.lineage.common_offset(own.log.end(), &leading.lineage, leading.log.end());
+        let common = own
+            .lineage
+            .common_offset(own.log.end(), &leading.lineage, leading.log.end());
         (common == own.log.end()).then(|| leading.log.end() - common)
     }
 
@@ -108,13 +128,18 @@ impl Simulation {
 
     pub(crate) fn is_primary(&self, node: NodeId) -> bool {
         let is_member = || self.member(node).is_some_and(ReplicaSetMember::is_primary);
-        self.is_up(node) && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))
+        self.is_up(node)
+            && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))
     }
 
     /// The primary in the eyes of this member, if other members refuse an operation of this kind.
     pub(crate) fn required_primary(&self, node: NodeId, kind: OperationKind) -> Option<NodeId> {
-        let policy = self.settings().primary().filter(|policy| policy.regions.is_none())?;
-        let needs_primary = kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
+        let policy = self
+            .settings()
+            .primary()
+            .filter(|policy| policy.regions.is_none())?;
+        let needs_primary =
+            kind == OperationKind::Write || policy.reads_from == ReadPreference::Primary;
         let primary = self.member(node)?.role.primary(node);
         primary.filter(|_| needs_primary && policy.writes_elsewhere == NonPrimaryWrites::Refuse)
     }
@@ -124,13 +149,19 @@ impl Simulation {
         let promoted_at = |node| self.sql_server(node).map(SqlServer::promoted_at);
         let term = |node| self.member(node).map(|member| member.term);
         let is_later = |other| self.group(node).contains(&other) && term(other) > term(node);
-        self.primaries().find(|other| is_later(*other) || promoted_at(*other) > promoted_at(node))
+        self.primaries()
+            .find(|other| is_later(*other) || promoted_at(*other) > promoted_at(node))
     }
 
     /// True if this acknowledgement brings its receiver an offset that it does not know.
     pub(crate) fn is_awaited(&self, message: &NetworkMessage) -> bool {
-        let ProtocolMessage::Primary(body) = &message.body else { return false };
-        let Message::Ack { offset, .. } = **body else { return false };
-        self.follower(message.to, message.from).is_some_and(|follower| follower.acked < offset)
+        let ProtocolMessage::Primary(body) = &message.body else {
+            return false;
+        };
+        let Message::Ack { offset, .. } = **body else {
+            return false;
+        };
+        self.follower(message.to, message.from)
+            .is_some_and(|follower| follower.acked < offset)
     }
 }

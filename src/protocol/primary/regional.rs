@@ -60,19 +60,35 @@ impl RegionalState {
     /// At the start of a run the leaders of all regions are connected to each other, and all members hold the
     /// same.
     pub(super) fn new(me: NodeId, policy: &PrimaryPolicy) -> Self {
-        let Some(regions) = &policy.regions else { return Self::default() };
-        let mut state = Self { home: policy.group_index(me), ..Self::default() };
+        let Some(regions) = &policy.regions else {
+            return Self::default();
+        };
+        let mut state = Self {
+            home: policy.group_index(me),
+            ..Self::default()
+        };
         let leads = policy.groups[state.home].initial_primary == me;
         for (region, group) in policy.groups.iter().enumerate() {
             let (node, mut upstream) = (group.initial_primary, UpstreamRegion::default());
-            upstream.contact = group.members.iter().position(|member| *member == node).unwrap_or(0);
+            upstream.contact = group
+                .members
+                .iter()
+                .position(|member| *member == node)
+                .unwrap_or(0);
             upstream.position = leads.then(LogPosition::default);
             if leads && regions.feeds(region, state.home) {
                 upstream.link = ConnectionState::Up { session: 1 };
             }
             state.upstreams.push(upstream);
-            let downstream = DownstreamRegion { node, session: 1, scanned: 0, announced: 0 };
-            state.downstreams.push((leads && regions.feeds(state.home, region)).then_some(downstream));
+            let downstream = DownstreamRegion {
+                node,
+                session: 1,
+                scanned: 0,
+                announced: 0,
+            };
+            state
+                .downstreams
+                .push((leads && regions.feeds(state.home, region)).then_some(downstream));
             state.region_offsets.push(0);
         }
         state
@@ -127,11 +143,19 @@ pub(super) struct StrongRead {
 
 /// Reports `version` as rejected if the stored one is newer. Returns true in that case.
 pub(super) fn reject_outdated(version: &Version, ctx: &mut MemberContext) -> bool {
-    let Some(winner) = ctx.store.held(version.key).versions().first() else { return false };
+    let Some(winner) = ctx.store.held(version.key).versions().first() else {
+        return false;
+    };
     let is_outdated = version.last_write_order(winner).is_le();
     if is_outdated {
         let (node, winner, relation) = (ctx.me, winner.id, version.relation(winner));
-        ctx.report(EventKind::Rejected { node, key: version.key, write: version.id, winner, relation });
+        ctx.report(EventKind::Rejected {
+            node,
+            key: version.key,
+            write: version.id,
+            winner,
+            relation,
+        });
     }
     is_outdated
 }

@@ -48,7 +48,10 @@ impl ReplicaSetMember {
 
     /// The presumed leader of the write region; `None` if the own region accepts writes.
     pub(super) fn remote_writer(&self, ctx: &MemberContext) -> Option<NodeId> {
-        let region = ctx.one_log().map(|log| log.write_region).filter(|it| *it != self.regional.home)?;
+        let region = ctx
+            .one_log()
+            .map(|log| log.write_region)
+            .filter(|it| *it != self.regional.home)?;
         Some(ctx.policy.groups[region].members[self.regional.upstreams[region].contact])
     }
 
@@ -58,26 +61,56 @@ impl ReplicaSetMember {
         message: &RegionMessage,
         ctx: &mut MemberContext,
     ) {
-        let link = |&session| PeerLink { node: from, session };
+        let link = |&session| PeerLink {
+            node: from,
+            session,
+        };
         match message {
             RegionMessage::Resync { session, have } => self.on_resync(link(session), *have, ctx),
-            RegionMessage::NotLeader { session, leader } => self.on_not_leader(link(session), *leader, ctx),
-            RegionMessage::Writes { session, batch } => self.on_region_writes(link(session), batch, ctx),
-            RegionMessage::Ack { session, offset, .. } => self.on_region_ack(link(session), *offset, ctx),
-            RegionMessage::Ping { session, offset, .. } => self.on_region_ping(link(session), *offset, ctx),
+            RegionMessage::NotLeader { session, leader } => {
+                self.on_not_leader(link(session), *leader, ctx);
+            }
+            RegionMessage::Writes { session, batch } => {
+                self.on_region_writes(link(session), batch, ctx);
+            }
+            RegionMessage::Ack {
+                session, offset, ..
+            } => self.on_region_ack(link(session), *offset, ctx),
+            RegionMessage::Ping {
+                session, offset, ..
+            } => self.on_region_ping(link(session), *offset, ctx),
             RegionMessage::GlobalOffset { offset } => self.on_global_offset(*offset, ctx),
             RegionMessage::Read { op, key, .. } => {
                 let everywhere = self.regional.global_offset;
                 let (op, held, offset) = (*op, ctx.store.held(*key).clone(), self.log.end());
-                ctx.send_to_region(from, RegionMessage::ReadReply { op, held, offset, everywhere });
+                ctx.send_to_region(
+                    from,
+                    RegionMessage::ReadReply {
+                        op,
+                        held,
+                        offset,
+                        everywhere,
+                    },
+                );
             }
-            RegionMessage::ReadReply { op, held, offset, everywhere } => {
+            RegionMessage::ReadReply {
+                op,
+                held,
+                offset,
+                everywhere,
+            } => {
                 self.on_global_offset(*everywhere, ctx);
                 self.on_read_reply(from, *op, (held, *offset), ctx);
             }
             RegionMessage::ConfirmLeader { op, term } => {
                 if self.term == *term && self.follows(from) {
-                    ctx.send_to_region(from, RegionMessage::LeaderConfirmed { op: *op, term: *term });
+                    ctx.send_to_region(
+                        from,
+                        RegionMessage::LeaderConfirmed {
+                            op: *op,
+                            term: *term,
+                        },
+                    );
                 }
             }
             RegionMessage::LeaderConfirmed { op, term } => {
@@ -92,19 +125,31 @@ impl ReplicaSetMember {
     /// it has caught up, the write region refuses writes.
     pub(super) fn throttled_by(&self, ctx: &MemberContext) -> Option<usize> {
         let regional = &self.regional;
-        let log = ctx.one_log().filter(|log| log.level == ReadConsistency::Bounded)?;
+        let log = ctx
+            .one_log()
+            .filter(|log| log.level == ReadConsistency::Bounded)?;
         let StalenessBound { versions, time } = log.bound;
-        let is_late = regional.unreplicated.first().is_some_and(|(_, at)| ctx.now().since(*at) >= time);
+        let is_late = regional
+            .unreplicated
+            .first()
+            .is_some_and(|(_, at)| ctx.now().since(*at) >= time);
         let is_behind = |(region, reached): &(usize, &u64)| {
             let missing = self.log.end().saturating_sub(**reached) / ENTRY_BYTES;
             *region != log.write_region && missing > 0 && (missing >= versions || is_late)
         };
-        regional.region_offsets.iter().enumerate().find(is_behind).map(|(region, _)| region)
+        regional
+            .region_offsets
+            .iter()
+            .enumerate()
+            .find(is_behind)
+            .map(|(region, _)| region)
     }
 
     /// Records since when other regions lack the write that was just appended.
     pub(super) fn track_unreplicated(&mut self, ctx: &MemberContext) {
-        let is_bounded = ctx.one_log().is_some_and(|log| log.level == ReadConsistency::Bounded);
+        let is_bounded = ctx
+            .one_log()
+            .is_some_and(|log| log.level == ReadConsistency::Bounded);
         if is_bounded && ctx.policy.groups.len() > 1 {
             self.regional.unreplicated.push((self.log.end(), ctx.now()));
         }
@@ -113,7 +158,8 @@ impl ReplicaSetMember {
     /// True if the write that ends at `offset` is in as many regions as its client may expect: in all if the
     /// account is strong.
     pub(super) fn is_replicated_enough(&self, offset: u64, ctx: &MemberContext) -> bool {
-        ctx.one_log().is_none_or(|log| log.level != ReadConsistency::Strong)
+        ctx.one_log()
+            .is_none_or(|log| log.level != ReadConsistency::Strong)
             || self.regional.global_offset >= offset
     }
 }

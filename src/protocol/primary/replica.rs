@@ -102,18 +102,39 @@ impl ReplicaSetMember {
     /// A member at the start of a run: all hold the same data, and every replica is connected to the primary.
     pub fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
         let group = &policy.groups[policy.group_index(me)];
-        let (primary, members) = (group.initial_primary, Arc::<[NodeId]>::from(group.members.as_slice()));
+        let (primary, members) = (
+            group.initial_primary,
+            Arc::<[NodeId]>::from(group.members.as_slice()),
+        );
         let is_primary = primary == me;
-        let follower =
-            |node| Follower { node, session: 1, acked: 0, has_acked: true, last_heard: SimTime::ZERO };
-        let replicas = members.iter().copied().filter(|node| is_primary && *node != primary);
-        let is_monitored = policy.monitors().is_some_and(|monitors| monitors.nodes.contains(&me));
+        let follower = |node| Follower {
+            node,
+            session: 1,
+            acked: 0,
+            has_acked: true,
+            last_heard: SimTime::ZERO,
+        };
+        let replicas = members
+            .iter()
+            .copied()
+            .filter(|node| is_primary && *node != primary);
+        let is_monitored = policy
+            .monitors()
+            .is_some_and(|monitors| monitors.nodes.contains(&me));
         Self {
-            role: if is_primary { MemberRole::Primary } else { MemberRole::Replica { of: Some(primary) } },
+            role: if is_primary {
+                MemberRole::Primary
+            } else {
+                MemberRole::Replica { of: Some(primary) }
+            },
             term: 1,
             log: ReplicationLog::default(),
             commit_point: Some(0),
-            lineage: EpochHistory::new(LeaderEpoch { actor: primary, term: 1, start: 0 }),
+            lineage: EpochHistory::new(LeaderEpoch {
+                actor: primary,
+                term: 1,
+                start: 0,
+            }),
             identity: ReplicationIdPair::new(ReplicationId::of(seed, primary)),
             disk: None,
             election: ElectionState::default(),
@@ -128,7 +149,11 @@ impl ReplicaSetMember {
             run_id: run_id(seed, me, 0),
             replicating_writes: OperationTable::default(),
             followers: replicas.map(follower).collect(),
-            upstream: if is_primary { ConnectionState::Down } else { ConnectionState::Up { session: 1 } },
+            upstream: if is_primary {
+                ConnectionState::Down
+            } else {
+                ConnectionState::Up { session: 1 }
+            },
             awaiting_full_resync: Vec::new(),
             running_resyncs: Vec::new(),
             handover: None,
@@ -144,10 +169,16 @@ impl ReplicaSetMember {
         }
         self.last_heard.fill(ctx.now());
         let phase = |kind: u64, period: SimDuration| {
-            SimDuration(ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind).below(period.0))
+            SimDuration(
+                ctx.draws(RandomPurpose::CronPhase, (self.starts << 8) | kind)
+                    .below(period.0),
+            )
         };
         let cron = phase(0, ctx.policy.ack_every);
-        let monitor_phase = ctx.policy.monitors().map(|monitors| phase(1, monitors.period()));
+        let monitor_phase = ctx
+            .policy
+            .monitors()
+            .map(|monitors| phase(1, monitors.period()));
         ctx.set_timer(MemberTimer::Cron, cron);
         if let (Some(monitor), Some(phase)) = (&mut self.monitor, monitor_phase) {
             monitor.start(ctx.now());
@@ -173,7 +204,11 @@ impl ReplicaSetMember {
         let (actor, replid) = self.next_leadership(ctx);
         self.log.reset_to(0);
         self.commit_point = None;
-        self.lineage = EpochHistory::new(LeaderEpoch { actor, term: 0, start: 0 });
+        self.lineage = EpochHistory::new(LeaderEpoch {
+            actor,
+            term: 0,
+            start: 0,
+        });
         self.identity = ReplicationIdPair::new(replid);
         self.disk = None;
     }
@@ -216,22 +251,42 @@ impl ReplicaSetMember {
         if let Some(index) = self.group.iter().position(|node| *node == from) {
             self.last_heard[index] = ctx.now();
         }
-        let link = |&session| PeerLink { node: from, session };
+        let link = |&session| PeerLink {
+            node: from,
+            session,
+        };
         match message {
             Message::Psync { session, data } => self.on_psync(link(session), data, ctx),
-            Message::Resync { session, answer } => self.on_resync_answer(link(session), answer, ctx),
-            Message::Data { session, term, start, version } => {
+            Message::Resync { session, answer } => {
+                self.on_resync_answer(link(session), answer, ctx);
+            }
+            Message::Data {
+                session,
+                term,
+                start,
+                version,
+            } => {
                 if self.accepts(link(session), *term, ctx) {
                     self.on_data(*start, version, ctx);
                 }
             }
-            Message::Ack { session, offset, .. } => self.on_ack(link(session), *offset, ctx),
+            Message::Ack {
+                session, offset, ..
+            } => self.on_ack(link(session), *offset, ctx),
             Message::GetAck { session } => self.on_get_ack(from, *session, ctx),
-            Message::Ping { session, term, offset, commit_point, .. } => {
+            Message::Ping {
+                session,
+                term,
+                offset,
+                commit_point,
+                ..
+            } => {
                 self.on_ping(from, *session, (*term, *offset, *commit_point), ctx);
             }
             Message::Reset { session } => self.on_reset(link(session), ctx),
-            Message::NotPrimary { term, primary, .. } => self.on_not_primary(from, *term, *primary, ctx),
+            Message::NotPrimary { term, primary, .. } => {
+                self.on_not_primary(from, *term, *primary, ctx);
+            }
             Message::Forward(request) => self.on_forward(request, ctx),
             Message::Region(message) => self.on_region_message(from, message, ctx),
             Message::ForwardReply { op, answer } => {
@@ -239,15 +294,33 @@ impl ReplicaSetMember {
                 ctx.reply(*op, answer.clone());
             }
             Message::Probe { round } => {
-                let (role, term, offset, run_id) = (self.role, self.term, self.log.end(), self.run_id);
-                let report = MemberReport { role, term, offset, run_id };
-                ctx.send(from, Message::Report { round: *round, report });
+                let (role, term, offset, run_id) =
+                    (self.role, self.term, self.log.end(), self.run_id);
+                let report = MemberReport {
+                    role,
+                    term,
+                    offset,
+                    run_id,
+                };
+                ctx.send(
+                    from,
+                    Message::Report {
+                        round: *round,
+                        report,
+                    },
+                );
             }
             Message::Promote { term } => self.on_promote(*term, ctx),
             Message::Follow { term, primary, .. } => self.on_follow(*term, *primary, ctx),
             Message::TakeOver { term } => self.on_take_over(from, *term, ctx),
-            Message::RequestVote { from: ElectionKind::Monitor, .. }
-            | Message::Vote { from: ElectionKind::Monitor, .. }
+            Message::RequestVote {
+                from: ElectionKind::Monitor,
+                ..
+            }
+            | Message::Vote {
+                from: ElectionKind::Monitor,
+                ..
+            }
             | Message::Report { .. }
             | Message::AskDown { .. }
             | Message::Opinion { .. } => {
@@ -262,16 +335,30 @@ impl ReplicaSetMember {
     }
 
     /// The member becomes primary, and writes under a new actor.
-    pub(super) fn become_primary(&mut self, term: u64, how: PromotionCause, ctx: &mut MemberContext) {
+    pub(super) fn become_primary(
+        &mut self,
+        term: u64,
+        how: PromotionCause,
+        ctx: &mut MemberContext,
+    ) {
         let (actor, replid) = self.next_leadership(ctx);
         let offset = self.log.end();
         self.identity.shift(replid, offset);
-        self.lineage = self.lineage.with(LeaderEpoch { actor, term, start: offset });
+        self.lineage = self.lineage.with(LeaderEpoch {
+            actor,
+            term,
+            start: offset,
+        });
         self.role = MemberRole::Primary;
         self.term = term;
         self.disconnect();
         self.last_heard.fill(ctx.now());
-        ctx.emit(ReplicationEvent::BecamePrimary { term, replid, offset, how });
+        ctx.emit(ReplicationEvent::BecamePrimary {
+            term,
+            replid,
+            offset,
+            how,
+        });
         self.start_leading_region(ctx);
     }
 
@@ -314,10 +401,15 @@ impl ReplicaSetMember {
 
     /// The other members of the group.
     pub(super) fn others(&self, me: NodeId) -> Vec<NodeId> {
-        self.group.iter().copied().filter(|node| *node != me).collect()
+        self.group
+            .iter()
+            .copied()
+            .filter(|node| *node != me)
+            .collect()
     }
 }
 
 fn run_id(seed: Seed, me: NodeId, starts: u64) -> u64 {
-    seed.stream(RandomPurpose::RunId, [u64::from(me.0), starts]).bits()
+    seed.stream(RandomPurpose::RunId, [u64::from(me.0), starts])
+        .bits()
 }

@@ -13,15 +13,32 @@ use super::ReplicationId;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplicationEvent {
     /// The member leads from `offset` on, with the new data set `replid`.
-    BecamePrimary { term: u64, replid: ReplicationId, offset: u64, how: PromotionCause },
+    BecamePrimary {
+        term: u64,
+        replid: ReplicationId,
+        offset: u64,
+        how: PromotionCause,
+    },
     /// The member follows `of`; `None`: it knows no primary.
     BecameReplica { of: Option<NodeId>, term: u64 },
     /// The primary begins to copy all its data for `replica`. Reported only if that takes time.
-    StartedFullResync { replica: NodeId, duration: SimDuration },
+    StartedFullResync {
+        replica: NodeId,
+        duration: SimDuration,
+    },
     /// The member is connected to its primary again, and holds data set `replid` up to `offset`.
-    Resynced { from: NodeId, how: Resync, replid: ReplicationId, offset: u64 },
+    Resynced {
+        from: NodeId,
+        how: Resync,
+        replid: ReplicationId,
+        offset: u64,
+    },
     /// The member's region takes the writes of another region again. It has the log of `from` up to `offset`.
-    RegionResynced { from: NodeId, how: Resync, offset: u64 },
+    RegionResynced {
+        from: NodeId,
+        how: Resync,
+        offset: u64,
+    },
     /// The monitor believes `node` down, as it has been silent for too long.
     Suspected { node: NodeId },
     /// The monitor hears from `node` again.
@@ -87,6 +104,10 @@ pub enum MemberRole {
 impl MemberRole {
     /// The primary in the eyes of the member `me` that has this role.
     pub(super) fn primary(self, me: NodeId) -> Option<NodeId> {
-        if let Self::Replica { of } = self { of } else { Some(me) }
+        if let Self::Replica { of } = self {
+            of
+        } else {
+            Some(me)
+        }
     }
 }

@@ -25,7 +25,9 @@ impl ReplicaSetMember {
         ctx.set_timer(MemberTimer::Cron, ctx.policy.ack_every);
         self.cron_count += 1;
         match self.role {
-            MemberRole::Primary if self.has_lost_its_majority(ctx) => self.follow(None, self.term, ctx),
+            MemberRole::Primary if self.has_lost_its_majority(ctx) => {
+                self.follow(None, self.term, ctx);
+            }
             MemberRole::Primary => {
                 self.ping(ctx);
                 self.regions_cron(ctx);
@@ -34,12 +36,21 @@ impl ReplicaSetMember {
             MemberRole::Replica { of: Some(primary) } => match self.upstream {
                 // If a process is gone, its machine resets the connection at once.
                 _ if !ctx.is_believed_up(primary) => self.upstream = ConnectionState::Down,
-                ConnectionState::Up { .. } if self.has_lost_its_primary(primary, ctx) => self.connect(ctx),
+                ConnectionState::Up { .. } if self.has_lost_its_primary(primary, ctx) => {
+                    self.connect(ctx);
+                }
                 ConnectionState::Down => self.connect(ctx),
                 ConnectionState::Connecting { session } => self.send_psync(primary, session, ctx),
                 ConnectionState::Up { session } => {
                     let (offset, round) = (self.log.end(), Some(self.cron_count));
-                    ctx.send(primary, Message::Ack { session, offset, round });
+                    ctx.send(
+                        primary,
+                        Message::Ack {
+                            session,
+                            offset,
+                            round,
+                        },
+                    );
                 }
             },
         }
@@ -48,17 +59,29 @@ impl ReplicaSetMember {
     /// True if the primary has been silent for longer than a connection is kept.
     fn has_lost_its_primary(&self, primary: NodeId, ctx: &MemberContext) -> bool {
         let index = self.group.iter().position(|node| *node == primary);
-        let silent = index.map_or(SimDuration::ZERO, |index| ctx.now().since(self.last_heard[index]));
-        ctx.policy.connection_timeout().is_some_and(|timeout| silent > timeout)
+        let silent = index.map_or(SimDuration::ZERO, |index| {
+            ctx.now().since(self.last_heard[index])
+        });
+        ctx.policy
+            .connection_timeout()
+            .is_some_and(|timeout| silent > timeout)
     }
 
     /// True if a MongoDB primary must step down: it has not heard from a majority within the election
     /// timeout.
     fn has_lost_its_majority(&self, ctx: &MemberContext) -> bool {
-        let FailoverMode::Members { timeout } = ctx.policy.failover else { return false };
+        let FailoverMode::Members { timeout } = ctx.policy.failover else {
+            return false;
+        };
         let now = ctx.now();
-        let alive = |(node, heard): &(&NodeId, &SimTime)| **node == ctx.me || now.since(**heard) < timeout;
-        self.group.iter().zip(&self.last_heard).filter(alive).count() < majority(self.group.len())
+        let alive =
+            |(node, heard): &(&NodeId, &SimTime)| **node == ctx.me || now.since(**heard) < timeout;
+        self.group
+            .iter()
+            .zip(&self.last_heard)
+            .filter(alive)
+            .count()
+            < majority(self.group.len())
     }
 
     /// Tells the followers that the primary is alive. Without monitors it tells every other member, too.
@@ -70,18 +93,30 @@ impl ReplicaSetMember {
             let session = follower.map(|follower| follower.session);
             if (session.is_some() || pings_all) && ctx.is_believed_up(to) {
                 let (term, offset, round) = (self.term, self.log.end(), self.cron_count);
-                ctx.send(to, Message::Ping { session, term, offset, commit_point: self.commit_point, round });
+                ctx.send(
+                    to,
+                    Message::Ping {
+                        session,
+                        term,
+                        offset,
+                        commit_point: self.commit_point,
+                        round,
+                    },
+                );
             }
         }
     }
 
     fn drop_crashed(&mut self, ctx: &MemberContext) {
-        self.followers.retain(|follower| ctx.is_believed_up(follower.node));
+        self.followers
+            .retain(|follower| ctx.is_believed_up(follower.node));
     }
 
     /// Opens a new connection to the primary, if that is believed up.
     pub(super) fn connect(&mut self, ctx: &mut MemberContext) {
-        let MemberRole::Replica { of: Some(primary) } = self.role else { return };
+        let MemberRole::Replica { of: Some(primary) } = self.role else {
+            return;
+        };
         if !ctx.is_believed_up(primary) {
             self.upstream = ConnectionState::Down;
             return;
@@ -93,17 +128,36 @@ impl ReplicaSetMember {
     }
 
     fn send_psync(&self, primary: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
-        ctx.send(primary, Message::Psync { session, data: self.data_set() });
+        ctx.send(
+            primary,
+            Message::Psync {
+                session,
+                data: self.data_set(),
+            },
+        );
     }
 
     pub(super) fn data_set(&self) -> DataSetInfo {
         let lineage = self.lineage.clone();
-        DataSetInfo { identity: self.identity, lineage, term: self.term, offset: self.log.end() }
+        DataSetInfo {
+            identity: self.identity,
+            lineage,
+            term: self.term,
+            offset: self.log.end(),
+        }
     }
 
     /// A replica asks for the writes that it lacks.
-    pub(super) fn on_psync(&mut self, link: PeerLink, theirs: &DataSetInfo, ctx: &mut MemberContext) {
-        let PeerLink { node: from, session } = link;
+    pub(super) fn on_psync(
+        &mut self,
+        link: PeerLink,
+        theirs: &DataSetInfo,
+        ctx: &mut MemberContext,
+    ) {
+        let PeerLink {
+            node: from,
+            session,
+        } = link;
         if theirs.term > self.term && self.is_primary() {
             self.on_newer_term(theirs.term, None, ctx);
         }
@@ -113,15 +167,28 @@ impl ReplicaSetMember {
             MemberRole::Primary => (theirs.term > self.term).then_some(None),
         };
         if let Some(primary) = redirect {
-            return ctx.send(from, Message::NotPrimary { session, term: self.term, primary });
+            return ctx.send(
+                from,
+                Message::NotPrimary {
+                    session,
+                    term: self.term,
+                    primary,
+                },
+            );
         }
-        self.running_resyncs.retain(|(running, _)| running.node != from || *running == link);
+        self.running_resyncs
+            .retain(|(running, _)| running.node != from || *running == link);
         // The backlog contains the bytes after the first offset, up to the second.
         let end = self.log.end();
-        let backlog = (self.log.start().max(end.saturating_sub(ctx.policy.backlog)), end);
+        let backlog = (
+            self.log.start().max(end.saturating_sub(ctx.policy.backlog)),
+            end,
+        );
         let resume_at = if let FailoverMode::Members { .. } = ctx.policy.failover {
             // MongoDB: back to where the logs part, and on from there, as far as the oplog reaches.
-            let common = theirs.lineage.common_offset(theirs.offset, &self.lineage, end);
+            let common = theirs
+                .lineage
+                .common_offset(theirs.offset, &self.lineage, end);
             (common >= backlog.0).then_some(common)
         } else {
             let wanted = (theirs.identity.replid, theirs.offset + 1);
@@ -129,11 +196,17 @@ impl ReplicaSetMember {
                 !theirs.identity.has_unshared_offset && self.identity.can_resume(wanted, backlog);
             can_resume.then_some(theirs.offset)
         };
-        let Some((start, versions)) = resume_at.and_then(|at| Some((at, self.log.since(at)?))) else {
+        let Some((start, versions)) = resume_at.and_then(|at| Some((at, self.log.since(at)?)))
+        else {
             return self.request_full_resync(link, ctx);
         };
-        let answer =
-            ResyncAnswer { how: Resync::Partial { missed: end - start }, data: self.data_set(), versions };
+        let answer = ResyncAnswer {
+            how: Resync::Partial {
+                missed: end - start,
+            },
+            data: self.data_set(),
+            versions,
+        };
         ctx.send(from, Message::Resync { session, answer });
         self.add_follower(link, start, ctx);
     }
@@ -141,7 +214,13 @@ impl ReplicaSetMember {
     pub(super) fn add_follower(&mut self, link: PeerLink, acked: u64, ctx: &MemberContext) {
         let PeerLink { node, session } = link;
         self.followers.retain(|known| known.node != node);
-        self.followers.push(Follower { node, session, acked, has_acked: false, last_heard: ctx.now() });
+        self.followers.push(Follower {
+            node,
+            session,
+            acked,
+            has_acked: false,
+            last_heard: ctx.now(),
+        });
         self.followers.sort_by_key(|follower| follower.node);
     }
 
@@ -152,7 +231,12 @@ impl ReplicaSetMember {
             self.term = term;
             self.note_primary_alive(ctx);
         } else {
-            ctx.send(link.node, Message::Reset { session: link.session });
+            ctx.send(
+                link.node,
+                Message::Reset {
+                    session: link.session,
+                },
+            );
         }
         is_accepted
     }
@@ -168,8 +252,13 @@ impl ReplicaSetMember {
         answer: &ResyncAnswer,
         ctx: &mut MemberContext,
     ) {
-        let PeerLink { node: from, session } = link;
-        if self.upstream == (ConnectionState::Up { session }) || !self.accepts(link, answer.data.term, ctx) {
+        let PeerLink {
+            node: from,
+            session,
+        } = link;
+        if self.upstream == (ConnectionState::Up { session })
+            || !self.accepts(link, answer.data.term, ctx)
+        {
             return;
         }
         if let Resync::Partial { missed } = answer.how {
@@ -179,14 +268,29 @@ impl ReplicaSetMember {
             }
             self.discard_after(start, DiscardReason::RolledBack, ctx);
             self.adopt(&answer.data);
-            answer.versions.iter().for_each(|version| self.append(version, ctx));
+            answer
+                .versions
+                .iter()
+                .for_each(|version| self.append(version, ctx));
         } else {
             self.install_snapshot(answer, ctx);
         }
         self.upstream = ConnectionState::Up { session };
         let (replid, offset) = (self.identity.replid, self.log.end());
-        ctx.emit(ReplicationEvent::Resynced { from, how: answer.how, replid, offset });
-        ctx.send(from, Message::Ack { session, offset, round: Some(session << 32) });
+        ctx.emit(ReplicationEvent::Resynced {
+            from,
+            how: answer.how,
+            replid,
+            offset,
+        });
+        ctx.send(
+            from,
+            Message::Ack {
+                session,
+                offset,
+                round: Some(session << 32),
+            },
+        );
     }
 
     /// The primary sent the write that follows `start`.
@@ -205,7 +309,15 @@ impl ReplicaSetMember {
         self.append(version, ctx);
         self.drop_crashed(ctx);
         for &Follower { node, session, .. } in &self.followers {
-            ctx.send(node, Message::Data { session, term, start, version: Arc::clone(version) });
+            ctx.send(
+                node,
+                Message::Data {
+                    session,
+                    term,
+                    start,
+                    version: Arc::clone(version),
+                },
+            );
         }
     }
 
@@ -216,17 +328,38 @@ impl ReplicaSetMember {
         }
     }
 
-    pub(super) fn on_get_ack(&mut self, from: NodeId, session: ConnectionId, ctx: &mut MemberContext) {
+    pub(super) fn on_get_ack(
+        &mut self,
+        from: NodeId,
+        session: ConnectionId,
+        ctx: &mut MemberContext,
+    ) {
         if self.upstream == (ConnectionState::Up { session }) {
-            ctx.send(from, Message::Ack { session, offset: self.log.end(), round: None });
+            ctx.send(
+                from,
+                Message::Ack {
+                    session,
+                    offset: self.log.end(),
+                    round: None,
+                },
+            );
         } else if !self.upstream.has_session(session) {
             ctx.send(from, Message::Reset { session });
         }
     }
 
     pub(super) fn on_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
-        let Some(follower) = self.followers.iter_mut().find(|follower| follower.link() == link) else {
-            return ctx.send(link.node, Message::Reset { session: link.session });
+        let Some(follower) = self
+            .followers
+            .iter_mut()
+            .find(|follower| follower.link() == link)
+        else {
+            return ctx.send(
+                link.node,
+                Message::Reset {
+                    session: link.session,
+                },
+            );
         };
         follower.acked = follower.acked.max(offset);
         follower.last_heard = ctx.now();
@@ -247,8 +380,16 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         if term < self.term {
-            let (session, term, primary) = (session.unwrap_or(0), self.term, self.role.primary(ctx.me));
-            return ctx.send(from, Message::NotPrimary { session, term, primary });
+            let (session, term, primary) =
+                (session.unwrap_or(0), self.term, self.role.primary(ctx.me));
+            return ctx.send(
+                from,
+                Message::NotPrimary {
+                    session,
+                    term,
+                    primary,
+                },
+            );
         }
         let is_newer = match self.role {
             // An administrator promoted two members in one term: the one with the lower number stays primary.
@@ -262,7 +403,10 @@ impl ReplicaSetMember {
             self.note_primary_alive(ctx);
         }
         let Some(session) = session else { return };
-        if !self.is_upstream(PeerLink { node: from, session }) {
+        if !self.is_upstream(PeerLink {
+            node: from,
+            session,
+        }) {
             ctx.send(from, Message::Reset { session });
         } else if self.upstream == (ConnectionState::Up { session }) {
             if offset > self.log.end() {
@@ -312,7 +456,11 @@ impl ReplicaSetMember {
 
     /// How many replicas have acknowledged the log up to `offset`.
     pub(super) fn acknowledged(&self, offset: u64) -> u16 {
-        let count = self.followers.iter().filter(|follower| follower.acked >= offset).count();
+        let count = self
+            .followers
+            .iter()
+            .filter(|follower| follower.acked >= offset)
+            .count();
         u16::try_from(count).unwrap_or(u16::MAX)
     }
 

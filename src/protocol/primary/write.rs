@@ -85,13 +85,19 @@ impl ReplicaSetMember {
         if required > 0 {
             let good = self.good_replicas(ctx.policy.max_lag, ctx);
             if good < required {
-                return reply(request, OperationOutcome::NoReplicas { good, required }, ctx);
+                return reply(
+                    request,
+                    OperationOutcome::NoReplicas { good, required },
+                    ctx,
+                );
             }
         }
         if let Some(region) = self.throttled_by(ctx) {
             return reply(request, OperationOutcome::Throttled { region }, ctx);
         }
-        let Some(version) = self.new_version(request, ctx) else { return };
+        let Some(version) = self.new_version(request, ctx) else {
+            return;
+        };
         let version = ctx.accept(op, version);
         if ctx.uses_timestamps() && reject_outdated(&version, ctx) {
             return reply(request, OperationOutcome::Written(version.id), ctx);
@@ -99,7 +105,11 @@ impl ReplicaSetMember {
         self.append_and_stream(&version, ctx);
         self.track_unreplicated(ctx);
         let (offset, request) = (self.log.end(), Arc::clone(request));
-        let write = ReplicatingWrite { write: version.id, offset, request };
+        let write = ReplicatingWrite {
+            write: version.id,
+            offset,
+            request,
+        };
         if write.required_replicas() == 0 && self.is_replicated_enough(offset, ctx) {
             write.answer(0, ctx);
             return self.advance_commit(ctx);
@@ -121,13 +131,20 @@ impl ReplicaSetMember {
     /// The version of a client's write, under the actor of this leadership; `None` for a read.
     fn new_version(&self, request: &ClientRequest, ctx: &mut MemberContext) -> Option<Version> {
         let mut version = next_version(request, ctx)?;
-        version.dot.node = actor(ctx.me, ctx.inputs.placement.nodes, self.leaderships.saturating_sub(1));
+        version.dot.node = actor(
+            ctx.me,
+            ctx.inputs.placement.nodes,
+            self.leaderships.saturating_sub(1),
+        );
         if ctx.uses_timestamps() {
             // A write that lost to one of another region is in the past of this leader all the same.
-            version.context.raise(version.dot.node, version.dot.counter - 1);
+            version
+                .context
+                .raise(version.dot.node, version.dot.counter - 1);
             // The other regions would ignore a write that is older than the one it replaces. The service does
             // not say what it does if a clock is behind; here the leader stamps later than what it holds.
-            let has_own_stamp = matches!(*request.action, KeyOperation::Write { stamp: Some(_), .. });
+            let has_own_stamp =
+                matches!(*request.action, KeyOperation::Write { stamp: Some(_), .. });
             if !has_own_stamp && let Some(last) = ctx.store.held(request.key).versions().first() {
                 version.stamp = version.stamp.max(last.stamp.next());
             }
@@ -150,7 +167,9 @@ impl ReplicaSetMember {
 
     /// The time-out of a write: WAIT answers with the number of replicas so far.
     pub(super) fn on_wait_timeout(&mut self, op: OperationId, ctx: &mut MemberContext) {
-        let Some(write) = self.replicating_writes.remove(op) else { return };
+        let Some(write) = self.replicating_writes.remove(op) else {
+            return;
+        };
         if write.request.wait.is_some() {
             write.answer(self.acknowledged(write.offset), ctx);
         }
@@ -170,14 +189,20 @@ impl ReplicaSetMember {
 impl ReplicatingWrite {
     /// How many replicas the client waits for, the primary not counted.
     fn required_replicas(&self) -> u16 {
-        let ClientRequest { wait, block_for, .. } = &*self.request;
+        let ClientRequest {
+            wait, block_for, ..
+        } = &*self.request;
         wait.map_or(block_for.count.saturating_sub(1), |wait| wait.replicas)
     }
 
     fn answer(&self, replicas: u16, ctx: &mut MemberContext) {
         let write = self.write;
         let answer = match self.request.wait {
-            Some(wait) => OperationOutcome::Waited { write, replicas, wanted: wait.replicas },
+            Some(wait) => OperationOutcome::Waited {
+                write,
+                replicas,
+                wanted: wait.replicas,
+            },
             None => OperationOutcome::Written(write),
         };
         reply(&self.request, answer, ctx);

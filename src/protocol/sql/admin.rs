@@ -21,7 +21,10 @@ impl SqlServer {
         order: AdminOrder,
         etcd_cut: &[NodeId],
     ) -> Option<&'static str> {
-        let (is_primary, has_patroni) = (self.role == SqlRole::Primary, self.patroni.round_at.is_some());
+        let (is_primary, has_patroni) = (
+            self.role == SqlRole::Primary,
+            self.patroni.round_at.is_some(),
+        );
         match order.task {
             task if task.needs_primary() && order.primary.is_none_or(|primary| primary == me) => {
                 Some("name another server as its primary")
@@ -35,22 +38,32 @@ impl SqlServer {
             Task::KillDatabase => self.is_down().then_some("its database is down already"),
             Task::KillPatroni => (!has_patroni).then_some("its Patroni is down already"),
             Task::StartPatroni => has_patroni.then_some("its Patroni runs already"),
-            Task::CutEtcd => etcd_cut.contains(&me).then_some("it is cut off from etcd already"),
-            Task::HealEtcd => (!etcd_cut.contains(&me)).then_some("nobody has cut it off from etcd"),
-            _ if self.process != ProcessState::Running => Some("its database does not run"),
-            Task::Cancel | Task::Terminate => {
-                self.commits.pending.is_empty().then_some("no commit waits there")
+            Task::CutEtcd => etcd_cut
+                .contains(&me)
+                .then_some("it is cut off from etcd already"),
+            Task::HealEtcd => {
+                (!etcd_cut.contains(&me)).then_some("nobody has cut it off from etcd")
             }
+            _ if self.process != ProcessState::Running => Some("its database does not run"),
+            Task::Cancel | Task::Terminate => self
+                .commits
+                .pending
+                .is_empty()
+                .then_some("no commit waits there"),
             Task::Vacuum | Task::VacuumTruncate | Task::PurgeLogs => {
                 (!is_primary).then_some("it is no primary")
             }
             Task::MoveAddress => (self.role == SqlRole::Standby).then_some("promote it first"),
             Task::StopDatabase => None,
             _ if self.role != SqlRole::Standby => Some("it is no standby"),
-            Task::PauseApply if matches!(self.replay.state, ApplyState::Failed(_) | ApplyState::Ahead) => {
+            Task::PauseApply
+                if matches!(self.replay.state, ApplyState::Failed(_) | ApplyState::Ahead) =>
+            {
                 Some("an error stops it anyway: make a new copy")
             }
-            Task::ResumeApply => (self.replay.state != ApplyState::Paused).then_some("nobody has paused it"),
+            Task::ResumeApply => {
+                (self.replay.state != ApplyState::Paused).then_some("nobody has paused it")
+            }
             _ => None,
         }
     }

@@ -23,16 +23,34 @@ impl SqlServer {
         let (end, now) = (self.log.end(), ctx.now);
         let mut draws = ctx.draws(RandomPurpose::ApplyDelay, end.writes);
         let flush = SimDuration(DISK_FLUSH.0.0 + draws.below(DISK_FLUSH.1.0));
-        let mut stored_at = if ctx.policy.is_postgres() { now + flush } else { now };
-        let newest = self.log.between(from, end).filter_map(SqlEntry::version).last().map(|it| it.id);
+        let mut stored_at = if ctx.policy.is_postgres() {
+            now + flush
+        } else {
+            now
+        };
+        let newest = self
+            .log
+            .between(from, end)
+            .filter_map(SqlEntry::version)
+            .last()
+            .map(|it| it.id);
         // Only commits take time.
         let delay = newest.map(|_| ctx.policy.apply[ctx.me.index()].sample(&mut draws));
         let mut applied_at = stored_at + delay.unwrap_or(SimDuration::ZERO);
         if let Some(last) = self.replay.backlog.back() {
-            (stored_at, applied_at) = (stored_at.max(last.stored_at), applied_at.max(last.applied_at));
+            (stored_at, applied_at) = (
+                stored_at.max(last.stored_at),
+                applied_at.max(last.applied_at),
+            );
         }
-        self.replay.backlog.push_back(ReceivedBatch { end, received_at: now, stored_at, applied_at });
-        let is_slow = applied_at.since(now) >= NOTICEABLE_DELAY || self.replay.state != ApplyState::Running;
+        self.replay.backlog.push_back(ReceivedBatch {
+            end,
+            received_at: now,
+            stored_at,
+            applied_at,
+        });
+        let is_slow =
+            applied_at.since(now) >= NOTICEABLE_DELAY || self.replay.state != ApplyState::Running;
         if let Some(write) = newest.filter(|_| is_slow) {
             ctx.emit(SqlEvent::Received { write });
         }
@@ -50,10 +68,19 @@ impl SqlServer {
             return;
         }
         let before = (self.stored, self.replay.applied);
-        let stored = self.replay.backlog.iter().rev().find(|batch| batch.stored_at <= ctx.now);
+        let stored = self
+            .replay
+            .backlog
+            .iter()
+            .rev()
+            .find(|batch| batch.stored_at <= ctx.now);
         self.stored = stored.map_or(self.stored, |batch| batch.end.max(self.stored));
         let mut written_at = None;
-        while let Some(&batch) = self.replay.backlog.front().filter(|batch| batch.applied_at <= ctx.now)
+        while let Some(&batch) = self
+            .replay
+            .backlog
+            .front()
+            .filter(|batch| batch.applied_at <= ctx.now)
             && let Some(entry) = self.log.next(self.replay.applied).cloned()
             && self.apply_entry(&entry, batch.received_at, ctx)
         {
@@ -75,19 +102,30 @@ impl SqlServer {
     }
 
     /// Returns false if the standby cannot apply this entry now.
-    fn apply_entry(&mut self, entry: &SqlEntry, received_at: SimTime, ctx: &mut SqlContext) -> bool {
+    fn apply_entry(
+        &mut self,
+        entry: &SqlEntry,
+        received_at: SimTime,
+        ctx: &mut SqlContext,
+    ) -> bool {
         match (self.replay.state, &entry.record) {
             (ApplyState::Paused | ApplyState::Failed(_), _) => false,
             (ApplyState::Ahead, _) => self.fail(ReplicationFault::OutOfOrder, ctx),
             (_, LogRecord::Note) => true,
             // The primary keeps the rows that the standby needs (PostgreSQL 35).
             (_, LogRecord::Cleanup) if ctx.policy.postgres.hot_standby_feedback => true,
-            (_, LogRecord::Cleanup | LogRecord::Truncate) => self.resolve_conflict(received_at, ctx),
+            (_, LogRecord::Cleanup | LogRecord::Truncate) => {
+                self.resolve_conflict(received_at, ctx)
+            }
             (_, LogRecord::Write(version, change)) => {
                 // Only a write on a MariaDB replica makes these differ from the primary (MariaDB 26 to 28).
                 match (change, has_value(ctx.store.held(version.key))) {
-                    (RowChange::Insert, true) => return self.fail(ReplicationFault::DuplicateKey, ctx),
-                    (RowChange::Update, false) if ctx.policy.mariadb.binlog_format == BinlogFormat::Row => {
+                    (RowChange::Insert, true) => {
+                        return self.fail(ReplicationFault::DuplicateKey, ctx);
+                    }
+                    (RowChange::Update, false)
+                        if ctx.policy.mariadb.binlog_format == BinlogFormat::Row =>
+                    {
                         return self.fail(ReplicationFault::MissingRow, ctx);
                     }
                     (RowChange::Update, false) => {}
@@ -107,8 +145,10 @@ impl SqlServer {
     /// Waits for a long query, then cancels it. The time counts from the receipt of the entry, not from the start of the
     /// query (PostgreSQL 33, 34). Returns true if no query is in the way any more.
     fn resolve_conflict(&mut self, received_at: SimTime, ctx: &mut SqlContext) -> bool {
-        let (query_until, deadline) =
-            (self.replay.query_until, received_at + ctx.policy.postgres.max_standby_delay);
+        let (query_until, deadline) = (
+            self.replay.query_until,
+            received_at + ctx.policy.postgres.max_standby_delay,
+        );
         if ctx.now < query_until.min(deadline) {
             if self.replay.state != ApplyState::BlockedByQuery {
                 self.replay.state = ApplyState::BlockedByQuery;
@@ -130,7 +170,12 @@ impl SqlServer {
     pub(super) fn resume_apply(&mut self, ctx: &mut SqlContext) {
         self.apply_due(ctx);
         let now = ctx.now;
-        for batch in self.replay.backlog.iter().filter(|batch| batch.applied_at > now) {
+        for batch in self
+            .replay
+            .backlog
+            .iter()
+            .filter(|batch| batch.applied_at > now)
+        {
             ctx.wake_at(batch.applied_at, SqlTimer::Apply);
         }
     }

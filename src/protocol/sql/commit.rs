@@ -7,7 +7,8 @@ use super::{
     context::SqlContext,
     log::{LogRecord, RowChange, SqlEntry, SqlPosition},
     policy::{
-        AwaitedPosition, PatroniSyncMode, SemiSyncMode, SqlPolicy, StandbySelection, SynchronousCommit,
+        AwaitedPosition, PatroniSyncMode, SemiSyncMode, SqlPolicy, StandbySelection,
+        SynchronousCommit,
     },
     replica::{CommitStage, PendingCommit, StandbyLink},
 };
@@ -32,8 +33,8 @@ const COMMITS_PER_BOUNDARY: u64 = 667;
 
 impl SqlServer {
     pub(super) fn serve(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
-        let is_writable =
-            self.role == SqlRole::Primary || !ctx.policy.is_postgres() && !ctx.policy.mariadb.read_only;
+        let is_writable = self.role == SqlRole::Primary
+            || !ctx.policy.is_postgres() && !ctx.policy.mariadb.read_only;
         let error = match self.process {
             ProcessState::Stopped | ProcessState::Killed => {
                 return ctx.reply(request.op, OperationOutcome::CoordinatorDown);
@@ -41,7 +42,9 @@ impl SqlServer {
             ProcessState::Starting(_) => SqlError::StartingUp,
             ProcessState::Stopping(_) => SqlError::ShuttingDown,
             ProcessState::Running if !request.is_read() && !is_writable => SqlError::ReadOnly,
-            ProcessState::Running if self.must_wait(request, ctx) => return self.defer(request, ctx),
+            ProcessState::Running if self.must_wait(request, ctx) => {
+                return self.defer(request, ctx);
+            }
             ProcessState::Running => return self.execute(request, ctx),
         };
         ctx.reply(request.op, OperationOutcome::Sql(error));
@@ -49,12 +52,17 @@ impl SqlServer {
 
     fn must_wait(&self, request: &ClientRequest, ctx: &SqlContext) -> bool {
         if !request.is_read() {
-            let locks = |it: &PendingCommit| it.version.key == request.key && it.stage != CommitStage::Shown;
+            let locks = |it: &PendingCommit| {
+                it.version.key == request.key && it.stage != CommitStage::Shown
+            };
             return self.commits.pending.iter().any(locks);
         }
-        let next = self.log.next(self.replay.applied).map(|entry| &entry.record);
-        let is_table_locked =
-            self.replay.state == ApplyState::BlockedByQuery && matches!(next, Some(LogRecord::Truncate));
+        let next = self
+            .log
+            .next(self.replay.applied)
+            .map(|entry| &entry.record);
+        let is_table_locked = self.replay.state == ApplyState::BlockedByQuery
+            && matches!(next, Some(LogRecord::Truncate));
         is_table_locked || self.lacks_position(request, ctx)
     }
 
@@ -69,10 +77,19 @@ impl SqlServer {
         let (policy, is_read) = (ctx.policy, request.is_read());
         let awaits_position = is_read && self.lacks_position(request, ctx);
         let limits = [
-            (Some(request.timeout).filter(|_| awaits_position), SqlError::PositionNotReached),
+            (
+                Some(request.timeout).filter(|_| awaits_position),
+                SqlError::PositionNotReached,
+            ),
             // It ends no commit that waits for a standby (PostgreSQL 18, MariaDB 24).
-            (policy.statement_timeout.filter(|_| !awaits_position), SqlError::StatementTimeout),
-            (policy.postgres.lock_timeout.filter(|_| !is_read), SqlError::LockTimeout),
+            (
+                policy.statement_timeout.filter(|_| !awaits_position),
+                SqlError::StatementTimeout,
+            ),
+            (
+                policy.postgres.lock_timeout.filter(|_| !is_read),
+                SqlError::LockTimeout,
+            ),
         ];
         for (limit, error) in limits {
             if let Some(limit) = limit {
@@ -84,13 +101,22 @@ impl SqlServer {
 
     /// Executes the requests that need not wait any longer, oldest first.
     pub(super) fn resume_requests(&mut self, ctx: &mut SqlContext) {
-        while let Some(index) = self.waiting.iter().position(|request| !self.must_wait(request, ctx)) {
+        while let Some(index) = self
+            .waiting
+            .iter()
+            .position(|request| !self.must_wait(request, ctx))
+        {
             let request = self.waiting.remove(index);
             self.serve(&request, ctx);
         }
     }
 
-    pub(super) fn on_wait_timeout(&mut self, op: OperationId, error: SqlError, ctx: &mut SqlContext) {
+    pub(super) fn on_wait_timeout(
+        &mut self,
+        op: OperationId,
+        error: SqlError,
+        ctx: &mut SqlContext,
+    ) {
         if let Some(index) = self.waiting.iter().position(|request| request.op == op) {
             self.waiting.remove(index);
             ctx.reply(op, OperationOutcome::Sql(error));
@@ -103,7 +129,10 @@ impl SqlServer {
         let end = self.log.end();
         let is_beyond = policy.postgres.awaited_position == AwaitedPosition::Insert
             && end > self.commits.noted
-            && seed.stream(RandomPurpose::PageBoundary, [end.writes, 0]).below(COMMITS_PER_BOUNDARY) == 0;
+            && seed
+                .stream(RandomPurpose::PageBoundary, [end.writes, 0])
+                .below(COMMITS_PER_BOUNDARY)
+                == 0;
         end.entries + u64::from(is_beyond)
     }
 
@@ -131,7 +160,13 @@ impl SqlServer {
         }
     }
 
-    fn commit(&mut self, op: OperationId, version: Arc<Version>, replaced: KeyState, ctx: &mut SqlContext) {
+    fn commit(
+        &mut self,
+        op: OperationId,
+        version: Arc<Version>,
+        replaced: KeyState,
+        ctx: &mut SqlContext,
+    ) {
         let policy = ctx.policy;
         let was_idle = ctx.now.since(self.commits.appended_at) >= WRITER_SLEEPS_AFTER;
         let change = match (has_value(&replaced), &version.value) {
@@ -150,21 +185,32 @@ impl SqlServer {
             if was_idle {
                 return self.flush(ctx);
             } else if self.commits.unflushed.is_empty() {
-                let delay = ctx.draws(RandomPurpose::DiskFlush, position.writes).below(LAZY_FLUSH.0);
+                let delay = ctx
+                    .draws(RandomPurpose::DiskFlush, position.writes)
+                    .below(LAZY_FLUSH.0);
                 ctx.wake_after(SimDuration(delay), SqlTimer::FlushOwnLog);
             }
             return self.commits.unflushed.push((version, replaced));
         }
-        let is_semi_sync = policy.semi_sync != SemiSyncMode::Off && !self.commits.is_semi_sync_suspended;
+        let is_semi_sync =
+            policy.semi_sync != SemiSyncMode::Off && !self.commits.is_semi_sync_suspended;
         if is_semi_sync {
-            ctx.wake_after(policy.mariadb.semi_sync_timeout, SqlTimer::SemiSyncTimeout(op));
+            ctx.wake_after(
+                policy.mariadb.semi_sync_timeout,
+                SqlTimer::SemiSyncTimeout(op),
+            );
         }
         let mut stage = CommitStage::Hidden;
         if is_semi_sync && policy.semi_sync == SemiSyncMode::AfterCommit {
             stage = CommitStage::Shown;
             put(&version, ctx);
         }
-        self.commits.pending.push(PendingCommit { op, version, position, stage });
+        self.commits.pending.push(PendingCommit {
+            op,
+            version,
+            position,
+            stage,
+        });
         self.release_commits(ctx);
         self.flush(ctx);
     }
@@ -173,9 +219,17 @@ impl SqlServer {
     pub(super) fn append(&mut self, record: LogRecord, ctx: &SqlContext) {
         let SqlPosition { entries, writes } = self.log.end();
         let writes = writes + u64::from(matches!(record, LogRecord::Write(..)));
-        let end = SqlPosition { entries: entries + 1, writes };
+        let end = SqlPosition {
+            entries: entries + 1,
+            writes,
+        };
         self.commits.appended_at = ctx.now;
-        self.log.push(SqlEntry { timeline: self.timeline, end, written_at: ctx.now, record });
+        self.log.push(SqlEntry {
+            timeline: self.timeline,
+            end,
+            written_at: ctx.now,
+            record,
+        });
     }
 
     /// Appends a record that changes no row, and sends it. MariaDB has none.
@@ -199,7 +253,10 @@ impl SqlServer {
     pub(super) fn recycle_log(&mut self, limit: SqlPosition, policy: &SqlPolicy) {
         let rules = &policy.postgres;
         if let Some(size) = rules.max_wal_size {
-            self.log.remove_old((size.saturating_add(rules.wal_keep_size) / rules.write_size).max(1), limit);
+            self.log.remove_old(
+                (size.saturating_add(rules.wal_keep_size) / rules.write_size).max(1),
+                limit,
+            );
         }
     }
 
@@ -231,11 +288,20 @@ impl SqlServer {
         if let Some(rules) = policy.patroni {
             let chosen = &self.patroni.standbys;
             let waits = !chosen.is_empty() || rules.synchronous_mode == PatroniSyncMode::Strict;
-            return (streaming.filter(|link| chosen.contains(&link.standby)).collect(), usize::from(waits));
+            return (
+                streaming
+                    .filter(|link| chosen.contains(&link.standby))
+                    .collect(),
+                usize::from(waits),
+            );
         }
-        let (names, required) = (&policy.postgres.standby_names, policy.postgres.standby_names.count.into());
-        let mut links: Vec<_> =
-            streaming.filter(|link| required > 0 && names.rank(link.standby).is_some()).collect();
+        let (names, required) = (
+            &policy.postgres.standby_names,
+            policy.postgres.standby_names.count.into(),
+        );
+        let mut links: Vec<_> = streaming
+            .filter(|link| required > 0 && names.rank(link.standby).is_some())
+            .collect();
         if names.selection == StandbySelection::First {
             links.sort_by_key(|link| names.rank(link.standby));
             links.truncate(required);
@@ -247,15 +313,25 @@ impl SqlServer {
     pub(super) fn release_commits(&mut self, ctx: &mut SqlContext) {
         let policy = ctx.policy;
         while self.is_running()
-            && let Some(index) = self.commits.pending.iter().position(|it| it.stage != CommitStage::Confirmed)
+            && let Some(index) = self
+                .commits
+                .pending
+                .iter()
+                .position(|it| it.stage != CommitStage::Confirmed)
         {
-            let PendingCommit { op, position, stage, .. } = self.commits.pending[index];
+            let PendingCommit {
+                op,
+                position,
+                stage,
+                ..
+            } = self.commits.pending[index];
             if !self.is_confirmed(position, policy) {
                 break;
             }
             match &policy.postgres.show_after {
                 Some(delay) if stage == CommitStage::Hidden => {
-                    let delay = delay.sample(&mut ctx.draws(RandomPurpose::WriterWakeUp, position.writes));
+                    let delay =
+                        delay.sample(&mut ctx.draws(RandomPurpose::WriterWakeUp, position.writes));
                     self.commits.pending[index].stage = CommitStage::Confirmed;
                     ctx.wake_after(delay, SqlTimer::WakeWriter(op));
                 }
@@ -265,13 +341,28 @@ impl SqlServer {
     }
 
     /// Shows the row of a pending commit, and answers its client: with `failure`, or with OK.
-    pub(super) fn complete(&mut self, op: OperationId, failure: Option<SqlError>, ctx: &mut SqlContext) {
-        let Some(index) = self.commits.pending.iter().position(|commit| commit.op == op) else { return };
+    pub(super) fn complete(
+        &mut self,
+        op: OperationId,
+        failure: Option<SqlError>,
+        ctx: &mut SqlContext,
+    ) {
+        let Some(index) = self
+            .commits
+            .pending
+            .iter()
+            .position(|commit| commit.op == op)
+        else {
+            return;
+        };
         let PendingCommit { version, stage, .. } = self.commits.pending.remove(index);
         if stage != CommitStage::Shown {
             put(&version, ctx);
         }
-        ctx.reply(op, failure.map_or(OperationOutcome::Written(version.id), OperationOutcome::Sql));
+        ctx.reply(
+            op,
+            failure.map_or(OperationOutcome::Written(version.id), OperationOutcome::Sql),
+        );
     }
 
     /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL 18, MariaDB 24).

@@ -33,7 +33,11 @@ impl DerefMut for SqlContext<'_, '_, '_> {
 impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
     /// `None` under another protocol.
     pub(super) fn new(replica: &'c mut ReplicaContext<'d, 'a>) -> Option<Self> {
-        Some(Self { policy: replica.inputs.settings.sql()?, now: replica.now(), replica })
+        Some(Self {
+            policy: replica.inputs.settings.sql()?,
+            now: replica.now(),
+            replica,
+        })
     }
 
     /// Sets a timer, and returns when it runs out.
@@ -53,12 +57,22 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
 
     /// The time of a task that begins now, drawn from its measured range.
     pub(super) fn task_duration(&self, (least, most): (SimDuration, SimDuration)) -> SimDuration {
-        SimDuration(least.0 + self.draws(RandomPurpose::TaskDuration, self.now.0).below(most.0 - least.0))
+        SimDuration(
+            least.0
+                + self
+                    .draws(RandomPurpose::TaskDuration, self.now.0)
+                    .below(most.0 - least.0),
+        )
     }
 
     /// The other servers.
     pub(super) fn peers(&self) -> impl Iterator<Item = NodeId> + use<'a> {
         let me = self.me;
-        self.policy.servers.members.iter().copied().filter(move |node| *node != me)
+        self.policy
+            .servers
+            .members
+            .iter()
+            .copied()
+            .filter(move |node| *node != me)
     }
 }

@@ -157,7 +157,11 @@ impl SqlError {
             Self::StatementTimeout => ("57014", "1969"),
             Self::PositionNotReached | Self::NoServer => return None,
         };
-        Some(if dialect == SqlDialect::Postgres { postgres } else { mariadb })
+        Some(if dialect == SqlDialect::Postgres {
+            postgres
+        } else {
+            mariadb
+        })
     }
 }
 
@@ -194,6 +198,9 @@ pub enum SqlTimer {
 impl SqlTimer {
     /// See [`crate::protocol::Timer::continues_work`].
     pub(in crate::protocol) fn continues_work(self) -> bool {
-        matches!(self, Self::Apply | Self::WakeWriter(_) | Self::SemiSyncTimeout(_) | Self::Transition)
+        matches!(
+            self,
+            Self::Apply | Self::WakeWriter(_) | Self::SemiSyncTimeout(_) | Self::Transition
+        )
     }
 }

@@ -24,7 +24,9 @@ const ADDRESS_MOVE: (SimDuration, SimDuration) = (SimDuration::millis(2_400), Si
 impl SqlServer {
     /// Runs `action`, then everything that waited for its effect.
     fn act(&mut self, ctx: &mut ReplicaContext, action: impl FnOnce(&mut Self, &mut SqlContext)) {
-        let Some(ctx) = &mut SqlContext::new(ctx) else { return };
+        let Some(ctx) = &mut SqlContext::new(ctx) else {
+            return;
+        };
         action(self, ctx);
         self.complete_transition(ctx);
         self.release_commits(ctx);
@@ -49,12 +51,19 @@ impl SqlServer {
             Body::RequestCopy => self.on_copy_request(link, ctx),
             Body::Status { packet, report } => self.on_status(link, (*packet, *report), ctx),
             Body::CloseByStandby => {
-                if let Some(index) = self.links.iter().position(|it| (it.standby, it.connection) == link) {
+                if let Some(index) = self
+                    .links
+                    .iter()
+                    .position(|it| (it.standby, it.connection) == link)
+                {
                     self.end_link(index, ctx);
                 }
             }
             Body::AddressMoves => {
-                ctx.wake_after(ctx.task_duration(ADDRESS_MOVE), SqlTimer::AddressMoved(from));
+                ctx.wake_after(
+                    ctx.task_duration(ADDRESS_MOVE),
+                    SqlTimer::AddressMoved(from),
+                );
             }
             Body::EtcdChanged => self.on_etcd_change(ctx),
             Body::Poll => self.on_poll(link, ctx),
@@ -63,10 +72,17 @@ impl SqlServer {
                 self.send(from, message.connection, Body::CloseByStandby, ctx);
             }
             _ if !self.is_upstream(link) => {}
-            Body::Accept { from: start, missed } => self.on_accept(from, *start, *missed, ctx),
+            Body::Accept {
+                from: start,
+                missed,
+            } => self.on_accept(from, *start, *missed, ctx),
             Body::Refuse(fault) => self.on_refusal(*fault, ctx),
             Body::Copy(copy) => self.on_copy(from, copy, ctx),
-            Body::Entries { packet, after, entries } => self.on_entries(*packet, *after, entries, ctx),
+            Body::Entries {
+                packet,
+                after,
+                entries,
+            } => self.on_entries(*packet, *after, entries, ctx),
             Body::CloseByPrimary => self.on_close(from, ctx),
         }
     }
@@ -104,7 +120,12 @@ impl SqlServer {
 impl ReplicaProtocol for SqlServer {
     fn start(&mut self, ctx: &mut ReplicaContext) {
         self.act(ctx, |server, ctx| {
-            server.start_host(ctx.policy.patroni.map_or(SimDuration::ZERO, |rules| rules.loop_wait), ctx);
+            server.start_host(
+                ctx.policy
+                    .patroni
+                    .map_or(SimDuration::ZERO, |rules| rules.loop_wait),
+                ctx,
+            );
             server.date_keys(ctx);
             (0..server.links.len()).for_each(|index| server.schedule_link_check(index, ctx));
             if server.upstream.state == ReceiverState::Streaming {
@@ -154,7 +175,8 @@ impl ReplicaProtocol for SqlServer {
             server.kill(ctx);
             server.stop_patroni();
             if ctx.policy.patroni.is_some() {
-                ctx.out.retain(|output| !matches!(output, ReplicaOutput::Send { .. }));
+                ctx.out
+                    .retain(|output| !matches!(output, ReplicaOutput::Send { .. }));
             }
         });
     }
@@ -179,18 +201,35 @@ impl ReplicaProtocol for SqlServer {
         u16::from(self.commits.pending.iter().any(|commit| commit.op == op))
     }
 
-    fn role_label(&self, _: NodeId, settings: &ClusterSettings, _: &ChainMaster) -> Option<RoleLabel> {
+    fn role_label(
+        &self,
+        _: NodeId,
+        settings: &ClusterSettings,
+        _: &ChainMaster,
+    ) -> Option<RoleLabel> {
         let follower = settings.sql()?.follower_name();
         let label = match self.role {
             SqlRole::Primary => RoleLabel::leader("PRIMARY", "P"),
             SqlRole::Promoting(_) => RoleLabel::new("promoting", "p"),
-            SqlRole::Standby => RoleLabel { name: follower.into(), short: None, is_leader: false },
+            SqlRole::Standby => RoleLabel {
+                name: follower.into(),
+                short: None,
+                is_leader: false,
+            },
         };
-        Some(if self.process == ProcessState::Running { label } else { label.while_down() })
+        Some(if self.process == ProcessState::Running {
+            label
+        } else {
+            label.while_down()
+        })
     }
 
     fn weight(&self) -> usize {
         let commits = self.commits.pending.len() + self.commits.unflushed.len();
-        self.log.weight() + self.replay.backlog.len() + 4 * self.links.len() + self.waiting.len() + commits
+        self.log.weight()
+            + self.replay.backlog.len()
+            + 4 * self.links.len()
+            + self.waiting.len()
+            + commits
     }
 }

@@ -3,8 +3,8 @@
 use std::mem;
 
 use super::{
-    ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlError, SqlEvent, SqlRole, SqlServer,
-    SqlTimer,
+    ApplyState, ProcessState, ReceiverState, ReplicationFault, SqlError, SqlEvent, SqlRole,
+    SqlServer, SqlTimer,
     context::SqlContext,
     log::{LogRecord, SqlLog, SqlPosition, TimelineId},
     message::DataCopy,
@@ -17,7 +17,8 @@ use crate::{
 
 /// PostgreSQL 8.
 const CLEAN_START: SimDuration = SimDuration::millis(100);
-const CRASH_RECOVERY: (SimDuration, SimDuration) = (SimDuration::millis(200), SimDuration::millis(500));
+const CRASH_RECOVERY: (SimDuration, SimDuration) =
+    (SimDuration::millis(200), SimDuration::millis(500));
 /// PostgreSQL 27.
 const PROMOTION: SimDuration = SimDuration::millis(150);
 /// P1.
@@ -25,10 +26,12 @@ const PATRONI_PROMOTION: SimDuration = SimDuration::millis(300);
 /// A running standby connects to a new primary after a reload (PostgreSQL 28).
 const RELOAD: (SimDuration, SimDuration) = (SimDuration::millis(100), SimDuration::millis(200));
 /// MariaDB stops its threads for that, and starts them again. Real ones mostly took this long.
-const CHANGE_MASTER: (SimDuration, SimDuration) = (SimDuration::millis(100), SimDuration::millis(400));
+const CHANGE_MASTER: (SimDuration, SimDuration) =
+    (SimDuration::millis(100), SimDuration::millis(400));
 /// A rewind took 1.3 to 2.0 s (PostgreSQL 32), and mostly 0.7 to 2.4 s under `laggard-real`. A copy of a small database
 /// takes as long here.
-const COPY_TIME: (SimDuration, SimDuration) = (SimDuration::millis(700), SimDuration::millis(2_400));
+const COPY_TIME: (SimDuration, SimDuration) =
+    (SimDuration::millis(700), SimDuration::millis(2_400));
 /// A rewind by Patroni takes up to this much longer than its shortest time (P11).
 const PATRONI_REWIND_SPREAD: SimDuration = SimDuration::secs(2);
 /// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL 32).
@@ -41,14 +44,22 @@ const UNSENT_LOG_PERCENT: u32 = 70;
 impl SqlServer {
     /// Starts a database that is down.
     pub(super) fn start_database(&mut self, ctx: &mut SqlContext) {
-        let is_stranded = ctx.policy.is_postgres() && self.upstream.fault == Some(ReplicationFault::Diverged);
+        let is_stranded =
+            ctx.policy.is_postgres() && self.upstream.fault == Some(ReplicationFault::Diverged);
         if self.upstream.needs.is_some() {
             self.begin_copy(ctx);
         } else if is_stranded && ctx.policy.patroni.is_none() {
             ctx.emit(SqlEvent::StartRefused);
         } else {
             let is_clean = self.process == ProcessState::Stopped;
-            self.boot(if is_clean { CLEAN_START } else { ctx.task_duration(CRASH_RECOVERY) }, ctx);
+            self.boot(
+                if is_clean {
+                    CLEAN_START
+                } else {
+                    ctx.task_duration(CRASH_RECOVERY)
+                },
+                ctx,
+            );
         }
     }
 
@@ -69,7 +80,10 @@ impl SqlServer {
         self.process = ProcessState::Stopping(ctx.wake_after(duration, SqlTimer::Transition));
         self.away_since = ctx.now;
         for request in mem::take(&mut self.waiting) {
-            ctx.reply(request.op, OperationOutcome::Sql(SqlError::SessionTerminated));
+            ctx.reply(
+                request.op,
+                OperationOutcome::Sql(SqlError::SessionTerminated),
+            );
         }
         self.end_commits(Some(SqlError::SessionTerminated), ctx);
         if self.role == SqlRole::Primary {
@@ -92,7 +106,9 @@ impl SqlServer {
             return self.disconnect(ctx);
         }
         self.away_since = ctx.now;
-        let waiting = mem::take(&mut self.waiting).into_iter().map(|request| request.op);
+        let waiting = mem::take(&mut self.waiting)
+            .into_iter()
+            .map(|request| request.op);
         for op in waiting.chain(self.commits.pending.iter().map(|commit| commit.op)) {
             ctx.reply(op, OperationOutcome::CoordinatorCrashed);
         }
@@ -109,10 +125,14 @@ impl SqlServer {
     /// True if the primary dies between writing a record and sending it. That happens only under load.
     fn has_unsent_log(&self, ctx: &SqlContext) -> bool {
         let ((count, span), end) = (HIGH_LOAD, self.log.end());
-        let earlier =
-            end.entries.checked_sub(count).and_then(|entries| self.log.next(SqlPosition { entries, ..end }));
+        let earlier = end
+            .entries
+            .checked_sub(count)
+            .and_then(|entries| self.log.next(SqlPosition { entries, ..end }));
         earlier.is_some_and(|entry| ctx.now.since(entry.written_at) <= span)
-            && ctx.draws(RandomPurpose::UnsentLog, end.writes).hits(Probability::percent(UNSENT_LOG_PERCENT))
+            && ctx
+                .draws(RandomPurpose::UnsentLog, end.writes)
+                .hits(Probability::percent(UNSENT_LOG_PERCENT))
     }
 
     /// The process ends, and with it all its connections and pauses.
@@ -130,7 +150,10 @@ impl SqlServer {
         self.stored = self.log.end();
         self.commits.is_semi_sync_suspended = false;
         self.replay.query_until = ctx.now;
-        if matches!(self.replay.state, ApplyState::Paused | ApplyState::BlockedByQuery) {
+        if matches!(
+            self.replay.state,
+            ApplyState::Paused | ApplyState::BlockedByQuery
+        ) {
             self.replay.state = ApplyState::Running;
         }
         if self.role != SqlRole::Primary {
@@ -140,7 +163,11 @@ impl SqlServer {
 
     /// Completes a start, a stop or a promotion whose time has come.
     pub(super) fn complete_transition(&mut self, ctx: &mut SqlContext) {
-        let has_sent_all = || self.links.iter().all(|link| link.report.received >= self.stored);
+        let has_sent_all = || {
+            self.links
+                .iter()
+                .all(|link| link.report.received >= self.stored)
+        };
         match (self.process, self.role) {
             (ProcessState::Starting(at), _) if at <= ctx.now => {
                 self.process = ProcessState::Running;
@@ -168,7 +195,11 @@ impl SqlServer {
         self.disconnect(ctx);
         (self.upstream.primary, self.upstream.state) = (None, ReceiverState::Idle);
         self.upstream.fault = None;
-        let duration = if ctx.policy.patroni.is_some() { PATRONI_PROMOTION } else { PROMOTION };
+        let duration = if ctx.policy.patroni.is_some() {
+            PATRONI_PROMOTION
+        } else {
+            PROMOTION
+        };
         self.role = SqlRole::Promoting(ctx.wake_after(duration, SqlTimer::Transition));
         if self.replay.state == ApplyState::Paused {
             self.replay.state = ApplyState::Running;
@@ -182,9 +213,16 @@ impl SqlServer {
             self.close_links(ctx);
             self.log.truncate(applied);
         }
-        self.replay = ReplayState { applied, ..ReplayState::default() };
+        self.replay = ReplayState {
+            applied,
+            ..ReplayState::default()
+        };
         let number = self.log.history().last_timeline().number + 1;
-        self.timeline = TimelineId { number, primary: ctx.me, since: ctx.now };
+        self.timeline = TimelineId {
+            number,
+            primary: ctx.me,
+            since: ctx.now,
+        };
         self.role = SqlRole::Primary;
         ctx.emit(SqlEvent::Promoted { timeline: number });
         self.write_note(LogRecord::Note, ctx);
@@ -198,7 +236,10 @@ impl SqlServer {
             } else if !self.is_down() {
                 self.end_commits(Some(SqlError::SessionTerminated), ctx);
             }
-            self.replay = ReplayState { applied: self.log.end(), ..ReplayState::default() };
+            self.replay = ReplayState {
+                applied: self.log.end(),
+                ..ReplayState::default()
+            };
         }
         self.role = SqlRole::Standby;
         self.disconnect(ctx);
@@ -213,7 +254,11 @@ impl SqlServer {
         if was_up && self.is_down() {
             self.start_database(ctx);
         } else if was_up {
-            let range = if ctx.policy.is_postgres() { RELOAD } else { CHANGE_MASTER };
+            let range = if ctx.policy.is_postgres() {
+                RELOAD
+            } else {
+                CHANGE_MASTER
+            };
             self.rest_for(ctx.task_duration(range), ctx);
         }
     }
@@ -222,23 +267,34 @@ impl SqlServer {
     pub(super) fn request_copy(&mut self, primary: NodeId, kind: CopyKind, ctx: &mut SqlContext) {
         self.stop_now(ctx);
         self.follow(primary, ctx);
-        self.upstream.needs = self.upstream.needs.filter(|it| *it == CopyKind::Full).or(Some(kind));
+        self.upstream.needs = self
+            .upstream
+            .needs
+            .filter(|it| *it == CopyKind::Full)
+            .or(Some(kind));
         self.begin_copy(ctx);
     }
 
     /// The files take their time. The server has the data of the end of it.
     pub(super) fn begin_copy(&mut self, ctx: &mut SqlContext) {
         let is_rewind = self.upstream.needs == Some(CopyKind::Rewind);
-        let managed = ctx.policy.patroni.and_then(|rules| rules.rewind_time).filter(|_| is_rewind);
-        let range =
-            managed.map_or(COPY_TIME, |least| (least, SimDuration(least.0 + PATRONI_REWIND_SPREAD.0)));
+        let managed = ctx
+            .policy
+            .patroni
+            .and_then(|rules| rules.rewind_time)
+            .filter(|_| is_rewind);
+        let range = managed.map_or(COPY_TIME, |least| {
+            (least, SimDuration(least.0 + PATRONI_REWIND_SPREAD.0))
+        });
         if self.upstream.primary.is_some() {
             self.rest_for(SimDuration(ctx.task_duration(range).0 - CLEAN_START.0), ctx);
         }
     }
 
     pub(super) fn on_copy(&mut self, from: NodeId, copy: &DataCopy, ctx: &mut SqlContext) {
-        let Some(kind) = self.upstream.needs.take() else { return };
+        let Some(kind) = self.upstream.needs.take() else {
+            return;
+        };
         self.upstream.state = ReceiverState::Idle;
         match kind {
             CopyKind::Full => ctx.emit(SqlEvent::Copied { from }),
@@ -255,14 +311,19 @@ impl SqlServer {
 
     /// Returns false if `pg_rewind` leaves the data as it is.
     fn try_rewind(&mut self, copy: &DataCopy, ctx: &mut SqlContext) -> bool {
-        let (rules, fork) = (&ctx.policy.postgres, self.log.history().common_prefix(copy.log.history()));
+        let (rules, fork) = (
+            &ctx.policy.postgres,
+            self.log.history().common_prefix(copy.log.history()),
+        );
         let extra_bytes = (self.log.end().writes - fork.writes).saturating_mul(rules.write_size);
         if fork == self.log.end() {
             ctx.emit(SqlEvent::RewindNeedless);
             self.boot(CLEAN_START, ctx);
             return false;
         }
-        if rules.max_wal_size.is_some() && extra_bytes >= REWIND_REACH.saturating_add(rules.wal_keep_size) {
+        if rules.max_wal_size.is_some()
+            && extra_bytes >= REWIND_REACH.saturating_add(rules.wal_keep_size)
+        {
             self.upstream.fault = Some(ReplicationFault::Diverged);
             ctx.emit(SqlEvent::RewindFailed);
             return false;
@@ -272,7 +333,10 @@ impl SqlServer {
 
     fn reset_data(&mut self, log: SqlLog, applied: SqlPosition) {
         (self.stored, self.log, self.commits) = (log.end(), log, CommitState::default());
-        self.replay = ReplayState { applied, ..ReplayState::default() };
+        self.replay = ReplayState {
+            applied,
+            ..ReplayState::default()
+        };
     }
 
     /// Without its disk the server is a standby that needs a copy. An old primary knows nobody to ask.

@@ -27,20 +27,26 @@ pub struct LockStore {
 
 impl LockStore {
     pub(crate) fn new(policy: Option<&SqlPolicy>) -> Self {
-        let Some((policy, rules)) = policy.and_then(|policy| Some((policy, policy.patroni?))) else {
+        let Some((policy, rules)) = policy.and_then(|policy| Some((policy, policy.patroni?)))
+        else {
             return Self::default();
         };
         let (leader, expires) = (policy.servers.initial_primary, SimTime::ZERO + rules.ttl);
         Self {
             lock: Some((leader, expires)),
             member_keys: vec![expires; policy.servers.members.len()],
-            synchronous: [leader].into_iter().chain(initial_standbys(policy)).collect(),
+            synchronous: [leader]
+                .into_iter()
+                .chain(initial_standbys(policy))
+                .collect(),
             ..Self::default()
         }
     }
 
     pub(super) fn leader(&self, now: SimTime) -> Option<NodeId> {
-        self.lock.filter(|(_, expires)| *expires > now).map(|(leader, _)| leader)
+        self.lock
+            .filter(|(_, expires)| *expires > now)
+            .map(|(leader, _)| leader)
     }
 
     pub(super) fn is_member(&self, node: NodeId, now: SimTime) -> bool {
@@ -55,5 +61,11 @@ pub(super) fn initial_standbys(policy: &SqlPolicy) -> impl Iterator<Item = NodeI
         Some(PatroniSyncMode::On | PatroniSyncMode::Strict) => 1,
         Some(PatroniSyncMode::Quorum) => usize::MAX,
     };
-    policy.servers.members.iter().copied().filter(|node| *node != policy.servers.initial_primary).take(count)
+    policy
+        .servers
+        .members
+        .iter()
+        .copied()
+        .filter(|node| *node != policy.servers.initial_primary)
+        .take(count)
 }

@@ -56,7 +56,11 @@ pub(super) enum RowChange {
 
 impl SqlEntry {
     pub(super) fn version(&self) -> Option<&Arc<Version>> {
-        if let LogRecord::Write(version, _) = &self.record { Some(version) } else { None }
+        if let LogRecord::Write(version, _) = &self.record {
+            Some(version)
+        } else {
+            None
+        }
     }
 }
 
@@ -71,8 +75,17 @@ pub(super) struct LogHistory {
 impl LogHistory {
     /// The position up to which both logs are the same.
     pub(super) fn common_prefix(&self, other: &Self) -> SqlPosition {
-        let shared = self.timelines.iter().zip(&other.timelines).take_while(|(a, b)| a == b).count();
-        let limit = |log: &Self| log.timelines.get(shared).map_or(log.end, |(_, start)| *start);
+        let shared = self
+            .timelines
+            .iter()
+            .zip(&other.timelines)
+            .take_while(|(a, b)| a == b)
+            .count();
+        let limit = |log: &Self| {
+            log.timelines
+                .get(shared)
+                .map_or(log.end, |(_, start)| *start)
+        };
         limit(self).min(limit(other))
     }
 
@@ -95,8 +108,16 @@ pub(super) struct SqlLog {
 impl SqlLog {
     pub(super) fn new(first: TimelineId) -> Self {
         let start = SqlPosition::default();
-        let history = LogHistory { timelines: vec![(first, start)], end: start };
-        Self { chunks: VecDeque::new(), dropped: 0, start, history }
+        let history = LogHistory {
+            timelines: vec![(first, start)],
+            end: start,
+        };
+        Self {
+            chunks: VecDeque::new(),
+            dropped: 0,
+            start,
+            history,
+        }
     }
 
     pub(super) fn start(&self) -> SqlPosition {
@@ -113,7 +134,9 @@ impl SqlLog {
 
     pub(super) fn push(&mut self, entry: SqlEntry) {
         if entry.timeline != self.history.last_timeline() {
-            self.history.timelines.push((entry.timeline, self.history.end));
+            self.history
+                .timelines
+                .push((entry.timeline, self.history.end));
         }
         self.history.end = entry.end;
         match self.chunks.back_mut() {
@@ -123,7 +146,11 @@ impl SqlLog {
     }
 
     /// The entries from `from` to `to`. `from` must not lie before the start.
-    pub(super) fn between(&self, from: SqlPosition, to: SqlPosition) -> impl Iterator<Item = &SqlEntry> {
+    pub(super) fn between(
+        &self,
+        from: SqlPosition,
+        to: SqlPosition,
+    ) -> impl Iterator<Item = &SqlEntry> {
         (from.entries..to.entries).map_while(|number| {
             let index = usize::try_from(number.checked_sub(self.dropped)?).ok()?;
             self.chunks.get(index / CHUNK)?.get(index % CHUNK)
@@ -138,7 +165,9 @@ impl SqlLog {
     /// Removes the oldest entries until `keep` writes are left, but none after `limit`.
     pub(super) fn remove_old(&mut self, keep: u64, limit: SqlPosition) {
         while self.start < limit && (keep == 0 || self.end().writes - self.start.writes > keep) {
-            let Some(entry) = self.next(self.start) else { break };
+            let Some(entry) = self.next(self.start) else {
+                break;
+            };
             self.start = entry.end;
         }
         while self.start.entries >= self.dropped + CHUNK as u64 {
@@ -157,7 +186,12 @@ impl SqlLog {
         if let Some(last) = self.chunks.back_mut().filter(|_| kept % CHUNK > 0) {
             Arc::make_mut(last).truncate(kept % CHUNK);
         }
-        let timelines = self.history.timelines.iter().take_while(|(_, start)| *start < end).count();
+        let timelines = self
+            .history
+            .timelines
+            .iter()
+            .take_while(|(_, start)| *start < end)
+            .count();
         self.history.timelines.truncate(timelines.max(1));
         self.history.end = end;
     }

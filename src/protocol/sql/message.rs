@@ -36,9 +36,16 @@ pub(super) enum SqlMessageBody {
     /// The answer to `RequestCopy`.
     Copy(Arc<DataCopy>),
     /// The next part of the log. Without entries it is a keepalive.
-    Entries { packet: u64, after: SqlPosition, entries: Arc<[SqlEntry]> },
+    Entries {
+        packet: u64,
+        after: SqlPosition,
+        entries: Arc<[SqlEntry]>,
+    },
     /// The standby has all packets up to `packet`. A frozen standby's kernel sends no report with it.
-    Status { packet: u64, report: Option<StandbyReport> },
+    Status {
+        packet: u64,
+        report: Option<StandbyReport>,
+    },
     /// The standby has closed the connection, or does not know it.
     CloseByStandby,
     /// The primary has closed the connection, or does not know it.
@@ -105,7 +112,11 @@ impl MessageInfo for SqlMessage {
             Body::AddressMoves | Body::EtcdChanged | Body::Poll => (3, MessageKind::Probe),
             Body::PollReply(_) => (3, MessageKind::Report),
         };
-        MessageHeader { own_cause: Some(self.cause), carries, ..MessageHeader::on_channel(channel, kind) }
+        MessageHeader {
+            own_cause: Some(self.cause),
+            carries,
+            ..MessageHeader::on_channel(channel, kind)
+        }
     }
 
     fn carries_write(&self, write: &Version) -> bool {
@@ -129,15 +140,20 @@ impl SqlMessage {
     pub(crate) fn kernel_reply(&self, receiver: NodeStatus) -> Option<Self> {
         use SqlMessageBody as Body;
         let body = match (receiver, &self.body) {
-            (NodeStatus::Frozen, Body::Entries { packet, .. }) => {
-                Body::Status { packet: *packet, report: None }
-            }
+            (NodeStatus::Frozen, Body::Entries { packet, .. }) => Body::Status {
+                packet: *packet,
+                report: None,
+            },
             (NodeStatus::Crashed, Body::Entries { .. }) => Body::CloseByStandby,
             (NodeStatus::Crashed, Body::Connect(_) | Body::RequestCopy | Body::Status { .. }) => {
                 Body::CloseByPrimary
             }
             _ => return None,
         };
-        Some(Self { cause: !self.cause, connection: self.connection, body })
+        Some(Self {
+            cause: !self.cause,
+            connection: self.connection,
+            body,
+        })
     }
 }

@@ -8,7 +8,8 @@
 //! ```
 
 use super::{
-    DemotionCause, ProcessState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer, SqlTimer,
+    DemotionCause, ProcessState, ReceiverState, ReplicationFault, SqlEvent, SqlRole, SqlServer,
+    SqlTimer,
     context::SqlContext,
     log::SqlPosition,
     message::{MemberAnswer, SqlMessageBody as Body},
@@ -32,15 +33,19 @@ const RESTART_DELAY: SimDuration = SimDuration::secs(7);
 
 fn reaches_etcd(rules: &PatroniRules, ctx: &SqlContext) -> bool {
     let (me, partitions) = (ctx.me, ctx.inputs.partitions);
-    let side =
-        1 + ctx.peers().filter(|peer| !partitions.blocks(me, *peer) && !partitions.blocks(*peer, me)).count();
+    let side = 1 + ctx
+        .peers()
+        .filter(|peer| !partitions.blocks(me, *peer) && !partitions.blocks(*peer, me))
+        .count();
     !ctx.inputs.etcd.unreachable_from.contains(&me)
         && (rules.etcd == EtcdReach::Everywhere || 2 * side > ctx.policy.servers.members.len())
 }
 
 /// The bytes of log from `position` to `end`.
 fn lag(position: SqlPosition, end: SqlPosition, policy: &SqlPolicy) -> u64 {
-    end.writes.saturating_sub(position.writes).saturating_mul(policy.postgres.write_size)
+    end.writes
+        .saturating_sub(position.writes)
+        .saturating_mul(policy.postgres.write_size)
 }
 
 impl SqlServer {
@@ -50,8 +55,13 @@ impl SqlServer {
 
     /// The run begins between two rounds. The member's key and its lock date from the earlier one.
     pub(super) fn date_keys(&self, ctx: &mut SqlContext) {
-        let Some((rules, next_round)) = ctx.policy.patroni.zip(self.patroni.round_at) else { return };
-        let (me, expires) = (ctx.me, next_round + SimDuration(rules.ttl.0.saturating_sub(rules.loop_wait.0)));
+        let Some((rules, next_round)) = ctx.policy.patroni.zip(self.patroni.round_at) else {
+            return;
+        };
+        let (me, expires) = (
+            ctx.me,
+            next_round + SimDuration(rules.ttl.0.saturating_sub(rules.loop_wait.0)),
+        );
         ctx.inputs.etcd.member_keys[me.index()] = expires;
         if self.patroni.holds_lock {
             ctx.inputs.etcd.lock = Some((me, expires));
@@ -60,14 +70,24 @@ impl SqlServer {
 
     pub(super) fn stop_patroni(&mut self) {
         let agent = &mut self.patroni;
-        (agent.round_at, agent.holds_lock, agent.etcd_lost_at, agent.poll) = (None, false, None, None);
+        (
+            agent.round_at,
+            agent.holds_lock,
+            agent.etcd_lost_at,
+            agent.poll,
+        ) = (None, false, None, None);
     }
 
     /// Patroni shuts down cleanly, and gives its lock back.
     pub(super) fn release_lock(&mut self, ctx: &mut SqlContext) {
         let is_mine = ctx.inputs.etcd.leader(ctx.now) == Some(ctx.me);
         self.patroni.holds_lock = false;
-        if is_mine && ctx.policy.patroni.is_some_and(|rules| reaches_etcd(&rules, ctx)) {
+        if is_mine
+            && ctx
+                .policy
+                .patroni
+                .is_some_and(|rules| reaches_etcd(&rules, ctx))
+        {
             ctx.inputs.etcd.lock = None;
             self.broadcast(0, &Body::EtcdChanged, ctx);
         }
@@ -98,24 +118,35 @@ impl SqlServer {
     }
 
     fn run_round(&mut self, ctx: &mut SqlContext) {
-        let Some(rules) = ctx.policy.patroni else { return };
+        let Some(rules) = ctx.policy.patroni else {
+            return;
+        };
         let (me, now) = (ctx.me, ctx.now);
         if !reaches_etcd(&rules, ctx) {
-            let pause =
-                if self.role == SqlRole::Standby { ctx.task_duration(ETCD_RETRY) } else { SHORT_PAUSE };
+            let pause = if self.role == SqlRole::Standby {
+                ctx.task_duration(ETCD_RETRY)
+            } else {
+                SHORT_PAUSE
+            };
             self.schedule_round(pause, ctx);
             return self.act_without_etcd(&rules, ctx);
         }
         ctx.inputs.etcd.member_keys[me.index()] = now + rules.ttl;
         let etcd = &*ctx.inputs.etcd;
         (self.patroni.etcd_lost_at, self.patroni.known_position) = (None, etcd.leader_position);
-        self.patroni.known_members = ctx.peers().filter(|peer| etcd.is_member(*peer, now)).collect();
+        self.patroni.known_members = ctx
+            .peers()
+            .filter(|peer| etcd.is_member(*peer, now))
+            .collect();
         // Every member watches the lock, and wakes when it runs out.
-        let expiry =
-            etcd.lock.map(|(_, expires)| expires.since(now)).filter(|left| *left > SimDuration::ZERO);
+        let expiry = etcd
+            .lock
+            .map(|(_, expires)| expires.since(now))
+            .filter(|left| *left > SimDuration::ZERO);
         let leader = etcd.leader(now);
-        let pause =
-            expiry.filter(|_| leader != Some(me)).map_or(rules.loop_wait, |it| it.min(rules.loop_wait));
+        let pause = expiry
+            .filter(|_| leader != Some(me))
+            .map_or(rules.loop_wait, |it| it.min(rules.loop_wait));
         self.schedule_round(pause, ctx);
         match leader {
             Some(leader) if leader != me => self.follow_leader(leader, &rules, ctx),
@@ -159,7 +190,10 @@ impl SqlServer {
 
     /// A primary that has stepped down gives its lock back once it has stopped.
     pub(super) fn on_database_stopped(&mut self, ctx: &mut SqlContext) {
-        if self.patroni.round_at.is_some() && !self.patroni.holds_lock && self.role == SqlRole::Primary {
+        if self.patroni.round_at.is_some()
+            && !self.patroni.holds_lock
+            && self.role == SqlRole::Primary
+        {
             ctx.inputs.etcd.handed_over = ctx.inputs.etcd.candidate.map(|_| self.log.end());
             self.demote(ctx);
             self.release_lock(ctx);
@@ -167,7 +201,9 @@ impl SqlServer {
     }
 
     fn restart_database(&mut self, ctx: &mut SqlContext) {
-        if self.is_down() && self.upstream.needs.is_none() && ctx.now.since(self.away_since) >= RESTART_DELAY
+        if self.is_down()
+            && self.upstream.needs.is_none()
+            && ctx.now.since(self.away_since) >= RESTART_DELAY
         {
             self.start_database(ctx);
         }
@@ -200,8 +236,8 @@ impl SqlServer {
         self.choose_standbys(rules.synchronous_mode, ctx);
         if let Some(candidate) = ctx.inputs.etcd.candidate {
             let is_well = |link: &StandbyLink| link.standby == candidate && link.retries == 0;
-            let may_lead =
-                rules.synchronous_mode == PatroniSyncMode::Off || self.patroni.standbys.contains(&candidate);
+            let may_lead = rules.synchronous_mode == PatroniSyncMode::Off
+                || self.patroni.standbys.contains(&candidate);
             if may_lead && self.links.iter().any(is_well) {
                 return self.step_down(DemotionCause::Switchover, ctx);
             }
@@ -217,28 +253,45 @@ impl SqlServer {
         if mode == PatroniSyncMode::Off {
             return;
         }
-        let is_healthy =
-            |link: &&StandbyLink| link.has_caught_up() && ctx.inputs.etcd.is_member(link.standby, ctx.now);
-        let mut chosen: Vec<NodeId> = self.links.iter().filter(is_healthy).map(|link| link.standby).collect();
+        let is_healthy = |link: &&StandbyLink| {
+            link.has_caught_up() && ctx.inputs.etcd.is_member(link.standby, ctx.now)
+        };
+        let mut chosen: Vec<NodeId> = self
+            .links
+            .iter()
+            .filter(is_healthy)
+            .map(|link| link.standby)
+            .collect();
         chosen.sort_by_key(|node| {
-            (mode != PatroniSyncMode::Quorum && !self.patroni.standbys.contains(node), *node)
+            (
+                mode != PatroniSyncMode::Quorum && !self.patroni.standbys.contains(node),
+                *node,
+            )
         });
         if mode != PatroniSyncMode::Quorum {
             chosen.truncate(1);
         }
         if chosen != self.patroni.standbys {
             let count = u16::try_from(chosen.len()).unwrap_or(u16::MAX);
-            ctx.emit(SqlEvent::ChoseStandbys { first: chosen.first().copied(), count });
+            ctx.emit(SqlEvent::ChoseStandbys {
+                first: chosen.first().copied(),
+                count,
+            });
             (self.patroni.standbys, self.patroni.standbys_since) = (chosen, self.log.end());
         }
         // Standbys may take over only once they have the commits that others confirmed before them.
         let has_all = |node: &NodeId| {
-            self.links
-                .iter()
-                .any(|link| link.standby == *node && link.report.stored >= self.patroni.standbys_since)
+            self.links.iter().any(|link| {
+                link.standby == *node && link.report.stored >= self.patroni.standbys_since
+            })
         };
         let may_take_over = self.patroni.standbys.iter().all(has_all);
-        let standbys = self.patroni.standbys.iter().copied().filter(|_| may_take_over);
+        let standbys = self
+            .patroni
+            .standbys
+            .iter()
+            .copied()
+            .filter(|_| may_take_over);
         ctx.inputs.etcd.synchronous = [ctx.me].into_iter().chain(standbys).collect();
     }
 
@@ -259,7 +312,9 @@ impl SqlServer {
         if self.upstream.primary != Some(leader) {
             self.follow(leader, ctx);
             ctx.emit(SqlEvent::Repointed { primary: leader });
-        } else if self.upstream.fault == Some(ReplicationFault::Diverged) && rules.rewind_time.is_some() {
+        } else if self.upstream.fault == Some(ReplicationFault::Diverged)
+            && rules.rewind_time.is_some()
+        {
             return self.request_copy(leader, CopyKind::Rewind, ctx);
         }
         if self.upstream.needs.is_some() && self.upstream.state == ReceiverState::Idle {
@@ -298,7 +353,8 @@ impl SqlServer {
             if self.patroni.reported_lag.replace(position) != Some(position) {
                 ctx.emit(SqlEvent::TooFarBehind);
             }
-        } else if rules.synchronous_mode == PatroniSyncMode::Off || ctx.inputs.etcd.synchronous.contains(&me)
+        } else if rules.synchronous_mode == PatroniSyncMode::Off
+            || ctx.inputs.etcd.synchronous.contains(&me)
         {
             self.begin_poll(ctx);
         }
@@ -307,7 +363,10 @@ impl SqlServer {
     fn begin_poll(&mut self, ctx: &mut SqlContext) {
         if self.patroni.poll.is_none() {
             let until = ctx.wake_after(POLL_TIMEOUT, SqlTimer::PollTimeout);
-            self.patroni.poll = Some(MemberPoll { until, answers: Vec::new() });
+            self.patroni.poll = Some(MemberPoll {
+                until,
+                answers: Vec::new(),
+            });
             self.patroni.polls_begun += 1;
             self.broadcast(self.patroni.polls_begun, &Body::Poll, ctx);
         }
@@ -329,7 +388,12 @@ impl SqlServer {
         answer: MemberAnswer,
         ctx: &mut SqlContext,
     ) {
-        if let Some(poll) = self.patroni.poll.as_mut().filter(|_| number == self.patroni.polls_begun) {
+        if let Some(poll) = self
+            .patroni
+            .poll
+            .as_mut()
+            .filter(|_| number == self.patroni.polls_begun)
+        {
             poll.answers.push((from, answer));
             self.end_poll(ctx);
         }
@@ -337,19 +401,25 @@ impl SqlServer {
 
     /// Acts on the answers, if all have come or the time is over.
     pub(super) fn end_poll(&mut self, ctx: &mut SqlContext) {
-        let is_over =
-            |poll: &mut MemberPoll| poll.until <= ctx.now || poll.answers.len() == ctx.peers().count();
-        let Some((rules, poll)) = ctx.policy.patroni.zip(self.patroni.poll.take_if(is_over)) else { return };
+        let is_over = |poll: &mut MemberPoll| {
+            poll.until <= ctx.now || poll.answers.len() == ctx.peers().count()
+        };
+        let Some((rules, poll)) = ctx.policy.patroni.zip(self.patroni.poll.take_if(is_over)) else {
+            return;
+        };
         let has_answered = |node: &NodeId| poll.answers.iter().any(|(from, _)| from == node);
         if self.role != SqlRole::Standby {
-            if self.patroni.etcd_lost_at.is_some() && !self.patroni.known_members.iter().all(has_answered) {
+            if self.patroni.etcd_lost_at.is_some()
+                && !self.patroni.known_members.iter().all(has_answered)
+            {
                 self.step_down(DemotionCause::EtcdUnreachable, ctx);
             }
             return;
         }
         let (me, synchronous) = (ctx.me, &ctx.inputs.etcd.synchronous);
-        let counts =
-            |node: &NodeId| rules.synchronous_mode == PatroniSyncMode::Off || synchronous.contains(node);
+        let counts = |node: &NodeId| {
+            rules.synchronous_mode == PatroniSyncMode::Off || synchronous.contains(node)
+        };
         let is_better = |(node, answer): &(NodeId, MemberAnswer)| match answer {
             MemberAnswer::Primary => true,
             MemberAnswer::Standby(position) => counts(node) && *position > self.log.end(),
@@ -358,13 +428,20 @@ impl SqlServer {
         // Any standby of a quorum may be the only one with the last commit.
         let is_known = |node: &NodeId| {
             *node == me
-                || poll.answers.iter().any(|(from, it)| from == node && *it != MemberAnswer::DatabaseDown)
+                || poll
+                    .answers
+                    .iter()
+                    .any(|(from, it)| from == node && *it != MemberAnswer::DatabaseDown)
         };
         let knows_quorum = rules.synchronous_mode != PatroniSyncMode::Quorum
             || synchronous.first() == Some(&me)
             || synchronous.iter().skip(1).all(is_known);
         let is_free = reaches_etcd(&rules, ctx) && ctx.inputs.etcd.leader(ctx.now).is_none();
-        if is_free && self.is_running() && counts(&me) && knows_quorum && !poll.answers.iter().any(is_better)
+        if is_free
+            && self.is_running()
+            && counts(&me)
+            && knows_quorum
+            && !poll.answers.iter().any(is_better)
         {
             self.lead(&rules, ctx);
         }
@@ -373,8 +450,9 @@ impl SqlServer {
     /// The answers of Patroni's checks `/primary` and `/replica` (P3, P9).
     pub(crate) fn health(&self, policy: &SqlPolicy) -> [bool; 2] {
         let bound = policy.patroni.and_then(|rules| rules.replica_lag);
-        let is_near =
-            bound.is_none_or(|bound| lag(self.replay.applied, self.patroni.known_position, policy) <= bound);
+        let is_near = bound.is_none_or(|bound| {
+            lag(self.replay.applied, self.patroni.known_position, policy) <= bound
+        });
         let is_standby =
             self.role == SqlRole::Standby && self.is_running() && self.patroni.round_at.is_some();
         // In a switchover the old primary has the lock until its database has stopped (P2).
@@ -382,6 +460,9 @@ impl SqlServer {
             && matches!(self.process, ProcessState::Stopping(_))
             && self.patroni.round_at.is_some()
             && self.patroni.etcd_lost_at.is_none();
-        [self.patroni.holds_lock || is_handing_over, is_standby && is_near]
+        [
+            self.patroni.holds_lock || is_handing_over,
+            is_standby && is_near,
+        ]
     }
 }

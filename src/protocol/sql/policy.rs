@@ -3,7 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{ConsistencyLevel, ErrorText, LevelUsage, PromotionMethod, ProtocolPolicy, SettingGroup},
+    action::{
+        ConsistencyLevel, ErrorText, LevelUsage, PromotionMethod, ProtocolPolicy, SettingGroup,
+    },
     base::{NodeId, SimDuration},
     net::LatencyDistribution,
     protocol::primary::policy::{ReadPreference, ReplicaSet},
@@ -231,7 +233,11 @@ impl SqlPolicy {
 
     /// The database's own word for a server that follows the primary.
     pub fn follower_name(&self) -> &'static str {
-        if self.is_postgres() { "standby" } else { "replica" }
+        if self.is_postgres() {
+            "standby"
+        } else {
+            "replica"
+        }
     }
 
     /// Sets the apply delay of one standby, or of all.
@@ -244,7 +250,9 @@ impl SqlPolicy {
 
     /// How many standbys must confirm a commit while all are well.
     pub fn synchronous_standbys(&self) -> u16 {
-        let managed = self.patroni.is_some_and(|rules| rules.synchronous_mode != PatroniSyncMode::Off);
+        let managed = self
+            .patroni
+            .is_some_and(|rules| rules.synchronous_mode != PatroniSyncMode::Off);
         match self.synchronous_commit {
             _ if !self.is_postgres() => u16::from(self.semi_sync != SemiSyncMode::Off),
             SynchronousCommit::Off | SynchronousCommit::Local => 0,
@@ -257,17 +265,24 @@ impl SqlPolicy {
     pub fn task_error(&self, task: AdminTask) -> Option<ErrorText> {
         use AdminTask as Task;
         match task {
-            Task::Rewind if !self.is_postgres() => Some(("MariaDB has no rewind", "write `do: copy`")),
-            Task::LongQuery | Task::Vacuum | Task::VacuumTruncate if !self.is_postgres() => {
-                Some(("under MariaDB no query stops replication", "`do: pause_apply` stops it"))
+            Task::Rewind if !self.is_postgres() => {
+                Some(("MariaDB has no rewind", "write `do: copy`"))
             }
-            Task::PurgeLogs if self.is_postgres() => {
-                Some(("PostgreSQL removes its old log by itself", "set a small `max_wal_size`"))
-            }
+            Task::LongQuery | Task::Vacuum | Task::VacuumTruncate if !self.is_postgres() => Some((
+                "under MariaDB no query stops replication",
+                "`do: pause_apply` stops it",
+            )),
+            Task::PurgeLogs if self.is_postgres() => Some((
+                "PostgreSQL removes its old log by itself",
+                "set a small `max_wal_size`",
+            )),
             Task::KillPatroni | Task::StartPatroni | Task::CutEtcd | Task::HealEtcd
                 if self.patroni.is_none() =>
             {
-                Some(("Patroni does not run here", "set `failover: patroni` under `postgres`"))
+                Some((
+                    "Patroni does not run here",
+                    "set `failover: patroni` under `postgres`",
+                ))
             }
             Task::Follow | Task::Rewind | Task::MoveAddress | Task::StartDatabase
                 if self.patroni.is_some() =>
@@ -287,10 +302,17 @@ impl ProtocolPolicy for SqlPolicy {
     fn failover_description(&self) -> Option<(&'static str, String)> {
         let follower = self.follower_name();
         Some(match self.patroni {
-            None => ("by hand", format!("nobody promotes a {follower} but you (F)")),
-            Some(rules) => {
-                ("Patroni", format!("a standby takes over when the primary's lock of {} runs out", rules.ttl))
-            }
+            None => (
+                "by hand",
+                format!("nobody promotes a {follower} but you (F)"),
+            ),
+            Some(rules) => (
+                "Patroni",
+                format!(
+                    "a standby takes over when the primary's lock of {} runs out",
+                    rules.ttl
+                ),
+            ),
         })
     }
 
@@ -324,7 +346,9 @@ impl ProtocolPolicy for SqlPolicy {
         let help = match (self.dialect, self.patroni) {
             (SqlDialect::Mariadb, _) => "it has `apply`, `semi_sync` and `reads_from`",
             (_, Some(_)) => "under Patroni it has `apply`, `synchronous_commit` and `reads_from`",
-            (_, None) => "it has `apply`, `synchronous_commit`, `synchronous_standby_names` and `reads_from`",
+            (_, None) => {
+                "it has `apply`, `synchronous_commit`, `synchronous_standby_names` and `reads_from`"
+            }
         };
         Some(("this database has no such setting", help))
     }
@@ -349,10 +373,20 @@ impl ProtocolPolicy for SqlPolicy {
     /// Both sides give a connection up, TCP backs off for its longest, and the standby tries again. Then Patroni's lock
     /// runs out, and it acts in two rounds.
     fn reaction_time(&self) -> SimDuration {
-        let failover =
-            self.patroni.map(|rules| [rules.ttl, rules.retry_timeout, rules.loop_wait, rules.loop_wait]);
+        let failover = self.patroni.map(|rules| {
+            [
+                rules.ttl,
+                rules.retry_timeout,
+                rules.loop_wait,
+                rules.loop_wait,
+            ]
+        });
         let timeout = self.receiver_timeout.max(self.postgres.sender_timeout);
         let spans = [timeout, SimDuration::secs(120), self.connect_retry].into_iter();
-        SimDuration(spans.chain(failover.into_iter().flatten()).fold(0, |sum, it| sum.saturating_add(it.0)))
+        SimDuration(
+            spans
+                .chain(failover.into_iter().flatten())
+                .fold(0, |sum, it| sum.saturating_add(it.0)),
+        )
     }
 }

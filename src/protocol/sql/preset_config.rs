@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::policy::{
-    AwaitedPosition, BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode, RoutingRules,
-    SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
+    AwaitedPosition, BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode,
+    RoutingRules, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
 };
 use crate::{
     action::{ClusterSettings, ErrorText, Protocol, ReadPreference, ReplicaSet},
@@ -28,10 +28,17 @@ mod steps;
 use patroni_config::{FailoverManager, PatroniConfig};
 
 /// The measured time of a healthy standby to apply a commit, as percent and microseconds (PostgreSQL 9, 10).
-const POSTGRES_APPLY: [(u32, u64); 5] = [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
+const POSTGRES_APPLY: [(u32, u64); 5] =
+    [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
 /// MariaDB 15: two of three first reads are stale, one of seven after a semi-synchronous commit.
-const MARIADB_APPLY: [(u32, u64); 6] =
-    [(0, 20), (36, 100), (85, 300), (95, 900), (99, 22_000), (100, 30_000)];
+const MARIADB_APPLY: [(u32, u64); 6] = [
+    (0, 20),
+    (36, 100),
+    (85, 300),
+    (95, 900),
+    (99, 22_000),
+    (100, 30_000),
+];
 
 /// A section with the settings of both databases, and its own between them.
 macro_rules! sql_section {
@@ -164,13 +171,20 @@ impl SqlPolicy {
     /// The defaults of `dialect` on `count` servers.
     pub fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> Self {
         let is_postgres = dialect == SqlDialect::Postgres;
-        let points: &[_] = if is_postgres { &POSTGRES_APPLY } else { &MARIADB_APPLY };
+        let points: &[_] = if is_postgres {
+            &POSTGRES_APPLY
+        } else {
+            &MARIADB_APPLY
+        };
         let points = points
             .iter()
             .map(|&(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
         Self {
             dialect,
-            servers: ReplicaSet { members: (0..count).map(NodeId::at).collect(), initial_primary: primary },
+            servers: ReplicaSet {
+                members: (0..count).map(NodeId::at).collect(),
+                initial_primary: primary,
+            },
             apply: vec![LatencyDistribution::Quantiles(points.collect()); count],
             receiver_timeout: SimDuration::secs(60),
             connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
@@ -189,10 +203,26 @@ impl SqlPolicy {
 }
 
 impl PresetResolver<'_> {
-    fn use_sql(&mut self, policy: SqlPolicy, timeout: Option<SimDuration>, at: PathRef) -> ErrorText {
-        let system = self.report.document.scalar_text(&BorrowedPath::Root.key("system").path());
-        let other = if policy.is_postgres() { "mariadb" } else { "postgres" };
-        if system.as_deref().and_then(find_profile).is_some_and(|profile| profile.name == other) {
+    fn use_sql(
+        &mut self,
+        policy: SqlPolicy,
+        timeout: Option<SimDuration>,
+        at: PathRef,
+    ) -> ErrorText {
+        let system = self
+            .report
+            .document
+            .scalar_text(&BorrowedPath::Root.key("system").path());
+        let other = if policy.is_postgres() {
+            "mariadb"
+        } else {
+            "postgres"
+        };
+        if system
+            .as_deref()
+            .and_then(find_profile)
+            .is_some_and(|profile| profile.name == other)
+        {
             let message = format!("the system is {other}, but these are the settings of another");
             self.add_error(at, message, format!("call this section `{other}`"));
         }
@@ -218,7 +248,9 @@ impl PresetResolver<'_> {
             self.add_error(at, "this time is too long", "1h is the longest");
             return usual;
         }
-        written.map_or(usual, |span| self.span_at_least(span, SimDuration::secs(1), "a time", at))
+        written.map_or(usual, |span| {
+            self.span_at_least(span, SimDuration::secs(1), "a time", at)
+        })
     }
 }
 
@@ -229,15 +261,28 @@ impl PostgresConfig {
         resolver: &mut PresetResolver,
         at: PathRef,
     ) -> PostgresRules {
-        let (usual, names_at) = (PostgresRules::default(), at.key("synchronous_standby_names"));
-        let names =
-            self.synchronous_standby_names.as_deref().map(|text| resolver.standby_names(text, &names_at));
+        let (usual, names_at) = (
+            PostgresRules::default(),
+            at.key("synchronous_standby_names"),
+        );
+        let names = self
+            .synchronous_standby_names
+            .as_deref()
+            .map(|text| resolver.standby_names(text, &names_at));
         if patroni.is_some() && names.as_ref().is_some_and(|names| names.count > 0) {
             let help = "remove it, and write `patroni: {synchronous_mode: on}`";
-            resolver.add_error(&names_at, "Patroni chooses the synchronous standbys itself", help);
+            resolver.add_error(
+                &names_at,
+                "Patroni chooses the synchronous standbys itself",
+                help,
+            );
         }
         if self.write_size == Some(ByteSize(0)) {
-            resolver.add_error(&at.key("write_size"), "a write needs room in the log", "write 1B or more");
+            resolver.add_error(
+                &at.key("write_size"),
+                "a write needs room in the log",
+                "write 1B or more",
+            );
         }
         let max_wal_size = self.max_wal_size.map(|size| size.0).or(usual.max_wal_size);
         let sender_timeout = resolver.server_timeout(
@@ -245,17 +290,28 @@ impl PostgresConfig {
             usual.sender_timeout,
             &at.key("wal_sender_timeout"),
         );
-        let delay = self.max_standby_streaming_delay.unwrap_or(usual.max_standby_delay);
+        let delay = self
+            .max_standby_streaming_delay
+            .unwrap_or(usual.max_standby_delay);
         PostgresRules {
             standby_names: names.unwrap_or_default(),
             sender_timeout,
             max_standby_delay: resolver.span(delay, &at.key("max_standby_streaming_delay")),
-            hot_standby_feedback: self.hot_standby_feedback.unwrap_or(usual.hot_standby_feedback),
+            hot_standby_feedback: self
+                .hot_standby_feedback
+                .unwrap_or(usual.hot_standby_feedback),
             lock_timeout: resolver.time_limit(self.lock_timeout, &at.key("lock_timeout")),
             max_wal_size: max_wal_size.filter(|_| !self.slots.unwrap_or(patroni.is_some())),
-            wal_keep_size: self.wal_keep_size.map_or(usual.wal_keep_size, |size| size.0),
-            write_size: self.write_size.map_or(usual.write_size, |size| size.0.max(1)),
-            show_after: self.show_after.as_ref().map(|it| resolver.delay(it, &at.key("show_after"))),
+            wal_keep_size: self
+                .wal_keep_size
+                .map_or(usual.wal_keep_size, |size| size.0),
+            write_size: self
+                .write_size
+                .map_or(usual.write_size, |size| size.0.max(1)),
+            show_after: self
+                .show_after
+                .as_ref()
+                .map(|it| resolver.delay(it, &at.key("show_after"))),
             awaited_position: match self.wait_for_insert_position {
                 Some(true) => AwaitedPosition::Insert,
                 Some(false) | None => AwaitedPosition::Commit,
@@ -272,7 +328,8 @@ impl ProtocolConfig for PostgresConfig {
         let policy = SqlPolicy {
             receiver_timeout: resolver.server_timeout(timeout, usual.receiver_timeout, &timeout_at),
             synchronous_commit: self.synchronous_commit.unwrap_or(usual.synchronous_commit),
-            statement_timeout: resolver.time_limit(self.statement_timeout, &at.key("statement_timeout")),
+            statement_timeout: resolver
+                .time_limit(self.statement_timeout, &at.key("statement_timeout")),
             postgres: self.rules(patroni, resolver, at),
             patroni,
             ..usual
@@ -281,26 +338,40 @@ impl ProtocolConfig for PostgresConfig {
     }
 
     fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        now.sql().filter(|policy| policy.is_postgres()).map(|policy| cures::of(policy, inside))
+        now.sql()
+            .filter(|policy| policy.is_postgres())
+            .map(|policy| cures::of(policy, inside))
     }
 }
 
 impl ProtocolConfig for MariadbConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let usual = self.shared_policy(SqlDialect::Mariadb, resolver, at);
-        let wait =
-            resolver.time_limit(self.rpl_semi_sync_master_timeout, &at.key("rpl_semi_sync_master_timeout"));
+        let wait = resolver.time_limit(
+            self.rpl_semi_sync_master_timeout,
+            &at.key("rpl_semi_sync_master_timeout"),
+        );
         let mariadb = MariadbRules {
             semi_sync_timeout: wait.unwrap_or(usual.mariadb.semi_sync_timeout),
             read_only: self.read_only.unwrap_or(usual.mariadb.read_only),
             binlog_format: self.binlog_format.unwrap_or(usual.mariadb.binlog_format),
             rejoin: self.rejoin.unwrap_or(usual.mariadb.rejoin),
         };
-        let statement_timeout = resolver.time_limit(self.max_statement_time, &at.key("max_statement_time"));
-        let mut timeout = |written, usual, key| resolver.server_timeout(written, usual, &at.key(key));
+        let statement_timeout =
+            resolver.time_limit(self.max_statement_time, &at.key("max_statement_time"));
+        let mut timeout =
+            |written, usual, key| resolver.server_timeout(written, usual, &at.key(key));
         let policy = SqlPolicy {
-            receiver_timeout: timeout(self.slave_net_timeout, usual.receiver_timeout, "slave_net_timeout"),
-            connect_retry: timeout(self.master_connect_retry, usual.connect_retry, "master_connect_retry"),
+            receiver_timeout: timeout(
+                self.slave_net_timeout,
+                usual.receiver_timeout,
+                "slave_net_timeout",
+            ),
+            connect_retry: timeout(
+                self.master_connect_retry,
+                usual.connect_retry,
+                "master_connect_retry",
+            ),
             semi_sync: self.semi_sync.unwrap_or(usual.semi_sync),
             statement_timeout,
             mariadb,
@@ -310,6 +381,8 @@ impl ProtocolConfig for MariadbConfig {
     }
 
     fn changes(now: &ClusterSettings, _: usize, inside: &str) -> Option<Vec<PresetChange>> {
-        now.sql().filter(|policy| !policy.is_postgres()).map(|policy| cures::of(policy, inside))
+        now.sql()
+            .filter(|policy| !policy.is_postgres())
+            .map(|policy| cures::of(policy, inside))
     }
 }

@@ -78,19 +78,27 @@ pub(crate) fn brings_new_data(
     message: &SqlMessage,
     _: impl Fn(NodeId, KeyId, &KeyState) -> bool,
 ) -> bool {
-    let receiver = run.sql_server(to).filter(|server| server.is_upstream((from, message.connection)));
+    let receiver = run
+        .sql_server(to)
+        .filter(|server| server.is_upstream((from, message.connection)));
     receiver.is_some_and(|server| match &message.body {
-        SqlMessageBody::Entries { entries, .. } => {
-            entries.last().is_some_and(|last| last.end.writes > server.log.end().writes)
-        }
+        SqlMessageBody::Entries { entries, .. } => entries
+            .last()
+            .is_some_and(|last| last.end.writes > server.log.end().writes),
         SqlMessageBody::Copy(_) => server.upstream.needs.is_some(),
         _ => false,
     })
 }
 
 fn standby_report(message: &NetworkMessage) -> Option<StandbyReport> {
-    let ProtocolMessage::Sql(contents) = &message.body else { return None };
-    if let SqlMessageBody::Status { report, .. } = contents.body { report } else { None }
+    let ProtocolMessage::Sql(contents) = &message.body else {
+        return None;
+    };
+    if let SqlMessageBody::Status { report, .. } = contents.body {
+        report
+    } else {
+        None
+    }
 }
 
 impl Simulation {
@@ -100,66 +108,90 @@ impl Simulation {
     }
 
     fn sql_servers(&self) -> impl Iterator<Item = (NodeId, &SqlServer)> {
-        self.node_ids().map_while(|node| Some((node, self.sql_server(node)?)))
+        self.node_ids()
+            .map_while(|node| Some((node, self.sql_server(node)?)))
     }
 
     /// The SQL primary that was promoted last of all, if it runs.
     pub fn newest_primary(&self) -> Option<NodeId> {
-        let primaries = self.sql_servers().filter(|(_, server)| server.role == SqlRole::Primary);
+        let primaries = self
+            .sql_servers()
+            .filter(|(_, server)| server.role == SqlRole::Primary);
         let (node, server) = primaries.max_by_key(|(_, server)| server.promoted_at())?;
         (self.is_up(node) && server.is_running()).then_some(node)
     }
 
     /// Why `node` cannot carry out this order now.
     pub(crate) fn order_error(&self, node: NodeId, order: AdminOrder) -> Option<&'static str> {
-        self.sql_server(node)?.order_error(node, order, &self.etcd.unreachable_from)
+        self.sql_server(node)?
+            .order_error(node, order, &self.etcd.unreachable_from)
     }
 
     /// True if a running server has writes in its log that its readers do not see yet.
     pub(crate) fn has_hidden_writes(&self) -> bool {
-        self.sql_servers().any(|(node, server)| self.is_up(node) && server.hidden_writes().next().is_some())
+        self.sql_servers()
+            .any(|(node, server)| self.is_up(node) && server.hidden_writes().next().is_some())
     }
 
     /// The servers that have `write` in their log, and do not show it yet.
     pub fn hiding(&self, write: &Version) -> impl Iterator<Item = NodeId> {
-        let hides = move |server: &SqlServer| server.hidden_writes().any(|hidden| hidden.id == write.id);
-        self.sql_servers().filter(move |(_, server)| hides(server)).map(|(node, _)| node)
+        let hides =
+            move |server: &SqlServer| server.hidden_writes().any(|hidden| hidden.id == write.id);
+        self.sql_servers()
+            .filter(move |(_, server)| hides(server))
+            .map(|(node, _)| node)
     }
 
     /// True if a server has yet to show `write`, or a later write on top of it.
     pub(crate) fn is_only_logged(&self, write: &Version) -> bool {
         let keeps = |hidden: &Arc<Version>| hidden.key == write.key && hidden.reflects(write);
-        self.sql_servers().any(|(_, server)| server.hidden_writes().any(keeps))
+        self.sql_servers()
+            .any(|(_, server)| server.hidden_writes().any(keeps))
     }
 
     /// True if a running standby has received `write`, and no pause or error keeps it from applying it.
     pub(crate) fn will_apply(&self, write: &Version) -> bool {
         let applies = |server: &SqlServer| {
             !server.is_down()
-                && matches!(server.replay.state, ApplyState::Running | ApplyState::BlockedByQuery)
+                && matches!(
+                    server.replay.state,
+                    ApplyState::Running | ApplyState::BlockedByQuery
+                )
         };
-        self.hiding(write).any(|node| self.is_up(node) && self.sql_server(node).is_some_and(applies))
+        self.hiding(write)
+            .any(|node| self.is_up(node) && self.sql_server(node).is_some_and(applies))
     }
 
     /// True if this report may let a waiting commit go.
     pub(crate) fn confirms_commit(&self, message: &NetworkMessage) -> bool {
-        let Some((report, policy)) = standby_report(message).zip(self.settings().sql()) else { return false };
-        let oldest = self.sql_server(message.to).and_then(|server| server.commits.pending.first());
+        let Some((report, policy)) = standby_report(message).zip(self.settings().sql()) else {
+            return false;
+        };
+        let oldest = self
+            .sql_server(message.to)
+            .and_then(|server| server.commits.pending.first());
         oldest.is_some_and(|commit| report.confirmed(policy) >= commit.position)
     }
 
     /// True while a standby's report is on its way that gives its primary a new `replay_lag`.
     pub fn has_lag_report_in_flight(&self) -> bool {
-        let reports_lag = |message| standby_report(message).is_some_and(|report| report.lag_since.is_some());
+        let reports_lag =
+            |message| standby_report(message).is_some_and(|report| report.lag_since.is_some());
         self.settings().sql().is_some() && self.arrivals().any(|(_, message)| reports_lag(message))
     }
 
     /// `None` on a primary, and under another protocol.
     pub fn monitored_lag(&self, node: NodeId) -> Option<MonitoredLag> {
-        let server = self.sql_server(node).filter(|server| server.role != SqlRole::Primary)?;
+        let server = self
+            .sql_server(node)
+            .filter(|server| server.role != SqlRole::Primary)?;
         if self.settings().sql()?.is_postgres() {
-            let primary = server.upstream.primary.and_then(|primary| self.sql_server(primary));
-            let link = primary.and_then(|primary| primary.links.iter().find(|link| link.standby == node));
+            let primary = server
+                .upstream
+                .primary
+                .and_then(|primary| self.sql_server(primary));
+            let link =
+                primary.and_then(|primary| primary.links.iter().find(|link| link.standby == node));
             let lag = link.map(|link| link.replay_lag.map_or(MonitoredLag::Idle, MonitoredLag::Of));
             return Some(lag.unwrap_or(MonitoredLag::Unknown));
         }
@@ -169,7 +201,9 @@ impl Simulation {
         }
         let next = server.log.next(server.replay.applied);
         let age = next.map_or(0, |entry| self.position().at.since(entry.written_at).0);
-        Some(MonitoredLag::Of(SimDuration::secs(age / SimDuration::secs(1).0)))
+        Some(MonitoredLag::Of(SimDuration::secs(
+            age / SimDuration::secs(1).0,
+        )))
     }
 
     /// `None` under another protocol.
@@ -183,10 +217,20 @@ impl Simulation {
         let hidden = server.hidden_writes().take(SqlServerView::MAX_HIDDEN);
         let is_synchronous =
             policy.is_postgres() && server.takes_writes() && policy.synchronous_standbys() > 0;
-        let links = if is_synchronous { server.synchronous_links(policy).0 } else { Vec::new() };
-        let last_commit_at = server.replay.last_commit_at.filter(|_| policy.is_postgres());
-        let apply_fault =
-            if let ApplyState::Failed(fault) = server.replay.state { Some(fault) } else { None };
+        let links = if is_synchronous {
+            server.synchronous_links(policy).0
+        } else {
+            Vec::new()
+        };
+        let last_commit_at = server
+            .replay
+            .last_commit_at
+            .filter(|_| policy.is_postgres());
+        let apply_fault = if let ApplyState::Failed(fault) = server.replay.state {
+            Some(fault)
+        } else {
+            None
+        };
         Some(SqlServerView {
             role: server.role,
             process: server.process,
@@ -197,7 +241,11 @@ impl Simulation {
             received,
             applied,
             hidden: hidden.map(|version| (version.key, version.id)).collect(),
-            waiting_commits: if server.is_running() { server.commits.pending.len() } else { 0 },
+            waiting_commits: if server.is_running() {
+                server.commits.pending.len()
+            } else {
+                0
+            },
             synchronous: links.iter().map(|link| link.standby).collect(),
             is_semi_sync_suspended: server.commits.is_semi_sync_suspended
                 && policy.semi_sync != SemiSyncMode::Off,

@@ -22,7 +22,10 @@ const STATUS_INTERVAL: SimDuration = SimDuration::secs(10);
 fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
     let doubling = (1..=SYN_RETRIES).map(|retry| linear + (1 << retry) - 1);
     let seconds = elapsed.0 / SimDuration::secs(1).0;
-    (seconds + 1..=linear).chain(doubling).map(SimDuration::secs).find(|after| *after > elapsed)
+    (seconds + 1..=linear)
+        .chain(doubling)
+        .map(SimDuration::secs)
+        .find(|after| *after > elapsed)
 }
 
 impl SqlServer {
@@ -30,14 +33,19 @@ impl SqlServer {
     pub(super) fn is_upstream(&self, (from, connection): (NodeId, u64)) -> bool {
         self.upstream.primary == Some(from)
             && self.upstream.connection == connection
-            && matches!(self.upstream.state, ReceiverState::Connecting | ReceiverState::Streaming)
+            && matches!(
+                self.upstream.state,
+                ReceiverState::Connecting | ReceiverState::Streaming
+            )
     }
 
     /// Closes the connection to the primary. The receiver is idle afterwards, unless it is paused.
     pub(super) fn disconnect(&mut self, ctx: &mut SqlContext) {
         let connection = self.upstream.connection;
-        if let Some(primary) =
-            self.upstream.primary.filter(|primary| self.is_upstream((*primary, connection)))
+        if let Some(primary) = self
+            .upstream
+            .primary
+            .filter(|primary| self.is_upstream((*primary, connection)))
         {
             self.send(primary, connection, Body::CloseByStandby, ctx);
         }
@@ -49,8 +57,12 @@ impl SqlServer {
     /// Begins an attempt to connect, if the server is a standby that can.
     pub(super) fn connect(&mut self, ctx: &mut SqlContext) {
         self.disconnect(ctx);
-        let may_receive = self.role == SqlRole::Standby && !self.is_down() || self.upstream.needs.is_some();
-        if may_receive && self.upstream.primary.is_some() && self.upstream.state == ReceiverState::Idle {
+        let may_receive =
+            self.role == SqlRole::Standby && !self.is_down() || self.upstream.needs.is_some();
+        if may_receive
+            && self.upstream.primary.is_some()
+            && self.upstream.state == ReceiverState::Idle
+        {
             self.upstream.connection += 1;
             (self.upstream.state, self.upstream.since) = (ReceiverState::Connecting, ctx.now);
             self.upstream.last_packet = 0;
@@ -66,7 +78,9 @@ impl SqlServer {
             policy.receiver_timeout
         };
         let elapsed = ctx.now.since(self.upstream.since);
-        let Some(primary) = self.upstream.primary.filter(|_| elapsed < limit) else { return self.rest(ctx) };
+        let Some(primary) = self.upstream.primary.filter(|_| elapsed < limit) else {
+            return self.rest(ctx);
+        };
         if policy.no_route_to_host && ctx.inputs.partitions.blocks(ctx.me, primary) {
             self.upstream.state = ReceiverState::Idle;
             return self.rest(ctx);
@@ -76,7 +90,8 @@ impl SqlServer {
             None => Body::Connect(self.log.history().clone()),
         };
         self.send(primary, self.upstream.connection, body, ctx);
-        let due = self.upstream.since + next_syn(elapsed, linear).map_or(limit, |next| next.min(limit));
+        let due =
+            self.upstream.since + next_syn(elapsed, linear).map_or(limit, |next| next.min(limit));
         self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
     }
 
@@ -92,14 +107,20 @@ impl SqlServer {
     }
 
     pub(super) fn check_upstream(&mut self, ctx: &mut SqlContext) {
-        let Some(primary) = self.upstream.primary.filter(|_| self.upstream.check_at <= ctx.now) else {
+        let Some(primary) = self
+            .upstream
+            .primary
+            .filter(|_| self.upstream.check_at <= ctx.now)
+        else {
             return;
         };
         match self.upstream.state {
             ReceiverState::Idle | ReceiverState::Paused => {}
             ReceiverState::Connecting => self.request_connection(ctx),
             ReceiverState::Resting => self.connect(ctx),
-            ReceiverState::Streaming if ctx.now.since(self.upstream.since) >= ctx.policy.receiver_timeout => {
+            ReceiverState::Streaming
+                if ctx.now.since(self.upstream.since) >= ctx.policy.receiver_timeout =>
+            {
                 ctx.emit(SqlEvent::TimedOut { primary });
                 self.connect(ctx);
             }
@@ -115,8 +136,10 @@ impl SqlServer {
     pub(super) fn schedule_upstream_check(&mut self, ctx: &mut SqlContext) {
         let mut due = self.upstream.since + ctx.policy.receiver_timeout;
         if ctx.policy.is_postgres() {
-            due =
-                due.min(ctx.now + STATUS_INTERVAL.min(SimDuration(ctx.policy.postgres.sender_timeout.0 / 2)));
+            due = due.min(
+                ctx.now
+                    + STATUS_INTERVAL.min(SimDuration(ctx.policy.postgres.sender_timeout.0 / 2)),
+            );
         }
         self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
     }
@@ -124,7 +147,9 @@ impl SqlServer {
     /// Tells the primary how far the standby has the log. `applied` is when the primary wrote the entry that the standby
     /// has just applied.
     pub(super) fn send_status(&mut self, applied: Option<SimTime>, ctx: &mut SqlContext) {
-        let Some(primary) = self.upstream.primary else { return };
+        let Some(primary) = self.upstream.primary else {
+            return;
+        };
         if self.upstream.state == ReceiverState::Streaming {
             let report = StandbyReport {
                 received: self.log.end(),
@@ -132,12 +157,21 @@ impl SqlServer {
                 applied: self.replay.applied,
                 lag_since: applied.or_else(|| Some(self.log.next(self.replay.applied)?.written_at)),
             };
-            let body = Body::Status { packet: self.upstream.last_packet, report: Some(report) };
+            let body = Body::Status {
+                packet: self.upstream.last_packet,
+                report: Some(report),
+            };
             self.send(primary, self.upstream.connection, body, ctx);
         }
     }
 
-    pub(super) fn on_accept(&mut self, from: NodeId, start: SqlPosition, missed: u64, ctx: &mut SqlContext) {
+    pub(super) fn on_accept(
+        &mut self,
+        from: NodeId,
+        start: SqlPosition,
+        missed: u64,
+        ctx: &mut SqlContext,
+    ) {
         if self.upstream.state != ReceiverState::Connecting {
             return;
         }
@@ -153,7 +187,10 @@ impl SqlServer {
                 self.replay.state = ApplyState::Ahead;
             }
         }
-        ctx.emit(SqlEvent::Connected { primary: from, missed });
+        ctx.emit(SqlEvent::Connected {
+            primary: from,
+            missed,
+        });
         self.schedule_upstream_check(ctx);
         self.send_status(None, ctx);
     }
@@ -170,7 +207,9 @@ impl SqlServer {
     }
 
     pub(super) fn on_close(&mut self, primary: NodeId, ctx: &mut SqlContext) {
-        if std::mem::replace(&mut self.upstream.state, ReceiverState::Idle) == ReceiverState::Streaming {
+        if std::mem::replace(&mut self.upstream.state, ReceiverState::Idle)
+            == ReceiverState::Streaming
+        {
             ctx.emit(SqlEvent::Disconnected { primary });
             self.connect(ctx);
         } else {
@@ -192,7 +231,11 @@ impl SqlServer {
         let end = self.log.end();
         if after > end {
             // TCP delivers in order: the lost packet before this one comes again. An empty retransmission does not.
-            return if entries.is_empty() { self.connect(ctx) } else { self.send_status(None, ctx) };
+            return if entries.is_empty() {
+                self.connect(ctx);
+            } else {
+                self.send_status(None, ctx);
+            };
         }
         (self.upstream.since, self.upstream.last_packet) = (ctx.now, packet);
         for entry in entries.iter().filter(|entry| entry.end > end) {

@@ -128,7 +128,10 @@ impl StandbyLink {
             check_at: now,
             last_sent: now,
             last_heard: now,
-            report: StandbyReport { received: from, ..StandbyReport::default() },
+            report: StandbyReport {
+                received: from,
+                ..StandbyReport::default()
+            },
             catch_up_to: from,
             ..Self::default()
         }
@@ -241,13 +244,32 @@ pub(super) struct MemberPoll {
 impl SqlServer {
     /// All standbys are connected before the run begins.
     pub(in crate::protocol) fn new(me: NodeId, policy: &SqlPolicy, _: Seed) -> Self {
-        let (primary, now, start) = (policy.servers.initial_primary, SimTime::ZERO, SqlPosition::default());
-        let timeline = TimelineId { number: 1, primary, since: now };
+        let (primary, now, start) = (
+            policy.servers.initial_primary,
+            SimTime::ZERO,
+            SqlPosition::default(),
+        );
+        let timeline = TimelineId {
+            number: 1,
+            primary,
+            since: now,
+        };
         let is_primary = me == primary;
-        let others = || policy.servers.members.iter().copied().filter(|node| *node != me);
+        let others = || {
+            policy
+                .servers
+                .members
+                .iter()
+                .copied()
+                .filter(|node| *node != me)
+        };
         let link = |node| StandbyLink::new(node, 0, start, now);
         Self {
-            role: if is_primary { SqlRole::Primary } else { SqlRole::Standby },
+            role: if is_primary {
+                SqlRole::Primary
+            } else {
+                SqlRole::Standby
+            },
             process: ProcessState::Running,
             away_since: now,
             timeline,
@@ -257,7 +279,11 @@ impl SqlServer {
             links: others().filter(|_| is_primary).map(link).collect(),
             upstream: UpstreamLink {
                 primary: (!is_primary).then_some(primary),
-                state: if is_primary { ReceiverState::Idle } else { ReceiverState::Streaming },
+                state: if is_primary {
+                    ReceiverState::Idle
+                } else {
+                    ReceiverState::Streaming
+                },
                 ..UpstreamLink::default()
             },
             replay: ReplayState::default(),
@@ -272,9 +298,22 @@ impl SqlServer {
         }
     }
 
-    pub(super) fn send(&mut self, to: NodeId, connection: u64, body: SqlMessageBody, ctx: &mut SqlContext) {
+    pub(super) fn send(
+        &mut self,
+        to: NodeId,
+        connection: u64,
+        body: SqlMessageBody,
+        ctx: &mut SqlContext,
+    ) {
         self.messages_sent += 1;
-        ctx.send(to, Box::new(SqlMessage { cause: self.messages_sent, connection, body }));
+        ctx.send(
+            to,
+            Box::new(SqlMessage {
+                cause: self.messages_sent,
+                connection,
+                body,
+            }),
+        );
     }
 
     pub(crate) fn role(&self) -> SqlRole {
@@ -302,9 +341,20 @@ impl SqlServer {
 
     /// Writes in its log that its readers do not see yet.
     pub(super) fn hidden_writes(&self) -> impl Iterator<Item = &Arc<Version>> {
-        let from = if self.role == SqlRole::Primary { self.log.end() } else { self.replay.applied };
-        let commits = self.commits.pending.iter().filter(|commit| commit.stage != CommitStage::Shown);
-        let backlog = self.log.between(from, self.log.end()).filter_map(SqlEntry::version);
+        let from = if self.role == SqlRole::Primary {
+            self.log.end()
+        } else {
+            self.replay.applied
+        };
+        let commits = self
+            .commits
+            .pending
+            .iter()
+            .filter(|commit| commit.stage != CommitStage::Shown);
+        let backlog = self
+            .log
+            .between(from, self.log.end())
+            .filter_map(SqlEntry::version);
         commits.map(|commit| &commit.version).chain(backlog)
     }
 }

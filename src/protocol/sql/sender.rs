@@ -28,9 +28,16 @@ const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
 /// TCP's retransmission timeout after `retries` retransmissions in vain.
 fn retransmission_timeout(to: NodeId, retries: u32, ctx: &SqlContext) -> SimDuration {
     let network = ctx.inputs.network;
-    let one_way =
-        |from, to| network.tail_latency(from, to).0.min(network.typical(from, to).0.saturating_mul(4));
-    let first = MIN_RTO.0.saturating_add(one_way(ctx.me, to)).saturating_add(one_way(to, ctx.me));
+    let one_way = |from, to| {
+        network
+            .tail_latency(from, to)
+            .0
+            .min(network.typical(from, to).0.saturating_mul(4))
+    };
+    let first = MIN_RTO
+        .0
+        .saturating_add(one_way(ctx.me, to))
+        .saturating_add(one_way(to, ctx.me));
     SimDuration(first.saturating_mul(1 << retries).min(MAX_RTO.0.max(first)))
 }
 
@@ -40,14 +47,21 @@ impl SqlServer {
     }
 
     /// A standby asks for the log after its own. `number` is that of its new connection.
-    pub(super) fn on_connect(&mut self, from: NodeId, number: u64, log: &LogHistory, ctx: &mut SqlContext) {
+    pub(super) fn on_connect(
+        &mut self,
+        from: NodeId,
+        number: u64,
+        log: &LogHistory,
+        ctx: &mut SqlContext,
+    ) {
         let index = self.link_index(from);
         if index.is_some_and(|index| self.links[index].connection >= number) {
             // The standby has repeated its request before the answer came.
             return;
         }
         let common = log.common_prefix(self.log.history());
-        let is_behind_asker = self.role != SqlRole::Primary && common == self.log.end() && common < log.end;
+        let is_behind_asker =
+            self.role != SqlRole::Primary && common == self.log.end() && common < log.end;
         if !self.is_running() || is_behind_asker || self.upstream.needs.is_some() {
             return self.send(from, number, Body::CloseByPrimary, ctx);
         }
@@ -58,11 +72,26 @@ impl SqlServer {
         if common < log.end && !ignores_own_writes {
             return self.send(from, number, Body::Refuse(ReplicationFault::Diverged), ctx);
         } else if common < self.log.start() {
-            return self.send(from, number, Body::Refuse(ReplicationFault::LogRemoved), ctx);
+            return self.send(
+                from,
+                number,
+                Body::Refuse(ReplicationFault::LogRemoved),
+                ctx,
+            );
         }
         let missed = self.served_end(ctx).writes.saturating_sub(common.writes);
-        self.send(from, number, Body::Accept { from: common, missed }, ctx);
-        let Some(index) = index else { return self.open_link((from, number), common, ctx) };
+        self.send(
+            from,
+            number,
+            Body::Accept {
+                from: common,
+                missed,
+            },
+            ctx,
+        );
+        let Some(index) = index else {
+            return self.open_link((from, number), common, ctx);
+        };
         let old = &mut self.links[index];
         old.successor = Some((number, common));
         // MariaDB first waits for the thread of the old connection (MariaDB 5, 6).
@@ -72,7 +101,11 @@ impl SqlServer {
         }
     }
 
-    pub(super) fn on_copy_request(&mut self, (from, connection): (NodeId, u64), ctx: &mut SqlContext) {
+    pub(super) fn on_copy_request(
+        &mut self,
+        (from, connection): (NodeId, u64),
+        ctx: &mut SqlContext,
+    ) {
         if !self.is_running() {
             return self.send(from, connection, Body::CloseByPrimary, ctx);
         }
@@ -81,25 +114,44 @@ impl SqlServer {
         if self.role == SqlRole::Primary {
             self.flush(ctx);
             applied = self.log.end();
-            for commit in self.commits.pending.iter().filter(|commit| commit.stage != CommitStage::Shown) {
+            for commit in self
+                .commits
+                .pending
+                .iter()
+                .filter(|commit| commit.stage != CommitStage::Shown)
+            {
                 rows.retain(|row| row.key != commit.version.key);
                 rows.push(Arc::clone(&commit.version));
             }
         }
-        let copy = DataCopy { rows, applied, log: self.log.clone() };
+        let copy = DataCopy {
+            rows,
+            applied,
+            log: self.log.clone(),
+        };
         self.send(from, connection, Body::Copy(Arc::new(copy)), ctx);
     }
 
-    fn open_link(&mut self, (standby, connection): (NodeId, u64), from: SqlPosition, ctx: &mut SqlContext) {
+    fn open_link(
+        &mut self,
+        (standby, connection): (NodeId, u64),
+        from: SqlPosition,
+        ctx: &mut SqlContext,
+    ) {
         let link = StandbyLink::new(standby, connection, from, ctx.now);
-        self.links.push(StandbyLink { catch_up_to: self.served_end(ctx), ..link });
+        self.links.push(StandbyLink {
+            catch_up_to: self.served_end(ctx),
+            ..link
+        });
         self.schedule_link_check(self.links.len() - 1, ctx);
         self.stream(ctx);
     }
 
     /// Forgets a connection, and serves the one that waited for that.
     pub(super) fn end_link(&mut self, index: usize, ctx: &mut SqlContext) {
-        let StandbyLink { standby, successor, .. } = self.links.remove(index);
+        let StandbyLink {
+            standby, successor, ..
+        } = self.links.remove(index);
         if let Some((connection, from)) = successor {
             self.open_link((standby, connection), from, ctx);
         }
@@ -107,7 +159,9 @@ impl SqlServer {
 
     pub(super) fn close_links(&mut self, ctx: &mut SqlContext) {
         for link in std::mem::take(&mut self.links) {
-            let connection = link.successor.map_or(link.connection, |(connection, _)| connection);
+            let connection = link
+                .successor
+                .map_or(link.connection, |(connection, _)| connection);
             self.send(link.standby, connection, Body::CloseByPrimary, ctx);
         }
     }
@@ -125,9 +179,15 @@ impl SqlServer {
     /// Sends each standby the entries that it has not been sent, unless TCP has stalled.
     pub(super) fn stream(&mut self, ctx: &mut SqlContext) {
         let (start, end) = (self.log.start(), self.served_end(ctx));
-        let is_lost = |link: &mut StandbyLink| link.retries == 0 && link.sent < start && link.sent < end;
+        let is_lost =
+            |link: &mut StandbyLink| link.retries == 0 && link.sent < start && link.sent < end;
         for link in self.links.extract_if(.., is_lost).collect::<Vec<_>>() {
-            self.send(link.standby, link.connection, Body::Refuse(ReplicationFault::LogRemoved), ctx);
+            self.send(
+                link.standby,
+                link.connection,
+                Body::Refuse(ReplicationFault::LogRemoved),
+                ctx,
+            );
         }
         for index in 0..self.links.len() {
             let link = &mut self.links[index];
@@ -149,7 +209,8 @@ impl SqlServer {
         let after = std::mem::replace(&mut link.sent, end);
         link.packets_sent += 1;
         link.last_sent = ctx.now;
-        link.unacknowledged.push_back((link.packets_sent, ctx.now, after));
+        link.unacknowledged
+            .push_back((link.packets_sent, ctx.now, after));
         if link.unacknowledged.len() == 1 {
             self.schedule_retransmission(index, ctx);
         }
@@ -157,25 +218,52 @@ impl SqlServer {
     }
 
     fn transmit(&mut self, index: usize, after: SqlPosition, ctx: &mut SqlContext) {
-        let StandbyLink { standby, connection, sent, packets_sent: packet, .. } = self.links[index];
+        let StandbyLink {
+            standby,
+            connection,
+            sent,
+            packets_sent: packet,
+            ..
+        } = self.links[index];
         // An empty packet shows the standby a gap, if the log no longer has these entries.
-        let after = if after < self.log.start() { sent } else { after };
+        let after = if after < self.log.start() {
+            sent
+        } else {
+            after
+        };
         let entries = self.log.between(after, sent).cloned().collect();
-        self.send(standby, connection, Body::Entries { packet, after, entries }, ctx);
+        self.send(
+            standby,
+            connection,
+            Body::Entries {
+                packet,
+                after,
+                entries,
+            },
+            ctx,
+        );
     }
 
     fn schedule_retransmission(&mut self, index: usize, ctx: &mut SqlContext) {
         let link = &mut self.links[index];
-        let Some((_, sent_at, _)) = link.unacknowledged.front() else { return };
+        let Some((_, sent_at, _)) = link.unacknowledged.front() else {
+            return;
+        };
         let since = if link.retries == 0 { *sent_at } else { ctx.now };
         let due = since + retransmission_timeout(link.standby, link.retries, ctx);
         link.retry_at = ctx.wake_at(due, SqlTimer::Retransmit(link.standby));
     }
 
     pub(super) fn retransmit(&mut self, standby: NodeId, ctx: &mut SqlContext) {
-        let Some(index) = self.link_index(standby) else { return };
+        let Some(index) = self.link_index(standby) else {
+            return;
+        };
         let link = &mut self.links[index];
-        let Some(&(.., after)) = link.unacknowledged.front().filter(|_| link.retry_at <= ctx.now) else {
+        let Some(&(.., after)) = link
+            .unacknowledged
+            .front()
+            .filter(|_| link.retry_at <= ctx.now)
+        else {
             return;
         };
         if link.retries == MAX_RETRIES {
@@ -187,7 +275,12 @@ impl SqlServer {
     }
 
     fn drop_standby(&mut self, index: usize, ctx: &mut SqlContext) {
-        let StandbyLink { standby, connection, successor, .. } = self.links[index];
+        let StandbyLink {
+            standby,
+            connection,
+            successor,
+            ..
+        } = self.links[index];
         if successor.is_none() {
             ctx.emit(SqlEvent::DroppedStandby { standby });
         }
@@ -205,7 +298,9 @@ impl SqlServer {
     /// Gives a silent standby up, or sends an idle one a keepalive.
     pub(super) fn check_link(&mut self, standby: NodeId, ctx: &mut SqlContext) {
         let is_due = |index: &usize| self.links[*index].check_at <= ctx.now;
-        let Some(index) = self.link_index(standby).filter(is_due) else { return };
+        let Some(index) = self.link_index(standby).filter(is_due) else {
+            return;
+        };
         let link = &mut self.links[index];
         if link_deadline(link, ctx).is_some_and(|deadline| deadline <= ctx.now) {
             return self.drop_standby(index, ctx);
@@ -227,28 +322,42 @@ impl SqlServer {
         ctx: &mut SqlContext,
     ) {
         let link = self.link_index(from);
-        if link.is_some_and(|index| self.links[index].successor.is_some_and(|(next, _)| next == connection)) {
+        if link.is_some_and(|index| {
+            self.links[index]
+                .successor
+                .is_some_and(|(next, _)| next == connection)
+        }) {
             return;
         }
         let link = link.filter(|index| self.links[*index].connection == connection);
-        let Some(index) = link else { return self.send(from, connection, Body::CloseByPrimary, ctx) };
+        let Some(index) = link else {
+            return self.send(from, connection, Body::CloseByPrimary, ctx);
+        };
         let link = &mut self.links[index];
         if let Some(report) = report {
             (link.report, link.last_heard) = (report, ctx.now);
             link.replay_lag = report.lag_since.map(|since| ctx.now.since(since));
         }
-        if link.unacknowledged.front().is_some_and(|(oldest, ..)| *oldest <= packet) {
+        if link
+            .unacknowledged
+            .front()
+            .is_some_and(|(oldest, ..)| *oldest <= packet)
+        {
             link.unacknowledged.retain(|(number, ..)| *number > packet);
             (link.retries, link.blocked_since) = (0, None);
             self.schedule_retransmission(index, ctx);
         }
-        if self.commits.is_semi_sync_suspended && self.links[index].report.received >= self.log.end() {
+        if self.commits.is_semi_sync_suspended
+            && self.links[index].report.received >= self.log.end()
+        {
             self.commits.is_semi_sync_suspended = false;
             ctx.emit(SqlEvent::SemiSyncResumed);
         }
         // Any acknowledgement lets the threads of old semi-synchronous connections end (MariaDB 6).
-        while let Some(old) =
-            self.links.iter().position(|it| it.successor.is_some() && it.blocked_since.is_none())
+        while let Some(old) = self
+            .links
+            .iter()
+            .position(|it| it.successor.is_some() && it.blocked_since.is_none())
         {
             self.end_link(old, ctx);
         }
@@ -258,8 +367,13 @@ impl SqlServer {
 
 /// True if the log up to `end` does not fit into the send buffer of a stalled connection.
 fn is_buffer_full(link: &StandbyLink, end: SqlPosition, ctx: &SqlContext) -> bool {
-    let extra = || ctx.draws(RandomPurpose::SendBuffer, link.sent.writes).below(SEND_BUFFER_WRITES);
-    end.writes.checked_sub(link.sent.writes + SEND_BUFFER_WRITES).is_some_and(|excess| excess >= extra())
+    let extra = || {
+        ctx.draws(RandomPurpose::SendBuffer, link.sent.writes)
+            .below(SEND_BUFFER_WRITES)
+    };
+    end.writes
+        .checked_sub(link.sent.writes + SEND_BUFFER_WRITES)
+        .is_some_and(|excess| excess >= extra())
 }
 
 /// When the sender gives a connection up. MariaDB's does so only if it cannot write.

@@ -15,27 +15,43 @@ fn write_value(value: &Value) -> String {
     match value {
         Value::Mapping(map) => {
             let set = map.iter().filter(|(_, value)| !value.is_null());
-            let entries: Vec<String> =
-                set.map(|(key, value)| format!("{}: {}", write_value(key), write_value(value))).collect();
+            let entries: Vec<String> = set
+                .map(|(key, value)| format!("{}: {}", write_value(key), write_value(value)))
+                .collect();
             format!("{{{}}}", entries.join(", "))
         }
         Value::Sequence(items) => {
-            format!("[{}]", items.iter().map(write_value).collect::<Vec<_>>().join(", "))
+            format!(
+                "[{}]",
+                items.iter().map(write_value).collect::<Vec<_>>().join(", ")
+            )
         }
         Value::String(text) if is_plain(text) => text.clone(),
         // JSON has quotes that YAML reads, and numbers alike.
-        other => serde_json::to_string(other).unwrap_or_default().chars().map(escape_forbidden).collect(),
+        other => serde_json::to_string(other)
+            .unwrap_or_default()
+            .chars()
+            .map(escape_forbidden)
+            .collect(),
     }
 }
 
 fn escape_forbidden(c: char) -> String {
-    if is_forbidden(c) { format!("\\u{:04x}", u32::from(c)) } else { c.into() }
+    if is_forbidden(c) {
+        format!("\\u{:04x}", u32::from(c))
+    } else {
+        c.into()
+    }
 }
 
 /// True if YAML reads the text as text without quotes.
 fn is_plain(text: &str) -> bool {
-    const WORDS: [&str; 10] = ["true", "false", "null", "yes", "no", "on", "off", "y", "n", "nan"];
-    let letters = text.chars().all(|c| c.is_ascii_alphanumeric() || ['_', '-', ' '].contains(&c));
+    const WORDS: [&str; 10] = [
+        "true", "false", "null", "yes", "no", "on", "off", "y", "n", "nan",
+    ];
+    let letters = text
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || ['_', '-', ' '].contains(&c));
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
         && !text.ends_with(' ')
         && !WORDS.contains(&text.to_ascii_lowercase().as_str());

@@ -2,7 +2,9 @@
 
 use serde::Deserialize;
 
-use super::{condition::ConditionConfig, either::either, quantity::SignedDuration, step::StepConfig};
+use super::{
+    condition::ConditionConfig, either::either, quantity::SignedDuration, step::StepConfig,
+};
 use crate::base::SimDuration;
 
 /// A goal and the means to reach it. With `allow` it is a level: the player disturbs the `script`. With `actions` it is a
@@ -107,11 +109,17 @@ pub enum MoveKind {
 impl MoveKind {
     /// False if it concerns a message, or the whole cluster.
     pub fn hits_replicas(self) -> bool {
-        !matches!(self, Self::Drop | Self::Delay | Self::Hold | Self::Release | Self::Reorder | Self::Heal)
+        !matches!(
+            self,
+            Self::Drop | Self::Delay | Self::Hold | Self::Release | Self::Reorder | Self::Heal
+        )
     }
 
     pub fn can_end(self) -> bool {
-        matches!(self, Self::Partition | Self::Cut | Self::Crash | Self::Destroy | Self::Freeze)
+        matches!(
+            self,
+            Self::Partition | Self::Cut | Self::Crash | Self::Destroy | Self::Freeze
+        )
     }
 
     pub fn has_amount(self) -> bool {

@@ -13,7 +13,9 @@ impl VersionPrecondition {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         match text {
             "last" => Some(Self(WritePrecondition::LastRead)),
-            _ => Some(Self(WritePrecondition::Version(WriteId(text.strip_prefix('w')?.parse().ok()?)))),
+            _ => Some(Self(WritePrecondition::Version(WriteId(
+                text.strip_prefix('w')?.parse().ok()?,
+            )))),
         }
     }
 
@@ -25,13 +27,16 @@ impl VersionPrecondition {
 
 impl<'de> Deserialize<'de> for VersionPrecondition {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Self::parse(&String::deserialize(deserializer)?).ok_or_else(|| D::Error::custom("expected a version"))
+        Self::parse(&String::deserialize(deserializer)?)
+            .ok_or_else(|| D::Error::custom("expected a version"))
     }
 }
 
 impl Serialize for VersionPrecondition {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let WritePrecondition::Version(write) = self.0 else { return serializer.serialize_str("last") };
+        let WritePrecondition::Version(write) = self.0 else {
+            return serializer.serialize_str("last");
+        };
         serializer.collect_str(&write)
     }
 }

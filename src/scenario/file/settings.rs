@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     action::{
-        self, AntiEntropyMode, DigestKind, GuaranteeFallback, HintRules, ProtocolOptions, RoutingPolicy,
-        SessionGuarantee, SessionMechanism,
+        self, AntiEntropyMode, DigestKind, GuaranteeFallback, HintRules, ProtocolOptions,
+        RoutingPolicy, SessionGuarantee, SessionMechanism,
     },
     base::{Probability, SimDuration},
 };
@@ -204,7 +204,13 @@ either! {
 
 impl ElectionConfig {
     pub fn has_pre_vote(self) -> bool {
-        !matches!(self, Self::Members(ElectionTimeout { pre_vote: Some(false), .. }))
+        !matches!(
+            self,
+            Self::Members(ElectionTimeout {
+                pre_vote: Some(false),
+                ..
+            })
+        )
     }
 }
 

@@ -152,7 +152,9 @@ macro_rules! place {
 impl StepConfig {
     /// The fault of this step and the name of the replica.
     pub fn node_fault(&self) -> Option<(NodeFault, &str)> {
-        NodeFault::ALL.into_iter().find_map(|fault| Some((fault, place!(fault, &self).as_deref()?)))
+        NodeFault::ALL
+            .into_iter()
+            .find_map(|fault| Some((fault, place!(fault, &self).as_deref()?)))
     }
 
     pub fn set_node_fault(&mut self, fault: NodeFault, name: String) {

@@ -8,8 +8,8 @@ use serde_yaml::Value;
 
 use super::super::problem::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, quoted};
 use super::{
-    ByteRange, DocumentNode, DocumentTree, LocatedValue, MAX_BYTES, MAX_NESTING, MAX_VALUES, NodeContent,
-    SyntaxMistake, find_mistake,
+    ByteRange, DocumentNode, DocumentTree, LocatedValue, MAX_BYTES, MAX_NESTING, MAX_VALUES,
+    NodeContent, SyntaxMistake, find_mistake,
 };
 
 /// A list or map that has begun and not ended.
@@ -45,8 +45,13 @@ impl DocumentTree {
     pub fn new(name: &str, text: &[u8]) -> Result<Self, DocumentErrors> {
         let source = decode(name, text)?;
         let text = source.text.as_str();
-        let offsets = (!text.is_ascii()).then(|| text.char_indices().map(|(offset, _)| offset).collect());
-        let mut builder = DocumentBuilder { source: source.clone(), offsets, ..DocumentBuilder::default() };
+        let offsets =
+            (!text.is_ascii()).then(|| text.char_indices().map(|(offset, _)| offset).collect());
+        let mut builder = DocumentBuilder {
+            source: source.clone(),
+            offsets,
+            ..DocumentBuilder::default()
+        };
         match builder.run(text) {
             Err(problem) => builder.errors.push(*problem),
             Ok(()) if builder.root.is_none() => builder.errors.push(*builder.empty_error()),
@@ -55,9 +60,21 @@ impl DocumentTree {
         if let Some(problems) = DocumentErrors::new(builder.source, builder.errors) {
             return Err(problems);
         }
-        let root = builder.root.expect("a document without a root has been reported as empty");
-        let lines = [0].into_iter().chain(text.match_indices('\n').map(|(newline, _)| newline + 1)).collect();
-        Ok(Self { source, nodes: builder.nodes, root, lines, implied: BTreeSet::new(), implied_by: (0, 0) })
+        let root = builder
+            .root
+            .expect("a document without a root has been reported as empty");
+        let lines = [0]
+            .into_iter()
+            .chain(text.match_indices('\n').map(|(newline, _)| newline + 1))
+            .collect();
+        Ok(Self {
+            source,
+            nodes: builder.nodes,
+            root,
+            lines,
+            implied: BTreeSet::new(),
+            implied_by: (0, 0),
+        })
     }
 }
 
@@ -70,7 +87,11 @@ impl DocumentBuilder {
             documents += usize::from(matches!(event, Event::DocumentStart(_)));
             if documents > 1 {
                 let help = "one document is wanted: remove this line, or put the rest into a file of its own";
-                return Err(self.error_with_help(self.range(span), "a second document begins here", help));
+                return Err(self.error_with_help(
+                    self.range(span),
+                    "a second document begins here",
+                    help,
+                ));
             }
             self.on_event(event, span)?;
         }
@@ -84,7 +105,11 @@ impl DocumentBuilder {
             return self.too_deep_error((at, at + 1));
         }
         match find_mistake(&self.source.text, at, why) {
-            Some(SyntaxMistake { range, message, help }) => self.error_with_help(range, &message, &help),
+            Some(SyntaxMistake {
+                range,
+                message,
+                help,
+            }) => self.error_with_help(range, &message, &help),
             None => self.error_at((at, at + 1), &format!("this is not YAML: {why}")),
         }
     }
@@ -99,8 +124,12 @@ impl DocumentBuilder {
         }
         match event {
             Event::Scalar(text, style, anchor, _) => self.scalar(&text, style, anchor, range),
-            Event::SequenceStart(anchor, _) => self.begin(NodeContent::List(Vec::new()), anchor, range),
-            Event::MappingStart(anchor, _) => self.begin(NodeContent::Map(BTreeMap::new()), anchor, range),
+            Event::SequenceStart(anchor, _) => {
+                self.begin(NodeContent::List(Vec::new()), anchor, range)
+            }
+            Event::MappingStart(anchor, _) => {
+                self.begin(NodeContent::Map(BTreeMap::new()), anchor, range)
+            }
             Event::SequenceEnd | Event::MappingEnd => self.end(range),
             Event::Alias(anchor) => self.alias(anchor, range),
             _ => Ok(()),
@@ -122,7 +151,14 @@ impl DocumentBuilder {
                 self.unused_anchors.insert(anchor, range);
             }
             let content = NodeContent::Scalar(scalar_value(text, style));
-            return self.add_node(DocumentNode { content, range, value_count: 1 }, anchor);
+            return self.add_node(
+                DocumentNode {
+                    content,
+                    range,
+                    value_count: 1,
+                },
+                anchor,
+            );
         };
         map.key = Some((text.to_owned(), range));
         map.node.range.1 = range.1;
@@ -132,30 +168,51 @@ impl DocumentBuilder {
         }
         match (style, text) {
             (ScalarStyle::Plain, "<<") => {
-                let help = "write the settings out, or share a whole value with `&name` and `*name`";
+                let help =
+                    "write the settings out, or share a whole value with `&name` and `*name`";
                 Err(self.error_with_help(range, "merge keys (`<<`) are not used here", help))
             }
-            (ScalarStyle::Plain, "") => Err(self.error_at(range, "a key is missing before this `:`")),
+            (ScalarStyle::Plain, "") => {
+                Err(self.error_at(range, "a key is missing before this `:`"))
+            }
             _ => Ok(()),
         }
     }
 
     /// Opens a list or a map.
-    fn begin(&mut self, content: NodeContent, anchor: usize, range: ByteRange) -> Result<(), ParseError> {
+    fn begin(
+        &mut self,
+        content: NodeContent,
+        anchor: usize,
+        range: ByteRange,
+    ) -> Result<(), ParseError> {
         if self.open.last().is_some_and(OpenCollection::expects_key) {
             return Err(self.error_at(range, "a key must be plain text, not a list or a map"));
         }
         if self.open.len() == MAX_NESTING {
             return Err(self.too_deep_error(range));
         }
-        let node = DocumentNode { content, range, value_count: 1 };
-        self.open.push(OpenCollection { node, anchor, key: None });
+        let node = DocumentNode {
+            content,
+            range,
+            value_count: 1,
+        };
+        self.open.push(OpenCollection {
+            node,
+            anchor,
+            key: None,
+        });
         Ok(())
     }
 
     /// Closes the innermost list or map.
     fn end(&mut self, (_, end): ByteRange) -> Result<(), ParseError> {
-        let Some(OpenCollection { mut node, anchor, .. }) = self.open.pop() else { return Ok(()) };
+        let Some(OpenCollection {
+            mut node, anchor, ..
+        }) = self.open.pop()
+        else {
+            return Ok(());
+        };
         // Nothing closes a block: the parser ends it where the next thing begins.
         if self.source.text[..end].ends_with([']', '}']) {
             node.range.1 = node.range.1.max(end);
@@ -185,29 +242,49 @@ impl DocumentBuilder {
 
     /// Adds a finished value to the innermost open collection.
     fn attach(&mut self, node: usize, range: ByteRange) -> Result<(), ParseError> {
-        let child = LocatedValue { node, range, key: range };
-        let Some(OpenCollection { node: parent, key, .. }) = self.open.last_mut() else {
+        let child = LocatedValue {
+            node,
+            range,
+            key: range,
+        };
+        let Some(OpenCollection {
+            node: parent, key, ..
+        }) = self.open.last_mut()
+        else {
             self.root = Some(child);
             return Ok(());
         };
-        parent.value_count = parent.value_count.saturating_add(self.nodes[node].value_count);
+        parent.value_count = parent
+            .value_count
+            .saturating_add(self.nodes[node].value_count);
         parent.range.1 = parent.range.1.max(range.1);
         let too_many = parent.value_count > MAX_VALUES;
         match &mut parent.content {
             NodeContent::Scalar(_) => {}
             NodeContent::List(items) => items.push(child),
             NodeContent::Map(entries) => {
-                let Some((name, key)) = key.take() else { return Ok(()) };
+                let Some((name, key)) = key.take() else {
+                    return Ok(());
+                };
                 let between = self.source.text.get(key.1..range.0).unwrap_or_default();
-                if between.split_once(':').is_some_and(|(before, _)| before.contains('\n')) {
+                if between
+                    .split_once(':')
+                    .is_some_and(|(before, _)| before.contains('\n'))
+                {
                     return Err(self.error_at(key, "a key must stand on one line with its `:`"));
                 }
                 match entries.entry(name) {
                     Entry::Vacant(entry) => _ = entry.insert(LocatedValue { key, ..child }),
                     Entry::Occupied(first) => {
-                        let related = Some((self.source.range(first.get().key), "first set here".to_owned()));
+                        let related = Some((
+                            self.source.range(first.get().key),
+                            "first set here".to_owned(),
+                        ));
                         let message = format!("{} is set twice", quoted(first.key()));
-                        self.errors.push(DocumentError { related, ..*self.error_at(key, &message) });
+                        self.errors.push(DocumentError {
+                            related,
+                            ..*self.error_at(key, &message)
+                        });
                     }
                 }
             }
@@ -217,25 +294,43 @@ impl DocumentBuilder {
         }
         if too_many {
             let message = format!("this file unfolds into more than {MAX_VALUES} values");
-            return Err(self.error_with_help(range, &message, "use fewer aliases, or fewer values"));
+            return Err(self.error_with_help(
+                range,
+                &message,
+                "use fewer aliases, or fewer values",
+            ));
         }
         Ok(())
     }
 
     /// Reports anchors without an alias: in `say: &c is down`, `&c` is probably text.
     fn report_unused_anchors(&mut self) {
-        for range in std::mem::take(&mut self.unused_anchors).into_values().take(MAX_PROBLEMS) {
+        for range in std::mem::take(&mut self.unused_anchors)
+            .into_values()
+            .take(MAX_PROBLEMS)
+        {
             let message = "`&` marks a value for use elsewhere, and nothing uses this one";
             let help = "put the text in quotes, or remove the word with `&`";
-            self.errors.push(*self.error_with_help(range, message, help));
+            self.errors
+                .push(*self.error_with_help(range, message, help));
         }
     }
 
     fn tag_error(&self, tag: &Tag, range: ByteRange) -> ParseError {
-        let handle = if tag.is_yaml_core_schema() { "!!" } else { tag.handle.as_str() };
-        let message =
-            format!("tags such as {} are not used here", quoted(&format!("{handle}{}", tag.suffix)));
-        self.error_with_help(range, &message, "put it in quotes if it is text, else remove the tag")
+        let handle = if tag.is_yaml_core_schema() {
+            "!!"
+        } else {
+            tag.handle.as_str()
+        };
+        let message = format!(
+            "tags such as {} are not used here",
+            quoted(&format!("{handle}{}", tag.suffix))
+        );
+        self.error_with_help(
+            range,
+            &message,
+            "put it in quotes if it is text, else remove the tag",
+        )
     }
 
     fn empty_error(&self) -> ParseError {
@@ -244,7 +339,10 @@ impl DocumentBuilder {
     }
 
     fn too_deep_error(&self, range: ByteRange) -> ParseError {
-        self.error_at(range, &format!("lists and maps are nested more than {MAX_NESTING} deep here"))
+        self.error_at(
+            range,
+            &format!("lists and maps are nested more than {MAX_NESTING} deep here"),
+        )
     }
 
     fn error_at(&self, range: ByteRange, message: &str) -> ParseError {
@@ -264,7 +362,10 @@ impl DocumentBuilder {
     fn offset(&self, characters: usize) -> usize {
         match &self.offsets {
             None => characters.min(self.source.text.len()),
-            Some(offsets) => offsets.get(characters).copied().unwrap_or(self.source.text.len()),
+            Some(offsets) => offsets
+                .get(characters)
+                .copied()
+                .unwrap_or(self.source.text.len()),
         }
     }
 }
@@ -280,13 +381,19 @@ impl OpenCollection {
 pub(super) fn scalar_value(text: &str, style: ScalarStyle) -> Value {
     let word = || Value::String(text.to_owned());
     let Some(first) = text.chars().next() else {
-        return if style == ScalarStyle::Plain { Value::Null } else { word() };
+        return if style == ScalarStyle::Plain {
+            Value::Null
+        } else {
+            word()
+        };
     };
     if style != ScalarStyle::Plain || !may_not_be_text(first, text) {
         return word();
     }
     if text.len() < 18 && first != '0' && text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return text.parse::<u64>().map_or_else(|_| word(), |number| Value::Number(number.into()));
+        return text
+            .parse::<u64>()
+            .map_or_else(|_| word(), |number| Value::Number(number.into()));
     }
     match serde_yaml::from_str(text) {
         Ok(value @ (Value::Null | Value::Bool(_) | Value::Number(_))) => value,
@@ -300,9 +407,12 @@ pub(super) fn scalar_value(text: &str, style: ScalarStyle) -> Value {
 
 fn may_not_be_text(first: char, text: &str) -> bool {
     if first.is_ascii_digit() || "+-.".contains(first) {
-        text.chars().all(|c| c.is_ascii_hexdigit() || "+-._xoXOinIN".contains(c))
+        text.chars()
+            .all(|c| c.is_ascii_hexdigit() || "+-._xoXOinIN".contains(c))
     } else {
-        ["~", "null", "true", "false", "nan"].iter().any(|known| text.eq_ignore_ascii_case(known))
+        ["~", "null", "true", "false", "nan"]
+            .iter()
+            .any(|known| text.eq_ignore_ascii_case(known))
     }
 }
 
@@ -321,17 +431,32 @@ fn decode(name: &str, bytes: &[u8]) -> Result<SourceFile, DocumentErrors> {
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     let text = str::from_utf8(bytes).or_else(|error| str::from_utf8(&bytes[..error.valid_up_to()]));
     let text = text.unwrap_or_default();
-    let source = |text: &str| SourceFile { name: name.to_owned(), text: text.to_owned() };
+    let source = |text: &str| SourceFile {
+        name: name.to_owned(),
+        text: text.to_owned(),
+    };
     // The first fault of either kind is the one worth naming.
-    let (at, message) = match (text.char_indices().find(|(_, c)| is_forbidden(*c)), bytes.get(text.len())) {
-        (Some((at, c)), _) => (at, format!("the control character U+{:04X} is not allowed", u32::from(c))),
+    let (at, message) = match (
+        text.char_indices().find(|(_, c)| is_forbidden(*c)),
+        bytes.get(text.len()),
+    ) {
+        (Some((at, c)), _) => (
+            at,
+            format!(
+                "the control character U+{:04X} is not allowed",
+                u32::from(c)
+            ),
+        ),
         (None, Some(byte)) => (text.len(), format!("byte 0x{byte:02x} is not UTF-8 text")),
         (None, None) => return Ok(source(text)),
     };
-    let problem =
-        DocumentError::general(message).help("YAML text in UTF-8 is wanted; is this a binary file?");
+    let problem = DocumentError::general(message)
+        .help("YAML text in UTF-8 is wanted; is this a binary file?");
     // Only the text before the fault is shown: the rest may be anything.
-    Err(DocumentErrors::one(source(&text[..at]), problem.at(source(text).range((at, at + 1)))))
+    Err(DocumentErrors::one(
+        source(&text[..at]),
+        problem.at(source(text).range((at, at + 1))),
+    ))
 }
 
 /// Characters that YAML forbids, and line breaks that its two versions read differently.

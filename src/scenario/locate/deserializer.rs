@@ -23,7 +23,11 @@ const BY_KIND: &str = "ValueByKind";
 impl DocumentTree {
     /// The document as a `T`. Errors name no place: check the document against the schema first.
     pub(in crate::scenario) fn read<T: for<'de> Deserialize<'de>>(&self) -> Result<T, Error> {
-        T::deserialize(ValueDeserializer { document: self, value: self.root, defaults: None })
+        T::deserialize(ValueDeserializer {
+            document: self,
+            value: self.root,
+            defaults: None,
+        })
     }
 
     /// The value under the top-level `key`. Its maps take each key that they lack from the same map of `defaults`, unless
@@ -34,8 +38,17 @@ impl DocumentTree {
         defaults: &Self,
         is_alternative: fn(&str, &str) -> bool,
     ) -> Result<T, Error> {
-        let defaults = Some(MapDefaults { document: defaults, value: defaults.root, is_alternative });
-        let top = ValueDeserializer { document: self, value: self.root, defaults }.entries();
+        let defaults = Some(MapDefaults {
+            document: defaults,
+            value: defaults.root,
+            is_alternative,
+        });
+        let top = ValueDeserializer {
+            document: self,
+            value: self.root,
+            defaults,
+        }
+        .entries();
         let value = top.into_iter().flatten().find(|(name, _)| *name == key);
         value.map_or_else(|| Ok(T::default()), |(_, value)| T::deserialize(value))
     }
@@ -59,8 +72,13 @@ struct MapDefaults<'a> {
 
 impl<'a> MapDefaults<'a> {
     fn entries(self) -> Vec<(&'a str, Self)> {
-        let NodeContent::Map(entries) = self.document.content(self.value) else { return Vec::new() };
-        entries_in_order(entries).into_iter().map(|(key, value)| (key, Self { value, ..self })).collect()
+        let NodeContent::Map(entries) = self.document.content(self.value) else {
+            return Vec::new();
+        };
+        entries_in_order(entries)
+            .into_iter()
+            .map(|(key, value)| (key, Self { value, ..self }))
+            .collect()
     }
 }
 
@@ -92,23 +110,58 @@ impl<'a> ValueDeserializer<'a> {
     }
 
     fn items(self) -> Option<Vec<Self>> {
-        let NodeContent::List(items) = self.content() else { return None };
-        Some(items.iter().map(|value| Self { value: *value, defaults: None, ..self }).collect())
+        let NodeContent::List(items) = self.content() else {
+            return None;
+        };
+        Some(
+            items
+                .iter()
+                .map(|value| Self {
+                    value: *value,
+                    defaults: None,
+                    ..self
+                })
+                .collect(),
+        )
     }
 
     /// The entries of a map in the order of the file, then those that come from the defaults.
     fn entries(self) -> Option<Vec<(&'a str, Self)>> {
-        let NodeContent::Map(own) = self.content() else { return None };
+        let NodeContent::Map(own) = self.content() else {
+            return None;
+        };
         let mut defaults = self.defaults.map_or_else(Vec::new, MapDefaults::entries);
         let mut entries = Vec::new();
         for (key, value) in entries_in_order(own) {
             let default = defaults.iter().position(|(other, _)| *other == key);
             let defaults = default.map(|index| defaults.remove(index).1);
-            entries.push((key, Self { value, defaults, ..self }));
+            entries.push((
+                key,
+                Self {
+                    value,
+                    defaults,
+                    ..self
+                },
+            ));
         }
-        for (key, MapDefaults { document, value, is_alternative }) in defaults {
+        for (
+            key,
+            MapDefaults {
+                document,
+                value,
+                is_alternative,
+            },
+        ) in defaults
+        {
             if !own.keys().any(|other| is_alternative(other, key)) {
-                entries.push((key, Self { document, value, defaults: None }));
+                entries.push((
+                    key,
+                    Self {
+                        document,
+                        value,
+                        defaults: None,
+                    },
+                ));
             }
         }
         Some(entries)
@@ -118,11 +171,13 @@ impl<'a> ValueDeserializer<'a> {
         match self.content() {
             NodeContent::Scalar(Value::String(text)) => visitor.visit_str(text),
             NodeContent::Scalar(Value::Bool(truth)) => visitor.visit_bool(*truth),
-            NodeContent::Scalar(Value::Number(number)) => match (number.as_u64(), number.as_i64()) {
-                (Some(number), _) => visitor.visit_u64(number),
-                (None, Some(number)) => visitor.visit_i64(number),
-                (None, None) => visitor.visit_f64(number.as_f64().unwrap_or(f64::NAN)),
-            },
+            NodeContent::Scalar(Value::Number(number)) => {
+                match (number.as_u64(), number.as_i64()) {
+                    (Some(number), _) => visitor.visit_u64(number),
+                    (None, Some(number)) => visitor.visit_i64(number),
+                    (None, None) => visitor.visit_f64(number.as_f64().unwrap_or(f64::NAN)),
+                }
+            }
             NodeContent::Scalar(_) => visitor.visit_unit(),
             NodeContent::List(_) | NodeContent::Map(_) => Err(self.invalid_type(&visitor)),
         }

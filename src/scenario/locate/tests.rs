@@ -19,7 +19,12 @@ fn check(yaml: &str) -> String {
         Ok(locations) => {
             let text = &locations.source().text;
             let shown = |place: SourceRange| {
-                format!("{}:{} {:?}", place.line, place.column, &text[place.start..place.end])
+                format!(
+                    "{}:{} {:?}",
+                    place.line,
+                    place.column,
+                    &text[place.start..place.end]
+                )
             };
             let line = |path: &DocumentPath| {
                 format!(
@@ -28,7 +33,13 @@ fn check(yaml: &str) -> String {
                     shown(locations.value_range(path))
                 )
             };
-            locations.paths().iter().skip(1).map(line).collect::<Vec<_>>().concat()
+            locations
+                .paths()
+                .iter()
+                .skip(1)
+                .map(line)
+                .collect::<Vec<_>>()
+                .concat()
         }
     }
 }
@@ -76,8 +87,14 @@ fn an_alias_stands_where_it_is_used_and_unfolds_into_what_it_stands_for() {
 fn a_path_that_leads_nowhere_falls_back_to_its_nearest_ancestor() {
     let locations = DocumentTree::new("test.yaml", b"a: {b: 1}\n").unwrap();
     let missing = DocumentPath::root().key("a").key("nope").index(3);
-    assert_eq!(locations.value_range(&missing), locations.value_range(&DocumentPath::root().key("a")));
-    assert_eq!(locations.key_range(&missing), locations.key_range(&DocumentPath::root().key("a")));
+    assert_eq!(
+        locations.value_range(&missing),
+        locations.value_range(&DocumentPath::root().key("a"))
+    );
+    assert_eq!(
+        locations.key_range(&missing),
+        locations.key_range(&DocumentPath::root().key("a"))
+    );
     assert_eq!(locations.source_text(&missing), None);
 }
 
@@ -100,34 +117,79 @@ fn what_no_preset_may_hold_is_refused_with_its_place() {
     assert_eq!(refused(""), "`test.yaml` is empty");
     assert_eq!(refused("# only a comment\n"), "`test.yaml` is empty");
     assert_eq!(refused("---\n"), "`test.yaml` is empty");
-    assert_eq!(refused("a: 1\nb: 2\na: 3\nb: 4\n"), "3:1 `a` is set twice\n4:1 `b` is set twice");
+    assert_eq!(
+        refused("a: 1\nb: 2\na: 3\nb: 4\n"),
+        "3:1 `a` is set twice\n4:1 `b` is set twice"
+    );
     assert_eq!(refused("a: {1: x, '1': y}\n"), "1:11 `1` is set twice");
-    assert_eq!(refused("a: 1\n---\nb: 2\n"), "2:1 a second document begins here");
-    assert_eq!(refused("a: !!str 1\n"), "1:4 tags such as `!!str` are not used here");
-    assert_eq!(refused("a: &x {b: 1}\nc: {<<: *x}\n"), "2:5 merge keys (`<<`) are not used here");
-    assert_eq!(refused("a: &x [1, *x]\n"), "1:11 this alias stands for a value that it is part of");
-    assert_eq!(refused("{[1, 2]: x}\n"), "1:2 a key must be plain text, not a list or a map");
-    assert_eq!(refused("a: {b\nc: d}\n"), "1:5 a key must stand on one line with its `:`");
-    assert_eq!(refused("a: {b\n: d}\n"), "1:5 a key must stand on one line with its `:`");
+    assert_eq!(
+        refused("a: 1\n---\nb: 2\n"),
+        "2:1 a second document begins here"
+    );
+    assert_eq!(
+        refused("a: !!str 1\n"),
+        "1:4 tags such as `!!str` are not used here"
+    );
+    assert_eq!(
+        refused("a: &x {b: 1}\nc: {<<: *x}\n"),
+        "2:5 merge keys (`<<`) are not used here"
+    );
+    assert_eq!(
+        refused("a: &x [1, *x]\n"),
+        "1:11 this alias stands for a value that it is part of"
+    );
+    assert_eq!(
+        refused("{[1, 2]: x}\n"),
+        "1:2 a key must be plain text, not a list or a map"
+    );
+    assert_eq!(
+        refused("a: {b\nc: d}\n"),
+        "1:5 a key must stand on one line with its `:`"
+    );
+    assert_eq!(
+        refused("a: {b\n: d}\n"),
+        "1:5 a key must stand on one line with its `:`"
+    );
     assert_eq!(refused(": x\n"), "1:1 a key is missing before this `:`");
-    assert_eq!(refused("a: b: c\n"), "1:5 text that has a `:` before a blank needs quotes");
-    assert_eq!(refused("a: \0\n"), "1:4 the control character U+0000 is not allowed");
-    assert_eq!(refused(b"a: 1\nb: \xff\n"), "2:4 byte 0xff is not UTF-8 text");
+    assert_eq!(
+        refused("a: b: c\n"),
+        "1:5 text that has a `:` before a blank needs quotes"
+    );
+    assert_eq!(
+        refused("a: \0\n"),
+        "1:4 the control character U+0000 is not allowed"
+    );
+    assert_eq!(
+        refused(b"a: 1\nb: \xff\n"),
+        "2:4 byte 0xff is not UTF-8 text"
+    );
     assert_eq!(refused(b"\xff\xfea\0:\0"), "`test.yaml` is UTF-16 text");
-    assert_eq!(refused(b"\x7fELF\x02\x01\x01\0"), "1:1 the control character U+007F is not allowed");
+    assert_eq!(
+        refused(b"\x7fELF\x02\x01\x01\0"),
+        "1:1 the control character U+007F is not allowed"
+    );
 }
 
 #[test]
 fn deep_nesting_is_refused_where_it_gets_too_deep() {
     let deepest = |depth: usize| format!("{}{}", "[".repeat(depth), "]".repeat(depth));
     assert!(DocumentTree::new("test.yaml", deepest(MAX_NESTING).as_bytes()).is_ok());
-    assert_eq!(refused(deepest(MAX_NESTING + 1)), "1:65 lists and maps are nested more than 64 deep here");
-    assert_eq!(refused("[".repeat(MAX_BYTES)), "1:256 lists and maps are nested more than 64 deep here");
+    assert_eq!(
+        refused(deepest(MAX_NESTING + 1)),
+        "1:65 lists and maps are nested more than 64 deep here"
+    );
+    assert_eq!(
+        refused("[".repeat(MAX_BYTES)),
+        "1:256 lists and maps are nested more than 64 deep here"
+    );
     assert_eq!(
         refused("{a: ".repeat(MAX_BYTES / 4)),
         "1:1021 lists and maps are nested more than 64 deep here"
     );
-    assert_eq!(refused("- ".repeat(MAX_BYTES / 2)), "1:129 lists and maps are nested more than 64 deep here");
+    assert_eq!(
+        refused("- ".repeat(MAX_BYTES / 2)),
+        "1:129 lists and maps are nested more than 64 deep here"
+    );
 }
 
 /// Nine levels of nine aliases each: 387,420,489 values in a few lines.
@@ -142,21 +204,33 @@ fn billion_laughs() -> String {
 
 #[test]
 fn an_alias_bomb_is_refused_before_it_unfolds() {
-    assert_eq!(refused(billion_laughs()), "7:15 this file unfolds into more than 100000 values");
+    assert_eq!(
+        refused(billion_laughs()),
+        "7:15 this file unfolds into more than 100000 values"
+    );
     let many = format!("[{}]", "1,".repeat(MAX_VALUES));
-    assert_eq!(refused(many), "1:200000 this file unfolds into more than 100000 values");
+    assert_eq!(
+        refused(many),
+        "1:200000 this file unfolds into more than 100000 values"
+    );
 }
 
 #[test]
 fn a_text_beyond_the_limit_is_refused_unread() {
-    assert_eq!(refused(vec![b'a'; MAX_BYTES + 1]), "`test.yaml` is too large");
+    assert_eq!(
+        refused(vec![b'a'; MAX_BYTES + 1]),
+        "`test.yaml` is too large"
+    );
     assert_eq!(refused(vec![0; 100_000_000]), "`test.yaml` is too large");
 }
 
 #[test]
 fn a_slip_in_a_large_text_is_told_without_delay() {
     let far = format!("a: b\n{}  c: d\n", "\n".repeat(MAX_BYTES - 20));
-    assert!(refused(far).ends_with("this stands deeper than the setting above, which has its value already"));
+    assert!(
+        refused(far)
+            .ends_with("this stands deeper than the setting above, which has its value already")
+    );
     let mut idle = "[".to_owned();
     for anchor in 1..MAX_VALUES {
         write!(idle, "&{anchor} x,").unwrap();
@@ -184,7 +258,10 @@ fn tree() -> impl Strategy<Value = Tree> {
     let scalar = (text, 0..3_u8).prop_map(|(text, style)| Tree::Scalar(text, style));
     scalar.prop_recursive(5, 40, 5, |inner| {
         prop_oneof![
-            (prop::collection::vec(inner.clone(), 0..5), prop_oneof![Just(Style::Block), Just(Style::Flow)])
+            (
+                prop::collection::vec(inner.clone(), 0..5),
+                prop_oneof![Just(Style::Block), Just(Style::Flow)]
+            )
                 .prop_map(|(items, flow)| Tree::List(items, flow)),
             (
                 prop::collection::btree_map("[a-z\u{e9}]{1,6}", inner, 0..5),
@@ -200,7 +277,9 @@ fn print(tree: &Tree, indent: usize, around: Style, newline: &str, out: &mut Str
     let start = format!("{newline}{}", " ".repeat(indent));
     let flow = |style: Style, empty: bool| empty || [style, around].contains(&Style::Flow);
     match tree {
-        Tree::Scalar(text, 0) if text.chars().all(char::is_alphanumeric) && !text.is_empty() => *out += text,
+        Tree::Scalar(text, 0) if text.chars().all(char::is_alphanumeric) && !text.is_empty() => {
+            *out += text;
+        }
         Tree::Scalar(text, 0) if DOUBTFUL.contains(&text.as_str()) => *out += text,
         Tree::Scalar(text, 2) => write!(out, "\"{}\"", text.replace('"', "\\\"")).unwrap(),
         Tree::Scalar(text, _) => write!(out, "'{}'", text.replace('\'', "''")).unwrap(),
@@ -289,7 +368,10 @@ fn same(locations: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
     match (locations.content(found), value) {
         (NodeContent::List(found), Value::Sequence(items)) => {
             found.len() == items.len()
-                && found.iter().zip(items).all(|(found, item)| same(locations, *found, item))
+                && found
+                    .iter()
+                    .zip(items)
+                    .all(|(found, item)| same(locations, *found, item))
         }
         (NodeContent::Map(found), Value::Mapping(entries)) => {
             found.len() == entries.len()
@@ -299,7 +381,9 @@ fn same(locations: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
                         Value::Bool(truth) => truth.to_string(),
                         key => key.as_str().unwrap().to_owned(),
                     };
-                    found.get(&key).is_some_and(|found| same(locations, *found, value))
+                    found
+                        .get(&key)
+                        .is_some_and(|found| same(locations, *found, value))
                 })
         }
         (NodeContent::Scalar(found), value) => found == value,
@@ -309,8 +393,15 @@ fn same(locations: &DocumentTree, found: LocatedValue, value: &Value) -> bool {
 
 #[test]
 fn a_number_beyond_all_bounds_is_still_a_number() {
-    for text in ["18446744073709551616", "-9223372036854775809", "0xffffffffffffffffff"] {
-        assert!(build::scalar_value(text, saphyr_parser::ScalarStyle::Plain).is_f64(), "{text}");
+    for text in [
+        "18446744073709551616",
+        "-9223372036854775809",
+        "0xffffffffffffffffff",
+    ] {
+        assert!(
+            build::scalar_value(text, saphyr_parser::ScalarStyle::Plain).is_f64(),
+            "{text}"
+        );
     }
 }
 

@@ -62,8 +62,13 @@ pub(in crate::scenario) struct LocatedValue {
 }
 
 /// The entries of a map as they stand in the file.
-pub(super) fn entries_in_order(entries: &BTreeMap<String, LocatedValue>) -> Vec<(&str, LocatedValue)> {
-    let mut entries: Vec<_> = entries.iter().map(|(key, value)| (key.as_str(), *value)).collect();
+pub(super) fn entries_in_order(
+    entries: &BTreeMap<String, LocatedValue>,
+) -> Vec<(&str, LocatedValue)> {
+    let mut entries: Vec<_> = entries
+        .iter()
+        .map(|(key, value)| (key.as_str(), *value))
+        .collect();
     entries.sort_by_key(|(_, value)| value.key);
     entries
 }
@@ -88,12 +93,17 @@ impl DocumentTree {
 
     /// The place of `range`, unless `path` is implied by a value elsewhere.
     fn place(&self, path: &DocumentPath, range: ByteRange) -> SourceRange {
-        self.source.range(if self.is_implied(path) { self.implied_by } else { range })
+        self.source.range(if self.is_implied(path) {
+            self.implied_by
+        } else {
+            range
+        })
     }
 
     /// The text of the value at `path` as it stands in the file, quotes and all; `None` if there is no such value.
     pub fn source_text(&self, path: &DocumentPath) -> Option<&str> {
-        self.find_exact(path).map(|value| self.source_text_of(value))
+        self.find_exact(path)
+            .map(|value| self.source_text_of(value))
     }
 
     /// The text at `path` of a scalar that YAML takes for something else than text, such as a number: where text is
@@ -101,8 +111,12 @@ impl DocumentTree {
     pub fn non_text_scalar(&self, path: &DocumentPath) -> Option<&str> {
         let found = self.find_exact(path)?;
         match self.content(found) {
-            NodeContent::Scalar(Value::String(_)) | NodeContent::List(_) | NodeContent::Map(_) => None,
-            NodeContent::Scalar(_) => Some(self.scalar_source(found)).filter(|text| !text.is_empty()),
+            NodeContent::Scalar(Value::String(_)) | NodeContent::List(_) | NodeContent::Map(_) => {
+                None
+            }
+            NodeContent::Scalar(_) => {
+                Some(self.scalar_source(found)).filter(|text| !text.is_empty())
+            }
         }
     }
 
@@ -129,9 +143,16 @@ impl DocumentTree {
 
     /// The keys of the map at `path` in the order of the file; none if there is no map.
     pub fn keys_in_order(&self, path: &DocumentPath) -> Vec<&str> {
-        let Some(found) = self.find_exact(path) else { return Vec::new() };
-        let NodeContent::Map(entries) = self.content(found) else { return Vec::new() };
-        entries_in_order(entries).into_iter().map(|(key, _)| key).collect()
+        let Some(found) = self.find_exact(path) else {
+            return Vec::new();
+        };
+        let NodeContent::Map(entries) = self.content(found) else {
+            return Vec::new();
+        };
+        entries_in_order(entries)
+            .into_iter()
+            .map(|(key, _)| key)
+            .collect()
     }
 
     /// Every path of the document, aliases unfolded.
@@ -142,10 +163,19 @@ impl DocumentTree {
             match &self.nodes[node].content {
                 NodeContent::Scalar(_) => {}
                 NodeContent::List(items) => {
-                    open.extend(items.iter().enumerate().map(|(index, item)| (path.index(index), item.node)));
+                    open.extend(
+                        items
+                            .iter()
+                            .enumerate()
+                            .map(|(index, item)| (path.index(index), item.node)),
+                    );
                 }
                 NodeContent::Map(entries) => {
-                    open.extend(entries.iter().map(|(key, value)| (path.key(key), value.node)));
+                    open.extend(
+                        entries
+                            .iter()
+                            .map(|(key, value)| (path.key(key), value.node)),
+                    );
                 }
             }
             paths.push(path);
@@ -175,7 +205,9 @@ impl DocumentTree {
     pub(in crate::scenario) fn scalar_source(&self, value: LocatedValue) -> &str {
         let (start, end) = self.nodes[value.node].range;
         let text = self.source.text.get(start..end).unwrap_or_default();
-        let anchored = text.strip_prefix('&').and_then(|text| text.split_once(char::is_whitespace));
+        let anchored = text
+            .strip_prefix('&')
+            .and_then(|text| text.split_once(char::is_whitespace));
         anchored.map_or(text, |(_, text)| text.trim_start())
     }
 
@@ -185,13 +217,18 @@ impl DocumentTree {
     }
 
     fn find_exact(&self, path: &DocumentPath) -> Option<LocatedValue> {
-        path.0.iter().try_fold(self.root, |found, segment| self.child(found, segment))
+        path.0
+            .iter()
+            .try_fold(self.root, |found, segment| self.child(found, segment))
     }
 
     /// The value at `path`, or its nearest ancestor that exists.
     fn find_nearest(&self, path: &DocumentPath) -> LocatedValue {
         let descend = |found, segment| self.child(found, segment).ok_or(found);
-        path.0.iter().try_fold(self.root, descend).unwrap_or_else(|ancestor| ancestor)
+        path.0
+            .iter()
+            .try_fold(self.root, descend)
+            .unwrap_or_else(|ancestor| ancestor)
     }
 
     fn child(&self, parent: LocatedValue, segment: &PathSegment) -> Option<LocatedValue> {

@@ -47,10 +47,14 @@ impl Corrections {
         }
         let mut refusal = None;
         for correction in &self.likely {
-            let Some(problem) = trial(correction) else { return Some(correction.help.clone()) };
+            let Some(problem) = trial(correction) else {
+                return Some(correction.help.clone());
+            };
             if correction.value == CorrectedValue::Moved {
-                refusal
-                    .get_or_insert(format!("`{}` comes nearest, but then: {problem}", correction.setting()));
+                refusal.get_or_insert(format!(
+                    "`{}` comes nearest, but then: {problem}",
+                    correction.setting()
+                ));
             }
         }
         let mut choices = Vec::new();
@@ -61,7 +65,11 @@ impl Corrections {
                 choices.push(&*choice.help);
             }
         }
-        let example = self.examples.iter().find(|example| trial(example).is_none()).map(|it| it.help.clone());
+        let example = self
+            .examples
+            .iter()
+            .find(|example| trial(example).is_none())
+            .map(|it| it.help.clone());
         let (list, kinds) = (choices.join(", "), self.other_kinds.join(" or "));
         Some(match (choices.len(), example) {
             (0, example) => return refusal.or(example).or_else(|| self.otherwise.clone()),

@@ -48,7 +48,10 @@ impl SourceFile {
 }
 
 fn floor_char_boundary(text: &str, offset: usize) -> usize {
-    (0..=offset.min(text.len())).rev().find(|offset| text.is_char_boundary(*offset)).unwrap_or(0)
+    (0..=offset.min(text.len()))
+        .rev()
+        .find(|offset| text.is_char_boundary(*offset))
+        .unwrap_or(0)
 }
 
 /// One mistake.
@@ -71,7 +74,14 @@ pub struct DocumentError {
 impl DocumentError {
     /// A problem without place or help.
     pub fn new(path: DocumentPath, message: impl Into<String>) -> Self {
-        Self { path, message: message.into(), help: None, range: None, related: None, corrections: None }
+        Self {
+            path,
+            message: message.into(),
+            help: None,
+            range: None,
+            related: None,
+            corrections: None,
+        }
     }
 
     /// A problem of no particular setting.
@@ -88,20 +98,33 @@ impl DocumentError {
     /// The same, at a place.
     #[must_use]
     pub fn at(self, place: SourceRange) -> Self {
-        Self { range: Some(place), ..self }
+        Self {
+            range: Some(place),
+            ..self
+        }
     }
 
     /// The same, with what to try.
     #[must_use]
     pub fn help(self, help: impl Into<String>) -> Self {
-        Self { help: Some(help.into()), ..self }
+        Self {
+            help: Some(help.into()),
+            ..self
+        }
     }
 
     /// The same; helps with the nearest of the `valid` names, or with all of them if none is near.
     #[must_use]
-    pub fn did_you_mean<'a>(self, written: &str, valid: impl IntoIterator<Item = &'a str> + Clone) -> Self {
+    pub fn did_you_mean<'a>(
+        self,
+        written: &str,
+        valid: impl IntoIterator<Item = &'a str> + Clone,
+    ) -> Self {
         let help = suggestion(written, valid);
-        Self { help: help.or(self.help), ..self }
+        Self {
+            help: help.or(self.help),
+            ..self
+        }
     }
 }
 
@@ -121,12 +144,21 @@ impl DocumentErrors {
 
     /// A single problem.
     pub fn one(source: SourceFile, problem: DocumentError) -> Self {
-        Self { source, list: vec![problem] }
+        Self {
+            source,
+            list: vec![problem],
+        }
     }
 
     /// A single problem of the file `name`, which has no text to show.
     pub fn unreadable(name: &str, problem: DocumentError) -> Self {
-        Self::one(SourceFile { name: name.to_owned(), text: String::new() }, problem)
+        Self::one(
+            SourceFile {
+                name: name.to_owned(),
+                text: String::new(),
+            },
+            problem,
+        )
     }
 
     /// The problems; never empty.
@@ -160,13 +192,21 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
     }
     let rank = |name: &'a str| {
         let candidate = normalized(name);
-        let (distance, length) = (damerau_levenshtein(&folded, &candidate), candidate.chars().count());
+        let (distance, length) = (
+            damerau_levenshtein(&folded, &candidate),
+            candidate.chars().count(),
+        );
         let near = distance <= (length / 3).max(1) && distance < length;
         let begins = folded.chars().count() >= 3
-            && (candidate.starts_with(&folded) || folded.starts_with(&candidate) && candidate.len() >= 3);
+            && (candidate.starts_with(&folded)
+                || folded.starts_with(&candidate) && candidate.len() >= 3);
         (near || begins).then_some(((!near, distance), name))
     };
-    valid.into_iter().filter_map(rank).min_by_key(|(rank, _)| *rank).map(|(_, name)| name)
+    valid
+        .into_iter()
+        .filter_map(rank)
+        .min_by_key(|(rank, _)| *rank)
+        .map(|(_, name)| name)
 }
 
 /// "did you mean `latency`?", or the whole list if no name is near and the list is short.
@@ -192,7 +232,13 @@ pub fn quoted(name: &str) -> String {
     if shown.len() < name.len() {
         shown.push('\u{2026}');
     }
-    let escaped = |c: char| if c.is_control() { c.escape_default().to_string() } else { c.to_string() };
+    let escaped = |c: char| {
+        if c.is_control() {
+            c.escape_default().to_string()
+        } else {
+            c.to_string()
+        }
+    };
     format!("`{}`", shown.chars().map(escaped).collect::<String>())
 }
 
@@ -203,11 +249,25 @@ mod tests {
     #[test]
     fn a_slip_of_the_finger_finds_its_name() {
         let valid = ["latency", "loss", "duplicate", "reorder", "read", "at"];
-        let found = ["latncy", "lost", "Latency", "dup", "re-order", "reorderd", "raed", "xyz", "a", "t", ""]
-            .map(|written| nearest(written, valid).unwrap_or("-"));
+        let found = [
+            "latncy", "lost", "Latency", "dup", "re-order", "reorderd", "raed", "xyz", "a", "t", "",
+        ]
+        .map(|written| nearest(written, valid).unwrap_or("-"));
         assert_eq!(
             found,
-            ["latency", "loss", "latency", "duplicate", "reorder", "reorder", "read", "-", "at", "at", "-"]
+            [
+                "latency",
+                "loss",
+                "latency",
+                "duplicate",
+                "reorder",
+                "reorder",
+                "read",
+                "-",
+                "at",
+                "at",
+                "-"
+            ]
         );
     }
 

@@ -24,17 +24,30 @@ pub enum RenderStyle {
 impl DocumentErrors {
     /// Draws them for a terminal; ends with a newline.
     pub fn render(&self, style: RenderStyle) -> String {
-        let Self { source, list: problems } = self;
+        let Self {
+            source,
+            list: problems,
+        } = self;
         let renderer = match style {
             RenderStyle::Plain => Renderer::plain(),
             RenderStyle::Styled => Renderer::styled(),
         }
         .term_width(WIDTH);
         let shown = problems.iter().take(MAX_SHOWN);
-        let mut drawn: Vec<String> =
-            shown.map(|problem| renderer.render(&[group(source, problem)]).trim_end().to_owned()).collect();
+        let mut drawn: Vec<String> = shown
+            .map(|problem| {
+                renderer
+                    .render(&[group(source, problem)])
+                    .trim_end()
+                    .to_owned()
+            })
+            .collect();
         if problems.len() > MAX_SHOWN {
-            let at_least = if problems.len() < MAX_PROBLEMS { "" } else { "at least " };
+            let at_least = if problems.len() < MAX_PROBLEMS {
+                ""
+            } else {
+                "at least "
+            };
             drawn.push(format!(
                 "and {at_least}{} more problems in {}",
                 problems.len() - MAX_SHOWN,
@@ -47,7 +60,11 @@ impl DocumentErrors {
 
 fn group<'a>(source: &'a SourceFile, problem: &'a DocumentError) -> Group<'a> {
     Group::with_title(Level::ERROR.primary_title(&problem.message))
-        .elements(problem.range.map(|place| snippet(source, place, problem.related.as_ref())))
+        .elements(
+            problem
+                .range
+                .map(|place| snippet(source, place, problem.related.as_ref())),
+        )
         .elements(problem.help.as_ref().map(|help| Level::HELP.message(help)))
 }
 
@@ -58,7 +75,10 @@ fn snippet<'a>(
     other: Option<&'a (SourceRange, String)>,
 ) -> Snippet<'a, annotate_snippets::Annotation<'a>> {
     let second = other.map_or(place, |(place, _)| *place);
-    let (own, others) = (line_around(&source.text, place), line_around(&source.text, second));
+    let (own, others) = (
+        line_around(&source.text, place),
+        line_around(&source.text, second),
+    );
     let (start, end) = (own.0.min(others.0), own.1.max(others.1));
     let within = |place: SourceRange, line_end: usize| {
         place.start - start..place.end.min(line_end).max(place.start) - start
@@ -73,9 +93,20 @@ fn snippet<'a>(
 
 /// Where the line that `place` starts in begins and ends, its line break excluded.
 fn line_around(text: &str, place: SourceRange) -> (usize, usize) {
-    let start = text[..place.start].rfind('\n').map_or(0, |newline| newline + 1);
-    let end = text[place.start..].find('\n').map_or(text.len(), |newline| place.start + newline);
-    (start, start + text[start..end].trim_end_matches('\r').len().max(place.start - start))
+    let start = text[..place.start]
+        .rfind('\n')
+        .map_or(0, |newline| newline + 1);
+    let end = text[place.start..]
+        .find('\n')
+        .map_or(text.len(), |newline| place.start + newline);
+    (
+        start,
+        start
+            + text[start..end]
+                .trim_end_matches('\r')
+                .len()
+                .max(place.start - start),
+    )
 }
 
 impl fmt::Display for DocumentErrors {

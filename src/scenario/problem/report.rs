@@ -15,7 +15,10 @@ pub struct ErrorCollector<'a> {
 
 impl<'a> ErrorCollector<'a> {
     pub const fn new(locations: &'a DocumentTree) -> Self {
-        Self { document: locations, problems: Vec::new() }
+        Self {
+            document: locations,
+            problems: Vec::new(),
+        }
     }
 
     /// Adds a problem with the value at `path` and returns it, for its help.
@@ -38,7 +41,8 @@ impl<'a> ErrorCollector<'a> {
 
     fn add(&mut self, path: DocumentPath, message: String, locate: LocateFn) -> &mut DocumentError {
         let (index, range) = (self.problems.len(), locate(self.document, &path));
-        self.problems.push(DocumentError::new(path, message).at(range));
+        self.problems
+            .push(DocumentError::new(path, message).at(range));
         &mut self.problems[index]
     }
 

@@ -2,8 +2,8 @@
 
 use crate::{
     action::{
-        CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol, ProtocolOption,
-        SettingChange, WritePrecondition,
+        CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
+        ProtocolOption, SettingChange, WritePrecondition,
     },
     scenario::{
         changed_commands::step_key,
@@ -15,7 +15,12 @@ use crate::{
 
 impl PresetResolver<'_> {
     /// Reports a level where the protocol alone decides which replicas answer.
-    pub(crate) fn rejects_level(&mut self, level: ConsistencyLevel, used: LevelUsage, at: PathRef) -> bool {
+    pub(crate) fn rejects_level(
+        &mut self,
+        level: ConsistencyLevel,
+        used: LevelUsage,
+        at: PathRef,
+    ) -> bool {
         let Some((message, help)) = self.settings.protocol.level_error(level, used) else {
             return false;
         };
@@ -34,7 +39,8 @@ impl PresetResolver<'_> {
     pub(crate) fn require_replica_set(&mut self, at: PathRef) {
         self.require_primary(at);
         if self.settings.sql().is_some() {
-            let help = "remove it: `synchronous_commit` or `semi_sync` says what a commit waits for";
+            let help =
+                "remove it: `synchronous_commit` or `semi_sync` says what a commit waits for";
             self.add_error(at, "a SQL database has no WAIT", help);
         }
     }
@@ -56,7 +62,11 @@ impl PresetResolver<'_> {
     }
 
     /// A conditional write needs a primary, which judges the condition.
-    pub(crate) fn conditional_write(&mut self, proviso: WritePrecondition, at: PathRef) -> CausalContext {
+    pub(crate) fn conditional_write(
+        &mut self,
+        proviso: WritePrecondition,
+        at: PathRef,
+    ) -> CausalContext {
         if !self.settings.protocol.has_conditional_writes() {
             let message = "a conditional write needs a primary that judges it";
             let help = "replicate by `primary` or `multi_region`: lightweight transactions are not modelled";
@@ -69,14 +79,24 @@ impl PresetResolver<'_> {
     pub(crate) fn check_clock_bound(&mut self, at: PathRef) {
         if !self.settings.protocol.has_no_leader() {
             let message = "a replica that follows a log cannot refuse its entries";
-            self.add_error(at, message, "write `clocks: hlc`, or replicate by `leaderless`");
+            self.add_error(
+                at,
+                message,
+                "write `clocks: hlc`, or replicate by `leaderless`",
+            );
         }
     }
 
     /// Reports settings of a step that the protocol does not have.
     pub(crate) fn check_settings(&mut self, commands: &[Command], at: PathRef) {
         let settings = || {
-            commands.iter().filter_map(|command| if let Command::Set(it) = command { Some(it) } else { None })
+            commands.iter().filter_map(|command| {
+                if let Command::Set(it) = command {
+                    Some(it)
+                } else {
+                    None
+                }
+            })
         };
         settings().for_each(|setting| self.check_setting(setting, at));
         let protocol = &self.settings.protocol;
@@ -102,7 +122,9 @@ impl PresetResolver<'_> {
             }
             SettingChange::Apply { .. }
             | SettingChange::StandbyNames(_)
-            | SettingChange::Protocol(SynchronousCommit(_) | SemiSyncMode(_)) => self.require_sql(at),
+            | SettingChange::Protocol(SynchronousCommit(_) | SemiSyncMode(_)) => {
+                self.require_sql(at);
+            }
             SettingChange::MinReplicas(_) | SettingChange::MaxLag(_) => self.require_primary(at),
             SettingChange::Protocol(_) if setting.needs_a_primary() => self.require_primary(at),
             SettingChange::Protocol(_) if has_primary => {

@@ -1,8 +1,8 @@
 //! Presets in, mirrors or drawn problems out.
 
 use super::super::file::{
-    ConditionConfig, ConvergenceState, ExpectedValues, InitialValue, LatencyConfig, Literal, ReplicaItem,
-    ReplicasConfig,
+    ConditionConfig, ConvergenceState, ExpectedValues, InitialValue, LatencyConfig, Literal,
+    ReplicaItem, ReplicasConfig,
 };
 use super::super::problem::RenderStyle;
 use super::*;
@@ -26,15 +26,36 @@ fn check(yaml: &str) -> String {
 fn a_preset_is_read_as_it_was_written() {
     let (preset, locations) = read_text("test.yaml", SPLIT_BRAIN.as_bytes()).unwrap();
     assert_eq!(preset.title, "Split brain");
-    assert!(matches!(&preset.cluster.replicas, Some(ReplicasConfig::Listed(names)) if names.len() == 3));
+    assert!(
+        matches!(&preset.cluster.replicas, Some(ReplicasConfig::Listed(names)) if names.len() == 3)
+    );
     assert!(
         matches!(&preset.network.latency, Some(LatencyConfig::Fixed(latency)) if *latency == crate::base::SimDuration::millis(80))
     );
-    assert_eq!(preset.data["cart"], InitialValue::Plain(Literal::Text("tea".to_owned())));
-    assert_eq!(preset.script[5].choices.as_ref().unwrap()["d"], ExpectedValues::Nothing);
-    assert_eq!(preset.script[8].until, Some(ConditionConfig::State(ConvergenceState::Converged)));
-    let key = DocumentPath::root().key("script").index(1).key("write").key("key");
-    assert_eq!((locations.value_range(&key).line, locations.value_range(&key).column), (18, 29));
+    assert_eq!(
+        preset.data["cart"],
+        InitialValue::Plain(Literal::Text("tea".to_owned()))
+    );
+    assert_eq!(
+        preset.script[5].choices.as_ref().unwrap()["d"],
+        ExpectedValues::Nothing
+    );
+    assert_eq!(
+        preset.script[8].until,
+        Some(ConditionConfig::State(ConvergenceState::Converged))
+    );
+    let key = DocumentPath::root()
+        .key("script")
+        .index(1)
+        .key("write")
+        .key("key");
+    assert_eq!(
+        (
+            locations.value_range(&key).line,
+            locations.value_range(&key).column
+        ),
+        (18, 29)
+    );
 }
 
 #[test]
@@ -51,7 +72,10 @@ fn a_name_that_looks_like_something_else_is_still_a_name() {
     let Some(ReplicasConfig::Listed(replicas)) = preset.cluster.replicas else {
         panic!("a list was written")
     };
-    assert_eq!(replicas[..2], ["1", "true"].map(|name| ReplicaItem::Name(name.to_owned())));
+    assert_eq!(
+        replicas[..2],
+        ["1", "true"].map(|name| ReplicaItem::Name(name.to_owned()))
+    );
     assert!(matches!(&replicas[2], ReplicaItem::Described(replica) if replica.name == "2.50"));
 }
 
@@ -310,8 +334,15 @@ fn a_key_set_twice_shows_both() {
 
 #[test]
 fn a_file_that_is_no_preset_gets_one_clear_problem() {
-    let files =
-        ["", "- a\n", "just text\n", "title: T\0\n", "\0\u{1}\u{2}", "title: [T\n", "title: T\n---\na: b\n"];
+    let files = [
+        "",
+        "- a\n",
+        "just text\n",
+        "title: T\0\n",
+        "\0\u{1}\u{2}",
+        "title: [T\n",
+        "title: T\n---\na: b\n",
+    ];
     assert_eq!(
         files.map(check).join("\n"),
         r"error: `test.yaml` is empty
@@ -374,7 +405,11 @@ fn a_text_has_one_reader_however_close_it_is_written() {
     let text = "title: T\u{e9}\u{1f600}\nscript: [{predict: P, choices: {a: 1, b:}}]\n";
     assert_eq!(check(text), "fine\n");
     let scenario = crate::scenario::Scenario::from_text("test.yaml", text.as_bytes()).unwrap();
-    assert!(scenario.with_changes(&["cluster.clocks=hlc".to_owned()]).is_ok());
+    assert!(
+        scenario
+            .with_changes(&["cluster.clocks=hlc".to_owned()])
+            .is_ok()
+    );
 }
 
 #[test]
@@ -417,10 +452,14 @@ fn a_path_that_cannot_be_read_says_why() {
     std::fs::write(folder.join("huge.yaml"), vec![b' '; MAX_BYTES * 3]).unwrap();
     let check = |name: &str| match read_path(&folder.join(name)) {
         Ok((preset, _)) => preset.title,
-        Err(problems) => problems.render(RenderStyle::Plain).replace(&folder.display().to_string(), "DIR"),
+        Err(problems) => problems
+            .render(RenderStyle::Plain)
+            .replace(&folder.display().to_string(), "DIR"),
     };
     assert_eq!(check("split-brain.yaml"), "Split brain");
-    let drawn = ["split_brian.yaml", "nothing-like-it", ".", "huge.yaml"].map(check).join("\n");
+    let drawn = ["split_brian.yaml", "nothing-like-it", ".", "huge.yaml"]
+        .map(check)
+        .join("\n");
     std::fs::remove_dir_all(&folder).unwrap();
     assert_eq!(
         drawn,

@@ -1,7 +1,10 @@
 //! `clients` and `workload`.
 
 use crate::{
-    action::{ClientPolicy, ConsistencyLevel, LevelUsage, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    action::{
+        ClientPolicy, ConsistencyLevel, LevelUsage, RoutingPolicy, SessionGuarantee,
+        SessionMechanism,
+    },
     base::{ClientId, NodeId, Probability, SimDuration, SimTime},
     scenario::{
         ClientSpec, WorkloadSpec,
@@ -22,8 +25,9 @@ const DEFAULT_INTERVAL: SimDuration = SimDuration::millis(100);
 impl PresetResolver<'_> {
     pub(super) fn clients(&mut self, clients: &[ClientConfig], at: PathRef) -> Vec<ClientSpec> {
         let all = self.up_to(clients, MAX_CLIENTS, "clients", at);
-        let mut specs: Vec<ClientSpec> =
-            all.filter_map(|(index, client)| self.add_client(client, &at.index(index))).collect();
+        let mut specs: Vec<ClientSpec> = all
+            .filter_map(|(index, client)| self.add_client(client, &at.index(index)))
+            .collect();
         if specs.is_empty() {
             self.clients.add(DEFAULT_CLIENT);
             specs.push(ClientSpec::new(DEFAULT_CLIENT, NodeId(0)));
@@ -35,15 +39,26 @@ impl PresetResolver<'_> {
     pub(super) fn add_client(&mut self, client: &ClientConfig, at: PathRef) -> Option<ClientSpec> {
         let named_at = at.key("name");
         self.check_name("client", &client.name, &named_at);
-        let is_present =
-            self.clients.find(&client.name).is_some_and(|it| !self.departed.contains(&ClientId::at(it)));
-        if let Some(first) = self.client_name_paths.get(&client.name).filter(|_| is_present) {
+        let is_present = self
+            .clients
+            .find(&client.name)
+            .is_some_and(|it| !self.departed.contains(&ClientId::at(it)));
+        if let Some(first) = self
+            .client_name_paths
+            .get(&client.name)
+            .filter(|_| is_present)
+        {
             self.add_duplicate_name(&client.name, &first.clone(), &named_at);
             return None;
         }
-        let of_place = self.replicas.find(&client.name).is_some() || self.zones.contains_key(&*client.name);
+        let of_place =
+            self.replicas.find(&client.name).is_some() || self.zones.contains_key(&*client.name);
         if of_place || is_present {
-            let what = if of_place { "replica or zone" } else { "client" };
+            let what = if of_place {
+                "replica or zone"
+            } else {
+                "client"
+            };
             let message = format!("a {what} is called {} already", quoted(&client.name));
             self.add_error(&named_at, message, "give the client a name of its own");
         }
@@ -51,16 +66,23 @@ impl PresetResolver<'_> {
             self.check_max(MAX_CLIENTS + 1, MAX_CLIENTS, "clients", at);
             return None;
         }
-        self.client_name_paths.insert(client.name.clone(), named_at.path());
+        self.client_name_paths
+            .insert(client.name.clone(), named_at.path());
         self.clients.reassign(&client.name);
         Some(self.client_spec(client, at))
     }
 
     fn client_spec(&mut self, client: &ClientConfig, at: PathRef) -> ClientSpec {
-        let node = client.at.as_ref().map_or(NodeId(0), |name| self.node(name, &at.key("at")));
-        let level = client.level.map(|level| self.level(level, LevelUsage::Both, &at.key("level")));
-        let timeout =
-            client.timeout.map(|timeout| self.nonzero_span(timeout, "a timeout", &at.key("timeout")));
+        let node = client
+            .at
+            .as_ref()
+            .map_or(NodeId(0), |name| self.node(name, &at.key("at")));
+        let level = client
+            .level
+            .map(|level| self.level(level, LevelUsage::Both, &at.key("level")));
+        let timeout = client
+            .timeout
+            .map(|timeout| self.nonzero_span(timeout, "a timeout", &at.key("timeout")));
         let policy = ClientPolicy {
             guarantees: sorted_guarantees(&client.guarantees),
             mechanism: client.by.unwrap_or_default(),
@@ -69,26 +91,49 @@ impl PresetResolver<'_> {
         };
         self.check_guarantees(client, level, at);
         let usual = ClientSpec::new(&client.name, node);
-        ClientSpec { timeout, write_level: level, read_level: level, policy, ..usual }
+        ClientSpec {
+            timeout,
+            write_level: level,
+            read_level: level,
+            policy,
+            ..usual
+        }
     }
 
     /// Reports guarantees that the client's mechanism cannot keep.
-    fn check_guarantees(&mut self, client: &ClientConfig, level: Option<ConsistencyLevel>, at: PathRef) {
+    fn check_guarantees(
+        &mut self,
+        client: &ClientConfig,
+        level: Option<ConsistencyLevel>,
+        at: PathRef,
+    ) {
         match (client.by, client.route) {
             (Some(SessionMechanism::Sticky), Some(route)) if route != RoutingPolicy::Sticky => {
                 let help = "write `route: sticky`, leave the route out, or use `by: token`";
-                self.add_error(&at.key("route"), "only a sticky route stays with one server", help);
+                self.add_error(
+                    &at.key("route"),
+                    "only a sticky route stays with one server",
+                    help,
+                );
             }
             (Some(SessionMechanism::Quorum), _) => {
                 for (index, guarantee) in client.guarantees.iter().enumerate() {
                     if !guarantee.is_read_guarantee() {
                         let message = "a quorum puts nothing in order between keys";
-                        self.add_error(&at.key("guarantees").index(index), message, "use `by: token` for it");
+                        self.add_error(
+                            &at.key("guarantees").index(index),
+                            message,
+                            "use `by: token` for it",
+                        );
                     }
                 }
                 if level.is_some() {
                     let message = "the client has a level of its own, which is no quorum by itself";
-                    self.add_error(&at.key("by"), message, "leave its `level` out, or use `by: token`");
+                    self.add_error(
+                        &at.key("by"),
+                        message,
+                        "leave its `level` out, or use `by: token`",
+                    );
                 }
             }
             (Some(SessionMechanism::Sticky | SessionMechanism::Token) | None, _) => {}
@@ -97,7 +142,9 @@ impl PresetResolver<'_> {
 
     pub(super) fn workload(&mut self, workload: &WorkloadConfig, at: PathRef) -> WorkloadSpec {
         let skew = workload.skew.unwrap_or(0.0);
-        let interval = workload.rate.map(|rate| self.mean_interval(rate, &at.key("rate")));
+        let interval = workload
+            .rate
+            .map(|rate| self.mean_interval(rate, &at.key("rate")));
         let mut spec = WorkloadSpec {
             mean_interval: interval.unwrap_or(DEFAULT_INTERVAL),
             reads: workload.reads.unwrap_or(Probability::percent(50)),
@@ -109,7 +156,8 @@ impl PresetResolver<'_> {
         match &workload.stop {
             None => {}
             Some(WorkloadEnd::After(span)) => {
-                spec.stop_at = Some(SimTime::ZERO + self.nonzero_span(*span, "a workload", &at.key("stop")));
+                spec.stop_at =
+                    Some(SimTime::ZERO + self.nonzero_span(*span, "a workload", &at.key("stop")));
             }
             Some(WorkloadEnd::Operations(0)) => {
                 let help = "write how many operations it makes, or leave the workload out";

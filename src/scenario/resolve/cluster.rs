@@ -21,7 +21,11 @@ use super::PresetResolver;
 const DEFAULT_REPLICAS: usize = 3;
 
 impl PresetResolver<'_> {
-    pub(super) fn replicas(&mut self, replicas: Option<&ReplicasConfig>, top: PathRef) -> Vec<ReplicaSpec> {
+    pub(super) fn replicas(
+        &mut self,
+        replicas: Option<&ReplicasConfig>,
+        top: PathRef,
+    ) -> Vec<ReplicaSpec> {
         let cluster = top.key("cluster");
         let at = cluster.key("replicas");
         let count = match replicas {
@@ -63,10 +67,14 @@ impl PresetResolver<'_> {
             let mut spec = replica_spec(name);
             if let ReplicaItem::Described(replica) = item {
                 if let Some(ClockSkew { skew, drift }) = &replica.clock {
-                    spec.skew = skew.map_or(0, |skew| self.offset(skew, &at.key("clock").key("skew")));
+                    spec.skew =
+                        skew.map_or(0, |skew| self.offset(skew, &at.key("clock").key("skew")));
                     spec.drift = drift.map_or(0, |drift| drift.0);
                 }
-                spec.zone = replica.zone.as_deref().map(|zone| self.zone(zone, specs.len(), &at.key("zone")));
+                spec.zone = replica
+                    .zone
+                    .as_deref()
+                    .map(|zone| self.zone(zone, specs.len(), &at.key("zone")));
             }
             specs.push(spec);
         }
@@ -78,11 +86,19 @@ impl PresetResolver<'_> {
         self.check_name("zone", name, at);
         let known = self.zones.keys().find(|known| ***known == *name);
         let name = known.map_or_else(|| name.into(), Arc::clone);
-        self.zones.entry(Arc::clone(&name)).or_default().push(NodeId::at(node));
+        self.zones
+            .entry(Arc::clone(&name))
+            .or_default()
+            .push(NodeId::at(node));
         name
     }
 
-    fn check_zone_names(&mut self, items: &[ReplicaItem], seen: &BTreeMap<&str, DocumentPath>, at: PathRef) {
+    fn check_zone_names(
+        &mut self,
+        items: &[ReplicaItem],
+        seen: &BTreeMap<&str, DocumentPath>,
+        at: PathRef,
+    ) {
         for (index, item) in items.iter().enumerate() {
             if let ReplicaItem::Described(replica) = item
                 && let Some(zone) = replica.zone.as_deref()
@@ -117,14 +133,24 @@ impl PresetResolver<'_> {
 }
 
 fn replica_spec(name: &str) -> ReplicaSpec {
-    ReplicaSpec { name: name.into(), zone: None, skew: 0, drift: 0 }
+    ReplicaSpec {
+        name: name.into(),
+        zone: None,
+        skew: 0,
+        drift: 0,
+    }
 }
 
 /// a, b, c, … as far as the letters go; n1, n2, … for more.
 fn default_replicas(count: usize) -> Vec<ReplicaSpec> {
     if count <= 26 {
-        ('a'..='z').take(count).map(|letter| replica_spec(&letter.to_string())).collect()
+        ('a'..='z')
+            .take(count)
+            .map(|letter| replica_spec(&letter.to_string()))
+            .collect()
     } else {
-        (1..=count).map(|number| replica_spec(&format!("n{number}"))).collect()
+        (1..=count)
+            .map(|number| replica_spec(&format!("n{number}")))
+            .collect()
     }
 }

@@ -9,8 +9,8 @@ use crate::{
     data::Value,
     scenario::{
         file::{
-            Bounds, ConditionConfig, ConditionFields, ConvergenceState, ExactOrBounds, ExpectedSiblings,
-            ExpectedStaleness, ExpectedValues, Literal, TimeToConsistency,
+            Bounds, ConditionConfig, ConditionFields, ConvergenceState, ExactOrBounds,
+            ExpectedSiblings, ExpectedStaleness, ExpectedValues, Literal, TimeToConsistency,
         },
         path::PathRef,
     },
@@ -22,7 +22,9 @@ impl PresetResolver<'_> {
     pub(super) fn condition(&mut self, condition: &ConditionConfig, at: PathRef) -> Condition {
         match condition {
             ConditionConfig::State(ConvergenceState::Settled) => Condition::Settled,
-            ConditionConfig::State(ConvergenceState::Converged) => Condition::Converged { within: None },
+            ConditionConfig::State(ConvergenceState::Converged) => {
+                Condition::Converged { within: None }
+            }
             ConditionConfig::State(ConvergenceState::Diverged) => Condition::Diverged,
             ConditionConfig::Test(test) => self.test(test, at),
         }
@@ -30,78 +32,144 @@ impl PresetResolver<'_> {
 
     fn test(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
         match test {
-            ConditionFields { converged: Some(converged), .. } => {
-                let within = converged.within.map(|it| self.span(it, &at.key("converged").key("within")));
+            ConditionFields {
+                converged: Some(converged),
+                ..
+            } => {
+                let within = converged
+                    .within
+                    .map(|it| self.span(it, &at.key("converged").key("within")));
                 Condition::Converged { within }
             }
-            ConditionFields { replica: Some(name), .. } => self.replica_condition(name, test, at),
-            ConditionFields { primary: Some(name), .. } => {
+            ConditionFields {
+                replica: Some(name),
+                ..
+            } => self.replica_condition(name, test, at),
+            ConditionFields {
+                primary: Some(name),
+                ..
+            } => {
                 self.require_primary(&at.key("primary"));
                 Condition::Primary(self.node(name, &at.key("primary")))
             }
-            ConditionFields { outcome: Some(_), .. } | ConditionFields { took: Some(_), .. } => {
-                self.last_operation(test, at)
+            ConditionFields {
+                outcome: Some(_), ..
             }
+            | ConditionFields { took: Some(_), .. } => self.last_operation(test, at),
             ConditionFields { read: Some(_), .. } => self.last_read(test, at),
-            ConditionFields { history: Some(model), .. } => Condition::History(*model),
-            ConditionFields { upholds: Some(guarantee), .. } => {
-                Condition::Upholds { guarantee: *guarantee, client: self.session_client(test, at) }
+            ConditionFields {
+                history: Some(model),
+                ..
+            } => Condition::History(*model),
+            ConditionFields {
+                upholds: Some(guarantee),
+                ..
+            } => Condition::Upholds {
+                guarantee: *guarantee,
+                client: self.session_client(test, at),
+            },
+            ConditionFields {
+                violated: Some(guarantee),
+                ..
+            } => Condition::Violated {
+                guarantee: *guarantee,
+                client: self.session_client(test, at),
+            },
+            ConditionFields { all: Some(all), .. } => {
+                Condition::All(self.conditions(all, &at.key("all")))
             }
-            ConditionFields { violated: Some(guarantee), .. } => {
-                Condition::Violated { guarantee: *guarantee, client: self.session_client(test, at) }
+            ConditionFields { any: Some(any), .. } => {
+                Condition::Any(self.conditions(any, &at.key("any")))
             }
-            ConditionFields { all: Some(all), .. } => Condition::All(self.conditions(all, &at.key("all"))),
-            ConditionFields { any: Some(any), .. } => Condition::Any(self.conditions(any, &at.key("any"))),
-            ConditionFields { not: Some(inner), .. } => not(self.condition(inner, &at.key("not"))),
+            ConditionFields {
+                not: Some(inner), ..
+            } => not(self.condition(inner, &at.key("not"))),
             _ => self.metric_condition(test, at),
         }
     }
 
     fn conditions(&mut self, parts: &[ConditionConfig], at: PathRef) -> Vec<Condition> {
         if parts.is_empty() {
-            self.add_error(at, "this list of conditions is empty", "give at least one condition");
+            self.add_error(
+                at,
+                "this list of conditions is empty",
+                "give at least one condition",
+            );
         }
-        parts.iter().enumerate().map(|(index, part)| self.condition(part, &at.index(index))).collect()
+        parts
+            .iter()
+            .enumerate()
+            .map(|(index, part)| self.condition(part, &at.index(index)))
+            .collect()
     }
 
     fn session_client(&mut self, test: &ConditionFields, at: PathRef) -> Option<ClientId> {
-        test.by.as_deref().map(|name| self.client(name, &at.key("by")))
+        test.by
+            .as_deref()
+            .map(|name| self.client(name, &at.key("by")))
     }
 
     fn replica_condition(&mut self, name: &str, test: &ConditionFields, at: PathRef) -> Condition {
         let node = self.node(name, &at.key("replica"));
-        let key = test.key.as_ref().map_or(KeyId(0), |key| self.key(key, &at.key("key")));
-        let replica = |expected| Condition::Replica { node, key, expected };
+        let key = test
+            .key
+            .as_ref()
+            .map_or(KeyId(0), |key| self.key(key, &at.key("key")));
+        let replica = |expected| Condition::Replica {
+            node,
+            key,
+            expected,
+        };
         match test {
-            ConditionFields { holds: Some(holds), .. } => {
+            ConditionFields {
+                holds: Some(holds), ..
+            } => {
                 let mut values = self.expected_values(holds, &at.key("holds"));
                 replica(match values.len() {
                     1 => ReplicaCondition::Holds(values.remove(0)),
                     _ => ReplicaCondition::Siblings(values),
                 })
             }
-            ConditionFields { lacks: Some(lacks), .. } => {
+            ConditionFields {
+                lacks: Some(lacks), ..
+            } => {
                 let values = self.expected_values(lacks, &at.key("lacks"));
                 if values.is_empty() {
                     return not(replica(ReplicaCondition::Siblings(Vec::new())));
                 }
-                all_of(values.into_iter().map(|value| replica(ReplicaCondition::Lacks(value))))
+                all_of(
+                    values
+                        .into_iter()
+                        .map(|value| replica(ReplicaCondition::Lacks(value))),
+                )
             }
-            ConditionFields { siblings: Some(ExpectedSiblings::Count(limit)), .. } => {
-                replica(ReplicaCondition::SiblingCount(self.count_range(limit, &at.key("siblings"))))
-            }
-            ConditionFields { siblings: Some(ExpectedSiblings::These(values)), .. } => {
-                replica(ReplicaCondition::Siblings(self.values(values, &at.key("siblings"))))
-            }
+            ConditionFields {
+                siblings: Some(ExpectedSiblings::Count(limit)),
+                ..
+            } => replica(ReplicaCondition::SiblingCount(
+                self.count_range(limit, &at.key("siblings")),
+            )),
+            ConditionFields {
+                siblings: Some(ExpectedSiblings::These(values)),
+                ..
+            } => replica(ReplicaCondition::Siblings(
+                self.values(values, &at.key("siblings")),
+            )),
             _ => replica(ReplicaCondition::Siblings(Vec::new())),
         }
     }
 
     fn last_read(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
         Condition::LastRead(match (&test.returns, &test.stale) {
-            (Some(returns), _) => ReadCondition::Returns(self.expected_values(returns, &at.key("returns"))),
-            (None, Some(ExpectedStaleness::Is(true))) => ReadCondition::Stale(CountRange::at_least(1)),
-            (None, None | Some(ExpectedStaleness::Is(false))) => ReadCondition::Stale(CountRange::ZERO),
+            (Some(returns), _) => {
+                ReadCondition::Returns(self.expected_values(returns, &at.key("returns")))
+            }
+            (None, Some(ExpectedStaleness::Is(true))) => {
+                ReadCondition::Stale(CountRange::at_least(1))
+            }
+            (None, None | Some(ExpectedStaleness::Is(false))) => {
+                ReadCondition::Stale(CountRange::ZERO)
+            }
             (None, Some(ExpectedStaleness::By(by))) => {
                 let at = at.key("stale");
                 ReadCondition::Stale(self.count_range(&by.versions, &at.key("versions")))
@@ -110,9 +178,17 @@ impl PresetResolver<'_> {
     }
 
     fn last_operation(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
-        let kind = if test.write.is_some() { OperationKind::Write } else { OperationKind::Read };
+        let kind = if test.write.is_some() {
+            OperationKind::Write
+        } else {
+            OperationKind::Read
+        };
         let client = self.session_client(test, at);
-        let condition = |expected| Condition::LastOperation { kind, client, expected };
+        let condition = |expected| Condition::LastOperation {
+            kind,
+            client,
+            expected,
+        };
         if let Some(limit) = &test.took {
             let reached = |span| condition(OperationCondition::TookAtLeast(span));
             return self.at_least_condition(limit, &at.key("took"), Self::span, reached, next_span);
@@ -135,7 +211,11 @@ impl PresetResolver<'_> {
     }
 
     fn values(&mut self, values: &[Literal], at: PathRef) -> Vec<Value> {
-        values.iter().enumerate().map(|(index, value)| self.value(value, &at.index(index))).collect()
+        values
+            .iter()
+            .enumerate()
+            .map(|(index, value)| self.value(value, &at.index(index)))
+            .collect()
     }
 
     fn metric_condition(&mut self, test: &ConditionFields, at: PathRef) -> Condition {
@@ -157,7 +237,13 @@ impl PresetResolver<'_> {
             let at = at.key("available");
             self.at_least_condition(limit, &at, |_, share, _| share, Condition::Available, next)
         } else if let Some(limit) = &test.elapsed {
-            self.at_least_condition(limit, &at.key("elapsed"), Self::span, Condition::Elapsed, next_span)
+            self.at_least_condition(
+                limit,
+                &at.key("elapsed"),
+                Self::span,
+                Condition::Elapsed,
+                next_span,
+            )
         } else if let Some(times) = &test.time_to_consistency {
             self.time_to_consistency(times, &at.key("time_to_consistency"))
         } else {
@@ -179,7 +265,12 @@ impl PresetResolver<'_> {
             ExactOrBounds::Exactly(least) => reached(read(self, *least, at)),
             ExactOrBounds::Within(bounds) => {
                 let (at_least, at_most) = self.bounds(bounds, at, read);
-                all_of(at_least.map(reached).into_iter().chain(at_most.and_then(next).map(reached).map(not)))
+                all_of(
+                    at_least
+                        .map(reached)
+                        .into_iter()
+                        .chain(at_most.and_then(next).map(reached).map(not)),
+                )
             }
         }
     }
@@ -189,7 +280,10 @@ impl PresetResolver<'_> {
             ExactOrBounds::Exactly(count) => CountRange::exactly(*count),
             ExactOrBounds::Within(bounds) => {
                 let (at_least, at_most) = self.bounds(bounds, at, |_, count, _| count);
-                CountRange { at_least: at_least.unwrap_or(0), at_most: at_most.unwrap_or(u64::MAX) }
+                CountRange {
+                    at_least: at_least.unwrap_or(0),
+                    at_most: at_most.unwrap_or(u64::MAX),
+                }
             }
         }
     }
@@ -201,18 +295,39 @@ impl PresetResolver<'_> {
         at: PathRef,
         read: fn(&mut Self, T, PathRef) -> T,
     ) -> (Option<T>, Option<T>) {
-        let at_least = bounds.at_least.map(|bound| read(self, bound, &at.key("at_least")));
-        let at_most = bounds.at_most.map(|bound| read(self, bound, &at.key("at_most")));
-        if at_least.zip(at_most).is_some_and(|(least, most)| least > most) {
-            self.add_error(at, "nothing is within these bounds", "`at_least` must not exceed `at_most`");
+        let at_least = bounds
+            .at_least
+            .map(|bound| read(self, bound, &at.key("at_least")));
+        let at_most = bounds
+            .at_most
+            .map(|bound| read(self, bound, &at.key("at_most")));
+        if at_least
+            .zip(at_most)
+            .is_some_and(|(least, most)| least > most)
+        {
+            self.add_error(
+                at,
+                "nothing is within these bounds",
+                "`at_least` must not exceed `at_most`",
+            );
         }
         (at_least, at_most)
     }
 
     fn time_to_consistency(&mut self, times: &TimeToConsistency, at: PathRef) -> Condition {
-        let TimeToConsistency { p50, p95, p99, p999, max } = times;
-        let all =
-            [("p50", p50, 500_000), ("p95", p95, 950_000), ("p99", p99, 990_000), ("p999", p999, 999_000)];
+        let TimeToConsistency {
+            p50,
+            p95,
+            p99,
+            p999,
+            max,
+        } = times;
+        let all = [
+            ("p50", p50, 500_000),
+            ("p95", p95, 950_000),
+            ("p99", p99, 990_000),
+            ("p999", p999, 999_000),
+        ];
         let mut parts: Vec<Condition> = Vec::new();
         for (name, limit, parts_per_million) in all.into_iter().chain([("max", max, 1_000_000)]) {
             let Some(limit) = limit else { continue };
@@ -223,8 +338,15 @@ impl PresetResolver<'_> {
                 ExactOrBounds::Exactly(span) => within(self.span(*span, &at)),
                 ExactOrBounds::Within(bounds) => {
                     let (at_least, at_most) = self.bounds(bounds, &at, Self::span);
-                    let below = at_least.filter(|least| least.0 > 0).map(|least| SimDuration(least.0 - 1));
-                    all_of(at_most.map(within).into_iter().chain(below.map(within).map(not)))
+                    let below = at_least
+                        .filter(|least| least.0 > 0)
+                        .map(|least| SimDuration(least.0 - 1));
+                    all_of(
+                        at_most
+                            .map(within)
+                            .into_iter()
+                            .chain(below.map(within).map(not)),
+                    )
                 }
             });
         }
@@ -243,5 +365,9 @@ fn not(condition: Condition) -> Condition {
 /// A list of one is that one.
 fn all_of(parts: impl IntoIterator<Item = Condition>) -> Condition {
     let mut parts = Vec::from_iter(parts);
-    if parts.len() == 1 { parts.remove(0) } else { Condition::All(parts) }
+    if parts.len() == 1 {
+        parts.remove(0)
+    } else {
+        Condition::All(parts)
+    }
 }

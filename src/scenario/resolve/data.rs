@@ -31,7 +31,9 @@ impl PresetResolver<'_> {
                 InitialValue::Plain(literal) => (ValueKind::Value, self.value(literal, &at)),
                 InitialValue::OfKind(of_kind) => self.typed_value(of_kind, &at),
             };
-            let Some(key) = self.keys.find(name) else { continue };
+            let Some(key) = self.keys.find(name) else {
+                continue;
+            };
             kinds[key] = kind;
             initial.push((KeyId::at(key), value));
         }
@@ -44,23 +46,42 @@ impl PresetResolver<'_> {
     }
 
     fn typed_value(&mut self, of_kind: &TypedInitialValue, at: PathRef) -> (ValueKind, Value) {
-        let TypedInitialValue { counter, g_counter, set, register, policy, versions } = of_kind;
+        let TypedInitialValue {
+            counter,
+            g_counter,
+            set,
+            register,
+            policy,
+            versions,
+        } = of_kind;
         if let Some(start) = counter {
-            (ValueKind::Counter, Value::Number(self.counter_amount(*start, &at.key("counter")).into()))
+            (
+                ValueKind::Counter,
+                Value::Number(self.counter_amount(*start, &at.key("counter")).into()),
+            )
         } else if let Some(start) = g_counter {
-            (ValueKind::GrowCounter, Value::Number(self.counter_amount(*start, &at.key("g_counter")).into()))
+            (
+                ValueKind::GrowCounter,
+                Value::Number(self.counter_amount(*start, &at.key("g_counter")).into()),
+            )
         } else if let Some(elements) = set {
             let at = at.key("set");
             let elements = self.up_to(elements, MAX_ELEMENTS, "elements", &at);
             let elements: Vec<Value> = elements.map(|(i, e)| self.value(e, &at.index(i))).collect();
             (ValueKind::Set, Value::set(elements))
         } else {
-            let value = register.as_ref().map(|literal| self.value(literal, &at.key("register")));
+            let value = register
+                .as_ref()
+                .map(|literal| self.value(literal, &at.key("register")));
             let policy = policy.map(|policy| match versions {
                 None => self.with_sibling_tracking(policy),
                 Some(_) if policy != ConflictResolution::Siblings => {
                     let help = "write `policy: siblings`, or leave `versions` out";
-                    self.add_error(&at.key("versions"), "there are no siblings to tell apart", help);
+                    self.add_error(
+                        &at.key("versions"),
+                        "there are no siblings to tell apart",
+                        help,
+                    );
                     policy
                 }
                 Some(VersionVectorKind::Vector) => ConflictResolution::VectorSiblings,
@@ -74,7 +95,9 @@ impl PresetResolver<'_> {
     /// `siblings` with the kind of versions that the cluster has.
     pub(super) fn with_sibling_tracking(&self, policy: ConflictResolution) -> ConflictResolution {
         let has_one_vector = self.settings.protocol.has_no_leader()
-            && self.versions.is_some_and(|versions| versions.kind == Some(VersionVectorKind::Vector));
+            && self
+                .versions
+                .is_some_and(|versions| versions.kind == Some(VersionVectorKind::Vector));
         if has_one_vector && policy == ConflictResolution::Siblings {
             ConflictResolution::VectorSiblings
         } else {
@@ -83,10 +106,13 @@ impl PresetResolver<'_> {
     }
 
     fn counter_amount(&mut self, amount: u64, at: PathRef) -> u32 {
-        u32::try_from(amount).ok().filter(|amount| *amount <= MAX_AMOUNT).unwrap_or_else(|| {
-            self.add_error(at, "that is too much to count", "1000000000 is the most");
-            1
-        })
+        u32::try_from(amount)
+            .ok()
+            .filter(|amount| *amount <= MAX_AMOUNT)
+            .unwrap_or_else(|| {
+                self.add_error(at, "that is too much to count", "1000000000 is the most");
+                1
+            })
     }
 
     pub(super) fn update_counter(
@@ -99,8 +125,15 @@ impl PresetResolver<'_> {
         if change.amount == Some(0) {
             self.add_error(&amount_at, "by 0 nothing changes", "write 1 or more");
         }
-        let update = update(self.counter_amount(change.amount.unwrap_or(1), &amount_at).max(1));
-        self.update((&change.by, &change.at, &change.key, change.level), update, at)
+        let update = update(
+            self.counter_amount(change.amount.unwrap_or(1), &amount_at)
+                .max(1),
+        );
+        self.update(
+            (&change.by, &change.at, &change.key, change.level),
+            update,
+            at,
+        )
     }
 
     pub(super) fn update_set(
@@ -110,7 +143,11 @@ impl PresetResolver<'_> {
         at: PathRef,
     ) -> Command {
         let update = update(self.value(&element.value, &at.key("value")));
-        self.update((&element.by, &element.at, &element.key, element.level), update, at)
+        self.update(
+            (&element.by, &element.at, &element.key, element.level),
+            update,
+            at,
+        )
     }
 
     fn update(&mut self, asked: OperationFields<'_>, update: CrdtUpdate, at: PathRef) -> Command {
@@ -119,15 +156,22 @@ impl PresetResolver<'_> {
         if !kind.supports(&update) {
             let make_it = |kind: &str| format!("make it one: `data: {{{name}: {{{kind}}}}}`");
             let (complaint, help) = match (kind, &update) {
-                (ValueKind::GrowCounter, CrdtUpdate::Decrement(_)) => {
-                    ("only grows: it cannot be decremented", "make it a `counter`".to_owned())
-                }
+                (ValueKind::GrowCounter, CrdtUpdate::Decrement(_)) => (
+                    "only grows: it cannot be decremented",
+                    "make it a `counter`".to_owned(),
+                ),
                 (_, CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_)) => {
                     ("is no counter", make_it("counter: 0"))
                 }
-                (_, CrdtUpdate::Add(_) | CrdtUpdate::Remove(_)) => ("is no set", make_it("set: []")),
+                (_, CrdtUpdate::Add(_) | CrdtUpdate::Remove(_)) => {
+                    ("is no set", make_it("set: []"))
+                }
             };
-            self.add_error(&at.key("key"), format!("{} {complaint}", quoted(name)), help);
+            self.add_error(
+                &at.key("key"),
+                format!("{} {complaint}", quoted(name)),
+                help,
+            );
         }
         Command::Submit(self.operation(asked, KeyOperation::Update(update), at))
     }
@@ -141,12 +185,19 @@ impl PresetResolver<'_> {
             ValueKind::Counter => "use `increment` or `decrement`",
             ValueKind::Set => "use `add` or `remove`",
         };
-        let message = format!("{} is a {}: it cannot be {participle}", quoted(key), kind.name());
+        let message = format!(
+            "{} is a {}: it cannot be {participle}",
+            quoted(key),
+            kind.name()
+        );
         self.add_error(&at.key("key"), message, help);
     }
 
     fn kind(&self, key: &str) -> ValueKind {
-        self.keys.find(key).map(|key| self.settings.kind(KeyId::at(key))).unwrap_or_default()
+        self.keys
+            .find(key)
+            .map(|key| self.settings.kind(KeyId::at(key)))
+            .unwrap_or_default()
     }
 
     /// Reports settings of `versions` that need siblings where there are none, or that truncate a history which `winner` needs.
@@ -155,10 +206,15 @@ impl PresetResolver<'_> {
         let at = cluster.key("versions");
         let conflicts = self.settings.conflicts;
         let vector = ConflictResolution::VectorSiblings;
-        let is_used = conflicts == vector || self.settings.kinds.contains(&ValueKind::Register(vector));
+        let is_used =
+            conflicts == vector || self.settings.kinds.contains(&ValueKind::Register(vector));
         if self.with_sibling_tracking(ConflictResolution::Siblings) == vector && !is_used {
             let help = "write `conflicts: siblings` beside `versions`";
-            self.add_error(&at.key("kind"), "one vector for all siblings, and nothing keeps siblings", help);
+            self.add_error(
+                &at.key("kind"),
+                "one vector for all siblings, and nothing keeps siblings",
+                help,
+            );
         }
         if conflicts == ConflictResolution::Winner && self.settings.truncate_at.is_some() {
             let message = "histories cannot be cut short under `conflicts: winner`";

@@ -8,8 +8,8 @@ use crate::{
     net::{self, DeliveryOrder, LatencyDistribution, LinkProfile},
     scenario::{
         file::{
-            DistributionConfig, EmpiricalDistribution, LatencyConfig, LinkEndpoints, MixtureComponent,
-            NetworkConfig, Quantile,
+            DistributionConfig, EmpiricalDistribution, LatencyConfig, LinkEndpoints,
+            MixtureComponent, NetworkConfig, Quantile,
         },
         limits::{MAX_DIRECTED_LINKS, MAX_LINKS, MAX_POINTS, MAX_SIGMA, PARETO_SHAPES},
         path::PathRef,
@@ -27,12 +27,17 @@ const DEFAULT_LATENCY: SimDuration = SimDuration::millis(80);
 
 impl PresetResolver<'_> {
     pub(super) fn network(&mut self, network: &NetworkConfig, at: PathRef) -> net::Network {
-        let latency = network.latency.as_ref().unwrap_or(&LatencyConfig::Fixed(DEFAULT_LATENCY));
+        let latency = network
+            .latency
+            .as_ref()
+            .unwrap_or(&LatencyConfig::Fixed(DEFAULT_LATENCY));
         let profile = LinkProfile {
             delay: self.delay(latency, &at.key("latency")),
             loss: network.loss.unwrap_or(Probability::NEVER),
             duplicate: network.duplicate.unwrap_or(Probability::NEVER),
-            order: network.reorder.map_or(DeliveryOrder::Unordered, delivery_order),
+            order: network
+                .reorder
+                .map_or(DeliveryOrder::Unordered, delivery_order),
         };
         let mut built = net::Network::new(self.replicas.list().len(), profile);
         let at = at.key("links");
@@ -41,8 +46,11 @@ impl PresetResolver<'_> {
             let at = at.index(index);
             let (between, from, to) = (link.between.clone(), link.from.clone(), link.to.clone());
             let pairs = self.directed_links(&LinkEndpoints { between, from, to }, &at);
-            let changes =
-                self.link_changes(link.latency.as_ref(), (link.loss, link.duplicate, link.reorder), &at);
+            let changes = self.link_changes(
+                link.latency.as_ref(),
+                (link.loss, link.duplicate, link.reorder),
+                &at,
+            );
             if changes.is_empty() {
                 let help = "give at least one of `latency`, `loss`, `duplicate`, `reorder`";
                 self.add_error(&at, "this link does not differ from the rest", help);
@@ -59,14 +67,22 @@ impl PresetResolver<'_> {
     }
 
     /// The directed links between two replicas or zones; none after a problem.
-    pub(super) fn directed_links(&mut self, ends: &LinkEndpoints, at: PathRef) -> Vec<(NodeId, NodeId)> {
+    pub(super) fn directed_links(
+        &mut self,
+        ends: &LinkEndpoints,
+        at: PathRef,
+    ) -> Vec<(NodeId, NodeId)> {
         let key = at.key("between");
         let name = |end: &Option<String>| end.clone().unwrap_or_default();
         let (names, places) = match &ends.between {
             Some(names) => (names.clone(), [key.index(0), key.index(1)]),
-            None => ([name(&ends.from), name(&ends.to)], [at.key("from"), at.key("to")]),
+            None => (
+                [name(&ends.from), name(&ends.to)],
+                [at.key("from"), at.key("to")],
+            ),
         };
-        let [Some(left), Some(right)] = [0, 1].map(|side| self.nodes_named(&names[side], &places[side]))
+        let [Some(left), Some(right)] =
+            [0, 1].map(|side| self.nodes_named(&names[side], &places[side]))
         else {
             return Vec::new();
         };
@@ -98,8 +114,15 @@ impl PresetResolver<'_> {
         if let Some(nodes) = self.zones.get(name) {
             return Some(nodes.clone());
         }
-        let what = if self.zones.is_empty() { "replica" } else { "replica or zone" };
-        let valid = self.replicas.iter().chain(self.zones.keys().map(|zone| &**zone));
+        let what = if self.zones.is_empty() {
+            "replica"
+        } else {
+            "replica or zone"
+        };
+        let valid = self
+            .replicas
+            .iter()
+            .chain(self.zones.keys().map(|zone| &**zone));
         let message = format!("no {what} is called {}", quoted(name));
         self.report.add_at_value(at, message).help = suggestion(name, valid);
         None
@@ -112,7 +135,11 @@ impl PresetResolver<'_> {
         }
     }
 
-    fn distribution(&mut self, distribution: &DistributionConfig, at: PathRef) -> LatencyDistribution {
+    fn distribution(
+        &mut self,
+        distribution: &DistributionConfig,
+        at: PathRef,
+    ) -> LatencyDistribution {
         if let Some(fixed) = &distribution.fixed {
             LatencyDistribution::Fixed(self.span(*fixed, &at.key("fixed")))
         } else if let Some(uniform) = &distribution.uniform {
@@ -123,23 +150,37 @@ impl PresetResolver<'_> {
                 let message = format!("{min} is more than {max}");
                 self.add_error(&at.key("min"), message, "`min` must not exceed `max`");
             }
-            LatencyDistribution::Uniform { min: min.min(max), max }
+            LatencyDistribution::Uniform {
+                min: min.min(max),
+                max,
+            }
         } else if let Some(exponential) = &distribution.exponential {
             let at = at.key("exponential");
-            LatencyDistribution::Exponential { mean: self.span(exponential.mean, &at.key("mean")) }
+            LatencyDistribution::Exponential {
+                mean: self.span(exponential.mean, &at.key("mean")),
+            }
         } else if let Some(normal) = &distribution.normal {
             let at = at.key("normal");
             let mean = self.span(normal.mean, &at.key("mean"));
-            LatencyDistribution::Normal { mean, deviation: self.span(normal.deviation, &at.key("deviation")) }
+            LatencyDistribution::Normal {
+                mean,
+                deviation: self.span(normal.deviation, &at.key("deviation")),
+            }
         } else if let Some(lognormal) = &distribution.lognormal {
             let at = at.key("lognormal");
             let median = self.span(lognormal.median, &at.key("median"));
-            let sigma = self.number_within(lognormal.sigma, 0.0..=MAX_SIGMA, "a sigma", &at.key("sigma"));
+            let sigma = self.number_within(
+                lognormal.sigma,
+                0.0..=MAX_SIGMA,
+                "a sigma",
+                &at.key("sigma"),
+            );
             LatencyDistribution::Lognormal { median, sigma }
         } else if let Some(pareto) = &distribution.pareto {
             let at = at.key("pareto");
             let scale = self.span(pareto.scale, &at.key("scale"));
-            let shape = self.number_within(pareto.shape, PARETO_SHAPES, "a shape", &at.key("shape"));
+            let shape =
+                self.number_within(pareto.shape, PARETO_SHAPES, "a shape", &at.key("shape"));
             LatencyDistribution::Pareto { scale, shape }
         } else if let Some(parts) = &distribution.mixture {
             self.mixture(parts, &at.key("mixture"))
@@ -149,7 +190,11 @@ impl PresetResolver<'_> {
             if distribution.measured.is_some() {
                 let help = "name the preset's file on the command line, or --set the whole latency; \
                             `laggard link FILE` puts the figures into a link";
-                self.add_error(&at.key("measured"), "no file of latencies is opened here", help);
+                self.add_error(
+                    &at.key("measured"),
+                    "no file of latencies is opened here",
+                    help,
+                );
             }
             NO_DELAY
         }
@@ -158,24 +203,47 @@ impl PresetResolver<'_> {
     fn mixture(&mut self, parts: &[MixtureComponent], at: PathRef) -> LatencyDistribution {
         let mut drawn = Vec::new();
         for (index, part) in self.points(parts, "part", at) {
-            drawn.push((part.weight, self.delay(&part.of, &at.index(index).key("of"))));
+            drawn.push((
+                part.weight,
+                self.delay(&part.of, &at.index(index).key("of")),
+            ));
         }
-        let sum: u64 = drawn.iter().map(|(weight, _)| u64::from(weight.per_million())).sum();
+        let sum: u64 = drawn
+            .iter()
+            .map(|(weight, _)| u64::from(weight.per_million()))
+            .sum();
         if sum != u64::from(Probability::ALWAYS.per_million()) && !drawn.is_empty() {
             let percent = write_share(u32::try_from(sum).unwrap_or(u32::MAX));
-            self.add_error(at, format!("the weights sum up to {percent}"), "they must sum up to 100%");
+            self.add_error(
+                at,
+                format!("the weights sum up to {percent}"),
+                "they must sum up to 100%",
+            );
         }
-        if drawn.is_empty() { NO_DELAY } else { LatencyDistribution::Mixture(drawn.into()) }
+        if drawn.is_empty() {
+            NO_DELAY
+        } else {
+            LatencyDistribution::Mixture(drawn.into())
+        }
     }
 
     fn empirical(&mut self, empirical: &EmpiricalDistribution, at: PathRef) -> LatencyDistribution {
         let Some(samples) = &empirical.samples else {
-            return self.quantiles(empirical.quantiles.as_deref().unwrap_or_default(), &at.key("quantiles"));
+            return self.quantiles(
+                empirical.quantiles.as_deref().unwrap_or_default(),
+                &at.key("quantiles"),
+            );
         };
         let at = at.key("samples");
         let samples = self.points(samples, "sample", &at);
-        let samples: Vec<_> = samples.map(|(index, sample)| self.span(*sample, &at.index(index))).collect();
-        if samples.is_empty() { NO_DELAY } else { LatencyDistribution::Empirical(samples.into()) }
+        let samples: Vec<_> = samples
+            .map(|(index, sample)| self.span(*sample, &at.index(index)))
+            .collect();
+        if samples.is_empty() {
+            NO_DELAY
+        } else {
+            LatencyDistribution::Empirical(samples.into())
+        }
     }
 
     fn quantiles(&mut self, quantiles: &[Quantile], at: PathRef) -> LatencyDistribution {
@@ -189,7 +257,11 @@ impl PresetResolver<'_> {
                     self.add_error(&at.key("at"), message, "quantiles stand in rising order");
                 } else if span < *last {
                     let message = format!("{span} at {share} is less than {last} at {last_share}");
-                    self.add_error(&at.key("is"), message, "a larger share takes at least as long");
+                    self.add_error(
+                        &at.key("is"),
+                        message,
+                        "a larger share takes at least as long",
+                    );
                 }
             }
             points.insert(share, span);
@@ -204,13 +276,20 @@ impl PresetResolver<'_> {
     /// The points of a distribution; reports none, and too many.
     fn points<'i, T>(&mut self, points: &'i [T], what: &str, at: PathRef) -> NumberedItems<'i, T> {
         if points.is_empty() {
-            self.add_error(at, format!("there is no {what}"), format!("give at least one {what}"));
+            self.add_error(
+                at,
+                format!("there is no {what}"),
+                format!("give at least one {what}"),
+            );
         }
         self.up_to(points, MAX_POINTS, &format!("{what}s"), at)
     }
 }
 
-#[expect(clippy::fn_params_excessive_bools, reason = "the file says `reorder: true`; here it gets its name")]
 pub(super) fn delivery_order(may_overtake: bool) -> DeliveryOrder {
-    if may_overtake { DeliveryOrder::Unordered } else { DeliveryOrder::Fifo }
+    if may_overtake {
+        DeliveryOrder::Unordered
+    } else {
+        DeliveryOrder::Fifo
+    }
 }

@@ -6,7 +6,10 @@ use crate::{
     base::{ClientId, NodeId},
     scenario::{
         GameLevel, Goal, MoveRule, ReplicaSpec,
-        file::{LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, Preset, SignedDuration, TurnKind},
+        file::{
+            LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, Preset, SignedDuration,
+            TurnKind,
+        },
         limits::MAX_STEPS,
         path::{BorrowedPath, PathRef},
         problem::{quoted, suggestion},
@@ -31,10 +34,16 @@ impl PresetResolver<'_> {
         let (play, top) = (preset.play.as_ref()?, BorrowedPath::Root);
         let (actions, at) = (play.actions.as_ref()?, top.key("play"));
         let known = command_actions();
-        for (index, name) in actions.iter().enumerate().filter(|(_, name)| !known.contains(&name.as_str())) {
+        for (index, name) in actions
+            .iter()
+            .enumerate()
+            .filter(|(_, name)| !known.contains(&name.as_str()))
+        {
             let message = format!("{} is no action", quoted(name));
             let help = suggestion(name, known.iter().copied());
-            self.report.add_at_value(&at.key("actions").index(index), message).help = help;
+            self.report
+                .add_at_value(&at.key("actions").index(index), message)
+                .help = help;
         }
         if !preset.script.is_empty() {
             let help = "each submission is the script; put your own under `play.solution`, and first values under `data`";
@@ -58,8 +67,18 @@ impl PresetResolver<'_> {
         let (play, top) = (preset.play.as_ref()?, BorrowedPath::Root);
         let (allowed, at) = (play.allow.as_ref()?, top.key("play"));
         self.check_play(play, (preset, MAX_MOVES), &at);
-        self.check_max(self.replicas.list().len(), MAX_REPLICAS, "replicas in a level", &top.key("cluster"));
-        self.check_max(self.keys.list().len(), MAX_KEYS, "keys in a level", &top.key("data"));
+        self.check_max(
+            self.replicas.list().len(),
+            MAX_REPLICAS,
+            "replicas in a level",
+            &top.key("cluster"),
+        );
+        self.check_max(
+            self.keys.list().len(),
+            MAX_KEYS,
+            "keys in a level",
+            &top.key("data"),
+        );
         self.check_max(allowed.len(), MAX_RULES, "kinds of moves", &at.key("allow"));
         self.check_max(play.cures.len(), MAX_CURES, "cures", &at.key("cures"));
         if preset.script.is_empty() {
@@ -71,8 +90,15 @@ impl PresetResolver<'_> {
             self.add_error(&top.key("workload"), "a level cannot have a workload", help);
         }
         for (index, cure) in play.cures.iter().enumerate() {
-            self.check_text(&cure.say, &at.key("cures").index(index).key("say"), LineMode::One);
-            self.paragraph(cure.price.as_deref(), &at.key("cures").index(index).key("price"));
+            self.check_text(
+                &cure.say,
+                &at.key("cures").index(index).key("say"),
+                LineMode::One,
+            );
+            self.paragraph(
+                cure.price.as_deref(),
+                &at.key("cures").index(index).key("price"),
+            );
         }
         let rules = allowed.iter().enumerate();
         Some(GameLevel {
@@ -83,11 +109,19 @@ impl PresetResolver<'_> {
                 Some(LeastMoves::Count(count)) => Some(count as usize),
                 Some(LeastMoves::Never(_)) | None => None,
             },
-            rules: rules.map(|(index, rule)| self.move_rule(rule, &at.key("allow").index(index))).collect(),
-            turns: play.turns.clone().unwrap_or_else(|| vec![TurnKind::Story, TurnKind::Data]),
+            rules: rules
+                .map(|(index, rule)| self.move_rule(rule, &at.key("allow").index(index)))
+                .collect(),
+            turns: play
+                .turns
+                .clone()
+                .unwrap_or_else(|| vec![TurnKind::Story, TurnKind::Data]),
             hints: self.hint_texts(&play.hints, &at.key("hints")),
-            debrief: self.paragraph(play.debrief.as_deref(), &at.key("debrief")).unwrap_or_default(),
-            never_promised: self.paragraph(play.never_promised.as_deref(), &at.key("never_promised")),
+            debrief: self
+                .paragraph(play.debrief.as_deref(), &at.key("debrief"))
+                .unwrap_or_default(),
+            never_promised: self
+                .paragraph(play.never_promised.as_deref(), &at.key("never_promised")),
             source: self.paragraph(play.source.as_deref(), &at.key("source")),
             cures: play.cures.clone(),
             line: self.source_line(&at.path()).0,
@@ -95,7 +129,12 @@ impl PresetResolver<'_> {
     }
 
     /// The rules that levels and challenges share.
-    fn check_play(&mut self, play: &PlayConfig, (preset, max_moves): (&Preset, usize), at: PathRef) {
+    fn check_play(
+        &mut self,
+        play: &PlayConfig,
+        (preset, max_moves): (&Preset, usize),
+        at: PathRef,
+    ) {
         self.check_text(&play.goal, &at.key("goal"), LineMode::Many);
         self.check_max(play.moves as usize, max_moves, "moves", &at.key("moves"));
         if play.moves == 0 {
@@ -114,12 +153,26 @@ impl PresetResolver<'_> {
 
     pub(super) fn hint_texts(&mut self, hints: &[String], at: PathRef) -> Vec<Arc<str>> {
         let hints = hints.iter().enumerate();
-        hints.filter_map(|(index, hint)| self.paragraph(Some(hint), &at.index(index))).collect()
+        hints
+            .filter_map(|(index, hint)| self.paragraph(Some(hint), &at.index(index)))
+            .collect()
     }
 
     fn move_rule(&mut self, config: &MoveConfig, at: PathRef) -> MoveRule {
-        let plain = |kind| MoveFields { kind, at: None, duration: None, by: None, say: None };
-        let MoveFields { kind, at: names, duration, by, say } = match config {
+        let plain = |kind| MoveFields {
+            kind,
+            at: None,
+            duration: None,
+            by: None,
+            say: None,
+        };
+        let MoveFields {
+            kind,
+            at: names,
+            duration,
+            by,
+            say,
+        } = match config {
             MoveConfig::Word(kind) => plain(*kind),
             MoveConfig::Described(fields) => fields.clone(),
         };
@@ -129,12 +182,20 @@ impl PresetResolver<'_> {
             ("by", by.is_some() && !kind.has_amount()),
         ] {
             if is_misplaced {
-                self.add_error(&at.key(key), format!("this move has no `{key}`"), "remove it");
+                self.add_error(
+                    &at.key(key),
+                    format!("this move has no `{key}`"),
+                    "remove it",
+                );
             }
         }
         let amount = self.offset(by.unwrap_or(DEFAULT_AMOUNT), &at.key("by"));
         if by.is_some_and(|by| by.0 == 0 || by.0 < 0 && kind != MoveKind::Clock) {
-            self.add_error(&at.key("by"), "this move would do nothing", "give it a time such as 5s");
+            self.add_error(
+                &at.key("by"),
+                "this move would do nothing",
+                "give it a time such as 5s",
+            );
         }
         let node = |(index, name): (usize, &String)| self.node(name, &at.key("at").index(index));
         let mut replicas: Vec<NodeId> = match &names {
@@ -143,8 +204,18 @@ impl PresetResolver<'_> {
         };
         replicas.sort_unstable();
         replicas.dedup();
-        self.check_text(say.as_deref().unwrap_or_default(), &at.key("say"), LineMode::One);
+        self.check_text(
+            say.as_deref().unwrap_or_default(),
+            &at.key("say"),
+            LineMode::One,
+        );
         let duration = duration.map(|span| self.span(span, &at.key("for")));
-        MoveRule { kind, replicas, duration, amount, text: say.map(Into::into) }
+        MoveRule {
+            kind,
+            replicas,
+            duration,
+            amount,
+            text: say.map(Into::into),
+        }
     }
 }

@@ -70,8 +70,12 @@ fn resolve(preset: &Preset, locations: &DocumentTree) -> Result<Scenario, Docume
 
 impl PresetResolver<'_> {
     fn caveat(&self) -> Option<&'static str> {
-        let system = self.report.document.scalar_text(&BorrowedPath::Root.key("system").path())?;
-        (system == "mysql").then_some("MySQL was not measured: the rules and figures are MariaDB's.")
+        let system = self
+            .report
+            .document
+            .scalar_text(&BorrowedPath::Root.key("system").path())?;
+        (system == "mysql")
+            .then_some("MySQL was not measured: the rules and figures are MariaDB's.")
     }
 
     fn preset(&mut self, preset: &Preset) -> Scenario {
@@ -92,14 +96,24 @@ impl PresetResolver<'_> {
         self.declare_keys(preset);
         self.check_read_keys(preset);
         let clients = self.clients(&preset.clients, &top.key("clients"));
-        let workload = preset.workload.as_ref().map(|w| self.workload(w, &top.key("workload")));
-        let focus = preset.key.as_deref().and_then(|key| self.keys.find(key)).unwrap_or(0);
+        let workload = preset
+            .workload
+            .as_ref()
+            .map(|w| self.workload(w, &top.key("workload")));
+        let focus = preset
+            .key
+            .as_deref()
+            .and_then(|key| self.keys.find(key))
+            .unwrap_or(0);
         let initial = self.initial_values(&preset.data, &top.key("data"));
         self.regions_hold_values(&top.key("data"));
         self.check_sibling_tracking();
         let (settings, keys) = (self.settings.clone(), self.keys.list().to_vec());
         // An attempt begins without the keys and clients that the script adds.
-        let goal = preset.lesson.as_ref().and_then(|lesson| lesson.goal.as_ref());
+        let goal = preset
+            .lesson
+            .as_ref()
+            .and_then(|lesson| lesson.goal.as_ref());
         let goal = goal.map(|goal| self.goal(goal, &replicas, &top.key("lesson").key("goal")));
         let goal = self.challenge(preset, &replicas).or(goal).map(Arc::new);
         self.declare_new_keys(preset);
@@ -135,7 +149,11 @@ impl PresetResolver<'_> {
         for (index, condition) in self.up_to(&preset.expect, MAX_EXPECTATIONS, "expectations", at) {
             let at = at.index(index);
             let (line, text) = self.source_line(&at.path());
-            expectations.push(Expectation { condition: self.condition(condition, &at), line, text });
+            expectations.push(Expectation {
+                condition: self.condition(condition, &at),
+                line,
+                text,
+            });
         }
         expectations
     }
@@ -175,7 +193,11 @@ impl PresetResolver<'_> {
                 }
             }
         }
-        if let Some(keys) = preset.workload.as_ref().and_then(|workload| workload.keys.as_ref()) {
+        if let Some(keys) = preset
+            .workload
+            .as_ref()
+            .and_then(|workload| workload.keys.as_ref())
+        {
             self.declare_workload_keys(keys, &top.key("workload").key("keys"));
         }
         if self.keys.list().is_empty() {
@@ -186,21 +208,34 @@ impl PresetResolver<'_> {
     /// Reports a read of a key that nothing writes: its name is probably misspelt. A workload may write any key.
     fn check_read_keys(&mut self, preset: &Preset) {
         let steps = || preset.script.iter().take(MAX_STEPS);
-        let listed = preset.keys.iter().chain(&preset.key).chain(preset.data.keys());
-        let written = steps().flat_map(|step| written_keys(step).into_iter().filter_map(|(_, key)| key));
+        let listed = preset
+            .keys
+            .iter()
+            .chain(&preset.key)
+            .chain(preset.data.keys());
+        let written =
+            steps().flat_map(|step| written_keys(step).into_iter().filter_map(|(_, key)| key));
         let created = steps().filter_map(|step| step.new_key.as_ref());
-        let named: BTreeSet<&str> = listed.chain(written).chain(created).map(String::as_str).collect();
+        let named: BTreeSet<&str> = listed
+            .chain(written)
+            .chain(created)
+            .map(String::as_str)
+            .collect();
         if named.is_empty() || preset.workload.is_some() {
             return;
         }
         let script = BorrowedPath::Root.key("script");
         for (index, step) in steps().enumerate() {
-            let Some(ReadStep { key, .. }) = &step.read else { continue };
+            let Some(ReadStep { key, .. }) = &step.read else {
+                continue;
+            };
             if named.contains(key.as_str()) {
                 continue;
             }
-            let near = nearest(key, named.iter().copied()).map(|it| format!("did you mean {}?", quoted(it)));
-            let usual = "give it a value under `data`; or name it under `keys`, if it is to have none";
+            let near = nearest(key, named.iter().copied())
+                .map(|it| format!("did you mean {}?", quoted(it)));
+            let usual =
+                "give it a value under `data`; or name it under `keys`, if it is to have none";
             let help = near.as_deref().unwrap_or(usual);
             let message = format!("nothing ever writes {}", quoted(key));
             self.add_error(&script.index(index).key("read").key("key"), message, help);
@@ -215,7 +250,11 @@ impl PresetResolver<'_> {
             let step = script.index(index);
             let at = step.key("new_key");
             if self.keys.find(name).is_some() {
-                self.add_error(&at, format!("there is a key {} already", quoted(name)), "name another one");
+                self.add_error(
+                    &at,
+                    format!("there is a key {} already", quoted(name)),
+                    "name another one",
+                );
             }
             self.declare_key(name, &at);
         }
@@ -247,13 +286,22 @@ impl PresetResolver<'_> {
         if count >= MAX_KEYS {
             // Reported once. The name stays unknown, which is harmless after a problem.
             let message = format!("there are more than {} keys", group_digits(MAX_KEYS));
-            if self.report.problems.last().is_none_or(|problem| problem.message != message) {
+            if self
+                .report
+                .problems
+                .last()
+                .is_none_or(|problem| problem.message != message)
+            {
                 self.add_error(at, message, "a run has no more keys than that");
             }
             return;
         }
         if key.trim().is_empty() {
-            self.add_error(at, "the name of a key is empty", "give it at least one letter");
+            self.add_error(
+                at,
+                "the name of a key is empty",
+                "give it at least one letter",
+            );
         } else if key.chars().count() > MAX_KEY_LENGTH {
             let message = format!("this key is longer than {MAX_KEY_LENGTH} characters");
             self.add_error(at, message, "a short name fits on the screen");
@@ -268,14 +316,26 @@ impl PresetResolver<'_> {
             None => self.keys.list().to_vec(),
             Some(WorkloadKeys::Count(count)) => {
                 let count = usize::try_from(*count).unwrap_or(usize::MAX).min(MAX_KEYS);
-                (1..=count).map(|number| workload_key_name(number).into()).collect()
+                (1..=count)
+                    .map(|number| workload_key_name(number).into())
+                    .collect()
             }
-            Some(WorkloadKeys::Named(names)) => names.iter().map(|name| name.as_str().into()).collect(),
+            Some(WorkloadKeys::Named(names)) => {
+                names.iter().map(|name| name.as_str().into()).collect()
+            }
         };
         if names.is_empty() {
-            self.add_error(at, "the workload touches no key", "name at least one, or leave `keys` out");
+            self.add_error(
+                at,
+                "the workload touches no key",
+                "name at least one, or leave `keys` out",
+            );
         }
-        let mut ids: Vec<_> = names.iter().filter_map(|name| self.keys.find(name)).map(KeyId::at).collect();
+        let mut ids: Vec<_> = names
+            .iter()
+            .filter_map(|name| self.keys.find(name))
+            .map(KeyId::at)
+            .collect();
         let count = ids.len();
         let mut seen = BTreeSet::new();
         ids.retain(|id| seen.insert(*id));
@@ -292,8 +352,14 @@ fn written_keys(step: &StepConfig) -> [(&'static str, Option<&String>); 6] {
     [
         ("write", step.write.as_ref().map(|write| &write.key)),
         ("delete", step.delete.as_ref().map(|delete| &delete.key)),
-        ("increment", step.increment.as_ref().map(|change| &change.key)),
-        ("decrement", step.decrement.as_ref().map(|change| &change.key)),
+        (
+            "increment",
+            step.increment.as_ref().map(|change| &change.key),
+        ),
+        (
+            "decrement",
+            step.decrement.as_ref().map(|change| &change.key),
+        ),
         ("add", step.add.as_ref().map(|element| &element.key)),
         ("remove", step.remove.as_ref().map(|element| &element.key)),
     ]

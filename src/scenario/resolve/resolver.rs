@@ -52,7 +52,11 @@ pub(crate) trait ProtocolConfig {
 
     /// Changes that might prevent an anomaly, the likeliest first; `None` if another protocol runs. `inside` is the path of
     /// the section.
-    fn changes(_now: &ClusterSettings, _replicas: usize, _inside: &str) -> Option<Vec<PresetChange>> {
+    fn changes(
+        _now: &ClusterSettings,
+        _replicas: usize,
+        _inside: &str,
+    ) -> Option<Vec<PresetChange>> {
         None
     }
 }
@@ -90,7 +94,13 @@ impl NameTable {
     }
 
     /// The index of `name`. If there is none: 0, after a problem that begins with `complaint`.
-    fn look_up(&self, name: &str, complaint: &str, report: &mut ErrorCollector<'_>, at: PathRef) -> usize {
+    fn look_up(
+        &self,
+        name: &str,
+        complaint: &str,
+        report: &mut ErrorCollector<'_>,
+        at: PathRef,
+    ) -> usize {
         self.find(name).unwrap_or_else(|| {
             let message = format!("{complaint} {}", quoted(name));
             report.add_at_value(at, message).help = suggestion(name, self.iter());
@@ -118,19 +128,29 @@ impl PresetResolver<'_> {
 
     /// The replica called `name`; the first, after a problem, if there is none.
     pub(crate) fn node(&mut self, name: &str, at: PathRef) -> NodeId {
-        NodeId::at(self.replicas.look_up(name, "no replica is called", &mut self.report, at))
+        NodeId::at(
+            self.replicas
+                .look_up(name, "no replica is called", &mut self.report, at),
+        )
     }
 
     /// The client called `name`; the first, after a problem, if there is none.
     pub(super) fn client(&mut self, name: &str, at: PathRef) -> ClientId {
-        ClientId::at(self.clients.look_up(name, "no client is called", &mut self.report, at))
+        ClientId::at(
+            self.clients
+                .look_up(name, "no client is called", &mut self.report, at),
+        )
     }
 
     /// The client called `name`; a problem if it has left by now.
     pub(super) fn present_client(&mut self, name: &str, at: PathRef) -> ClientId {
         let client = self.client(name, at);
         if self.departed.contains(&client) {
-            self.add_error(at, format!("{} has left by then", quoted(name)), "let it `join` again before");
+            self.add_error(
+                at,
+                format!("{} has left by then", quoted(name)),
+                "let it `join` again before",
+            );
         }
         client
     }
@@ -141,7 +161,8 @@ impl PresetResolver<'_> {
             return KeyId::at(index);
         }
         let help = suggestion(name, self.keys.iter());
-        let usual = "name it under `data`, write it in the script, or make it the `key` of the preset";
+        let usual =
+            "name it under `data`, write it in the script, or make it the `key` of the preset";
         self.add_error(
             at,
             format!("nothing here has a key {}", quoted(name)),
@@ -153,9 +174,14 @@ impl PresetResolver<'_> {
     /// Reports a new name that is empty, too long, or not plain text.
     pub(crate) fn check_name(&mut self, what: &str, name: &str, at: PathRef) {
         if name.trim().is_empty() {
-            self.add_error(at, format!("the name of a {what} is empty"), "give it at least one letter");
+            self.add_error(
+                at,
+                format!("the name of a {what} is empty"),
+                "give it at least one letter",
+            );
         } else if name.chars().count() > MAX_NAME_LENGTH {
-            let message = format!("this name of a {what} is longer than {MAX_NAME_LENGTH} characters");
+            let message =
+                format!("this name of a {what} is longer than {MAX_NAME_LENGTH} characters");
             self.add_error(at, message, "a short name fits on the screen");
         }
         self.check_text(name, at, LineMode::One);
@@ -172,7 +198,8 @@ impl PresetResolver<'_> {
             Literal::Number(number) => Value::Number(*number),
             Literal::Text(text) => {
                 if text.chars().count() > MAX_VALUE_LENGTH {
-                    let message = format!("this value is longer than {MAX_VALUE_LENGTH} characters");
+                    let message =
+                        format!("this value is longer than {MAX_VALUE_LENGTH} characters");
                     self.add_error(at, message, "a short word shows best");
                 }
                 self.check_text(text, at, LineMode::One);
@@ -184,17 +211,29 @@ impl PresetResolver<'_> {
     /// Reports control characters, which would break the screen.
     pub(super) fn check_text(&mut self, text: &str, at: PathRef, lines: LineMode) {
         let out_of_place = |c: char| c.is_control() && !(c == '\n' && lines == LineMode::Many);
-        if let Some(c) = text.trim_end_matches('\n').chars().find(|c| out_of_place(*c)) {
+        if let Some(c) = text
+            .trim_end_matches('\n')
+            .chars()
+            .find(|c| out_of_place(*c))
+        {
             let message = match c {
                 '\n' => "this text must stay on one line".to_owned(),
-                c => format!("this text holds the control character U+{:04X}", u32::from(c)),
+                c => format!(
+                    "this text holds the control character U+{:04X}",
+                    u32::from(c)
+                ),
             };
             self.add_error(at, message, "write plain text");
         }
     }
 
     /// Reports a problem with the value at `at`.
-    pub(crate) fn add_error(&mut self, at: PathRef, message: impl Into<String>, help: impl Into<String>) {
+    pub(crate) fn add_error(
+        &mut self,
+        at: PathRef,
+        message: impl Into<String>,
+        help: impl Into<String>,
+    ) {
         self.report.add_at_value(at, message).help = Some(help.into());
     }
 
@@ -235,7 +274,11 @@ impl PresetResolver<'_> {
     pub(crate) fn span(&mut self, span: SimDuration, at: PathRef) -> SimDuration {
         if span > MAX_SPAN {
             let written = self.duration_text(span, at);
-            self.add_error(at, format!("`{written}` is too long"), "3650d is the longest");
+            self.add_error(
+                at,
+                format!("`{written}` is too long"),
+                "3650d is the longest",
+            );
             return SimDuration::ZERO;
         }
         span
@@ -243,10 +286,18 @@ impl PresetResolver<'_> {
 
     /// The duration as written in the file; a default as a preset would write it.
     fn duration_text(&self, span: SimDuration, at: PathRef) -> String {
-        self.report.document.scalar_text(&at.path()).unwrap_or_else(|| write_duration(span.0))
+        self.report
+            .document
+            .scalar_text(&at.path())
+            .unwrap_or_else(|| write_duration(span.0))
     }
 
-    pub(crate) fn nonzero_span(&mut self, span: SimDuration, what: &str, at: PathRef) -> SimDuration {
+    pub(crate) fn nonzero_span(
+        &mut self,
+        span: SimDuration,
+        what: &str,
+        at: PathRef,
+    ) -> SimDuration {
         self.span_at_least(span, SimDuration(1), what, at)
     }
 
@@ -264,7 +315,11 @@ impl PresetResolver<'_> {
         if span == written {
             let message = format!("{what} of `{}` is too short", self.duration_text(span, at));
             let is_any = min == SimDuration(1);
-            let help = if is_any { "it must be longer than 0" } else { &format!("{min} is the shortest") };
+            let help = if is_any {
+                "it must be longer than 0"
+            } else {
+                &format!("{min} is the shortest")
+            };
             self.add_error(at, message, help);
         }
         min.max(SimDuration::millis(1))
@@ -276,14 +331,24 @@ impl PresetResolver<'_> {
     }
 
     pub(crate) fn timeout(&mut self, written: Option<SimDuration>, at: PathRef) -> SimDuration {
-        written.map_or(DEFAULT_TIMEOUT, |timeout| self.nonzero_span(timeout, "a timeout", &at.key("timeout")))
+        written.map_or(DEFAULT_TIMEOUT, |timeout| {
+            self.nonzero_span(timeout, "a timeout", &at.key("timeout"))
+        })
     }
 
     /// Nanoseconds; negative: behind.
     pub(super) fn offset(&mut self, offset: SignedDuration, at: PathRef) -> i64 {
         if offset.0.unsigned_abs() > MAX_SPAN.0 {
-            let written = self.report.document.scalar_text(&at.path()).unwrap_or_default();
-            self.add_error(at, format!("`{written}` is too far"), "3650d either way is the furthest");
+            let written = self
+                .report
+                .document
+                .scalar_text(&at.path())
+                .unwrap_or_default();
+            self.add_error(
+                at,
+                format!("`{written}` is too far"),
+                "3650d either way is the furthest",
+            );
             return 0;
         }
         offset.0

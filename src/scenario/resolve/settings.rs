@@ -12,9 +12,9 @@ use crate::{
     net::{LinkChange, LinkSelector},
     scenario::{
         file::{
-            AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, GossipConfig,
-            HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep,
-            SnapshotInterval,
+            AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig,
+            GossipConfig, HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig,
+            SettingsStep, SnapshotInterval,
         },
         limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
         path::{BorrowedPath, PathRef},
@@ -33,7 +33,11 @@ impl PresetResolver<'_> {
         let mut settings: Vec<SettingChange> = Vec::new();
         if let Some(percent) = step.latency_percent {
             if percent > MAX_LATENCY_PERCENT {
-                self.add_error(&at.key("latency_percent"), "that is too slow to watch", "10000 is the most");
+                self.add_error(
+                    &at.key("latency_percent"),
+                    "that is too slow to watch",
+                    "10000 is the most",
+                );
             }
             let percent = u32::try_from(percent.min(MAX_LATENCY_PERCENT)).unwrap_or(100);
             settings.push(SettingChange::LatencyPercent(percent));
@@ -48,16 +52,29 @@ impl PresetResolver<'_> {
             if self.settings.per_zone.is_empty() == matches!(copies, ReplicationFactor::InAll(_)) {
                 self.settings.set_copies(&copies);
             } else {
-                let help = "levels depend on it: keep the form that the cluster's `replication` has";
-                self.add_error(&at, "N is either one number or one for each zone, for good", help);
+                let help =
+                    "levels depend on it: keep the form that the cluster's `replication` has";
+                self.add_error(
+                    &at,
+                    "N is either one number or one for each zone, for good",
+                    help,
+                );
             }
             settings.push(SettingChange::Copies(copies));
         }
         if let Some(level) = step.write {
-            settings.push(SettingChange::WriteLevel(self.level(level, LevelUsage::Write, &at.key("write"))));
+            settings.push(SettingChange::WriteLevel(self.level(
+                level,
+                LevelUsage::Write,
+                &at.key("write"),
+            )));
         }
         if let Some(level) = step.read {
-            settings.push(SettingChange::ReadLevel(self.level(level, LevelUsage::Read, &at.key("read"))));
+            settings.push(SettingChange::ReadLevel(self.level(
+                level,
+                LevelUsage::Read,
+                &at.key("read"),
+            )));
         }
         commands.extend(settings.drain(..).map(Command::Set));
         commands.extend(self.set_client(step, at));
@@ -67,7 +84,11 @@ impl PresetResolver<'_> {
             settings.push(SettingChange::MinReplicas(count));
         }
         if let Some(lag) = step.max_lag {
-            settings.push(SettingChange::MaxLag(self.period(lag, "a lag", &at.key("max_lag"))));
+            settings.push(SettingChange::MaxLag(self.period(
+                lag,
+                "a lag",
+                &at.key("max_lag"),
+            )));
         }
         settings.extend(self.sql_settings(step, at));
         settings.extend(step.rules.all().map(SettingChange::Protocol));
@@ -92,8 +113,14 @@ impl PresetResolver<'_> {
     fn set_client(&mut self, step: &SettingsStep, at: PathRef) -> Option<Command> {
         let client = self.present_client(step.client.as_deref()?, &at.key("client"));
         let change = ClientChange {
-            node: step.at.as_deref().map(|name| self.node(name, &at.key("at"))),
-            guarantees: step.guarantees.as_ref().map(|written| sorted_guarantees(written)),
+            node: step
+                .at
+                .as_deref()
+                .map(|name| self.node(name, &at.key("at"))),
+            guarantees: step
+                .guarantees
+                .as_ref()
+                .map(|written| sorted_guarantees(written)),
             mechanism: step.by,
             when_unable: step.when_unable,
             route: step.route,
@@ -102,10 +129,20 @@ impl PresetResolver<'_> {
     }
 
     fn set_links(&mut self, step: &SettingsStep, at: PathRef) -> Vec<Command> {
-        let SettingsStep { link, latency, loss, duplicate, reorder, .. } = step;
+        let SettingsStep {
+            link,
+            latency,
+            loss,
+            duplicate,
+            reorder,
+            ..
+        } = step;
         let changes = self.link_changes(latency.as_ref(), (*loss, *duplicate, *reorder), at);
         let Some(link) = link else {
-            let all = |change| Command::SetLink { scope: LinkSelector::All, change };
+            let all = |change| Command::SetLink {
+                scope: LinkSelector::All,
+                change,
+            };
             return changes.into_iter().map(all).collect();
         };
         let at = at.key("link");
@@ -121,9 +158,16 @@ impl PresetResolver<'_> {
             vec![LinkSelector::Between(one, other)]
         } else {
             let pairs = self.up_to(&pairs, MAX_SET_LINKS, "links for one step", &at);
-            pairs.map(|(_, &(from, to))| LinkSelector::OneWay { from, to }).collect()
+            pairs
+                .map(|(_, &(from, to))| LinkSelector::OneWay { from, to })
+                .collect()
         };
-        let commands = |scope| changes.iter().cloned().map(move |change| Command::SetLink { scope, change });
+        let commands = |scope| {
+            changes
+                .iter()
+                .cloned()
+                .map(move |change| Command::SetLink { scope, change })
+        };
         scopes.into_iter().flat_map(commands).collect()
     }
 
@@ -134,11 +178,15 @@ impl PresetResolver<'_> {
         (loss, duplicate, reorder): (Option<Probability>, Option<Probability>, Option<bool>),
         at: PathRef,
     ) -> Vec<LinkChange> {
-        let delay = latency.map(|latency| LinkChange::Delay(self.delay(latency, &at.key("latency"))));
+        let delay =
+            latency.map(|latency| LinkChange::Delay(self.delay(latency, &at.key("latency"))));
         let loss = loss.map(LinkChange::Loss);
         let duplicate = duplicate.map(LinkChange::Duplicate);
         let order = reorder.map(|reorder| LinkChange::Order(delivery_order(reorder)));
-        [delay, loss, duplicate, order].into_iter().flatten().collect()
+        [delay, loss, duplicate, order]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     pub(crate) fn replication_factor(
@@ -153,7 +201,11 @@ impl PresetResolver<'_> {
             Some(ReplicationFactorConfig::InAll(n)) => {
                 let n = usize::try_from(*n).unwrap_or(usize::MAX);
                 // The default of a system asks for no more copies than there are replicas.
-                if self.report.document.is_implied(&at.path()) { n.min(replicas) } else { n }
+                if self.report.document.is_implied(&at.path()) {
+                    n.min(replicas)
+                } else {
+                    n
+                }
             }
             Some(ReplicationFactorConfig::PerZone(zones)) => {
                 return self.zone_replication_factor(zones, at);
@@ -163,21 +215,33 @@ impl PresetResolver<'_> {
             let help = format!("write a number from 1 to {replicas}");
             self.add_error(at, "with N = 0 nobody holds a key", help);
         } else if copies > replicas {
-            let message =
-                format!("N = {copies} copies of a key need as many replicas, and there are {replicas}");
-            self.add_error(at, message, format!("write a number up to {replicas}, or add replicas"));
+            let message = format!(
+                "N = {copies} copies of a key need as many replicas, and there are {replicas}"
+            );
+            self.add_error(
+                at,
+                message,
+                format!("write a number up to {replicas}, or add replicas"),
+            );
         }
         ReplicationFactor::InAll(u16::try_from(copies.clamp(1, replicas)).unwrap_or(u16::MAX))
     }
 
-    fn zone_replication_factor(&mut self, written: &BTreeMap<String, u64>, at: PathRef) -> ReplicationFactor {
+    fn zone_replication_factor(
+        &mut self,
+        written: &BTreeMap<String, u64>,
+        at: PathRef,
+    ) -> ReplicationFactor {
         let zones = self.zones.clone();
         let somewhere: usize = zones.values().map(Vec::len).sum();
         if somewhere < self.replicas.list().len() {
             let help = "give each replica its zone: `{name: ams, zone: eu}`";
             self.add_error(at, "N for each zone, and some replica stands in none", help);
         }
-        for name in written.keys().filter(|name| !zones.contains_key(name.as_str())) {
+        for name in written
+            .keys()
+            .filter(|name| !zones.contains_key(name.as_str()))
+        {
             let message = format!("no replica stands in zone {}", quoted(name));
             let valid = zones.keys().map(|zone| &**zone);
             self.report.add_at_value(&at.key(name), message).help = suggestion(name, valid);
@@ -189,12 +253,20 @@ impl PresetResolver<'_> {
             let n = usize::try_from(n).unwrap_or(usize::MAX);
             if n > members {
                 let message = format!("{n} copies need as many replicas, and {name} has {members}");
-                self.add_error(&at.key(name), message, format!("write a number up to {members}"));
+                self.add_error(
+                    &at.key(name),
+                    message,
+                    format!("write a number up to {members}"),
+                );
             }
             copies.push(u16::try_from(n.min(members)).unwrap_or(u16::MAX));
         }
         if copies.iter().all(|n| *n == 0) {
-            self.add_error(at, "nobody holds a key", "give one zone a number of copies: `n: {eu: 3, us: 3}`");
+            self.add_error(
+                at,
+                "nobody holds a key",
+                "give one zone a number of copies: `n: {eu: 3, us: 3}`",
+            );
             return ReplicationFactor::InAll(1);
         }
         ReplicationFactor::PerZone(copies)
@@ -233,15 +305,25 @@ impl PresetResolver<'_> {
             ("no replica would take part".to_owned(), help)
         } else if level == ConsistencyLevel::Any && used != LevelUsage::Write {
             let message = "ANY is for writes only: a hint cannot be read";
-            (message.to_owned(), "write `one`, or give `any` to single writes".to_owned())
+            (
+                message.to_owned(),
+                "write `one`, or give `any` to single writes".to_owned(),
+            )
         } else if level.needs_zones() && self.settings.per_zone.is_empty() {
             let message = format!("{level} speaks of zones, and N = {copies} does not");
-            (message, "give N for each zone: `n: {eu: 3, us: 3}`".to_owned())
+            (
+                message,
+                "give N for each zone: `n: {eu: 3, us: 3}`".to_owned(),
+            )
         } else if required > copies {
             let message = format!("{letter} = {required} cannot be met by N = {copies}");
-            (message, format!("write a number up to {copies}, or one, quorum or all"))
+            (
+                message,
+                format!("write a number up to {copies}, or one, quorum or all"),
+            )
         } else if required > 1 && used != LevelUsage::Read && self.uses_gossip() {
-            let message = format!("{letter} = {required} cannot be met where writes travel by gossip");
+            let message =
+                format!("{letter} = {required} cannot be met where writes travel by gossip");
             let help = "only the coordinator has stored a write when it answers: write `one`, or set `replicate: direct`";
             (message, help.to_owned())
         } else {
@@ -256,38 +338,70 @@ impl PresetResolver<'_> {
         anti_entropy: &AntiEntropyConfig,
         at: PathRef,
     ) -> Option<AntiEntropy> {
-        let AntiEntropyConfig::On(GossipConfig { every, style, fan_out, digest }) = *anti_entropy else {
+        let AntiEntropyConfig::On(GossipConfig {
+            every,
+            style,
+            fan_out,
+            digest,
+        }) = *anti_entropy
+        else {
             return None;
         };
-        let every = self.period(every.unwrap_or(SimDuration::secs(1)), "a period", &at.key("every"));
+        let every = self.period(
+            every.unwrap_or(SimDuration::secs(1)),
+            "a period",
+            &at.key("every"),
+        );
         let others = self.replicas.list().len().saturating_sub(1);
         let fan_out = fan_out.map_or(1, |fan_out| usize::try_from(fan_out).unwrap_or(usize::MAX));
         let at = at.key("fan_out");
         if fan_out == 0 {
-            self.add_error(&at, "a fan-out of 0 reaches nobody", "write 1 or more, or `anti_entropy: off`");
+            self.add_error(
+                &at,
+                "a fan-out of 0 reaches nobody",
+                "write 1 or more, or `anti_entropy: off`",
+            );
         } else if fan_out > others.max(1) {
-            let message =
-                format!("a fan-out of {fan_out} needs as many other replicas, and there are {others}");
-            self.add_error(&at, message, format!("write a number up to {}", others.max(1)));
+            let message = format!(
+                "a fan-out of {fan_out} needs as many other replicas, and there are {others}"
+            );
+            self.add_error(
+                &at,
+                message,
+                format!("write a number up to {}", others.max(1)),
+            );
         }
         let fan_out = u16::try_from(fan_out.clamp(1, MAX_REPLICAS)).unwrap_or(1);
         let (style, digest) = (style.unwrap_or_default(), digest.unwrap_or_default());
-        Some(AntiEntropy { every, style, fan_out, digest })
+        Some(AntiEntropy {
+            every,
+            style,
+            fan_out,
+            digest,
+        })
     }
 
     pub(crate) fn hints(&mut self, hints: HintsConfig, at: PathRef) -> Option<HintRules> {
-        let HintsConfig::On(rules) = hints else { return None };
+        let HintsConfig::On(rules) = hints else {
+            return None;
+        };
         self.span(rules.window, &at.key("window"));
         self.period(rules.replay_every, "a period", &at.key("replay_every"));
         Some(rules)
     }
 
     /// The data that outlives a crash; all of it by default.
-    pub(crate) fn durability(&mut self, durability: Option<DurabilityConfig>, at: PathRef) -> Durability {
+    pub(crate) fn durability(
+        &mut self,
+        durability: Option<DurabilityConfig>,
+        at: PathRef,
+    ) -> Durability {
         let Some(DurabilityConfig::Snapshot(SnapshotInterval { snapshot })) = durability else {
             return Durability::Journal;
         };
-        Durability::Snapshot { every: self.period(snapshot, "a period", &at.key("snapshot")) }
+        Durability::Snapshot {
+            every: self.period(snapshot, "a period", &at.key("snapshot")),
+        }
     }
 
     pub(crate) fn election(&mut self, elections: ElectionConfig, at: PathRef) -> FailoverMode {
@@ -296,7 +410,9 @@ impl PresetResolver<'_> {
             ElectionConfig::Members(election) => election.timeout,
         };
         let timeout = timeout.unwrap_or(PrimaryPolicy::ELECTION_TIMEOUT);
-        FailoverMode::Members { timeout: self.period(timeout, "a timeout", &at.key("timeout")) }
+        FailoverMode::Members {
+            timeout: self.period(timeout, "a timeout", &at.key("timeout")),
+        }
     }
 
     /// A number of replicas, at most `max`.
@@ -319,8 +435,14 @@ impl PresetResolver<'_> {
             let help = "write 1 or more, or remove `wait`";
             self.add_error(&at.key("replicas"), "there is nobody to wait for", help);
         }
-        let timeout = self.span(wait.timeout.unwrap_or(SimDuration::secs(1)), &at.key("timeout"));
-        ReplicaWait { replicas: u16::try_from(replicas).unwrap_or(u16::MAX), timeout }
+        let timeout = self.span(
+            wait.timeout.unwrap_or(SimDuration::secs(1)),
+            &at.key("timeout"),
+        );
+        ReplicaWait {
+            replicas: u16::try_from(replicas).unwrap_or(u16::MAX),
+            timeout,
+        }
     }
 
     /// The largest number of entries of a version vector.

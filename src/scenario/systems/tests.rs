@@ -39,7 +39,11 @@ fn a_profile_is_what_its_printed_values_written_out_would_be() {
         assert_eq!(by_name, written, "{}", profile.name);
         for setting in profile.settings() {
             let system = format!("system: {}", profile.name);
-            assert_eq!(by_name, settings_of(&with(&system, &setting.path, setting.value)), "{setting:?}");
+            assert_eq!(
+                by_name,
+                settings_of(&with(&system, &setting.path, setting.value)),
+                "{setting:?}"
+            );
         }
     }
 }
@@ -68,7 +72,10 @@ fn another(path: &str, value: &str) -> &'static str {
         ("replication.leaderless.coordinator", _) => "any",
         ("replication.leaderless.sloppy", "true") => "false",
         ("replication.leaderless.sloppy", _) => "true",
-        ("replication.leaderless.hints.window" | "replication.leaderless.hints.replay_every", _) => "7s",
+        (
+            "replication.leaderless.hints.window" | "replication.leaderless.hints.replay_every",
+            _,
+        ) => "7s",
         ("replication.leaderless.hints.holder", "next") => "coordinator",
         ("replication.leaderless.hints.holder", _) => "next",
         ("replication.leaderless.failure_detector", _) => "{timeout: 7s}",
@@ -127,11 +134,20 @@ fn every_default_can_be_overridden() {
         let system = format!("system: {}", profile.name);
         let usual = format!("{:?}", settings_of(&format!("{{title: T, {system}}}")));
         for setting in profile.settings() {
-            let text = with(&system, &setting.path, another(&setting.path, setting.value));
+            let text = with(
+                &system,
+                &setting.path,
+                another(&setting.path, setting.value),
+            );
             match Scenario::from_text("test", text.as_bytes()) {
-                Ok(changed) => assert!(format!("{:?}", changed.settings) != usual, "{text} changes nothing"),
+                Ok(changed) => assert!(
+                    format!("{:?}", changed.settings) != usual,
+                    "{text} changes nothing"
+                ),
                 // Nothing stands in the way but what belongs to it.
-                Err(problems) => assert!(NEEDS_MORE.contains(&&*setting.path), "{text}\n{problems}"),
+                Err(problems) => {
+                    assert!(NEEDS_MORE.contains(&&*setting.path), "{text}\n{problems}");
+                }
             }
         }
     }
@@ -158,27 +174,44 @@ fn every_value_of_a_profile_has_a_path_and_a_source() {
     for profile in PROFILES.iter() {
         let tree = DocumentTree::new(profile.name, profile.text.as_bytes()).unwrap();
         let paths: Vec<String> = tree.paths().iter().map(ToString::to_string).collect();
-        for setting @ DefaultSetting { path, value, source } in &profile.settings {
+        for setting @ DefaultSetting {
+            path,
+            value,
+            source,
+        } in &profile.settings
+        {
             let explanation = setting.our_reason().unwrap_or(source);
             assert!(paths.contains(path), "{}: there is no {path}", profile.name);
-            assert!(!value.is_empty() && !explanation.is_empty(), "{}: {path}", profile.name);
+            assert!(
+                !value.is_empty() && !explanation.is_empty(),
+                "{}: {path}",
+                profile.name
+            );
         }
         for path in paths.iter().filter(|path| path.starts_with("cluster")) {
-            let is_section = paths.iter().any(|inner| inner.starts_with(&format!("{path}.")));
-            assert!(is_section || profile.setting(path).is_some(), "{}: {path} has no source", profile.name);
+            let is_section = paths
+                .iter()
+                .any(|inner| inner.starts_with(&format!("{path}.")));
+            assert!(
+                is_section || profile.setting(path).is_some(),
+                "{}: {path} has no source",
+                profile.name
+            );
         }
     }
 }
 
 #[test]
 fn what_a_preset_says_stands() {
-    let read = settings_of("{title: T, system: dynamo, cluster: {replication: {leaderless: {read: 1}}}}");
+    let read =
+        settings_of("{title: T, system: dynamo, cluster: {replication: {leaderless: {read: 1}}}}");
     let dynamo = settings_of("{title: T, system: dynamo}");
     assert_eq!(read.read_level, crate::action::ConsistencyLevel::One);
     assert_eq!(read.write_level, dynamo.write_level);
     assert_eq!(read.copies, dynamo.copies);
-    let off =
-        settings_of("{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: off}}}}");
+    let off = settings_of(
+        "{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: off}}}}",
+    );
     assert_eq!(off.anti_entropy, None);
     let slower = settings_of(
         "{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: {every: 7s}}}}}",
@@ -187,26 +220,48 @@ fn what_a_preset_says_stands() {
     assert_eq!(slower.every, crate::base::SimDuration::secs(7));
     assert_eq!(slower.style, usual.style);
     let lww = settings_of("{title: T, system: dynamo, cluster: {conflicts: last_write_wins}}");
-    assert_eq!(lww.conflicts, crate::data::ConflictResolution::LastWriteWins);
+    assert_eq!(
+        lww.conflicts,
+        crate::data::ConflictResolution::LastWriteWins
+    );
 }
 
 #[test]
 fn another_protocol_leaves_nothing_of_the_profiles() {
-    let settings = settings_of("{title: T, system: redis, cluster: {replication: {leaderless: {n: 2}}}}");
+    let settings =
+        settings_of("{title: T, system: redis, cluster: {replication: {leaderless: {n: 2}}}}");
     assert!(settings.leaderless().is_some());
-    let policy = |text: &str| settings_of(text).primary().expect("a primary").failover.clone();
-    assert!(matches!(policy("{title: T, system: redis}"), crate::action::FailoverMode::Monitors(_)));
-    let elected = "{title: T, system: redis, cluster: {replication: {primary: {election: members}}}}";
-    assert!(matches!(policy(elected), crate::action::FailoverMode::Members { .. }));
+    let policy = |text: &str| {
+        settings_of(text)
+            .primary()
+            .expect("a primary")
+            .failover
+            .clone()
+    };
+    assert!(matches!(
+        policy("{title: T, system: redis}"),
+        crate::action::FailoverMode::Monitors(_)
+    ));
+    let elected =
+        "{title: T, system: redis, cluster: {replication: {primary: {election: members}}}}";
+    assert!(matches!(
+        policy(elected),
+        crate::action::FailoverMode::Members { .. }
+    ));
 }
 
 #[test]
 fn names_that_look_like_numbers_are_read_as_without_a_system() {
     let names = |system: &str| {
-        let scenario =
-            scenario(&format!("{{title: 1.50, {system} cluster: {{replicas: [1, 2.50, {{name: 0x3}}]}}}}"));
+        let scenario = scenario(&format!(
+            "{{title: 1.50, {system} cluster: {{replicas: [1, 2.50, {{name: 0x3}}]}}}}"
+        ));
         assert_eq!(scenario.title, "1.50");
-        scenario.replicas.iter().map(|replica| replica.name.to_string()).collect::<Vec<_>>()
+        scenario
+            .replicas
+            .iter()
+            .map(|replica| replica.name.to_string())
+            .collect::<Vec<_>>()
     };
     assert_eq!(names("system: cassandra,"), names(""));
     assert_eq!(names(""), ["1", "2.50", "0x3"], "as they stand in the file");
@@ -227,7 +282,10 @@ fn a_name_like_a_number_stays_as_it_is_written_behind_an_anchor() {
 fn an_alias_is_what_it_stands_for() {
     let text = "{title: T, system: dynamo, about: &one one, cluster: {replicas: &r [a, b, c], replication: {leaderless: \
                 {write: *one, read: *one}}}}";
-    assert_eq!(settings_of(text).write_level, crate::action::ConsistencyLevel::One);
+    assert_eq!(
+        settings_of(text).write_level,
+        crate::action::ConsistencyLevel::One
+    );
 }
 
 #[test]
@@ -240,6 +298,8 @@ fn a_problem_with_a_default_points_at_the_system() {
 
 #[test]
 fn an_unknown_system_finds_the_nearest() {
-    let told = Scenario::from_text("test", b"{title: T, system: casandra}").unwrap_err().to_string();
+    let told = Scenario::from_text("test", b"{title: T, system: casandra}")
+        .unwrap_err()
+        .to_string();
     assert!(told.contains("did you mean `cassandra`?"), "{told}");
 }

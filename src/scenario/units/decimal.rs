@@ -29,8 +29,17 @@ impl<'a> Decimal<'a> {
         if whole.is_empty() || fraction.is_empty() {
             return Err(quantity.malformed(text));
         }
-        let (whole, fraction) = (whole.trim_start_matches('0'), fraction.trim_end_matches('0'));
-        Ok(Self { quantity, text, whole, fraction, unit: unit.trim_start() })
+        let (whole, fraction) = (
+            whole.trim_start_matches('0'),
+            fraction.trim_end_matches('0'),
+        );
+        Ok(Self {
+            quantity,
+            text,
+            whole,
+            fraction,
+            unit: unit.trim_start(),
+        })
     }
 
     /// Refuses a number below zero; `-0` passes.
@@ -74,35 +83,55 @@ impl<'a> Decimal<'a> {
     ) -> Result<T, UnitError> {
         let factor = u128::from(self.factor(units)?);
         let too_large = || UnitError::too_large(self.text, most);
-        let too_fine =
-            || UnitError::new(self.text, format!("is too fine: {finest} is the smallest difference"), None);
+        let too_fine = || {
+            UnitError::new(
+                self.text,
+                format!("is too fine: {finest} is the smallest difference"),
+                None,
+            )
+        };
         let denominator = self.denominator().ok_or_else(too_fine)?;
-        let product = self.numerator().and_then(|it| it.checked_mul(factor)).ok_or_else(too_large)?;
+        let product = self
+            .numerator()
+            .and_then(|it| it.checked_mul(factor))
+            .ok_or_else(too_large)?;
         if product % denominator != 0 {
             return Err(too_fine());
         }
-        T::try_from(product / denominator).ok().filter(|number| *number <= max).ok_or_else(too_large)
+        T::try_from(product / denominator)
+            .ok()
+            .filter(|number| *number <= max)
+            .ok_or_else(too_large)
     }
 
     /// All digits as one number; `None` if they are too many.
     pub(super) fn numerator(&self) -> Option<u128> {
         let mut digits = self.whole.bytes().chain(self.fraction.bytes());
-        digits.try_fold(0_u128, |sum, digit| sum.checked_mul(10)?.checked_add(u128::from(digit - b'0')))
+        digits.try_fold(0_u128, |sum, digit| {
+            sum.checked_mul(10)?.checked_add(u128::from(digit - b'0'))
+        })
     }
 
     /// A power of ten; `None` if the fraction is too long.
     pub(super) fn denominator(&self) -> Option<u128> {
-        (self.fraction.len() <= MAX_FRACTION_DIGITS).then(|| self.fraction.bytes().map(|_| 10_u128).product())
+        (self.fraction.len() <= MAX_FRACTION_DIGITS)
+            .then(|| self.fraction.bytes().map(|_| 10_u128).product())
     }
 
     pub(super) fn missing_unit(&self) -> UnitError {
-        let help = format!("write `{}{}` if you mean that", self.text, self.quantity.usual_unit);
+        let help = format!(
+            "write `{}{}` if you mean that",
+            self.text, self.quantity.usual_unit
+        );
         UnitError::new(self.text, "has no unit".to_owned(), Some(help))
     }
 }
 
 fn digits(text: &str) -> (&str, &str) {
-    text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()))
+    text.split_at(
+        text.find(|c: char| !c.is_ascii_digit())
+            .unwrap_or(text.len()),
+    )
 }
 
 /// `value` counted in `unit`s, as a decimal, if its digits end and it is at least one unit.
@@ -122,7 +151,9 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
             return Some(text);
         }
         rest *= 10;
-        text.push(char::from(b'0' + u8::try_from(rest / u128::from(unit)).unwrap_or(0)));
+        text.push(char::from(
+            b'0' + u8::try_from(rest / u128::from(unit)).unwrap_or(0),
+        ));
         rest %= u128::from(unit);
     }
     None
@@ -130,7 +161,11 @@ pub(super) fn in_unit(value: u64, unit: u64) -> Option<String> {
 
 /// The shortest of the decimals `value` has in `units`; of equals, the one listed first.
 pub(super) fn shortest(value: u64, units: &[UnitScale]) -> String {
-    let literals = units.iter().filter_map(|(name, factor)| Some(in_unit(value, *factor)? + name));
+    let literals = units
+        .iter()
+        .filter_map(|(name, factor)| Some(in_unit(value, *factor)? + name));
     // Zero is less than every unit, and needs none.
-    literals.min_by_key(String::len).unwrap_or_else(|| value.to_string())
+    literals
+        .min_by_key(String::len)
+        .unwrap_or_else(|| value.to_string())
 }

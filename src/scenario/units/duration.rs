@@ -3,10 +3,17 @@
 use super::decimal::{Decimal, shortest};
 use super::{QuantityKind, UnitError, UnitScale};
 
-const DURATION: QuantityKind =
-    QuantityKind { name: "a duration", example: "80ms", usual_unit: "ms", units: &UNIT_NAMES };
-const SIGNED_DURATION: QuantityKind =
-    QuantityKind { name: "a duration, which may be negative", example: "-250ms", ..DURATION };
+const DURATION: QuantityKind = QuantityKind {
+    name: "a duration",
+    example: "80ms",
+    usual_unit: "ms",
+    units: &UNIT_NAMES,
+};
+const SIGNED_DURATION: QuantityKind = QuantityKind {
+    name: "a duration, which may be negative",
+    example: "-250ms",
+    ..DURATION
+};
 const UNIT_NAMES: [&str; WRITTEN_COUNT] = ["ns", "us", "ms", "s", "min", "h", "d"];
 
 /// All units. Literals are written with the first [`WRITTEN_COUNT`]; of equally short ones the first unit wins. The others
@@ -28,19 +35,29 @@ const WRITTEN_COUNT: usize = 7;
 
 /// Nanoseconds of a literal such as `80ms`, `1.5s`, `2min`, `3h`, `1d`. Only zero may lack its unit.
 pub fn parse_duration(text: &str) -> Result<u64, UnitError> {
-    Decimal::parse(DURATION, text)?.not_negative()?.to_integer(UNITS, (u64::MAX, "213503d"), "1ns")
+    Decimal::parse(DURATION, text)?
+        .not_negative()?
+        .to_integer(UNITS, (u64::MAX, "213503d"), "1ns")
 }
 
 /// As [`parse_duration`]; none for `off`.
 pub fn parse_duration_or_off(text: &str) -> Result<Option<u64>, UnitError> {
-    if text == "off" { Ok(None) } else { parse_duration(text).map(Some) }
+    if text == "off" {
+        Ok(None)
+    } else {
+        parse_duration(text).map(Some)
+    }
 }
 
 /// Nanoseconds of a literal which may carry a sign, such as `-250ms` or `+2s`.
 pub fn parse_signed_duration(text: &str) -> Result<i64, UnitError> {
     let decimal = Decimal::parse(SIGNED_DURATION, text)?;
     let nanoseconds = decimal.to_integer(UNITS, (i64::MAX, "106751d"), "1ns")?;
-    Ok(if decimal.is_negative() { -nanoseconds } else { nanoseconds })
+    Ok(if decimal.is_negative() {
+        -nanoseconds
+    } else {
+        nanoseconds
+    })
 }
 
 /// The shortest literal that [`parse_duration`] reads back as `nanoseconds`.
@@ -52,7 +69,10 @@ pub fn write_duration(nanoseconds: u64) -> String {
 ///
 /// `i64::MIN`, which no literal gives, is written as the nearest value that one does.
 pub fn write_signed_duration(nanoseconds: i64) -> String {
-    let size = shortest(nanoseconds.max(-i64::MAX).unsigned_abs(), &UNITS[..WRITTEN_COUNT]);
+    let size = shortest(
+        nanoseconds.max(-i64::MAX).unsigned_abs(),
+        &UNITS[..WRITTEN_COUNT],
+    );
     match nanoseconds {
         0 => size,
         1.. => format!("+{size}"),
@@ -60,8 +80,12 @@ pub fn write_signed_duration(nanoseconds: i64) -> String {
     }
 }
 
-const SIZE: QuantityKind =
-    QuantityKind { name: "a size", example: "64KiB", usual_unit: "KiB", units: SIZE_NAMES };
+const SIZE: QuantityKind = QuantityKind {
+    name: "a size",
+    example: "64KiB",
+    usual_unit: "KiB",
+    units: SIZE_NAMES,
+};
 const SIZE_NAMES: &[&str] = &["B", "kB", "KiB", "MB", "MiB", "GB", "GiB"];
 const SIZE_UNITS: &[UnitScale] = &[
     ("GiB", 1 << 30),
@@ -75,7 +99,11 @@ const SIZE_UNITS: &[UnitScale] = &[
 
 /// Bytes of a literal such as `512B`, `64KiB` or `1MiB`; `kB`, `MB` and `GB` are powers of ten.
 pub fn parse_size(text: &str) -> Result<u64, UnitError> {
-    Decimal::parse(SIZE, text)?.not_negative()?.to_integer(SIZE_UNITS, (u64::MAX, "17179869183GiB"), "1B")
+    Decimal::parse(SIZE, text)?.not_negative()?.to_integer(
+        SIZE_UNITS,
+        (u64::MAX, "17179869183GiB"),
+        "1B",
+    )
 }
 
 #[cfg(test)]
@@ -92,10 +120,12 @@ mod tests {
 
     #[test]
     fn every_unit_is_read_exactly() {
-        let all: Vec<String> =
-            ["80ms", "1.5s", "3h", "10us", "2min", "2m", "0", "0.0", "1d", "0.1s", "1 s", "7\u{b5}s", "0ns"]
-                .map(check)
-                .to_vec();
+        let all: Vec<String> = [
+            "80ms", "1.5s", "3h", "10us", "2min", "2m", "0", "0.0", "1d", "0.1s", "1 s",
+            "7\u{b5}s", "0ns",
+        ]
+        .map(check)
+        .to_vec();
         assert_eq!(
             all.join(" "),
             "80000000 1500000000 10800000000000 10000 120000000000 120000000000 0 0 86400000000000 100000000 \
@@ -105,7 +135,19 @@ mod tests {
 
     #[test]
     fn what_is_no_duration_says_what_to_write() {
-        let lines = ["80", "-5ms", "80msec", "5 parsecs", "fast", "", "1.s", ".5s", "1e3s", "1ms2", "0.5ns"];
+        let lines = [
+            "80",
+            "-5ms",
+            "80msec",
+            "5 parsecs",
+            "fast",
+            "",
+            "1.s",
+            ".5s",
+            "1e3s",
+            "1ms2",
+            "0.5ns",
+        ];
         assert_eq!(
             lines.map(check).join("\n"),
             "`80` has no unit; write `80ms` if you mean that\n\
@@ -125,10 +167,18 @@ mod tests {
     #[test]
     fn the_largest_duration_is_read_and_one_more_is_refused() {
         assert_eq!(check("18446744073709551615ns"), u64::MAX.to_string());
-        for text in ["18446744073709551616ns", "213504d", &"9".repeat(60), &format!("{}s", "9".repeat(99))] {
+        for text in [
+            "18446744073709551616ns",
+            "213504d",
+            &"9".repeat(60),
+            &format!("{}s", "9".repeat(99)),
+        ] {
             assert!(parse_duration(text).is_err(), "{text}");
         }
-        assert_eq!(check("213504d"), "`213504d` is too large: 213503d is the most; ");
+        assert_eq!(
+            check("213504d"),
+            "`213504d` is too large: 213503d is the most; "
+        );
     }
 
     #[test]

@@ -14,7 +14,11 @@ pub struct UnitError {
 
 impl UnitError {
     pub(super) fn new(text: &str, complaint: String, help: Option<String>) -> Self {
-        Self { text: text.trim().to_owned(), complaint, help }
+        Self {
+            text: text.trim().to_owned(),
+            complaint,
+            help,
+        }
     }
 
     /// More than the simulation can hold, or more than all.

@@ -11,8 +11,12 @@ pub struct Rate {
     pub per: u64,
 }
 
-const RATE: QuantityKind =
-    QuantityKind { name: "a rate", example: "50/s", usual_unit: "/s", units: &["/s", "/min", "/h", "/ms"] };
+const RATE: QuantityKind = QuantityKind {
+    name: "a rate",
+    example: "50/s",
+    usual_unit: "/s",
+    units: &["/s", "/min", "/h", "/ms"],
+};
 
 /// A literal such as `50/s`, `2/min`, `0.5/s` or `1/20ms`. Zero needs no unit.
 pub fn parse_rate(text: &str) -> Result<Rate, UnitError> {
@@ -31,15 +35,25 @@ pub fn parse_rate(text: &str) -> Result<Rate, UnitError> {
     }
     let per = match UNITS.iter().find(|(name, _)| *name == per.trim()) {
         Some((_, nanoseconds)) => *nanoseconds,
-        None => parse_duration(per).ok().filter(|per| *per > 0).ok_or_else(malformed)?,
+        None => parse_duration(per)
+            .ok()
+            .filter(|per| *per > 0)
+            .ok_or_else(malformed)?,
     };
-    exact(&decimal, per).ok_or_else(|| UnitError::too_large(text, "a ratio of two numbers below 2^64"))
+    exact(&decimal, per)
+        .ok_or_else(|| UnitError::too_large(text, "a ratio of two numbers below 2^64"))
 }
 
 fn exact(decimal: &Decimal<'_>, per: u64) -> Option<Rate> {
-    let (events, per) = (decimal.numerator()?, decimal.denominator()?.checked_mul(per.into())?);
+    let (events, per) = (
+        decimal.numerator()?,
+        decimal.denominator()?.checked_mul(per.into())?,
+    );
     let common = common_divisor(events, per);
-    Some(Rate { events: (events / common).try_into().ok()?, per: (per / common).try_into().ok()? })
+    Some(Rate {
+        events: (events / common).try_into().ok()?,
+        per: (per / common).try_into().ok()?,
+    })
 }
 
 fn common_divisor(mut a: u128, mut b: u128) -> u128 {
@@ -64,7 +78,9 @@ mod tests {
     #[test]
     fn rates_are_exact_ratios() {
         assert_eq!(
-            ["50/s", "2/min", "0.5/s", "1/20ms", "0", "0/s", "3 / 7ns"].map(check).join("\n"),
+            ["50/s", "2/min", "0.5/s", "1/20ms", "0", "0/s", "3 / 7ns"]
+                .map(check)
+                .join("\n"),
             "1 in 20000000ns\n\
              1 in 30000000000ns\n\
              1 in 2000000000ns\n\
@@ -78,7 +94,9 @@ mod tests {
     #[test]
     fn what_is_no_rate_says_what_to_write() {
         assert_eq!(
-            ["50", "-1/s", "50/fortnight", "50/0s", "often", "5ms"].map(check).join("\n"),
+            ["50", "-1/s", "50/fortnight", "50/0s", "often", "5ms"]
+                .map(check)
+                .join("\n"),
             "`50` has no unit; write `50/s` if you mean that\n\
              `-1` is negative, and a rate cannot be; write `1`\n\
              `50/fortnight` is not a rate; write a number and its unit, such as `50/s`\n\

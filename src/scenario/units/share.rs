@@ -3,9 +3,18 @@
 use super::decimal::{Decimal, in_unit};
 use super::{QuantityKind, UnitError};
 
-const SHARE: QuantityKind = QuantityKind { name: "a share", example: "5%", usual_unit: "%", units: &["%"] };
-const DRIFT: QuantityKind =
-    QuantityKind { name: "a clock drift", example: "+200ppm", usual_unit: "ppm", units: &["ppm"] };
+const SHARE: QuantityKind = QuantityKind {
+    name: "a share",
+    example: "5%",
+    usual_unit: "%",
+    units: &["%"],
+};
+const DRIFT: QuantityKind = QuantityKind {
+    name: "a clock drift",
+    example: "+200ppm",
+    usual_unit: "ppm",
+    units: &["ppm"],
+};
 
 const MILLION: u32 = 1_000_000;
 const PER_CENT: u64 = 10_000;
@@ -19,7 +28,11 @@ pub fn parse_share(text: &str) -> Result<u32, UnitError> {
     if decimal.unit.is_empty()
         && let Ok(part @ 1..) = to_ppm(("", MILLION.into()))
     {
-        let help = format!("write `{}` or `{}%`, whichever is meant", write_share(part), text.trim());
+        let help = format!(
+            "write `{}` or `{}%`, whichever is meant",
+            write_share(part),
+            text.trim()
+        );
         return Err(UnitError::new(text, "has no unit".to_owned(), Some(help)));
     }
     to_ppm(("%", PER_CENT))
@@ -56,14 +69,23 @@ mod tests {
 
     #[test]
     fn shares_are_exact_to_a_millionth() {
-        let shares = ["5%", "0.25%", "100%", "0%", "0", "0.0", "0.0001%", "12.50 %"];
-        assert_eq!(shares.map(check).join(" "), "50000 2500 1000000 0 0 0 1 125000");
+        let shares = [
+            "5%", "0.25%", "100%", "0%", "0", "0.0", "0.0001%", "12.50 %",
+        ];
+        assert_eq!(
+            shares.map(check).join(" "),
+            "50000 2500 1000000 0 0 0 1 125000"
+        );
     }
 
     #[test]
     fn what_is_no_share_says_what_to_write() {
         assert_eq!(
-            ["5", "1", "0.05", "101%", "-5%", "0.00001%", "5percent", "some"].map(check).join("\n"),
+            [
+                "5", "1", "0.05", "101%", "-5%", "0.00001%", "5percent", "some"
+            ]
+            .map(check)
+            .join("\n"),
             "`5` has no unit; write `5%` if you mean that\n\
              `1` has no unit; write `100%` or `1%`, whichever is meant\n\
              `0.05` has no unit; write `5%` or `0.05%`, whichever is meant\n\

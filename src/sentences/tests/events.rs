@@ -4,12 +4,28 @@ use super::*;
 
 pub(super) fn write_events() -> Vec<EventKind> {
     use EventKind as E;
-    let accepted = |version| E::Accepted { op: OP, node: AMS, version };
+    let accepted = |version| E::Accepted {
+        op: OP,
+        node: AMS,
+        version,
+    };
     let update = |update| accepted(version(3, Value::Update(Arc::new(update))));
-    let acted = |effort| E::CoordinatorActed { op: OP, node: AMS, key: X, effort };
+    let acted = |effort| E::CoordinatorActed {
+        op: OP,
+        node: AMS,
+        key: X,
+        effort,
+    };
     let (node, from, to, guarantee) = (LON, LON, NYC, SessionGuarantee::ReadYourWrites);
     let (holder, target, key, write) = (AMS, NYC, X, WriteId(1));
-    let discarded = |why, instead| E::Discarded { node, key, write, why, content: 0, instead };
+    let discarded = |why, instead| E::Discarded {
+        node,
+        key,
+        write,
+        why,
+        content: 0,
+        instead,
+    };
     vec![
         accepted(version(1, Value::text("jam"))),
         accepted(version(1, Value::Tombstone)),
@@ -17,20 +33,69 @@ pub(super) fn write_events() -> Vec<EventKind> {
         update(CrdtUpdate::Decrement(2)),
         update(CrdtUpdate::Add(Value::text("tea"))),
         update(CrdtUpdate::Remove(Value::text("tea"))),
-        E::Stored { node, key, write, content: 0, over: None },
-        E::Stored { node, key, write: WriteId(3), content: 0, over: None },
-        E::HeldBack { node, key, write: WriteId(2), waits_for: write },
-        E::Redirected { op: OP, from, to, guarantee },
-        E::Deferred { op: OP, node, guarantee },
-        E::SessionMoved { client: ALICE, from, to },
+        E::Stored {
+            node,
+            key,
+            write,
+            content: 0,
+            over: None,
+        },
+        E::Stored {
+            node,
+            key,
+            write: WriteId(3),
+            content: 0,
+            over: None,
+        },
+        E::HeldBack {
+            node,
+            key,
+            write: WriteId(2),
+            waits_for: write,
+        },
+        E::Redirected {
+            op: OP,
+            from,
+            to,
+            guarantee,
+        },
+        E::Deferred {
+            op: OP,
+            node,
+            guarantee,
+        },
+        E::SessionMoved {
+            client: ALICE,
+            from,
+            to,
+        },
         acted(CoordinatorAction::Forwarded { to }),
         acted(CoordinatorAction::DigestsDiffered),
         acted(CoordinatorAction::Speculated { to }),
         acted(CoordinatorAction::Repaired { to, write }),
-        acted(CoordinatorAction::StoodIn { node: LON, instead_of: NYC }),
-        E::HintStored { holder, target, key, write, over: None },
-        E::HintDelivered { holder, target, key, write },
-        E::HintExpired { holder, target, key, write },
+        acted(CoordinatorAction::StoodIn {
+            node: LON,
+            instead_of: NYC,
+        }),
+        E::HintStored {
+            holder,
+            target,
+            key,
+            write,
+            over: None,
+        },
+        E::HintDelivered {
+            holder,
+            target,
+            key,
+            write,
+        },
+        E::HintExpired {
+            holder,
+            target,
+            key,
+            write,
+        },
         E::Purged { node, key, write },
         discarded(DiscardReason::Resynced, Some(WriteId(2))),
         discarded(DiscardReason::RolledBack, Some(WriteId(2))),
@@ -58,10 +123,22 @@ pub(super) fn fault_events() -> Vec<EventKind> {
         dropped(MessageKind::Hint, write, DropReason::Down),
         dropped(MessageKind::Repair, write, DropReason::InboxFull),
         dropped(MessageKind::Write, write, DropReason::Expired),
-        E::LivenessChanged { by: AMS, about: NYC, belief: Liveness::Down },
-        E::LivenessChanged { by: AMS, about: NYC, belief: Liveness::Up },
+        E::LivenessChanged {
+            by: AMS,
+            about: NYC,
+            belief: Liveness::Down,
+        },
+        E::LivenessChanged {
+            by: AMS,
+            about: NYC,
+            belief: Liveness::Up,
+        },
     ];
-    events.extend(NodeFault::ALL.map(|fault| E::NodeFault { node: NYC, fault, count: 2 }));
+    events.extend(NodeFault::ALL.map(|fault| E::NodeFault {
+        node: NYC,
+        fault,
+        count: 2,
+    }));
     let faults = [
         MessageFault::Deliver,
         MessageFault::Drop,
@@ -69,17 +146,36 @@ pub(super) fn fault_events() -> Vec<EventKind> {
         MessageFault::Hold,
         MessageFault::Delay(SECOND),
     ];
-    events.extend(faults.map(|fault| E::MessageFault { message, from, to, fault }));
+    events.extend(faults.map(|fault| E::MessageFault {
+        message,
+        from,
+        to,
+        fault,
+    }));
     events
 }
 
 pub(super) fn replication_events() -> Vec<EventKind> {
     use ReplicationEvent as R;
     let (term, offset, from, node) = (3, 400, AMS, AMS);
-    let became = |how| R::BecamePrimary { term, replid: ReplicationId(0), offset, how };
-    let resynced = |how| R::Resynced { from, how, replid: ReplicationId(0), offset };
+    let became = |how| R::BecamePrimary {
+        term,
+        replid: ReplicationId(0),
+        offset,
+        how,
+    };
+    let resynced = |how| R::Resynced {
+        from,
+        how,
+        replid: ReplicationId(0),
+        offset,
+    };
     let region = |how| R::RegionResynced { from, how, offset };
-    let resyncs = [Resync::Full, Resync::Partial { missed: 0 }, Resync::Partial { missed: 128 }];
+    let resyncs = [
+        Resync::Full,
+        Resync::Partial { missed: 0 },
+        Resync::Partial { missed: 128 },
+    ];
     let causes = [
         PromotionCause::Promoted,
         PromotionCause::FailedOver,
@@ -88,7 +184,13 @@ pub(super) fn replication_events() -> Vec<EventKind> {
         PromotionCause::Restarted,
     ];
     let mut news: Vec<R> = causes.map(became).into();
-    news.extend([R::BecameReplica { of: Some(AMS), term }, R::BecameReplica { of: None, term }]);
+    news.extend([
+        R::BecameReplica {
+            of: Some(AMS),
+            term,
+        },
+        R::BecameReplica { of: None, term },
+    ]);
     news.extend(resyncs.map(resynced));
     news.extend(resyncs.map(region));
     news.extend([
@@ -99,9 +201,14 @@ pub(super) fn replication_events() -> Vec<EventKind> {
         R::NoCandidate { term },
         R::StartedElection { term },
         R::Saved { offset },
-        R::StartedFullResync { replica: AMS, duration: SECOND },
+        R::StartedFullResync {
+            replica: AMS,
+            duration: SECOND,
+        },
     ]);
-    news.into_iter().map(|news| EventKind::Replication { node: LON, news }).collect()
+    news.into_iter()
+        .map(|news| EventKind::Replication { node: LON, news })
+        .collect()
 }
 
 pub(super) fn config_commands() -> Vec<Command> {
@@ -126,15 +233,33 @@ pub(super) fn config_commands() -> Vec<Command> {
         SettingChange::Hints(Some(HintRules::default())),
     ];
     let mut commands = vec![
-        Command::Skew { node: NYC, offset: 2_000_000_000 },
-        link(LinkSelector::All, LinkChange::Delay(LatencyDistribution::Fixed(SECOND))),
-        link(LinkSelector::Between(AMS, NYC), LinkChange::Loss(Probability::percent(5))),
-        link(LinkSelector::OneWay { from: AMS, to: NYC }, LinkChange::Duplicate(Probability::percent(1))),
+        Command::Skew {
+            node: NYC,
+            offset: 2_000_000_000,
+        },
+        link(
+            LinkSelector::All,
+            LinkChange::Delay(LatencyDistribution::Fixed(SECOND)),
+        ),
+        link(
+            LinkSelector::Between(AMS, NYC),
+            LinkChange::Loss(Probability::percent(5)),
+        ),
+        link(
+            LinkSelector::OneWay { from: AMS, to: NYC },
+            LinkChange::Duplicate(Probability::percent(1)),
+        ),
         link(LinkSelector::All, LinkChange::Order(DeliveryOrder::Fifo)),
-        link(LinkSelector::All, LinkChange::Order(DeliveryOrder::Unordered)),
+        link(
+            LinkSelector::All,
+            LinkChange::Order(DeliveryOrder::Unordered),
+        ),
         Command::Join(ClientSpec::new("ben", LON)),
         Command::Leave(ALICE),
-        Command::SetClient { client: ALICE, change: rules },
+        Command::SetClient {
+            client: ALICE,
+            change: rules,
+        },
         Command::Workload(WorkloadSwitch::Start),
         Command::Workload(WorkloadSwitch::Stop),
     ];

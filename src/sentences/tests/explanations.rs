@@ -4,18 +4,39 @@ use super::*;
 use crate::{base::RunPosition, check::AnomalyKind};
 
 pub(super) fn findings() -> Vec<String> {
-    let (jam, fig) = (version(1, Value::text("jam")), version(2, Value::text("fig")));
+    let (jam, fig) = (
+        version(1, Value::text("jam")),
+        version(2, Value::text("fig")),
+    );
     let findings = [
-        ReplicaFinding::NoCopy { owners: vec![AMS, LON] },
-        ReplicaFinding::Conflict { here: &jam, other: AMS, there: &fig },
+        ReplicaFinding::NoCopy {
+            owners: vec![AMS, LON],
+        },
+        ReplicaFinding::Conflict {
+            here: &jam,
+            other: AMS,
+            there: &fig,
+        },
         ReplicaFinding::LostDisk(NodeStatus::Crashed),
         ReplicaFinding::LostDisk(NodeStatus::Up),
-        ReplicaFinding::Stale { versions: 1, time: SECOND },
+        ReplicaFinding::Stale {
+            versions: 1,
+            time: SECOND,
+        },
         ReplicaFinding::Fresh,
-        ReplicaFinding::Leader { role: "primary", later: None },
-        ReplicaFinding::Leader { role: "primary", later: Some(AMS) },
+        ReplicaFinding::Leader {
+            role: "primary",
+            later: None,
+        },
+        ReplicaFinding::Leader {
+            role: "primary",
+            later: Some(AMS),
+        },
     ];
-    findings.iter().map(|finding| finding.text((NYC, X), &names())).collect()
+    findings
+        .iter()
+        .map(|finding| finding.text((NYC, X), &names()))
+        .collect()
 }
 
 pub(super) fn missing_writes() -> Vec<String> {
@@ -33,13 +54,21 @@ pub(super) fn missing_writes() -> Vec<String> {
         in_flight: vec![(crate::base::MessageId(0), arrives, obstacle)],
         ..trace()
     };
-    let dropped = |reason| MissingWriteTrace { dropped: vec![(reason, arrives)], ..trace() };
+    let dropped = |reason| MissingWriteTrace {
+        dropped: vec![(reason, arrives)],
+        ..trace()
+    };
     let traces = [
         flying(None),
-        MissingWriteTrace { is_overridden: true, ..flying(None) },
+        MissingWriteTrace {
+            is_overridden: true,
+            ..flying(None)
+        },
         flying(Some(DeliveryObstacle::Retried(partition))),
         flying(Some(DeliveryObstacle::Held)),
-        flying(Some(DeliveryObstacle::Dropped(DropReason::Partition(partition)))),
+        flying(Some(DeliveryObstacle::Dropped(DropReason::Partition(
+            partition,
+        )))),
         flying(Some(DeliveryObstacle::Dropped(DropReason::Lost))),
         flying(Some(DeliveryObstacle::Dropped(DropReason::Down))),
         dropped(DropReason::Partition(partition)),
@@ -47,12 +76,24 @@ pub(super) fn missing_writes() -> Vec<String> {
         dropped(DropReason::Down),
         dropped(DropReason::InboxFull),
         dropped(DropReason::Expired),
-        MissingWriteTrace { waits_for: Some("tea (w0)".into()), ..trace() },
-        MissingWriteTrace { is_overridden: true, ..trace() },
-        MissingWriteTrace { coordinator: None, ..trace() },
+        MissingWriteTrace {
+            waits_for: Some("tea (w0)".into()),
+            ..trace()
+        },
+        MissingWriteTrace {
+            is_overridden: true,
+            ..trace()
+        },
+        MissingWriteTrace {
+            coordinator: None,
+            ..trace()
+        },
         trace(),
     ];
-    traces.iter().map(|trace| missing_write_text(NYC, trace, SimTime(0), &names())).collect()
+    traces
+        .iter()
+        .map(|trace| missing_write_text(NYC, trace, SimTime(0), &names()))
+        .collect()
 }
 
 pub(super) fn repairs() -> Vec<String> {
@@ -61,13 +102,22 @@ pub(super) fn repairs() -> Vec<String> {
         Command::Fault(NodeFault::Restart, NYC),
         Command::Repair(Some(NYC)),
         Command::Repair(None),
-        Command::Message { id: crate::base::MessageId(0), fault: MessageFault::Deliver },
-        Command::SetLink { scope: LinkSelector::All, change: LinkChange::Loss(Probability::NEVER) },
+        Command::Message {
+            id: crate::base::MessageId(0),
+            fault: MessageFault::Deliver,
+        },
+        Command::SetLink {
+            scope: LinkSelector::All,
+            change: LinkChange::Loss(Probability::NEVER),
+        },
     ];
     let promote = Command::Promote(LON, crate::action::PromotionMethod::Hand);
     let mut lines = vec![
         repair_text(&RepairPlan::ByItself(SECOND), &names()),
-        repair_text(&RepairPlan::Commands(commands[..1].to_vec(), SimDuration::ZERO), &names()),
+        repair_text(
+            &RepairPlan::Commands(commands[..1].to_vec(), SimDuration::ZERO),
+            &names(),
+        ),
         repair_text(&RepairPlan::Commands(commands.to_vec(), SECOND), &names()),
         repair_text(&RepairPlan::Commands(vec![promote], SECOND), &names()),
         repair_text(&RepairPlan::Nothing, &names()),
@@ -75,25 +125,48 @@ pub(super) fn repairs() -> Vec<String> {
         FRESH_READ.into(),
     ];
     let effects = [
-        ("reads and writes at QUORUM", ChangeResult::Prevented(ChangeCost::default())),
-        ("writes at ALL", ChangeResult::Prevented(ChangeCost { failed: 1, ..ChangeCost::default() })),
+        (
+            "reads and writes at QUORUM",
+            ChangeResult::Prevented(ChangeCost::default()),
+        ),
+        (
+            "writes at ALL",
+            ChangeResult::Prevented(ChangeCost {
+                failed: 1,
+                ..ChangeCost::default()
+            }),
+        ),
         ("no partition", ChangeResult::Refused),
         ("reads at ALL", ChangeResult::RefusedOneOfTwo),
         ("a right clock", ChangeResult::Same),
     ];
     lines.extend(prevention_lines(&effects));
     let missing = Some(("nyc", missing_writes().remove(0)));
-    lines.push(endless_wait_text(missing, &["`- repair: nyc`".to_owned()], Some("anti_entropy")));
+    lines.push(endless_wait_text(
+        missing,
+        &["`- repair: nyc`".to_owned()],
+        Some("anti_entropy"),
+    ));
     lines
 }
 
 pub(super) fn write_findings() -> Vec<String> {
-    let (jam, fig) = (version(1, Value::text("jam")), version(2, Value::text("fig")));
+    let (jam, fig) = (
+        version(1, Value::text("jam")),
+        version(2, Value::text("fig")),
+    );
     let (client, node, at) = (ALICE, AMS, SimTime(SECOND.0));
-    let answer =
-        |outcome: Option<_>| WriteFinding::Answer { client, node, answer: outcome.map(|it| (it, at)) };
-    let unseen =
-        |was_overtaken| WriteFinding::Unseen { client, version: Arc::clone(&fig), sent: at, was_overtaken };
+    let answer = |outcome: Option<_>| WriteFinding::Answer {
+        client,
+        node,
+        answer: outcome.map(|it| (it, at)),
+    };
+    let unseen = |was_overtaken| WriteFinding::Unseen {
+        client,
+        version: Arc::clone(&fig),
+        sent: at,
+        was_overtaken,
+    };
     let endings = [
         WriteEnding::ReplacedBy(Arc::clone(&fig)),
         WriteEnding::LostTo(Arc::clone(&fig)),
@@ -107,24 +180,43 @@ pub(super) fn write_findings() -> Vec<String> {
         WriteFinding::Written { client, node, at },
         answer(None),
         answer(Some(OperationOutcome::Written(jam.id))),
-        answer(Some(OperationOutcome::TimedOut { received: 1, required: 2 })),
+        answer(Some(OperationOutcome::TimedOut {
+            received: 1,
+            required: 2,
+        })),
         WriteFinding::Stored(vec![(AMS, at), (LON, at), (NYC, at), (AMS, at)]),
-        WriteFinding::Read { client, node, at, later_reads: 2 },
+        WriteFinding::Read {
+            client,
+            node,
+            at,
+            later_reads: 2,
+        },
         unseen(true),
         unseen(false),
         WriteFinding::Shown(vec![AMS, LON]),
-        WriteFinding::Beside { node, sibling: Arc::clone(&fig) },
+        WriteFinding::Beside {
+            node,
+            sibling: Arc::clone(&fig),
+        },
         WriteFinding::Hidden(vec![NYC]),
         WriteFinding::Merged(vec![NYC]),
         WriteFinding::Logged(vec![AMS]),
         WriteFinding::HeldNowhere,
     ];
     let ended = endings.map(|ending| WriteFinding::Ended(ending, vec![(LON, at)]));
-    findings.iter().chain(&ended).map(|finding| finding.text(&jam, &names())).collect()
+    findings
+        .iter()
+        .chain(&ended)
+        .map(|finding| finding.text(&jam, &names()))
+        .collect()
 }
 
 pub(super) fn deliveries() -> Vec<String> {
-    let change = |key| DeliveryEffect::Changes { key, from: "jam".into(), to: "fig".into() };
+    let change = |key| DeliveryEffect::Changes {
+        key,
+        from: "jam".into(),
+        to: "fig".into(),
+    };
     let effects = [
         change(X),
         change(KeyId(1)),
@@ -135,23 +227,54 @@ pub(super) fn deliveries() -> Vec<String> {
         DeliveryEffect::FindsDown(NYC),
         DeliveryEffect::Waits,
     ];
-    let mut lines: Vec<String> =
-        effects.iter().map(|effect| delivery_text(std::slice::from_ref(effect), X, &names())).collect();
+    let mut lines: Vec<String> = effects
+        .iter()
+        .map(|effect| delivery_text(std::slice::from_ref(effect), X, &names()))
+        .collect();
     lines.push(delivery_text(&[], X, &names()));
     lines
 }
 
 pub(super) fn luck_findings() -> Vec<String> {
-    let (at, runs, total) = (RunPosition { step: 7, at: SimTime(SECOND.0 * 2) }, 100, 1_200);
-    let found = [None, Some(SimTime(SECOND.0))].into_iter().flat_map(|since| {
-        let turning_point = LuckFinding::TurningPoint { at, returns: (38, 100), runs, since };
-        [LuckFinding::Always { runs, since }, turning_point, LuckFinding::NoSingleStep { runs, since }]
-    });
-    let at_start =
-        LuckFinding::TurningPoint { at: RunPosition::default(), returns: (38, 100), runs, since: None };
-    let all = found.chain([at_start, LuckFinding::Trying { total }, LuckFinding::Unrepeatable]);
-    [LUCK_OFFER.into(), luck_heading(AnomalyKind::StaleRead, at.at)]
+    let (at, runs, total) = (
+        RunPosition {
+            step: 7,
+            at: SimTime(SECOND.0 * 2),
+        },
+        100,
+        1_200,
+    );
+    let found = [None, Some(SimTime(SECOND.0))]
         .into_iter()
-        .chain(all.map(luck_text))
-        .collect()
+        .flat_map(|since| {
+            let turning_point = LuckFinding::TurningPoint {
+                at,
+                returns: (38, 100),
+                runs,
+                since,
+            };
+            [
+                LuckFinding::Always { runs, since },
+                turning_point,
+                LuckFinding::NoSingleStep { runs, since },
+            ]
+        });
+    let at_start = LuckFinding::TurningPoint {
+        at: RunPosition::default(),
+        returns: (38, 100),
+        runs,
+        since: None,
+    };
+    let all = found.chain([
+        at_start,
+        LuckFinding::Trying { total },
+        LuckFinding::Unrepeatable,
+    ]);
+    [
+        LUCK_OFFER.into(),
+        luck_heading(AnomalyKind::StaleRead, at.at),
+    ]
+    .into_iter()
+    .chain(all.map(luck_text))
+    .collect()
 }

@@ -12,17 +12,35 @@ use crate::{
 
 fn random_command(stream: &mut RandomStream, replicas: usize) -> Command {
     let node = NodeId::at(stream.index(replicas));
-    let level = [ConsistencyLevel::One, ConsistencyLevel::One, ConsistencyLevel::Quorum][stream.index(3)];
-    let faults =
-        [NodeFault::Crash, NodeFault::Restart, NodeFault::Restart, NodeFault::Freeze, NodeFault::Thaw];
-    let link = |change| Command::SetLink { scope: LinkSelector::All, change };
+    let level = [
+        ConsistencyLevel::One,
+        ConsistencyLevel::One,
+        ConsistencyLevel::Quorum,
+    ][stream.index(3)];
+    let faults = [
+        NodeFault::Crash,
+        NodeFault::Restart,
+        NodeFault::Restart,
+        NodeFault::Freeze,
+        NodeFault::Thaw,
+    ];
+    let link = |change| Command::SetLink {
+        scope: LinkSelector::All,
+        change,
+    };
     match stream.index(10) {
-        0 => Command::Partition { name: None, shape: PartitionShape::Isolate(node) },
+        0 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(node),
+        },
         1 => Command::Heal(HealTarget::All),
         2 => Command::Set(SettingChange::ReadLevel(level)),
         3 => Command::Set(SettingChange::WriteLevel(level)),
         4 => Command::Set(SettingChange::Copies(ReplicationFactor::InAll(node.0 + 1))),
-        5 => Command::Skew { node, offset: -1_000_000_000 },
+        5 => Command::Skew {
+            node,
+            offset: -1_000_000_000,
+        },
         6 => link(LinkChange::Duplicate(Probability::percent(10))),
         _ => Command::Fault(faults[stream.index(faults.len())], node),
     }
@@ -51,7 +69,8 @@ fn shortcuts_change_neither_facts_nor_state() {
         });
         let scenario = Arc::new(scenario);
         for seed in (0..u64::from(crate::runs::runs(2, 40))).map(Seed) {
-            let mut runs = [(); 2].map(|()| (Simulation::new(Arc::clone(&scenario), seed), Vec::new()));
+            let mut runs =
+                [(); 2].map(|()| (Simulation::new(Arc::clone(&scenario), seed), Vec::new()));
             // Only the general way tracks knowledge.
             runs[0].0.track_knowledge();
             let mut stream = seed.stream(RandomPurpose::Prediction, [0, 0]);
@@ -63,7 +82,10 @@ fn shortcuts_change_neither_facts_nor_state() {
                     _ = simulation.apply(&command, facts);
                 }
                 assert_eq!(runs[0].1, runs[1].1, "{name}, {seed:?}");
-                assert!(state(&runs[0].0) == state(&runs[1].0), "{name}, {seed:?}: the states differ");
+                assert!(
+                    state(&runs[0].0) == state(&runs[1].0),
+                    "{name}, {seed:?}: the states differ"
+                );
             }
         }
     }

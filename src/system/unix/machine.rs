@@ -19,9 +19,17 @@ pub(crate) fn raise_file_limit(wanted: u64) -> u64 {
     let limit = getrlimit(Resource::Nofile);
     let more = limit.maximum.map_or(wanted, |most| most.min(wanted));
     if limit.current.is_some_and(|files| files < more) {
-        let _ = setrlimit(Resource::Nofile, Rlimit { current: Some(more), ..limit });
+        let _ = setrlimit(
+            Resource::Nofile,
+            Rlimit {
+                current: Some(more),
+                ..limit
+            },
+        );
     }
-    getrlimit(Resource::Nofile).current.map_or(wanted, |files| files.min(wanted))
+    getrlimit(Resource::Nofile)
+        .current
+        .map_or(wanted, |files| files.min(wanted))
 }
 
 /// Closes the connection if its peer acknowledges nothing for this long. Systems without this option take

@@ -15,11 +15,15 @@ use std::{
 
 use rustix::{
     event::{PollFd, PollFlags, Timespec, poll},
-    process::{Signal as Raised, getpgrp, getpid, getsid, kill_current_process_group, kill_process},
+    process::{
+        Signal as Raised, getpgrp, getpid, getsid, kill_current_process_group, kill_process,
+    },
     stdio::stdout,
 };
 use signal_hook::{
-    consts::{SIGABRT, SIGCONT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGUSR1, SIGUSR2, SIGWINCH},
+    consts::{
+        SIGABRT, SIGCONT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGUSR1, SIGUSR2, SIGWINCH,
+    },
     iterator::{backend::SignalDelivery, exfiltrator::SignalOnly},
 };
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -27,11 +31,15 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use crate::system::notice::{SignalEvent, TerminalHooks, TerminationSignal};
 
 /// The event loop's time to finish before the watcher ends the program.
-const GRACE: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
+const GRACE: Timespec = Timespec {
+    tv_sec: 1,
+    tv_nsec: 0,
+};
 
 /// Signals that end the program. In raw mode Ctrl-C and Ctrl-\ are keys, so these signals come from outside.
 /// An `abort` of the program itself does not wait for the watcher.
-const TERMINATION_SIGNALS: [c_int; 7] = [SIGHUP, SIGINT, SIGQUIT, SIGABRT, SIGUSR1, SIGUSR2, SIGTERM];
+const TERMINATION_SIGNALS: [c_int; 7] =
+    [SIGHUP, SIGINT, SIGQUIT, SIGABRT, SIGUSR1, SIGUSR2, SIGTERM];
 
 /// A file has reached the largest size that the system allows.
 const SIGXFSZ: c_int = Raised::XFSZ.as_raw();
@@ -65,7 +73,11 @@ pub(crate) fn survive_file_size_limit() {
 /// both.
 pub(crate) fn exit_on_termination() {
     for signal in [SIGINT, SIGTERM] {
-        drop(signal_hook::flag::register_conditional_shutdown(signal, 128 + signal, Arc::new(true.into())));
+        drop(signal_hook::flag::register_conditional_shutdown(
+            signal,
+            128 + signal,
+            Arc::new(true.into()),
+        ));
     }
 }
 
@@ -79,14 +91,18 @@ pub(crate) fn watch_signals(hooks: TerminalHooks) -> io::Result<UnboundedReceive
         TERMINATION_SIGNALS.into_iter().chain(OTHER_SIGNALS),
     )?;
     let (sender, notices) = unbounded_channel();
-    thread::Builder::new().name("signals".into()).spawn(move || run_watcher(signals, &sender, hooks))?;
+    thread::Builder::new()
+        .name("signals".into())
+        .spawn(move || run_watcher(signals, &sender, hooks))?;
     Ok(notices)
 }
 
 fn run_watcher(mut signals: Signals, notices: &UnboundedSender<SignalEvent>, hooks: TerminalHooks) {
     let mut terminal = TerminalStatus::Present;
     loop {
-        let Ok(woken) = wait(&mut signals, terminal, None) else { return };
+        let Ok(woken) = wait(&mut signals, terminal, None) else {
+            return;
+        };
         terminal = woken.terminal;
         if terminal == TerminalStatus::Gone {
             end(TerminationSignal::HANGUP, &mut signals, notices, hooks);
@@ -114,7 +130,11 @@ fn end(
 ) -> ! {
     if notices.send(SignalEvent::Terminate(how)).is_ok() {
         let is_other = |woken: WakeReason| {
-            !woken.signals.is_empty() && !woken.signals.iter().any(|it| TERMINATION_SIGNALS.contains(it))
+            !woken.signals.is_empty()
+                && !woken
+                    .signals
+                    .iter()
+                    .any(|it| TERMINATION_SIGNALS.contains(it))
         };
         while wait(signals, TerminalStatus::Unwatched, Some(&GRACE)).is_ok_and(is_other) {}
     }
@@ -143,7 +163,11 @@ pub(crate) fn can_suspend() -> bool {
 }
 
 /// Sleeps until a signal or a hang-up, or for `limit`; then it reports no signals.
-fn wait(signals: &mut Signals, terminal: TerminalStatus, limit: Option<&Timespec>) -> io::Result<WakeReason> {
+fn wait(
+    signals: &mut Signals,
+    terminal: TerminalStatus,
+    limit: Option<&Timespec>,
+) -> io::Result<WakeReason> {
     let mut sources = vec![PollFd::new(signals.get_read(), PollFlags::IN)];
     if terminal != TerminalStatus::Unwatched {
         // The empty set: poll always reports a hang-up.
@@ -160,5 +184,8 @@ fn wait(signals: &mut Signals, terminal: TerminalStatus, limit: Option<&Timespec
         None => TerminalStatus::Unwatched,
     };
     drop(sources);
-    Ok(WakeReason { signals: signals.pending().collect(), terminal })
+    Ok(WakeReason {
+        signals: signals.pending().collect(),
+        terminal,
+    })
 }

@@ -48,11 +48,16 @@ impl TerminalReader {
 pub(crate) fn plain_output_reason() -> Option<String> {
     let named = |name: &str| env::var(name).ok().filter(|value| !value.is_empty());
     match named("TERM") {
-        Some(bare) if ["dumb", "unknown"].contains(&&*bare) => {
-            Some(format!("this terminal cannot move its cursor (TERM={bare})"))
-        }
+        Some(bare) if ["dumb", "unknown"].contains(&&*bare) => Some(format!(
+            "this terminal cannot move its cursor (TERM={bare})"
+        )),
         Some(_) => None,
-        None if ["COLORTERM", "TERM_PROGRAM"].into_iter().any(|name| named(name).is_some()) => None,
+        None if ["COLORTERM", "TERM_PROGRAM"]
+            .into_iter()
+            .any(|name| named(name).is_some()) =>
+        {
+            None
+        }
         None => Some("TERM does not say which terminal this is".into()),
     }
 }
@@ -63,7 +68,10 @@ pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {
 
 /// True if the terminal takes bytes within 200 ms.
 pub(crate) fn is_writable() -> bool {
-    let limit = Timespec { tv_sec: 0, tv_nsec: 200_000_000 };
+    let limit = Timespec {
+        tv_sec: 0,
+        tv_nsec: 200_000_000,
+    };
     let mut terminal = [PollFd::from_borrowed_fd(stdout(), PollFlags::OUT)];
     poll(&mut terminal, Some(&limit)).is_ok_and(|ready| ready > 0)
 }
@@ -77,7 +85,10 @@ pub(crate) fn write_to_terminal(mut bytes: &[u8]) -> io::Result<()> {
             Err(Errno::INTR) => {}
             // Another program made the shared terminal non-blocking.
             Err(Errno::AGAIN) => {
-                poll(&mut [PollFd::from_borrowed_fd(stdout(), PollFlags::OUT)], None)?;
+                poll(
+                    &mut [PollFd::from_borrowed_fd(stdout(), PollFlags::OUT)],
+                    None,
+                )?;
             }
             Err(error) => return Err(error.into()),
         }

@@ -69,7 +69,11 @@ pub struct MouseEvent {
 
 impl KeyEvent {
     pub fn new(code: KeyCode, modifiers: KeyModifiers) -> Self {
-        Self { code, modifiers, kind: KeyEventKind::Press }
+        Self {
+            code,
+            modifiers,
+            kind: KeyEventKind::Press,
+        }
     }
 }
 

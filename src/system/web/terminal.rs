@@ -1,6 +1,9 @@
 //! Bytes from the keyboard and to the screen. The page connects both to standard input and output.
 
-#![expect(clippy::unnecessary_wraps, reason = "these functions can fail on other systems")]
+#![expect(
+    clippy::unnecessary_wraps,
+    reason = "these functions can fail on other systems"
+)]
 
 use std::{
     env,
@@ -46,7 +49,9 @@ pub(crate) fn disable_raw_mode() -> io::Result<()> {
 /// Columns and rows at the start.
 pub(crate) fn terminal_size() -> io::Result<(u16, u16)> {
     let number = |name| env::var(name).ok()?.parse().ok();
-    number("COLUMNS").zip(number("LINES")).ok_or_else(|| io::ErrorKind::Unsupported.into())
+    number("COLUMNS")
+        .zip(number("LINES"))
+        .ok_or_else(|| io::ErrorKind::Unsupported.into())
 }
 
 pub(crate) fn set_mouse(mouse: MouseCapture) -> io::Result<()> {

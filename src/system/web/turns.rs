@@ -52,9 +52,16 @@ pub(crate) fn forward_input(
 
 /// Passes each line of standard input to `on_line` in later turns, until that breaks. The page sends only whole lines.
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on other systems")]
-pub(crate) fn for_each_line(mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static) -> io::Result<()> {
-    let read_lines =
-        move || io::stdin().lock().split(b'\n').map_while(Result::ok).try_for_each(|line| on_line(&line));
+pub(crate) fn for_each_line(
+    mut on_line: impl FnMut(&[u8]) -> ControlFlow<()> + 'static,
+) -> io::Result<()> {
+    let read_lines = move || {
+        io::stdin()
+            .lock()
+            .split(b'\n')
+            .map_while(Result::ok)
+            .try_for_each(|line| on_line(&line))
+    };
     ON_INPUT.set(Some(Box::new(read_lines)));
     Ok(())
 }
@@ -65,18 +72,30 @@ pub(crate) fn run_to_end(screen: impl Future<Output = u8> + 'static) -> io::Resu
         IS_IDLE.set(true);
         TURN_WAKER.take().into_iter().for_each(Waker::wake);
     };
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_time().on_thread_park(on_idle).build()?;
-    SCREEN.set(Some(RunningScreen { runtime, screen: Box::pin(screen) }));
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_time()
+        .on_thread_park(on_idle)
+        .build()?;
+    SCREEN.set(Some(RunningScreen {
+        runtime,
+        screen: Box::pin(screen),
+    }));
     Ok(0)
 }
 
 /// Does all work that is due. Returns the exit status once the program has ended.
-#[expect(clippy::disallowed_methods, reason = "how long the page waits; it never reaches the simulation")]
+#[expect(
+    clippy::disallowed_methods,
+    reason = "how long the page waits; it never reaches the simulation"
+)]
 pub fn run_turn() -> Option<u8> {
-    let takes_input =
-        ON_INPUT.with_borrow_mut(|handler| handler.as_mut().is_some_and(|take| take().is_continue()));
-    let Some(RunningScreen { runtime, mut screen }) = SCREEN.take() else {
+    let takes_input = ON_INPUT
+        .with_borrow_mut(|handler| handler.as_mut().is_some_and(|take| take().is_continue()));
+    let Some(RunningScreen {
+        runtime,
+        mut screen,
+    }) = SCREEN.take()
+    else {
         return (!takes_input).then_some(0);
     };
     let deadline = Instant::now() + MAX_TURN;

@@ -8,8 +8,12 @@ use tokio::net::TcpStream;
 /// running.
 pub(crate) fn has_exited(process: u32) -> bool {
     let filter = format!("PID eq {process}");
-    let output = Command::new("tasklist").args(["/FI", &filter, "/FO", "CSV", "/NH"]).output();
-    output.is_ok_and(|list| list.status.success() && !String::from_utf8_lossy(&list.stdout).contains('"'))
+    let output = Command::new("tasklist")
+        .args(["/FI", &filter, "/FO", "CSV", "/NH"])
+        .output();
+    output.is_ok_and(|list| {
+        list.status.success() && !String::from_utf8_lossy(&list.stdout).contains('"')
+    })
 }
 
 /// Connections are no files on Windows, so it has no such limit.

@@ -25,7 +25,11 @@ const ENTER: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[?2004h";
 const LEAVE: &[u8] = b"\x1b[?2026l\x1b[?2004l\x1b[?1004l\x1b[0m\x1b[?1049l\x1b[?25h";
 
 /// For the thread that watches signals.
-pub(super) const TERMINAL_HOOKS: TerminalHooks = TerminalHooks { restore, release: lend, retake };
+pub(super) const TERMINAL_HOOKS: TerminalHooks = TerminalHooks {
+    restore,
+    release: lend,
+    retake,
+};
 
 static OWNERSHIP: Mutex<TerminalOwnership> = Mutex::new(TerminalOwnership::Released);
 pub(super) static PANIC_HOOK: Once = Once::new();
@@ -98,7 +102,9 @@ pub(crate) fn write(bytes: &[u8]) -> Result<(), TerminalGone> {
 /// Gives the terminal back until [`retake`].
 fn lend() {
     release(|holding| match holding {
-        TerminalOwnership::Ours(mouse) | TerminalOwnership::Lent(mouse) => TerminalOwnership::Lent(mouse),
+        TerminalOwnership::Ours(mouse) | TerminalOwnership::Lent(mouse) => {
+            TerminalOwnership::Lent(mouse)
+        }
         TerminalOwnership::Released | TerminalOwnership::Panicked => holding,
     });
 }
@@ -106,7 +112,9 @@ fn lend() {
 /// Takes the terminal again when the process continues. Returns true if it is ours now.
 fn retake() -> bool {
     let mut ownership = lock();
-    let (TerminalOwnership::Ours(mouse) | TerminalOwnership::Lent(mouse)) = *ownership else { return false };
+    let (TerminalOwnership::Ours(mouse) | TerminalOwnership::Lent(mouse)) = *ownership else {
+        return false;
+    };
     // SIGSTOP gives no chance to leave: crossterm believes that raw mode is on, but the shell has switched it off.
     let _ = disable_raw_mode();
     acquire(&mut ownership, mouse).is_ok()

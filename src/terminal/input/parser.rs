@@ -64,7 +64,9 @@ impl InputParser {
             [] => None,
             // The bytes of one key come together: an Esc alone is the Esc key.
             [ESC] | [ESC, ESC] if self.query == QueryState::None => Some(Duration::ZERO),
-            [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => Some(LONG_SEQUENCE_TIMEOUT),
+            [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => {
+                Some(LONG_SEQUENCE_TIMEOUT)
+            }
             _ => Some(SEQUENCE_TIMEOUT),
         }
     }
@@ -72,19 +74,28 @@ impl InputParser {
     /// The rest of the sequence did not come: parses the pending bytes without it.
     pub(super) fn on_timeout(&mut self) {
         if let Some(text) = self.paste.take() {
-            self.events.push_back(InputEvent::Paste(String::from_utf8_lossy(&text).into_owned()));
+            self.events.push_back(InputEvent::Paste(
+                String::from_utf8_lossy(&text).into_owned(),
+            ));
             return;
         }
         let pending = mem::take(&mut self.pending);
         match pending[..] {
             [ESC] | [ESC, ESC] => {
-                self.events.extend(pending.iter().map(|_| key_event(KeyCode::Esc, KeyModifiers::NONE)));
+                self.events.extend(
+                    pending
+                        .iter()
+                        .map(|_| key_event(KeyCode::Esc, KeyModifiers::NONE)),
+                );
             }
             [ESC, b'[', ref rest @ ..] if rest.iter().any(u8::is_ascii_digit) => {}
             [ESC, b']', ref rest @ ..] if sequence::is_surely_an_answer(rest) => {}
             [ESC, first, ref rest @ ..] if first.is_ascii() => {
-                self.events.push_back(char_event(first.into(), KeyModifiers::ALT));
-                let keys = rest.iter().map(|byte| char_event(char::from(*byte), KeyModifiers::NONE));
+                self.events
+                    .push_back(char_event(first.into(), KeyModifiers::ALT));
+                let keys = rest
+                    .iter()
+                    .map(|byte| char_event(char::from(*byte), KeyModifiers::NONE));
                 self.events.extend(keys);
             }
             // Half a character.
@@ -123,7 +134,10 @@ impl InputParser {
                 let mut next = vec![byte];
                 // The last of several Esc bytes, or one that did not end an answer, may begin a new sequence. Before a letter
                 // it does not: Esc, Esc and w, typed while the program was busy, are three keys.
-                if self.pending.len() > 1 && self.pending.ends_with(&[ESC]) && b"\x1b[]O".contains(&byte) {
+                if self.pending.len() > 1
+                    && self.pending.ends_with(&[ESC])
+                    && b"\x1b[]O".contains(&byte)
+                {
                     next.insert(0, ESC);
                     self.pending.pop();
                 }

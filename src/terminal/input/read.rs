@@ -50,7 +50,13 @@ impl InputStream {
         let (sender, bytes) = channel(READ_AHEAD);
         forward_input(move || keyboard.read(CHUNK), sender)?;
         let (signals, parser) = (guard.take_signals(), InputParser::default());
-        Ok(Self { bytes, signals, parser, deadline: None, asked_at: None })
+        Ok(Self {
+            bytes,
+            signals,
+            parser,
+            deadline: None,
+            asked_at: None,
+        })
     }
 
     /// Asks the terminal for its background colour. The answer, if one comes, is an [`InputEvent::Background`].
@@ -64,11 +70,16 @@ impl InputStream {
     /// Waits a moment for the answer to a recent question. Call it before the shell gets the terminal back, which would take
     /// the answer for typed text.
     pub async fn await_answer(&mut self) {
-        if self.asked_at.is_none_or(|asked| now().duration_since(asked) > MAX_ANSWER_DELAY) {
+        if self
+            .asked_at
+            .is_none_or(|asked| now().duration_since(asked) > MAX_ANSWER_DELAY)
+        {
             return;
         }
         let answered = async {
-            while self.parser.query == QueryState::Open && !matches!(self.next().await, InputEvent::End(_)) {}
+            while self.parser.query == QueryState::Open
+                && !matches!(self.next().await, InputEvent::End(_))
+            {}
         };
         let _ = tokio::time::timeout(GRACE, answered).await;
     }
@@ -100,8 +111,15 @@ impl InputStream {
     fn feed(&mut self, bytes: &[u8]) {
         self.parser.feed(bytes);
         // After a full read more bytes follow, even if the last sequence looks complete.
-        let min = if bytes.len() == CHUNK { SEQUENCE_TIMEOUT } else { Duration::ZERO };
-        self.deadline = self.parser.timeout().map(|timeout| now() + timeout.max(min));
+        let min = if bytes.len() == CHUNK {
+            SEQUENCE_TIMEOUT
+        } else {
+            Duration::ZERO
+        };
+        self.deadline = self
+            .parser
+            .timeout()
+            .map(|timeout| now() + timeout.max(min));
     }
 }
 

@@ -32,9 +32,9 @@ const RELEASED: u16 = 3;
 pub(super) fn parse_ss3(rest: &[u8]) -> ParseStatus {
     match rest {
         [] => Incomplete,
-        [letter] => {
-            key_of_letter(*letter).map_or(Invalid, |code| Complete(Some(key_event(code, KeyModifiers::NONE))))
-        }
+        [letter] => key_of_letter(*letter).map_or(Invalid, |code| {
+            Complete(Some(key_event(code, KeyModifiers::NONE)))
+        }),
         _ => Invalid,
     }
 }
@@ -44,18 +44,20 @@ pub(super) fn parse_csi(rest: &[u8]) -> ParseStatus {
     match rest {
         [] | [b'[' | b'<' | b'=' | b'>' | b'?'] => Incomplete,
         // The Linux console's own F1 to F5.
-        [b'[', letter @ b'A'..=b'E'] => {
-            Complete(Some(key_event(KeyCode::F(letter - b'A' + 1), KeyModifiers::NONE)))
-        }
+        [b'[', letter @ b'A'..=b'E'] => Complete(Some(key_event(
+            KeyCode::F(letter - b'A' + 1),
+            KeyModifiers::NONE,
+        ))),
         [b'[', ..] => Invalid,
         // Not a report after all: a report begins with numbers.
         [b'<' | b'=' | b'>' | b'?', next] if !next.is_ascii_digit() => Invalid,
         [b'<', numbers @ .., end @ (b'M' | b'm')] => Complete(parse_mouse(numbers, *end)),
         [b'<', .., last] if !last.is_ascii_digit() && *last != b';' => Invalid,
         // Mouse reports of old terminals: three bytes, each with 32 added.
-        [b'M', button, x, y] => {
-            Complete(mouse_event([button, x, y].map(|byte| byte.saturating_sub(32).into()), b'M'))
-        }
+        [b'M', button, x, y] => Complete(mouse_event(
+            [button, x, y].map(|byte| byte.saturating_sub(32).into()),
+            b'M',
+        )),
         [b'M', ..] => Incomplete,
         [parameters @ .., end @ b'@'..=b'~'] => Complete(parse_key(parameters, *end)),
         [.., b' '..=b'?'] if rest.len() < MAX_LENGTH => Incomplete,
@@ -79,7 +81,10 @@ fn parse_key(parameters: &[u8], end: u8) -> Option<InputEvent> {
         b'Z' => Some(key_event(KeyCode::BackTab, modifiers | KeyModifiers::SHIFT)),
         b'~' => key_of_number(first).map(|code| key_event(code, modifiers)),
         // The terminal's size in rows and columns.
-        b't' if first == 8 => Some(InputEvent::Resize(Size::new(parse_number(parameters.next()?)?, second))),
+        b't' if first == 8 => Some(InputEvent::Resize(Size::new(
+            parse_number(parameters.next()?)?,
+            second,
+        ))),
         // A report of the cursor's position.
         b'R' => None,
         letter => key_of_letter(letter).map(|code| key_event(code, modifiers)),
@@ -88,7 +93,11 @@ fn parse_key(parameters: &[u8], end: u8) -> Option<InputEvent> {
 
 /// A missing parameter is 1.
 fn parse_number(text: &str) -> Option<u16> {
-    if text.is_empty() { Some(1) } else { text.parse().ok() }
+    if text.is_empty() {
+        Some(1)
+    } else {
+        text.parse().ok()
+    }
 }
 
 fn key_of_letter(letter: u8) -> Option<KeyCode> {
@@ -106,8 +115,9 @@ fn key_of_letter(letter: u8) -> Option<KeyCode> {
 
 fn key_of_number(number: u16) -> Option<KeyCode> {
     // The gaps are those between the keys of a VT220.
-    const FUNCTIONS: [u16; 20] =
-        [11, 12, 13, 14, 15, 17, 18, 19, 20, 21, 23, 24, 25, 26, 28, 29, 31, 32, 33, 34];
+    const FUNCTIONS: [u16; 20] = [
+        11, 12, 13, 14, 15, 17, 18, 19, 20, 21, 23, 24, 25, 26, 28, 29, 31, 32, 33, 34,
+    ];
     Some(match number {
         1 | 7 => KeyCode::Home,
         2 => KeyCode::Insert,
@@ -124,7 +134,10 @@ fn key_of_number(number: u16) -> Option<KeyCode> {
 
 /// `0;12;7`: button, column and row, counted from 1.
 fn parse_mouse(numbers: &[u8], end: u8) -> Option<InputEvent> {
-    let mut numbers = str::from_utf8(numbers).ok()?.split(';').map(|number| number.parse().ok());
+    let mut numbers = str::from_utf8(numbers)
+        .ok()?
+        .split(';')
+        .map(|number| number.parse().ok());
     mouse_event([numbers.next()??, numbers.next()??, numbers.next()??], end)
 }
 
@@ -148,12 +161,23 @@ fn mouse_event([code, x, y]: [u16; 3], end: u8) -> Option<InputEvent> {
         _ => return None,
     };
     let modifiers = modifiers([4, 8, 16].map(|bit| code & bit != 0));
-    Some(InputEvent::Mouse(MouseEvent { kind, column: x.checked_sub(1)?, row: y.checked_sub(1)?, modifiers }))
+    Some(InputEvent::Mouse(MouseEvent {
+        kind,
+        column: x.checked_sub(1)?,
+        row: y.checked_sub(1)?,
+        modifiers,
+    }))
 }
 
 fn modifiers([shift, alt, control]: [bool; 3]) -> KeyModifiers {
-    let held = [(shift, KeyModifiers::SHIFT), (alt, KeyModifiers::ALT), (control, KeyModifiers::CONTROL)];
-    held.into_iter().filter(|(held, _)| *held).fold(KeyModifiers::NONE, |all, (_, modifier)| all | modifier)
+    let held = [
+        (shift, KeyModifiers::SHIFT),
+        (alt, KeyModifiers::ALT),
+        (control, KeyModifiers::CONTROL),
+    ];
+    held.into_iter()
+        .filter(|(held, _)| *held)
+        .fold(KeyModifiers::NONE, |all, (_, modifier)| all | modifier)
 }
 
 pub(super) const ESC: u8 = 0x1B;
@@ -205,7 +229,11 @@ pub(super) fn is_surely_an_answer(rest: &[u8]) -> bool {
 /// Parses the bytes after `ESC ]`. An answer with an unreadable colour is complete, but has no event.
 pub(super) fn parse_osc(rest: &[u8]) -> ParseStatus {
     let Some(colour) = rest.strip_prefix(ANSWER_PREFIX) else {
-        return if ANSWER_PREFIX.starts_with(rest) { Incomplete } else { Invalid };
+        return if ANSWER_PREFIX.starts_with(rest) {
+            Incomplete
+        } else {
+            Invalid
+        };
     };
     let parsed = |colour| {
         let background = str::from_utf8(colour).ok().and_then(parse_background);
@@ -227,18 +255,26 @@ fn parse_background(text: &str) -> Option<ThemeKind> {
         Some(("rgb" | "rgba", channels)) => channels.split('/').collect(),
         Some(_) => return None,
         None => {
-            let digits = text.strip_prefix('#').filter(|digits| digits.len() == 6 && digits.is_ascii())?;
+            let digits = text
+                .strip_prefix('#')
+                .filter(|digits| digits.len() == 6 && digits.is_ascii())?;
             vec![&digits[..2], &digits[2..4], &digits[4..]]
         }
     };
-    let [red, green, blue, ..] = channels[..] else { return None };
+    let [red, green, blue, ..] = channels[..] else {
+        return None;
+    };
     let share = |digits: &str| {
         let max = matches!(digits.len(), 1..=4).then(|| (1_u32 << (4 * digits.len())) - 1)?;
         Some(u32::from_str_radix(digits, 16).ok()? * 1_000 / max)
     };
     // The luma of Rec. 709.
     let brightness = (2_126 * share(red)? + 7_152 * share(green)? + 722 * share(blue)?) / 10_000;
-    Some(if brightness > 500 { ThemeKind::Light } else { ThemeKind::Dark })
+    Some(if brightness > 500 {
+        ThemeKind::Light
+    } else {
+        ThemeKind::Dark
+    })
 }
 
 /// An event for the event loop.

@@ -19,8 +19,11 @@ struct AnsiStyle {
     modifier: Modifier,
 }
 
-const PLAIN: AnsiStyle =
-    AnsiStyle { foreground: Color::Reset, background: Color::Reset, modifier: Modifier::empty() };
+const PLAIN: AnsiStyle = AnsiStyle {
+    foreground: Color::Reset,
+    background: Color::Reset,
+    modifier: Modifier::empty(),
+};
 
 /// Each modifier with its SGR parameter.
 const MODIFIERS: [(Modifier, u8); 9] = [
@@ -46,8 +49,11 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = (u16, u16
             Some((_, row)) if row == y => write!(text, "\x1b[{}G", x + 1),
             _ => write!(text, "\x1b[{};{}H", y + 1, x + 1),
         };
-        let next =
-            AnsiStyle { foreground: cell.fg, background: cell.bg, modifier: visible_modifier(cell.modifier) };
+        let next = AnsiStyle {
+            foreground: cell.fg,
+            background: cell.bg,
+            modifier: visible_modifier(cell.modifier),
+        };
         write_style_change(&mut text, style, next);
         style = next;
         text.push_str(cell.symbol());
@@ -74,8 +80,9 @@ fn write_style_change(text: &mut String, from: AnsiStyle, to: AnsiStyle) {
         parts.push("0".to_owned());
         PLAIN
     };
-    let more =
-        MODIFIERS.into_iter().filter(|(modifier, _)| (to.modifier - kept.modifier).contains(*modifier));
+    let more = MODIFIERS
+        .into_iter()
+        .filter(|(modifier, _)| (to.modifier - kept.modifier).contains(*modifier));
     parts.extend(more.map(|(_, parameter)| parameter.to_string()));
     if kept.foreground != to.foreground {
         parts.push(colour_parameters(to.foreground, 30));

@@ -22,12 +22,18 @@ pub struct AnimatedSvg {
 
 impl AnimatedSvg {
     pub fn new(kind: ThemeKind, size: (u16, u16)) -> Self {
-        Self { kind, size, shown: VisibleElements::default(), still_at: 0 }
+        Self {
+            kind,
+            size,
+            shown: VisibleElements::default(),
+            still_at: 0,
+        }
     }
 
     /// Adds the picture that appears at `at`.
     pub fn add(&mut self, at: Duration, picture: &Buffer) {
-        self.shown.update(millis(at), svg_elements(picture, self.kind));
+        self.shown
+            .update(millis(at), svg_elements(picture, self.kind));
     }
 
     /// Chooses the picture for viewers without animations.
@@ -39,7 +45,12 @@ impl AnimatedSvg {
     pub fn render(mut self, length: Duration, title: &str) -> String {
         let length = millis(length).max(1);
         self.shown.update(length, Vec::new());
-        let durations: BTreeSet<u64> = self.shown.ended.keys().map(|(from, to)| to - from).collect();
+        let durations: BTreeSet<u64> = self
+            .shown
+            .ended
+            .keys()
+            .map(|(from, to)| to - from)
+            .collect();
         let mut drawn = style_sheet(&durations, length);
         for ((from, to), groups) in &self.shown.ended {
             let groups = groups.render(self.kind);
@@ -48,7 +59,11 @@ impl AnimatedSvg {
                 continue;
             }
             // Not `visibility`: Inkscape, which plays no animations, shows hidden elements.
-            let hidden = if (*from..*to).contains(&self.still_at) { "" } else { " opacity=\"0\"" };
+            let hidden = if (*from..*to).contains(&self.still_at) {
+                ""
+            } else {
+                " opacity=\"0\""
+            };
             // All animations start with the element visible, so a negative delay moves its appearance to `from`.
             let (class, delay) = (to - from, (length - from) % length);
             // Writing to a String cannot fail.

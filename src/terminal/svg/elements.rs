@@ -21,7 +21,12 @@ const BASELINE: u32 = 14;
 
 /// A picture as an SVG file. Screen readers read out `title`.
 pub fn svg(buffer: &Buffer, kind: ThemeKind, title: &str) -> String {
-    document((buffer.area.width, buffer.area.height), kind, title, &svg_body(buffer, kind))
+    document(
+        (buffer.area.width, buffer.area.height),
+        kind,
+        title,
+        &svg_body(buffer, kind),
+    )
 }
 
 /// All elements of a picture, without a file around them.
@@ -34,9 +39,20 @@ pub(super) fn svg_body(buffer: &Buffer, kind: ThemeKind) -> String {
 }
 
 /// An SVG file around drawn elements.
-pub(super) fn document((width, height): (u16, u16), kind: ThemeKind, title: &str, drawn: &str) -> String {
-    let (width, height) = (u32::from(width) * CELL.0 + 2 * MARGIN, u32::from(height) * CELL.1 + 2 * MARGIN);
-    let DefaultColours { foreground, background } = DefaultColours::of(kind);
+pub(super) fn document(
+    (width, height): (u16, u16),
+    kind: ThemeKind,
+    title: &str,
+    drawn: &str,
+) -> String {
+    let (width, height) = (
+        u32::from(width) * CELL.0 + 2 * MARGIN,
+        u32::from(height) * CELL.1 + 2 * MARGIN,
+    );
+    let DefaultColours {
+        foreground,
+        background,
+    } = DefaultColours::of(kind);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" \
          height=\"{height}\" role=\"img\">\n<title>{title}</title>\n\
@@ -88,8 +104,13 @@ impl SvgStyle {
             (Modifier::ITALIC, " font-style=\"italic\""),
             (Modifier::DIM, " opacity=\".62\""),
         ];
-        let attributes = attributes.into_iter().filter(|(one, _)| modifier.contains(*one));
-        Self { colour, attributes: attributes.map(|(_, attribute)| attribute).collect() }
+        let attributes = attributes
+            .into_iter()
+            .filter(|(one, _)| modifier.contains(*one));
+        Self {
+            colour,
+            attributes: attributes.map(|(_, attribute)| attribute).collect(),
+        }
     }
 }
 
@@ -99,7 +120,10 @@ pub(super) struct SvgGroups(BTreeMap<(ZOrder, SvgStyle), [String; 3]>);
 
 impl SvgGroups {
     pub(super) fn add(&mut self, element: &SvgElement) {
-        let [filled, stroked, texts] = self.0.entry((element.z_order, element.style.clone())).or_default();
+        let [filled, stroked, texts] = self
+            .0
+            .entry((element.z_order, element.style.clone()))
+            .or_default();
         match &element.primitive {
             SvgPrimitive::Filled(path) => filled.push_str(path),
             SvgPrimitive::Stroked(path) => stroked.push_str(path),
@@ -116,14 +140,20 @@ impl SvgGroups {
         let groups = self.0.iter().filter(|((z_order, _), _)| *z_order == layer);
         for ((_, SvgStyle { colour, attributes }), [filled, stroked, texts]) in groups {
             // Writing to a String cannot fail.
-            let fill = colour.as_ref().map(|colour| format!(" fill=\"{colour}\"")).unwrap_or_default();
+            let fill = colour
+                .as_ref()
+                .map(|colour| format!(" fill=\"{colour}\""))
+                .unwrap_or_default();
             let _ = write!(out, "<g{fill}{attributes}>");
             if !filled.is_empty() {
                 let _ = write!(out, "<path d=\"{filled}\"/>");
             }
             if !stroked.is_empty() {
                 let colour = colour.as_deref().unwrap_or(colours.foreground);
-                let _ = write!(out, "<path fill=\"none\" stroke=\"{colour}\" d=\"{stroked}\"/>");
+                let _ = write!(
+                    out,
+                    "<path fill=\"none\" stroke=\"{colour}\" d=\"{stroked}\"/>"
+                );
             }
             let _ = writeln!(out, "{texts}</g>");
         }
@@ -136,8 +166,15 @@ pub(super) fn svg_elements(buffer: &Buffer, kind: ThemeKind) -> Vec<SvgElement> 
     for y in 0..buffer.area.height {
         let mut x = 0;
         while x < buffer.area.width {
-            let cells = (x..buffer.area.width).map(|x| &buffer[(buffer.area.x + x, buffer.area.y + y)]);
-            let run = CellRun::at((MARGIN + u32::from(x) * CELL.0, MARGIN + u32::from(y) * CELL.1), cells);
+            let cells =
+                (x..buffer.area.width).map(|x| &buffer[(buffer.area.x + x, buffer.area.y + y)]);
+            let run = CellRun::at(
+                (
+                    MARGIN + u32::from(x) * CELL.0,
+                    MARGIN + u32::from(y) * CELL.1,
+                ),
+                cells,
+            );
             x += run.cells;
             run.draw(&DefaultColours::of(kind), &mut elements);
         }
@@ -171,7 +208,9 @@ impl<'a> RunKind<'a> {
         match glyph_outline(symbol) {
             Some(GlyphOutline::Bars(_)) => Self::Line(symbol),
             None if symbol.trim().is_empty() => Self::Blank,
-            None if symbol.width() == 1 && symbol.chars().all(|c| c.is_ascii() || c.is_alphabetic()) => {
+            None if symbol.width() == 1
+                && symbol.chars().all(|c| c.is_ascii() || c.is_alphabetic()) =>
+            {
                 Self::Letters
             }
             _ => Self::Single,
@@ -183,10 +222,17 @@ impl<'a> CellRun<'a> {
     fn at(at: (u32, u32), mut cells: impl Iterator<Item = &'a Cell>) -> Self {
         let first = cells.next().unwrap_or(&Cell::EMPTY);
         let wide = u16::try_from(first.symbol().width().max(1)).unwrap_or(1);
-        let mut run = Self { at, cells: wide, first, text: first.symbol().to_owned() };
+        let mut run = Self {
+            at,
+            cells: wide,
+            first,
+            text: first.symbol().to_owned(),
+        };
         let kind = RunKind::of(first);
         if kind != RunKind::Single {
-            for cell in cells.take_while(|cell| cell.style() == first.style() && RunKind::of(cell) == kind) {
+            for cell in
+                cells.take_while(|cell| cell.style() == first.style() && RunKind::of(cell) == kind)
+            {
                 run.cells += 1;
                 run.text.push_str(cell.symbol());
             }
@@ -198,7 +244,8 @@ impl<'a> CellRun<'a> {
         use GlyphOutline::{Bars, Dots};
         let style = self.first.style();
         let has = |modifier| style.add_modifier.contains(modifier);
-        let (mut foreground, mut background) = (style.fg.and_then(svg_colour), style.bg.and_then(svg_colour));
+        let (mut foreground, mut background) =
+            (style.fg.and_then(svg_colour), style.bg.and_then(svg_colour));
         if has(Modifier::REVERSED) {
             (foreground, background) = (
                 background.or_else(|| Some(colours.background.to_owned())),
@@ -207,25 +254,44 @@ impl<'a> CellRun<'a> {
         }
         let ((x, y), width) = (self.at, u32::from(self.cells) * CELL.0);
         let mut add = |z_order, colour: &Option<String>, modifier, primitive| {
-            elements.push(SvgElement { z_order, style: SvgStyle::new(colour.clone(), modifier), primitive });
+            elements.push(SvgElement {
+                z_order,
+                style: SvgStyle::new(colour.clone(), modifier),
+                primitive,
+            });
         };
         if background.is_some() {
             let path = bar(self.at, width, (0, CELL.1 * 10));
-            add(ZOrder::Behind, &background, Modifier::empty(), SvgPrimitive::Filled(path));
+            add(
+                ZOrder::Behind,
+                &background,
+                Modifier::empty(),
+                SvgPrimitive::Filled(path),
+            );
         }
         let modifier = visible_modifier(style.add_modifier);
         // Only letters are bold or italic.
         let dim = modifier & Modifier::DIM;
         if has(Modifier::UNDERLINED) {
-            add(ZOrder::InFront, &foreground, dim, SvgPrimitive::Filled(bar(self.at, width, (160, 10))));
+            add(
+                ZOrder::InFront,
+                &foreground,
+                dim,
+                SvgPrimitive::Filled(bar(self.at, width, (160, 10))),
+            );
         }
         let (modifier, primitive) = match glyph_outline(self.first.symbol()) {
-            Some(Bars(bars)) => {
-                (dim, SvgPrimitive::Filled(bars.iter().map(|span| bar(self.at, width, *span)).collect()))
-            }
+            Some(Bars(bars)) => (
+                dim,
+                SvgPrimitive::Filled(bars.iter().map(|span| bar(self.at, width, *span)).collect()),
+            ),
             Some(Dots(dots)) => (dim, SvgPrimitive::Filled(braille_path(self.at, dots))),
-            Some(GlyphOutline::Filled(path)) => (dim, SvgPrimitive::Filled(format!("M{x} {y}{path}"))),
-            Some(GlyphOutline::Stroked(path)) => (dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}"))),
+            Some(GlyphOutline::Filled(path)) => {
+                (dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")))
+            }
+            Some(GlyphOutline::Stroked(path)) => {
+                (dim, SvgPrimitive::Stroked(format!("M{x} {y}{path}")))
+            }
             None if self.text.trim().is_empty() => return,
             None => (modifier, SvgPrimitive::Text(self.text_element())),
         };
@@ -254,10 +320,14 @@ pub(super) struct DefaultColours {
 impl DefaultColours {
     pub(super) fn of(kind: ThemeKind) -> Self {
         match kind {
-            ThemeKind::Dark | ThemeKind::HighContrast | ThemeKind::Mono => {
-                Self { foreground: "#d8dee9", background: "#15181e" }
-            }
-            ThemeKind::Light => Self { foreground: "#24292f", background: "#ffffff" },
+            ThemeKind::Dark | ThemeKind::HighContrast | ThemeKind::Mono => Self {
+                foreground: "#d8dee9",
+                background: "#15181e",
+            },
+            ThemeKind::Light => Self {
+                foreground: "#24292f",
+                background: "#ffffff",
+            },
         }
     }
 }
@@ -266,15 +336,19 @@ impl DefaultColours {
 pub(super) fn svg_colour(colour: Color) -> Option<String> {
     /// The sixteen ANSI colours of xterm.
     const SIXTEEN: [&str; 16] = [
-        "#000000", "#cd0000", "#00cd00", "#cdcd00", "#1e90ff", "#cd00cd", "#00cdcd", "#e5e5e5", "#7f7f7f",
-        "#ff0000", "#00ff00", "#ffff00", "#5c5cff", "#ff00ff", "#00ffff", "#ffffff",
+        "#000000", "#cd0000", "#00cd00", "#cdcd00", "#1e90ff", "#cd00cd", "#00cdcd", "#e5e5e5",
+        "#7f7f7f", "#ff0000", "#00ff00", "#ffff00", "#5c5cff", "#ff00ff", "#00ffff", "#ffffff",
     ];
     let index = match colour {
         Color::Rgb(red, green, blue) => return Some(hex(Rgb(red, green, blue))),
         Color::Indexed(index) => index,
         own => ansi_index(own)?,
     };
-    Some(SIXTEEN.get(usize::from(index)).map_or_else(|| hex(Rgb::of_index(index)), |own| (*own).to_owned()))
+    Some(
+        SIXTEEN
+            .get(usize::from(index))
+            .map_or_else(|| hex(Rgb::of_index(index)), |own| (*own).to_owned()),
+    )
 }
 
 fn hex(Rgb(red, green, blue): Rgb) -> String {
@@ -283,8 +357,14 @@ fn hex(Rgb(red, green, blue): Rgb) -> String {
 
 /// Escapes text for XML. Control characters, which XML 1.0 forbids, become blanks.
 pub fn escape_xml(text: &str) -> String {
-    let text = text.replace(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'), " ");
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    let text = text.replace(
+        |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'),
+        " ",
+    );
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
 }
 
 /// How to draw a character without a font.
@@ -320,9 +400,9 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "■" => Filled("m1 6h7v7h-7z"),
         "◆" => Filled("m4.5 4.5l3.9 5-3.9 5-3.9-5z"),
         "●" => Filled("m.8 9.5a3.7 3.7 0 1 0 7.4 0a3.7 3.7 0 1 0-7.4 0z"),
-        "★" => {
-            Filled("m4.5 5.1l1.1 3.1 3.3 0.1 -2.6 2 0.9 3.1 -2.7 -1.8 -2.7 1.8 0.9 -3.1 -2.6 -2 3.3 -0.1z")
-        }
+        "★" => Filled(
+            "m4.5 5.1l1.1 3.1 3.3 0.1 -2.6 2 0.9 3.1 -2.7 -1.8 -2.7 1.8 0.9 -3.1 -2.6 -2 3.3 -0.1z",
+        ),
         "▮" => Filled("m2 4.5h5v10h-5z"),
         "▶" => Filled("m1 5l7 4.5-7 4.5z"),
         "▸" => Filled("m2 6.5l5 3-5 3z"),
@@ -373,15 +453,29 @@ fn quadrants(symbol: &str) -> Option<GlyphOutline> {
 
 fn braille(symbol: &str) -> Option<GlyphOutline> {
     let number = u32::from(symbol.chars().next()?);
-    (0x2800..=0x28ff).contains(&number).then(|| GlyphOutline::Dots(number - 0x2800))
+    (0x2800..=0x28ff)
+        .contains(&number)
+        .then(|| GlyphOutline::Dots(number - 0x2800))
 }
 
 /// The dots of a Braille character as squares. Unicode numbers three rows of the left column, three of the right one, then
 /// the fourth row.
 fn braille_path((x, y): (u32, u32), dots: u32) -> String {
-    const POSITIONS: [(u32, u32); 8] = [(0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2), (0, 3), (1, 3)];
+    const POSITIONS: [(u32, u32); 8] = [
+        (0, 0),
+        (0, 1),
+        (0, 2),
+        (1, 0),
+        (1, 1),
+        (1, 2),
+        (0, 3),
+        (1, 3),
+    ];
     let mut path = String::new();
-    for (_, (column, row)) in (0..8_u32).zip(POSITIONS).filter(|(bit, _)| dots >> bit & 1 == 1) {
+    for (_, (column, row)) in (0..8_u32)
+        .zip(POSITIONS)
+        .filter(|(bit, _)| dots >> bit & 1 == 1)
+    {
         let (left, top) = (x * 10 + 15 + column * 45, y * 10 + 15 + row * 45);
         let _ = write!(path, "M{} {}h1.5v1.5h-1.5z", tenths(left), tenths(top));
     }
@@ -390,7 +484,11 @@ fn braille_path((x, y): (u32, u32), dots: u32) -> String {
 
 /// A bar from `x` and `y` on. Its top and its height are tenths of a pixel.
 fn bar((x, y): (u32, u32), width: u32, (top, height): (u32, u32)) -> String {
-    format!("M{x} {}h{width}v{}h-{width}z", tenths(y * 10 + top), tenths(height))
+    format!(
+        "M{x} {}h{width}v{}h-{width}z",
+        tenths(y * 10 + top),
+        tenths(height)
+    )
 }
 
 fn tenths(count: u32) -> String {
@@ -415,7 +513,9 @@ mod tests {
 
     fn buffer(words: &str) -> Buffer {
         let mut buffer = Buffer::empty(Rect::new(0, 0, 16, 2));
-        let style = Style::new().fg(Color::Indexed(74)).add_modifier(Modifier::BOLD);
+        let style = Style::new()
+            .fg(Color::Indexed(74))
+            .add_modifier(Modifier::BOLD);
         buffer.set_string(0, 0, words, style);
         buffer.set_string(2, 1, "x", Style::new().add_modifier(Modifier::REVERSED));
         buffer
@@ -425,28 +525,55 @@ mod tests {
     fn letters_that_xml_knows_are_escaped_and_styles_kept() {
         let picture = svg(&buffer("a<b & \"千\""), ThemeKind::Dark, "<t>");
         assert!(picture.contains("<title>&lt;t&gt;</title>"), "{picture}");
-        assert!(picture.contains("<g fill=\"#5fafd7\" font-weight=\"bold\">"), "{picture}");
-        assert!(picture.contains(">a&lt;b</text>") && picture.contains(">&amp;</text>"), "{picture}");
-        let reversed = "<g fill=\"#15181e\"><text x=\"34.5\" y=\"44\" text-anchor=\"middle\">x</text>";
+        assert!(
+            picture.contains("<g fill=\"#5fafd7\" font-weight=\"bold\">"),
+            "{picture}"
+        );
+        assert!(
+            picture.contains(">a&lt;b</text>") && picture.contains(">&amp;</text>"),
+            "{picture}"
+        );
+        let reversed =
+            "<g fill=\"#15181e\"><text x=\"34.5\" y=\"44\" text-anchor=\"middle\">x</text>";
         assert!(picture.contains(reversed), "the ground in front\n{picture}");
-        assert!(picture.contains("<g fill=\"#d8dee9\"><path d=\"M30 30h9v18h-9z\"/>"), "{picture}");
+        assert!(
+            picture.contains("<g fill=\"#d8dee9\"><path d=\"M30 30h9v18h-9z\"/>"),
+            "{picture}"
+        );
     }
 
     #[test]
     fn a_word_begins_at_its_cell_and_is_as_wide_and_there_are_no_blanks() {
         let picture = svg(&buffer("two  words 千 ──▲"), ThemeKind::Light, "t");
-        let at = |x: u32, cells: u32| format!("x=\"{}\" y=\"26\" textLength=\"{}\"", 12 + 9 * x, 9 * cells);
-        assert!(picture.contains(&format!("<text {}>two</text>", at(0, 3))), "{picture}");
-        assert!(picture.contains(&format!("<text {}>words</text>", at(5, 5))), "{picture}");
-        assert!(picture.contains("<text x=\"120\" y=\"26\" text-anchor=\"middle\">千</text>"), "{picture}");
-        assert!(picture.contains("M138 20.5h18v1h-18z"), "two cells of one line are one bar\n{picture}");
+        let at = |x: u32, cells: u32| {
+            format!("x=\"{}\" y=\"26\" textLength=\"{}\"", 12 + 9 * x, 9 * cells)
+        };
+        assert!(
+            picture.contains(&format!("<text {}>two</text>", at(0, 3))),
+            "{picture}"
+        );
+        assert!(
+            picture.contains(&format!("<text {}>words</text>", at(5, 5))),
+            "{picture}"
+        );
+        assert!(
+            picture.contains("<text x=\"120\" y=\"26\" text-anchor=\"middle\">千</text>"),
+            "{picture}"
+        );
+        assert!(
+            picture.contains("M138 20.5h18v1h-18z"),
+            "two cells of one line are one bar\n{picture}"
+        );
         assert_eq!(picture.matches("</text>").count(), 4, "{picture}");
     }
 
     #[test]
     fn in_motion_each_thing_is_told_once_for_as_long_as_it_is_there() {
         let mut moving = AnimatedSvg::new(ThemeKind::Dark, (16, 2));
-        for (second, words) in ["all one", "all two", "all two", "all one"].into_iter().enumerate() {
+        for (second, words) in ["all one", "all two", "all two", "all one"]
+            .into_iter()
+            .enumerate()
+        {
             let at = Duration::from_secs(second as u64);
             moving.add(at, &buffer(words));
             if second == 1 {
@@ -455,16 +582,27 @@ mod tests {
         }
         let text = moving.render(Duration::from_secs(5), "t");
         let part = |class: &str, delay: u32, hidden: &str, word: &str| {
-            let group = format!("<g class=\"{class}\" style=\"animation-delay:-{delay}ms\"{hidden}>");
-            let inside = text.split(&group).nth(1).unwrap_or_else(|| panic!("{group} in\n{text}"));
+            let group =
+                format!("<g class=\"{class}\" style=\"animation-delay:-{delay}ms\"{hidden}>");
+            let inside = text
+                .split(&group)
+                .nth(1)
+                .unwrap_or_else(|| panic!("{group} in\n{text}"));
             assert!(
-                inside.split("</text>").next().is_some_and(|first| first.ends_with(word)),
+                inside
+                    .split("</text>")
+                    .next()
+                    .is_some_and(|first| first.ends_with(word)),
                 "{word}\n{text}"
             );
         };
         part("m1000", 0, " opacity=\"0\"", ">one");
         part("m2000", 4_000, "", ">two");
         part("m2000", 2_000, " opacity=\"0\"", ">one");
-        assert_eq!(text.matches(">all</text>").count(), 1, "what stays is told once\n{text}");
+        assert_eq!(
+            text.matches(">all</text>").count(),
+            1,
+            "what stays is told once\n{text}"
+        );
     }
 }

@@ -7,7 +7,9 @@ use std::fmt::{Display, Write};
 use ratatui::{buffer::Buffer, style::Color};
 
 use super::{
-    elements::{CELL, DefaultColours, MARGIN, ZOrder, escape_xml, svg_body, svg_colour, svg_elements},
+    elements::{
+        CELL, DefaultColours, MARGIN, ZOrder, escape_xml, svg_body, svg_colour, svg_elements,
+    },
     visible_elements::VisibleElements,
 };
 use crate::terminal::theme::ThemeKind;
@@ -33,7 +35,8 @@ impl FrameSequence {
     pub fn add(&mut self, frame: &ThemedFrame) {
         self.size = (frame.light.area.width, frame.light.area.height);
         self.record_colours(frame);
-        self.shown.update(self.count, svg_elements(&frame.light, ThemeKind::Light));
+        self.shown
+            .update(self.count, svg_elements(&frame.light, ThemeKind::Light));
         self.count += 1;
     }
 
@@ -48,8 +51,15 @@ impl FrameSequence {
         let colour = |colour: Option<Color>| colour.and_then(svg_colour);
         for (light, dark) in frame.light.content.iter().zip(&frame.dark.content) {
             let (light, dark) = (light.style(), dark.style());
-            let pairs = [(colour(light.fg), colour(dark.fg)), (colour(light.bg), colour(dark.bg))];
-            self.dark.extend(pairs.into_iter().filter_map(|(light, dark)| light.zip(dark)));
+            let pairs = [
+                (colour(light.fg), colour(dark.fg)),
+                (colour(light.bg), colour(dark.bg)),
+            ];
+            self.dark.extend(
+                pairs
+                    .into_iter()
+                    .filter_map(|(light, dark)| light.zip(dark)),
+            );
         }
     }
 
@@ -72,11 +82,19 @@ impl FrameSequence {
 
     /// The colours of a dark page.
     pub fn dark_style_sheet(&self) -> String {
-        let (light, dark) = (DefaultColours::of(ThemeKind::Light), DefaultColours::of(ThemeKind::Dark));
-        let own = [(light.foreground, dark.foreground), (light.background, dark.background)];
+        let (light, dark) = (
+            DefaultColours::of(ThemeKind::Light),
+            DefaultColours::of(ThemeKind::Dark),
+        );
+        let own = [
+            (light.foreground, dark.foreground),
+            (light.background, dark.background),
+        ];
         let seen = self.dark.iter().map(|(light, dark)| (&**light, &**dark));
         let rule = |(light, dark): (&str, &str)| {
-            format!(".cells [fill=\"{light}\"]{{fill:{dark}}}.cells [stroke=\"{light}\"]{{stroke:{dark}}}")
+            format!(
+                ".cells [fill=\"{light}\"]{{fill:{dark}}}.cells [stroke=\"{light}\"]{{stroke:{dark}}}"
+            )
         };
         own.into_iter().chain(seen).map(rule).collect()
     }

@@ -27,8 +27,9 @@ impl ColourDepth {
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Self {
         let read = |name| variable(name).unwrap_or_default().to_ascii_lowercase();
         let (terminal, colours) = (read("TERM"), read("COLORTERM"));
-        let is_modern =
-            ["kitty", "alacritty", "ghostty", "foot", "wezterm"].iter().any(|it| terminal.contains(it));
+        let is_modern = ["kitty", "alacritty", "ghostty", "foot", "wezterm"]
+            .iter()
+            .any(|it| terminal.contains(it));
         // Windows Terminal sets nothing else.
         let is_windows_terminal = terminal.is_empty() && !read("WT_SESSION").is_empty();
         match &*colours {
@@ -45,13 +46,24 @@ impl ColourDepth {
 /// The number of an ANSI colour, from 0 to 15.
 pub(crate) fn ansi_index(colour: Color) -> Option<u8> {
     use Color::{
-        Black, Blue, Cyan, DarkGray, Gray, Green, LightBlue, LightCyan, LightGreen, LightMagenta, LightRed,
-        LightYellow, Magenta, Red, White, Yellow,
+        Black, Blue, Cyan, DarkGray, Gray, Green, LightBlue, LightCyan, LightGreen, LightMagenta,
+        LightRed, LightYellow, Magenta, Red, White, Yellow,
     };
     const DARK: [Color; 8] = [Black, Red, Green, Yellow, Blue, Magenta, Cyan, Gray];
-    const BRIGHT: [Color; 8] =
-        [DarkGray, LightRed, LightGreen, LightYellow, LightBlue, LightMagenta, LightCyan, White];
-    (0..).zip(DARK.into_iter().chain(BRIGHT)).find(|(_, own)| *own == colour).map(|(number, _)| number)
+    const BRIGHT: [Color; 8] = [
+        DarkGray,
+        LightRed,
+        LightGreen,
+        LightYellow,
+        LightBlue,
+        LightMagenta,
+        LightCyan,
+        White,
+    ];
+    (0..)
+        .zip(DARK.into_iter().chain(BRIGHT))
+        .find(|(_, own)| *own == colour)
+        .map(|(number, _)| number)
 }
 
 /// The background of coloured text.
@@ -74,8 +86,16 @@ pub(crate) struct ColourByDepth {
 }
 
 impl ColourByDepth {
-    pub(crate) const BLACK: Self = Self { full: Rgb::BLACK, indexed: 16, sixteen: Color::Black };
-    pub(crate) const WHITE: Self = Self { full: Rgb::WHITE, indexed: 231, sixteen: Color::White };
+    pub(crate) const BLACK: Self = Self {
+        full: Rgb::BLACK,
+        indexed: 16,
+        sixteen: Color::Black,
+    };
+    pub(crate) const WHITE: Self = Self {
+        full: Rgb::WHITE,
+        indexed: 231,
+        sixteen: Color::White,
+    };
 
     pub(super) fn at(self, depth: ColourDepth) -> Option<Color> {
         match depth {
@@ -92,7 +112,11 @@ static LINEAR: LazyLock<[f64; 256]> = LazyLock::new(|| {
     let mut linear = [0.0; 256];
     for (channel, linear) in (0..=u8::MAX).zip(&mut linear) {
         let share = f64::from(channel) / 255.0;
-        *linear = if share <= 0.04045 { share / 12.92 } else { libm::pow((share + 0.055) / 1.055, 2.4) };
+        *linear = if share <= 0.04045 {
+            share / 12.92
+        } else {
+            libm::pow((share + 0.055) / 1.055, 2.4)
+        };
     }
     linear
 });
@@ -119,15 +143,22 @@ impl Rgb {
 
     /// The nearest shade of the same colour that is readable on a background.
     pub(super) fn readable(self, background: BackgroundKind) -> Self {
-        let toward = if background == BackgroundKind::Light { Self::BLACK } else { Self::WHITE };
+        let toward = if background == BackgroundKind::Light {
+            Self::BLACK
+        } else {
+            Self::WHITE
+        };
         let mut shades = (0..=20).map(|twentieths| self.blend(toward, twentieths));
-        shades.find(|shade| shade.is_readable_on(background)).unwrap_or(toward)
+        shades
+            .find(|shade| shade.is_readable_on(background))
+            .unwrap_or(toward)
     }
 
     /// The nearest readable colour of the 256 palette, without the first sixteen, which the user can change.
     pub(super) fn nearest_indexed(self, background: BackgroundKind) -> u8 {
         let all = (16..=255).filter(|index| Self::of_index(*index).is_readable_on(background));
-        all.min_by_key(|index| self.distance(Self::of_index(*index))).unwrap_or(16)
+        all.min_by_key(|index| self.distance(Self::of_index(*index)))
+            .unwrap_or(16)
     }
 
     /// Backgrounds are seldom pure black or white, so this asks for a little more contrast than WCAG does.
@@ -144,7 +175,11 @@ impl Rgb {
             let sum = u16::from(one) * (20 - twentieths) + u16::from(two) * twentieths;
             u8::try_from(sum / 20).unwrap_or(u8::MAX)
         };
-        Self(mix(self.0, other.0), mix(self.1, other.1), mix(self.2, other.2))
+        Self(
+            mix(self.0, other.0),
+            mix(self.1, other.1),
+            mix(self.2, other.2),
+        )
     }
 
     /// The colour of a palette index from 16 on: a cube with six steps a side, then 24 greys.
@@ -215,27 +250,65 @@ pub enum Hue {
 }
 
 impl Hue {
-    pub const ALL: [Self; 5] = [Self::Orange, Self::Sky, Self::Green, Self::Pink, Self::Vermilion];
+    pub const ALL: [Self; 5] = [
+        Self::Orange,
+        Self::Sky,
+        Self::Green,
+        Self::Pink,
+        Self::Vermilion,
+    ];
 
     /// Chosen by hand for every background and depth.
     pub(super) fn colour_on(self, background: BackgroundKind) -> ColourByDepth {
-        let by_hand = |full, indexed, sixteen| ColourByDepth { full, indexed, sixteen };
+        let by_hand = |full, indexed, sixteen| ColourByDepth {
+            full,
+            indexed,
+            sixteen,
+        };
         match (background, self) {
-            (BackgroundKind::Dark, Self::Orange) => by_hand(Rgb(0xE6, 0x9F, 0x00), 178, Color::LightYellow),
-            (BackgroundKind::Dark, Self::Sky) => by_hand(Rgb(0x56, 0xB4, 0xE9), 74, Color::LightCyan),
-            (BackgroundKind::Dark, Self::Green) => by_hand(Rgb(0x00, 0x9E, 0x73), 35, Color::LightGreen),
-            (BackgroundKind::Dark, Self::Pink) => by_hand(Rgb(0xCC, 0x79, 0xA7), 175, Color::LightMagenta),
-            (BackgroundKind::Dark, Self::Vermilion) => by_hand(Rgb(0xD5, 0x5E, 0x00), 166, Color::LightRed),
-            (BackgroundKind::Light, Self::Orange) => by_hand(Rgb(0x8A, 0x5A, 0x00), 94, Color::Yellow),
+            (BackgroundKind::Dark, Self::Orange) => {
+                by_hand(Rgb(0xE6, 0x9F, 0x00), 178, Color::LightYellow)
+            }
+            (BackgroundKind::Dark, Self::Sky) => {
+                by_hand(Rgb(0x56, 0xB4, 0xE9), 74, Color::LightCyan)
+            }
+            (BackgroundKind::Dark, Self::Green) => {
+                by_hand(Rgb(0x00, 0x9E, 0x73), 35, Color::LightGreen)
+            }
+            (BackgroundKind::Dark, Self::Pink) => {
+                by_hand(Rgb(0xCC, 0x79, 0xA7), 175, Color::LightMagenta)
+            }
+            (BackgroundKind::Dark, Self::Vermilion) => {
+                by_hand(Rgb(0xD5, 0x5E, 0x00), 166, Color::LightRed)
+            }
+            (BackgroundKind::Light, Self::Orange) => {
+                by_hand(Rgb(0x8A, 0x5A, 0x00), 94, Color::Yellow)
+            }
             (BackgroundKind::Light, Self::Sky) => by_hand(Rgb(0x00, 0x5A, 0x8C), 24, Color::Blue),
-            (BackgroundKind::Light, Self::Green) => by_hand(Rgb(0x00, 0x70, 0x4F), 29, Color::Green),
-            (BackgroundKind::Light, Self::Pink) => by_hand(Rgb(0x99, 0x4F, 0x7B), 96, Color::Magenta),
-            (BackgroundKind::Light, Self::Vermilion) => by_hand(Rgb(0xA8, 0x43, 0x00), 130, Color::Red),
-            (BackgroundKind::Block, Self::Orange) => by_hand(Rgb(0xFF, 0xB0, 0x00), 214, Color::LightYellow),
-            (BackgroundKind::Block, Self::Sky) => by_hand(Rgb(0x87, 0xD7, 0xFF), 117, Color::LightCyan),
-            (BackgroundKind::Block, Self::Green) => by_hand(Rgb(0x00, 0xD7, 0x87), 42, Color::LightGreen),
-            (BackgroundKind::Block, Self::Pink) => by_hand(Rgb(0xFF, 0xAF, 0xD7), 218, Color::LightMagenta),
-            (BackgroundKind::Block, Self::Vermilion) => by_hand(Rgb(0xFF, 0x87, 0x5F), 209, Color::LightRed),
+            (BackgroundKind::Light, Self::Green) => {
+                by_hand(Rgb(0x00, 0x70, 0x4F), 29, Color::Green)
+            }
+            (BackgroundKind::Light, Self::Pink) => {
+                by_hand(Rgb(0x99, 0x4F, 0x7B), 96, Color::Magenta)
+            }
+            (BackgroundKind::Light, Self::Vermilion) => {
+                by_hand(Rgb(0xA8, 0x43, 0x00), 130, Color::Red)
+            }
+            (BackgroundKind::Block, Self::Orange) => {
+                by_hand(Rgb(0xFF, 0xB0, 0x00), 214, Color::LightYellow)
+            }
+            (BackgroundKind::Block, Self::Sky) => {
+                by_hand(Rgb(0x87, 0xD7, 0xFF), 117, Color::LightCyan)
+            }
+            (BackgroundKind::Block, Self::Green) => {
+                by_hand(Rgb(0x00, 0xD7, 0x87), 42, Color::LightGreen)
+            }
+            (BackgroundKind::Block, Self::Pink) => {
+                by_hand(Rgb(0xFF, 0xAF, 0xD7), 218, Color::LightMagenta)
+            }
+            (BackgroundKind::Block, Self::Vermilion) => {
+                by_hand(Rgb(0xFF, 0x87, 0x5F), 209, Color::LightRed)
+            }
         }
     }
 }
@@ -264,22 +337,37 @@ impl ValueStyle {
 
 /// A value's text where there is little room: a JSON object shrinks to its values, `{"favorite_color":"green"}` to `green`.
 pub(crate) fn compact_value(text: &str) -> Cow<'_, str> {
-    let object =
-        text.starts_with("{\"").then(|| serde_json::from_str::<Map<String, Value>>(text).ok()).flatten();
-    let Some(object) = object else { return text.into() };
+    let object = text
+        .starts_with("{\"")
+        .then(|| serde_json::from_str::<Map<String, Value>>(text).ok())
+        .flatten();
+    let Some(object) = object else {
+        return text.into();
+    };
     let word = |value: Value| match value {
         Value::String(text) if !text.contains(char::is_control) => text,
         other => other.to_string(),
     };
-    object.into_iter().map(|(_, value)| word(value)).collect::<Vec<_>>().join(", ").into()
+    object
+        .into_iter()
+        .map(|(_, value)| word(value))
+        .collect::<Vec<_>>()
+        .join(", ")
+        .into()
 }
 
 /// From the table of named colours, else from a hash that never changes.
 pub fn value_style(text: &str) -> ValueStyle {
     let text = &*compact_value(text);
     let word = text.trim();
-    if let Some(named) = NAMED_COLOURS.iter().find(|named| named.name.eq_ignore_ascii_case(word)) {
-        return ValueStyle { shape: named.shape, colour: ValueColour::Named(named) };
+    if let Some(named) = NAMED_COLOURS
+        .iter()
+        .find(|named| named.name.eq_ignore_ascii_case(word))
+    {
+        return ValueStyle {
+            shape: named.shape,
+            colour: ValueColour::Named(named),
+        };
     }
     let hash = hash(text);
     let pick = |count: usize, hash: u64| usize::try_from(hash % count as u64).unwrap_or(0);
@@ -310,48 +398,247 @@ pub(super) struct NamedColour {
 impl NamedColour {
     pub(super) fn colour_on(&self, background: BackgroundKind) -> ColourByDepth {
         let full = self.rgb.readable(background);
-        let sixteen = if background == BackgroundKind::Light { self.sixteen.1 } else { self.sixteen.0 };
-        ColourByDepth { full, indexed: full.nearest_indexed(background), sixteen }
+        let sixteen = if background == BackgroundKind::Light {
+            self.sixteen.1
+        } else {
+            self.sixteen.0
+        };
+        ColourByDepth {
+            full,
+            indexed: full.nearest_indexed(background),
+            sixteen,
+        }
     }
 }
 
 /// Neighbours in hue have different shapes.
 pub(super) static NAMED_COLOURS: &[NamedColour] = &[
-    named("blue", 0x00_00FF, Color::LightBlue, Color::Blue, ValueShape::Disc),
-    named("green", 0x00_8000, Color::LightGreen, Color::Green, ValueShape::Up),
-    named("red", 0xFF_0000, Color::LightRed, Color::Red, ValueShape::Square),
-    named("yellow", 0xFF_FF00, Color::LightYellow, Color::Yellow, ValueShape::Star),
-    named("teal", 0x00_8080, Color::Cyan, Color::Cyan, ValueShape::Diamond),
-    named("purple", 0x80_0080, Color::LightMagenta, Color::Magenta, ValueShape::Down),
-    named("orange", 0xFF_A500, Color::Yellow, Color::Yellow, ValueShape::Up),
-    named("pink", 0xFF_C0CB, Color::LightMagenta, Color::Magenta, ValueShape::Disc),
-    named("black", 0x00_0000, Color::Gray, Color::Black, ValueShape::Square),
-    named("white", 0xFF_FFFF, Color::White, Color::DarkGray, ValueShape::Diamond),
-    named("gray", 0x80_8080, Color::Gray, Color::DarkGray, ValueShape::Down),
-    named("grey", 0x80_8080, Color::Gray, Color::DarkGray, ValueShape::Down),
+    named(
+        "blue",
+        0x00_00FF,
+        Color::LightBlue,
+        Color::Blue,
+        ValueShape::Disc,
+    ),
+    named(
+        "green",
+        0x00_8000,
+        Color::LightGreen,
+        Color::Green,
+        ValueShape::Up,
+    ),
+    named(
+        "red",
+        0xFF_0000,
+        Color::LightRed,
+        Color::Red,
+        ValueShape::Square,
+    ),
+    named(
+        "yellow",
+        0xFF_FF00,
+        Color::LightYellow,
+        Color::Yellow,
+        ValueShape::Star,
+    ),
+    named(
+        "teal",
+        0x00_8080,
+        Color::Cyan,
+        Color::Cyan,
+        ValueShape::Diamond,
+    ),
+    named(
+        "purple",
+        0x80_0080,
+        Color::LightMagenta,
+        Color::Magenta,
+        ValueShape::Down,
+    ),
+    named(
+        "orange",
+        0xFF_A500,
+        Color::Yellow,
+        Color::Yellow,
+        ValueShape::Up,
+    ),
+    named(
+        "pink",
+        0xFF_C0CB,
+        Color::LightMagenta,
+        Color::Magenta,
+        ValueShape::Disc,
+    ),
+    named(
+        "black",
+        0x00_0000,
+        Color::Gray,
+        Color::Black,
+        ValueShape::Square,
+    ),
+    named(
+        "white",
+        0xFF_FFFF,
+        Color::White,
+        Color::DarkGray,
+        ValueShape::Diamond,
+    ),
+    named(
+        "gray",
+        0x80_8080,
+        Color::Gray,
+        Color::DarkGray,
+        ValueShape::Down,
+    ),
+    named(
+        "grey",
+        0x80_8080,
+        Color::Gray,
+        Color::DarkGray,
+        ValueShape::Down,
+    ),
     named("brown", 0xA5_2A2A, Color::Red, Color::Red, ValueShape::Star),
-    named("cyan", 0x00_FFFF, Color::LightCyan, Color::Cyan, ValueShape::Square),
-    named("aqua", 0x00_FFFF, Color::LightCyan, Color::Cyan, ValueShape::Square),
-    named("magenta", 0xFF_00FF, Color::LightMagenta, Color::Magenta, ValueShape::Star),
-    named("fuchsia", 0xFF_00FF, Color::LightMagenta, Color::Magenta, ValueShape::Star),
-    named("lime", 0x00_FF00, Color::LightGreen, Color::Green, ValueShape::Square),
-    named("maroon", 0x80_0000, Color::Red, Color::Red, ValueShape::Diamond),
+    named(
+        "cyan",
+        0x00_FFFF,
+        Color::LightCyan,
+        Color::Cyan,
+        ValueShape::Square,
+    ),
+    named(
+        "aqua",
+        0x00_FFFF,
+        Color::LightCyan,
+        Color::Cyan,
+        ValueShape::Square,
+    ),
+    named(
+        "magenta",
+        0xFF_00FF,
+        Color::LightMagenta,
+        Color::Magenta,
+        ValueShape::Star,
+    ),
+    named(
+        "fuchsia",
+        0xFF_00FF,
+        Color::LightMagenta,
+        Color::Magenta,
+        ValueShape::Star,
+    ),
+    named(
+        "lime",
+        0x00_FF00,
+        Color::LightGreen,
+        Color::Green,
+        ValueShape::Square,
+    ),
+    named(
+        "maroon",
+        0x80_0000,
+        Color::Red,
+        Color::Red,
+        ValueShape::Diamond,
+    ),
     named("navy", 0x00_0080, Color::Blue, Color::Blue, ValueShape::Up),
-    named("olive", 0x80_8000, Color::Yellow, Color::Yellow, ValueShape::Disc),
-    named("silver", 0xC0_C0C0, Color::Gray, Color::DarkGray, ValueShape::Up),
-    named("gold", 0xFF_D700, Color::LightYellow, Color::Yellow, ValueShape::Diamond),
-    named("violet", 0xEE_82EE, Color::LightMagenta, Color::Magenta, ValueShape::Up),
-    named("indigo", 0x4B_0082, Color::LightBlue, Color::Blue, ValueShape::Star),
-    named("turquoise", 0x40_E0D0, Color::LightCyan, Color::Cyan, ValueShape::Down),
-    named("coral", 0xFF_7F50, Color::LightRed, Color::Red, ValueShape::Down),
-    named("salmon", 0xFA_8072, Color::LightRed, Color::Red, ValueShape::Disc),
-    named("crimson", 0xDC_143C, Color::LightRed, Color::Red, ValueShape::Up),
-    named("lavender", 0xE6_E6FA, Color::White, Color::Blue, ValueShape::Square),
-    named("beige", 0xF5_F5DC, Color::White, Color::Yellow, ValueShape::Down),
-    named("tan", 0xD2_B48C, Color::Yellow, Color::Yellow, ValueShape::Square),
+    named(
+        "olive",
+        0x80_8000,
+        Color::Yellow,
+        Color::Yellow,
+        ValueShape::Disc,
+    ),
+    named(
+        "silver",
+        0xC0_C0C0,
+        Color::Gray,
+        Color::DarkGray,
+        ValueShape::Up,
+    ),
+    named(
+        "gold",
+        0xFF_D700,
+        Color::LightYellow,
+        Color::Yellow,
+        ValueShape::Diamond,
+    ),
+    named(
+        "violet",
+        0xEE_82EE,
+        Color::LightMagenta,
+        Color::Magenta,
+        ValueShape::Up,
+    ),
+    named(
+        "indigo",
+        0x4B_0082,
+        Color::LightBlue,
+        Color::Blue,
+        ValueShape::Star,
+    ),
+    named(
+        "turquoise",
+        0x40_E0D0,
+        Color::LightCyan,
+        Color::Cyan,
+        ValueShape::Down,
+    ),
+    named(
+        "coral",
+        0xFF_7F50,
+        Color::LightRed,
+        Color::Red,
+        ValueShape::Down,
+    ),
+    named(
+        "salmon",
+        0xFA_8072,
+        Color::LightRed,
+        Color::Red,
+        ValueShape::Disc,
+    ),
+    named(
+        "crimson",
+        0xDC_143C,
+        Color::LightRed,
+        Color::Red,
+        ValueShape::Up,
+    ),
+    named(
+        "lavender",
+        0xE6_E6FA,
+        Color::White,
+        Color::Blue,
+        ValueShape::Square,
+    ),
+    named(
+        "beige",
+        0xF5_F5DC,
+        Color::White,
+        Color::Yellow,
+        ValueShape::Down,
+    ),
+    named(
+        "tan",
+        0xD2_B48C,
+        Color::Yellow,
+        Color::Yellow,
+        ValueShape::Square,
+    ),
 ];
 
-const fn named(name: &'static str, rgb: u32, dark: Color, light: Color, shape: ValueShape) -> NamedColour {
+const fn named(
+    name: &'static str,
+    rgb: u32,
+    dark: Color,
+    light: Color,
+    shape: ValueShape,
+) -> NamedColour {
     let [_, red, green, blue] = rgb.to_be_bytes();
-    NamedColour { name, rgb: Rgb(red, green, blue), sixteen: (dark, light), shape }
+    NamedColour {
+        name,
+        rgb: Rgb(red, green, blue),
+        sixteen: (dark, light),
+        shape,
+    }
 }

@@ -20,9 +20,15 @@ impl GlyphChoice {
     /// The locale is the first of `LC_ALL`, `LC_CTYPE` and `LANG` that is not empty.
     pub fn resolve(self, variable: impl Fn(&str) -> Option<String>) -> &'static Glyphs {
         let read = |name| variable(name).filter(|text| !text.is_empty());
-        let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(read).unwrap_or_default();
+        let locale = ["LC_ALL", "LC_CTYPE", "LANG"]
+            .into_iter()
+            .find_map(read)
+            .unwrap_or_default();
         let locale = locale.to_ascii_lowercase();
-        let bare = matches!(read("TERM").as_deref(), Some("linux" | "dumb" | "vt100" | "vt220"));
+        let bare = matches!(
+            read("TERM").as_deref(),
+            Some("linux" | "dumb" | "vt100" | "vt220")
+        );
         let drawable = (locale.contains("utf-8") || locale.contains("utf8")) && !bare;
         match self {
             Self::Unicode => &UNICODE,
@@ -76,7 +82,9 @@ pub static UNICODE: Glyphs = Glyphs {
     shapes: ["▲", "●", "■", "◆", "▼", "★", "△", "◇", "☆", "▽", "□", "◐"],
     mark_index: 0,
     block: "█",
-    quadrants: [" ", "▘", "▝", "▀", "▖", "▌", "▞", "▛", "▗", "▚", "▐", "▜", "▄", "▙", "▟", "█"],
+    quadrants: [
+        " ", "▘", "▝", "▀", "▖", "▌", "▞", "▛", "▗", "▚", "▐", "▜", "▄", "▙", "▟", "█",
+    ],
     meter: ("▮", "▯"),
     line: ("─", "│"),
     causal: ["━", "╌", "·"],
@@ -99,7 +107,9 @@ pub static ASCII: Glyphs = Glyphs {
     shapes: ["A", "o", "#", "+", "v", "*", "@", "&", "$", "Y", "H", "Q"],
     mark_index: 1,
     block: "#",
-    quadrants: [" ", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#"],
+    quadrants: [
+        " ", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#", "#",
+    ],
     meter: ("#", "-"),
     line: ("-", "|"),
     causal: ["=", "-", "."],

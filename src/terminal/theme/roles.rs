@@ -26,7 +26,11 @@ impl ThemeKind {
     /// Some terminals name their colours in the variable `COLORFGBG`, as `foreground;background`.
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let colours = variable("COLORFGBG")?;
-        match colours.rsplit(';').next().and_then(|background| background.parse::<u8>().ok())? {
+        match colours
+            .rsplit(';')
+            .next()
+            .and_then(|background| background.parse::<u8>().ok())?
+        {
             7 | 9..=15 => Some(Self::Light),
             0..=6 | 8 => Some(Self::Dark),
             16.. => None,
@@ -101,7 +105,11 @@ roles! {
 
 /// Bold wins over dim. Terminals and players differ in how they show both together.
 pub(crate) fn visible_modifier(modifier: Modifier) -> Modifier {
-    if modifier.contains(Modifier::BOLD) { modifier - Modifier::DIM } else { modifier }
+    if modifier.contains(Modifier::BOLD) {
+        modifier - Modifier::DIM
+    } else {
+        modifier
+    }
 }
 
 /// A theme at a depth of colour.
@@ -120,33 +128,64 @@ impl Theme {
     /// The theme the key switches to.
     #[must_use]
     pub fn next(self) -> Self {
-        Self { kind: self.kind.next(), ..self }
+        Self {
+            kind: self.kind.next(),
+            ..self
+        }
     }
 
     /// The look of a role.
     pub fn style(&self, role: ColourRole) -> Style {
         let (hue, modifier) = role.hue_and_modifier();
-        let modifier = if self.kind == ThemeKind::HighContrast { modifier - Modifier::DIM } else { modifier };
-        let style =
-            hue.map_or_else(Style::new, |hue| self.apply_colour(hue.colour_on(self.background()), modifier));
+        let modifier = if self.kind == ThemeKind::HighContrast {
+            modifier - Modifier::DIM
+        } else {
+            modifier
+        };
+        let style = hue.map_or_else(Style::new, |hue| {
+            self.apply_colour(hue.colour_on(self.background()), modifier)
+        });
         style.add_modifier(modifier)
     }
 
     /// The colour of a value. [`value_style`] and [`Glyphs::shape`](super::Glyphs::shape) give its shape.
     pub fn value(&self, text: &str) -> Style {
         let colour = value_style(text).colour_on(self.background());
-        self.apply_colour(colour, Modifier::empty()).add_modifier(Modifier::BOLD)
+        self.apply_colour(colour, Modifier::empty())
+            .add_modifier(Modifier::BOLD)
     }
 
     /// A cell of two pixels, which are black and white in every theme so that cameras can read them. Without colours it uses
     /// the terminal's foreground and background.
-    pub(crate) fn half_block(self, upper: ColourByDepth, lower: ColourByDepth) -> (&'static str, Style) {
+    pub(crate) fn half_block(
+        self,
+        upper: ColourByDepth,
+        lower: ColourByDepth,
+    ) -> (&'static str, Style) {
         let (black, white) = (ColourByDepth::BLACK, ColourByDepth::WHITE);
-        let (ink, paper) = if self.kind == ThemeKind::Light { (black, white) } else { (white, black) };
-        let (symbol, is_reversed) =
-            if upper == lower { (" ", upper == ink) } else { ("▀", upper == paper) };
-        let style = Style { fg: self.colour(ink), bg: self.colour(paper), ..Style::new() };
-        (symbol, if is_reversed { style.add_modifier(Modifier::REVERSED) } else { style })
+        let (ink, paper) = if self.kind == ThemeKind::Light {
+            (black, white)
+        } else {
+            (white, black)
+        };
+        let (symbol, is_reversed) = if upper == lower {
+            (" ", upper == ink)
+        } else {
+            ("▀", upper == paper)
+        };
+        let style = Style {
+            fg: self.colour(ink),
+            bg: self.colour(paper),
+            ..Style::new()
+        };
+        (
+            symbol,
+            if is_reversed {
+                style.add_modifier(Modifier::REVERSED)
+            } else {
+                style
+            },
+        )
     }
 
     fn background(self) -> BackgroundKind {
@@ -159,7 +198,9 @@ impl Theme {
 
     /// `None` where there are no colours.
     fn colour(self, colour: ColourByDepth) -> Option<Color> {
-        colour.at(self.depth).filter(|_| self.kind != ThemeKind::Mono)
+        colour
+            .at(self.depth)
+            .filter(|_| self.kind != ThemeKind::Mono)
     }
 
     fn apply_colour(self, ink: ColourByDepth, modifier: Modifier) -> Style {
@@ -170,6 +211,10 @@ impl Theme {
             BackgroundKind::Block if modifier.contains(Modifier::REVERSED) => (ink, black),
             BackgroundKind::Block => (black, ink),
         };
-        Style { fg, bg, ..Style::new() }
+        Style {
+            fg,
+            bg,
+            ..Style::new()
+        }
     }
 }

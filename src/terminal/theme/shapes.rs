@@ -34,13 +34,20 @@ impl ShapeAssignment {
             if self.assigned.iter().any(|(known, _)| known == value) {
                 continue;
             }
-            let is_free = |shape: &ValueShape| self.assigned.iter().all(|(_, taken)| taken != shape);
-            let free = std::iter::once(value_style(value).shape).chain(ValueShape::ALL).find(is_free);
+            let is_free =
+                |shape: &ValueShape| self.assigned.iter().all(|(_, taken)| taken != shape);
+            let free = std::iter::once(value_style(value).shape)
+                .chain(ValueShape::ALL)
+                .find(is_free);
             let shape = free.or_else(|| {
-                let unused = self.assigned.iter().position(|(known, _)| !wanted.contains(known))?;
+                let unused = self
+                    .assigned
+                    .iter()
+                    .position(|(known, _)| !wanted.contains(known))?;
                 Some(self.assigned.remove(unused).1)
             });
-            self.assigned.extend(shape.map(|shape| (value.clone(), shape)));
+            self.assigned
+                .extend(shape.map(|shape| (value.clone(), shape)));
         }
     }
 }

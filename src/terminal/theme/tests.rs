@@ -21,11 +21,17 @@ const OPPOSITES: [(ColourRole, ColourRole); 7] = [
     (ColourRole::Text, ColourRole::Error),
 ];
 
-const DEPTHS: [ColourDepth; 4] =
-    [ColourDepth::None, ColourDepth::Sixteen, ColourDepth::Indexed, ColourDepth::True];
+const DEPTHS: [ColourDepth; 4] = [
+    ColourDepth::None,
+    ColourDepth::Sixteen,
+    ColourDepth::Indexed,
+    ColourDepth::True,
+];
 
 fn themes() -> impl Iterator<Item = Theme> {
-    ThemeKind::ALL.into_iter().flat_map(|kind| DEPTHS.map(|depth| Theme::new(kind, depth)))
+    ThemeKind::ALL
+        .into_iter()
+        .flat_map(|kind| DEPTHS.map(|depth| Theme::new(kind, depth)))
 }
 
 /// What is left of a style for an eye or a terminal without colour.
@@ -34,7 +40,12 @@ fn without_hue(style: Style) -> Modifier {
 }
 
 fn variables<'a>(pairs: &'a [(&'a str, &'a str)]) -> impl Fn(&str) -> Option<String> + 'a {
-    |name| pairs.iter().find(|(known, _)| *known == name).map(|(_, text)| (*text).to_owned())
+    |name| {
+        pairs
+            .iter()
+            .find(|(known, _)| *known == name)
+            .map(|(_, text)| (*text).to_owned())
+    }
 }
 
 /// Whether a role tells how something is, so that another such role could stand in its place. The others are furniture:
@@ -65,7 +76,10 @@ fn is_state(role: ColourRole) -> bool {
 
 #[test]
 fn no_two_states_differ_by_hue_alone() {
-    let states: Vec<ColourRole> = ColourRole::ALL.into_iter().filter(|role| is_state(*role)).collect();
+    let states: Vec<ColourRole> = ColourRole::ALL
+        .into_iter()
+        .filter(|role| is_state(*role))
+        .collect();
     for theme in themes() {
         for (index, one) in states.iter().enumerate() {
             for two in &states[index + 1..] {
@@ -105,7 +119,10 @@ fn glyphs_that_stand_for_alternatives_differ_in_every_set() {
         assert_ne!(glyphs.check_marks.0, glyphs.check_marks.1);
         assert_ne!(glyphs.meter.0, glyphs.meter.1);
         assert_ne!(glyphs.bars[0], glyphs.bars[1]);
-        assert_ne!(glyphs.frame.horizontal_top, glyphs.selected_frame.horizontal_top);
+        assert_ne!(
+            glyphs.frame.horizontal_top,
+            glyphs.selected_frame.horizontal_top
+        );
         for all in [&glyphs.causal[..], &glyphs.arrows, &glyphs.levels] {
             let different: BTreeSet<&&str> = all.iter().collect();
             assert_eq!(different.len(), all.len(), "{all:?}");
@@ -117,7 +134,8 @@ fn glyphs_that_stand_for_alternatives_differ_in_every_set() {
 fn opposites_differ_by_more_than_hue_in_every_theme() {
     for theme in themes() {
         for (one, two) in OPPOSITES {
-            let (one_left, two_left) = (without_hue(theme.style(one)), without_hue(theme.style(two)));
+            let (one_left, two_left) =
+                (without_hue(theme.style(one)), without_hue(theme.style(two)));
             assert_ne!(one_left, two_left, "{one:?} and {two:?} in {theme:?}");
         }
     }
@@ -152,11 +170,18 @@ fn text_is_the_terminals_own_colour_in_every_theme() {
 #[test]
 fn no_color_strips_the_colours_and_keeps_the_rest() {
     for kind in ThemeKind::ALL {
-        let (plain, full) = (Theme::new(kind, ColourDepth::None), Theme::new(kind, ColourDepth::True));
+        let (plain, full) = (
+            Theme::new(kind, ColourDepth::None),
+            Theme::new(kind, ColourDepth::True),
+        );
         for role in ColourRole::ALL {
             let style = plain.style(role);
             assert_eq!((style.fg, style.bg), (None, None), "{role:?}");
-            assert_eq!(without_hue(style), without_hue(full.style(role)), "{role:?}");
+            assert_eq!(
+                without_hue(style),
+                without_hue(full.style(role)),
+                "{role:?}"
+            );
         }
         assert_eq!(plain.value("green").fg, None);
     }
@@ -189,10 +214,17 @@ fn contrast(kind: ThemeKind, style: Style) -> f64 {
 
 #[test]
 fn every_hue_and_named_colour_can_be_read() {
-    for (kind, least) in [(ThemeKind::Dark, 4.5), (ThemeKind::Light, 4.5), (ThemeKind::HighContrast, 7.0)] {
+    for (kind, least) in [
+        (ThemeKind::Dark, 4.5),
+        (ThemeKind::Light, 4.5),
+        (ThemeKind::HighContrast, 7.0),
+    ] {
         for depth in [ColourDepth::Indexed, ColourDepth::True] {
             let theme = Theme::new(kind, depth);
-            for role in ColourRole::ALL.into_iter().filter(|role| theme.style(*role).fg.is_some()) {
+            for role in ColourRole::ALL
+                .into_iter()
+                .filter(|role| theme.style(*role).fg.is_some())
+            {
                 let found = contrast(kind, theme.style(role));
                 assert!(found >= least, "{role:?} has {found:.2} in {theme:?}");
             }
@@ -207,16 +239,34 @@ fn every_hue_and_named_colour_can_be_read() {
 #[test]
 fn the_hues_are_those_of_the_palette_at_every_depth() {
     let style = |kind, depth| Theme::new(kind, depth).style(ColourRole::Stale).fg;
-    assert_eq!(style(ThemeKind::Dark, ColourDepth::True), Some(Color::Rgb(0xE6, 0x9F, 0x00)));
-    assert_eq!(style(ThemeKind::Dark, ColourDepth::Indexed), Some(Color::Indexed(178)));
-    assert_eq!(style(ThemeKind::Dark, ColourDepth::Sixteen), Some(Color::LightYellow));
-    assert_eq!(style(ThemeKind::Light, ColourDepth::True), Some(Color::Rgb(0x8A, 0x5A, 0x00)));
+    assert_eq!(
+        style(ThemeKind::Dark, ColourDepth::True),
+        Some(Color::Rgb(0xE6, 0x9F, 0x00))
+    );
+    assert_eq!(
+        style(ThemeKind::Dark, ColourDepth::Indexed),
+        Some(Color::Indexed(178))
+    );
+    assert_eq!(
+        style(ThemeKind::Dark, ColourDepth::Sixteen),
+        Some(Color::LightYellow)
+    );
+    assert_eq!(
+        style(ThemeKind::Light, ColourDepth::True),
+        Some(Color::Rgb(0x8A, 0x5A, 0x00))
+    );
 }
 
 #[test]
 fn the_sixteen_colour_tier_keeps_the_five_hues_apart() {
-    for ground in [BackgroundKind::Dark, BackgroundKind::Light, BackgroundKind::Block] {
-        let names: BTreeSet<String> = Hue::ALL.map(|hue| hue.colour_on(ground).sixteen.to_string()).into();
+    for ground in [
+        BackgroundKind::Dark,
+        BackgroundKind::Light,
+        BackgroundKind::Block,
+    ] {
+        let names: BTreeSet<String> = Hue::ALL
+            .map(|hue| hue.colour_on(ground).sixteen.to_string())
+            .into();
         assert_eq!(names.len(), 5, "{ground:?}");
     }
 }
@@ -224,9 +274,13 @@ fn the_sixteen_colour_tier_keeps_the_five_hues_apart() {
 #[test]
 fn a_value_that_names_a_colour_is_drawn_in_it() {
     let theme = Theme::new(ThemeKind::Dark, ColourDepth::True);
-    let Some(Color::Rgb(red, green, blue)) = theme.value("Blue").fg else { panic!("no colour") };
+    let Some(Color::Rgb(red, green, blue)) = theme.value("Blue").fg else {
+        panic!("no colour")
+    };
     assert!(blue > red && blue > green, "{red} {green} {blue}");
-    let Some(Color::Rgb(red, green, blue)) = theme.value(" green ").fg else { panic!("no colour") };
+    let Some(Color::Rgb(red, green, blue)) = theme.value(" green ").fg else {
+        panic!("no colour")
+    };
     assert!(green > red && green > blue, "{red} {green} {blue}");
     assert_eq!(hue("blue"), None);
 }
@@ -242,8 +296,14 @@ fn hue(value: &str) -> Option<Hue> {
 #[test]
 fn an_object_looks_like_what_it_says() {
     let green = r#"{"favorite_color":"green"}"#;
-    assert_eq!((value_style(green), &*compact_value(green)), (value_style("green"), "green"));
-    assert_eq!(compact_value(r#"{"a":1,"b":["x"],"c":"two\nlines"}"#), r#"1, ["x"], "two\nlines""#);
+    assert_eq!(
+        (value_style(green), &*compact_value(green)),
+        (value_style("green"), "green")
+    );
+    assert_eq!(
+        compact_value(r#"{"a":1,"b":["x"],"c":"two\nlines"}"#),
+        r#"1, ["x"], "two\nlines""#
+    );
     for plain in ["green", "{a, b}", "{\"", "{}"] {
         assert_eq!(compact_value(plain), plain);
     }
@@ -251,16 +311,25 @@ fn an_object_looks_like_what_it_says() {
 
 #[test]
 fn the_colours_a_class_writes_first_have_shapes_of_their_own() {
-    let shapes: BTreeSet<ValueShape> =
-        ["blue", "green", "red", "yellow", "teal", "purple"].map(|name| value_style(name).shape).into();
+    let shapes: BTreeSet<ValueShape> = ["blue", "green", "red", "yellow", "teal", "purple"]
+        .map(|name| value_style(name).shape)
+        .into();
     assert_eq!(shapes.len(), 6);
 }
 
 #[test]
 fn a_value_looks_the_same_today_and_tomorrow() {
-    let pinned: Vec<String> =
-        ["tea", "jam", "fig"].map(|text| format!("{:?} {:?}", value_style(text).shape, hue(text))).into();
-    assert_eq!(pinned, ["Square Some(Orange)", "Up Some(Pink)", "Disc Some(Vermilion)"]);
+    let pinned: Vec<String> = ["tea", "jam", "fig"]
+        .map(|text| format!("{:?} {:?}", value_style(text).shape, hue(text)))
+        .into();
+    assert_eq!(
+        pinned,
+        [
+            "Square Some(Orange)",
+            "Up Some(Pink)",
+            "Disc Some(Vermilion)"
+        ]
+    );
 }
 
 #[test]
@@ -276,13 +345,30 @@ pub(crate) fn all_glyphs(glyphs: &Glyphs) -> Vec<&'static str> {
     let mut all: Vec<&str> = ValueShape::ALL.map(|shape| glyphs.shape(shape)).into();
     all.extend(ColourRole::ALL.map(|role| glyphs.mark(role)));
     all.extend([glyphs.block, glyphs.dot, glyphs.ellipsis, glyphs.anomaly]);
-    let pairs = [glyphs.meter, glyphs.line, glyphs.slants, glyphs.clock, glyphs.check_marks];
+    let pairs = [
+        glyphs.meter,
+        glyphs.line,
+        glyphs.slants,
+        glyphs.clock,
+        glyphs.check_marks,
+    ];
     all.extend(pairs.into_iter().flat_map(|(one, two)| [one, two]));
-    all.extend(glyphs.arrows.into_iter().chain(glyphs.causal).chain(glyphs.levels));
+    all.extend(
+        glyphs
+            .arrows
+            .into_iter()
+            .chain(glyphs.causal)
+            .chain(glyphs.levels),
+    );
     all.extend(glyphs.bars.concat());
     all.extend(glyphs.quadrants);
     for frame in [&glyphs.frame, &glyphs.selected_frame] {
-        all.extend([frame.top_left, frame.top_right, frame.bottom_left, frame.bottom_right]);
+        all.extend([
+            frame.top_left,
+            frame.top_right,
+            frame.bottom_left,
+            frame.bottom_right,
+        ]);
         all.extend([
             frame.vertical_left,
             frame.vertical_right,
@@ -297,7 +383,10 @@ pub(crate) fn all_glyphs(glyphs: &Glyphs) -> Vec<&'static str> {
 fn every_glyph_is_one_column_wide_and_ascii_is_ascii() {
     for glyph in all_glyphs(&UNICODE) {
         assert_eq!(glyph.width(), 1, "{glyph}");
-        assert!(!glyph.contains('\u{fe0f}') && !glyph.contains('\u{fe0e}'), "{glyph}");
+        assert!(
+            !glyph.contains('\u{fe0f}') && !glyph.contains('\u{fe0e}'),
+            "{glyph}"
+        );
     }
     for glyph in all_glyphs(&ASCII) {
         assert!(glyph.len() == 1 && glyph.is_ascii(), "{glyph}");
@@ -307,13 +396,22 @@ fn every_glyph_is_one_column_wide_and_ascii_is_ascii() {
 #[test]
 fn the_depth_of_colour_is_read_from_the_environment() {
     let depth = |pairs: &[(&str, &str)]| ColourDepth::detect(variables(pairs));
-    assert_eq!(depth(&[("TERM", "xterm-256color"), ("COLORTERM", "truecolor")]), ColourDepth::True);
+    assert_eq!(
+        depth(&[("TERM", "xterm-256color"), ("COLORTERM", "truecolor")]),
+        ColourDepth::True
+    );
     assert_eq!(depth(&[("TERM", "xterm-256color")]), ColourDepth::Indexed);
     assert_eq!(depth(&[("TERM", "xterm")]), ColourDepth::Sixteen);
     assert_eq!(depth(&[("TERM", "xterm-kitty")]), ColourDepth::True);
     assert_eq!(depth(&[("TERM", "dumb")]), ColourDepth::None);
-    assert_eq!(depth(&[("COLORTERM", "truecolor"), ("NO_COLOR", "1")]), ColourDepth::None);
-    assert_eq!(depth(&[("COLORTERM", "truecolor"), ("NO_COLOR", "")]), ColourDepth::True);
+    assert_eq!(
+        depth(&[("COLORTERM", "truecolor"), ("NO_COLOR", "1")]),
+        ColourDepth::None
+    );
+    assert_eq!(
+        depth(&[("COLORTERM", "truecolor"), ("NO_COLOR", "")]),
+        ColourDepth::True
+    );
 }
 
 #[test]
@@ -324,7 +422,10 @@ fn glyphs_follow_the_locale_unless_chosen() {
     assert_eq!(auto(&[("LANG", "C.utf8"), ("TERM", "linux")]), &ASCII);
     assert_eq!(auto(&[]), &ASCII);
     assert_eq!(GlyphChoice::Unicode.resolve(variables(&[])), &UNICODE);
-    assert_eq!(GlyphChoice::Ascii.resolve(variables(&[("LANG", "C.UTF-8")])), &ASCII);
+    assert_eq!(
+        GlyphChoice::Ascii.resolve(variables(&[("LANG", "C.UTF-8")])),
+        &ASCII
+    );
 }
 
 #[test]
@@ -341,8 +442,17 @@ fn the_key_goes_through_all_themes() {
 
 #[test]
 fn a_light_terminal_that_says_so_gets_the_light_theme() {
-    assert_eq!(ThemeKind::detect(variables(&[("COLORFGBG", "0;15")])), Some(ThemeKind::Light));
-    assert_eq!(ThemeKind::detect(variables(&[("COLORFGBG", "15;default;0")])), Some(ThemeKind::Dark));
-    assert_eq!(ThemeKind::detect(variables(&[("COLORFGBG", "15;default")])), None);
+    assert_eq!(
+        ThemeKind::detect(variables(&[("COLORFGBG", "0;15")])),
+        Some(ThemeKind::Light)
+    );
+    assert_eq!(
+        ThemeKind::detect(variables(&[("COLORFGBG", "15;default;0")])),
+        Some(ThemeKind::Dark)
+    );
+    assert_eq!(
+        ThemeKind::detect(variables(&[("COLORFGBG", "15;default")])),
+        None
+    );
     assert_eq!(ThemeKind::detect(variables(&[])), None);
 }

@@ -15,22 +15,40 @@ use crate::{
 };
 
 fn with_workload(mut scenario: Scenario, mean_interval: SimDuration) -> Arc<Scenario> {
-    let (keys, reads) = ((0..scenario.keys.len()).map(KeyId::at).collect(), Probability::percent(70));
-    scenario.workload =
-        Some(WorkloadSpec { max_operations: None, mean_interval, reads, keys, skew: 0.0, stop_at: None });
+    let (keys, reads) = (
+        (0..scenario.keys.len()).map(KeyId::at).collect(),
+        Probability::percent(70),
+    );
+    scenario.workload = Some(WorkloadSpec {
+        max_operations: None,
+        mean_interval,
+        reads,
+        keys,
+        skew: 0.0,
+        stop_at: None,
+    });
     Arc::new(scenario)
 }
 
 /// Three replicas and a hundred keys.
 fn busy_cluster() -> Arc<Scenario> {
     let keys = (0..100).map(|key| format!("k{key}").into()).collect();
-    with_workload(Scenario { keys, ..Scenario::with_replicas(3) }, SimDuration::millis(20))
+    with_workload(
+        Scenario {
+            keys,
+            ..Scenario::with_replicas(3)
+        },
+        SimDuration::millis(20),
+    )
 }
 
 /// The command of this step, if any. A run may refuse it.
 fn fault(step: u64) -> Option<Command> {
     Some(match step % 1_000 {
-        200 => Command::Partition { name: None, shape: PartitionShape::Isolate(NodeId(0)) },
+        200 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(0)),
+        },
         400 => Command::Heal(HealTarget::All),
         600 => Command::Fault(NodeFault::Crash, NodeId(1)),
         700 => Command::Fault(NodeFault::Restart, NodeId(1)),
@@ -40,7 +58,9 @@ fn fault(step: u64) -> Option<Command> {
 
 fn step_with_faults(timeline: &mut Timeline) {
     match fault(timeline.position().step) {
-        Some(command) => timeline.apply(command, CommandSource::Program).expect("it can be done"),
+        Some(command) => timeline
+            .apply(command, CommandSource::Program)
+            .expect("it can be done"),
         None => assert!(timeline.step_within(SimTime(u64::MAX))),
     }
 }
@@ -59,9 +79,9 @@ fn a_record_is_judged_as_its_facts_one_by_one() {
             let mut records = Vec::new();
             for RunState { simulation, .. } in [&mut quick, &mut plain] {
                 records.clear();
-                if fault(step)
-                    .is_none_or(|command| simulation.record_command(&command, &mut records).is_err())
-                {
+                if fault(step).is_none_or(|command| {
+                    simulation.record_command(&command, &mut records).is_err()
+                }) {
                     simulation.record_step(&mut records);
                 }
             }
@@ -76,11 +96,20 @@ fn a_record_is_judged_as_its_facts_one_by_one() {
                 Some(StepRecord::Fact(_)) | None => 4,
             }] += 1;
         }
-        assert!(format!("{:?}", plain.ledger) == format!("{:?}", quick.ledger), "{name}: the ledgers differ");
-        assert!(plain.recorder == quick.recorder, "{name}: the histories differ");
+        assert!(
+            format!("{:?}", plain.ledger) == format!("{:?}", quick.ledger),
+            "{name}: the ledgers differ"
+        );
+        assert!(
+            plain.recorder == quick.recorder,
+            "{name}: the histories differ"
+        );
         assert_eq!(plain.meters, quick.meters, "{name}");
     }
-    assert!(counts.iter().all(|count| *count > 300), "steps by their first record: {counts:?}");
+    assert!(
+        counts.iter().all(|count| *count > 300),
+        "steps by their first record: {counts:?}"
+    );
 }
 
 #[test]
@@ -90,15 +119,25 @@ fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
     for step in 0..900 {
         step_with_faults(&mut watched);
         step_with_faults(&mut unwatched);
-        watched.journal().visit_after(step, |fact| visited.push(fact.clone()));
+        watched
+            .journal()
+            .visit_after(step, |fact| visited.push(fact.clone()));
         assert_eq!(
-            (watched.journal().facts().next_back(), watched.journal().len()),
+            (
+                watched.journal().facts().next_back(),
+                watched.journal().len()
+            ),
             (visited.last(), visited.len())
         );
     }
     assert!(watched.journal().facts().eq(&visited) && unwatched.journal().facts().eq(&visited));
     watched.journal.truncate_after(visited[700].at.step);
-    assert!(watched.journal().facts().eq(visited.iter().filter(|fact| fact.at <= visited[700].at)));
+    assert!(
+        watched
+            .journal()
+            .facts()
+            .eq(visited.iter().filter(|fact| fact.at <= visited[700].at))
+    );
 }
 
 #[test]
@@ -109,8 +148,14 @@ fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
     for round in 1..60 {
         // Far apart, so that the journal begins anew.
         timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
-        let (since, here) = (timeline.journal().complete_since().step, timeline.position().step);
-        assert!(since == 0 || since + LOOKBACK <= here, "facts since step {since} at step {here}");
+        let (since, here) = (
+            timeline.journal().complete_since().step,
+            timeline.position().step,
+        );
+        assert!(
+            since == 0 || since + LOOKBACK <= here,
+            "facts since step {since} at step {here}"
+        );
     }
 }
 
@@ -134,18 +179,37 @@ fn a_seek_leaves_keyframes_for_the_next_one() {
         let (steps, there) = steps_to(*position);
         assert!(there == *before, "at {position}");
         first += steps;
-        second += steps_to(RunPosition { step: position.step - 1, ..*position }).0;
+        second += steps_to(RunPosition {
+            step: position.step - 1,
+            ..*position
+        })
+        .0;
     }
-    assert!(10 * second < first, "{first} steps to get there, and {second} for one step back");
+    assert!(
+        10 * second < first,
+        "{first} steps to get there, and {second} for one step back"
+    );
 }
 
 fn picture(timeline: &Timeline) -> String {
-    format!("{:?} {:?} {:?}", timeline.simulation().view(), timeline.ledger(), timeline.history())
+    format!(
+        "{:?} {:?} {:?}",
+        timeline.simulation().view(),
+        timeline.ledger(),
+        timeline.history()
+    )
 }
 
 fn knowledge(simulation: &Simulation) -> String {
-    let of = |by| simulation.node_ids().map(move |of| simulation.peer_knowledge(by, of));
-    format!("{:?}", simulation.node_ids().flat_map(of).collect::<Vec<_>>())
+    let of = |by| {
+        simulation
+            .node_ids()
+            .map(move |of| simulation.peer_knowledge(by, of))
+    };
+    format!(
+        "{:?}",
+        simulation.node_ids().flat_map(of).collect::<Vec<_>>()
+    )
 }
 
 #[test]
@@ -157,7 +221,9 @@ fn the_fog_knows_what_a_run_would_have_kept() {
     for step in 0..2_500 {
         step_with_faults(&mut timeline);
         match fault(step) {
-            Some(command) => tracking.apply(&command, &mut Vec::new()).expect("as on the line"),
+            Some(command) => tracking
+                .apply(&command, &mut Vec::new())
+                .expect("as on the line"),
             None => _ = tracking.step(&mut Vec::new()),
         }
         if step % 310 == 0 {
@@ -168,14 +234,23 @@ fn the_fog_knows_what_a_run_would_have_kept() {
     for index in [1, 2, 7, 3, 0, 8] {
         timeline.seek(seen[index].0);
         let (simulation, is_complete) = replay.follow(&timeline);
-        assert!(is_complete && knowledge(simulation) == seen[index].1, "at {}", seen[index].0);
+        assert!(
+            is_complete && knowledge(simulation) == seen[index].1,
+            "at {}",
+            seen[index].0
+        );
     }
     // Another future, at a later step.
     timeline.seek(seen[1].0);
-    timeline.apply(Command::Heal(HealTarget::All), CommandSource::Program).expect("a partition");
+    timeline
+        .apply(Command::Heal(HealTarget::All), CommandSource::Program)
+        .expect("a partition");
     while timeline.position().step < 2_600 && timeline.step_within(SimTime(u64::MAX)) {}
     let fresh = knowledge(KnowledgeReplay::default().follow(&timeline).0);
     assert!(knowledge(replay.follow(&timeline).0) == fresh);
     while timeline.position().step < 2 * MAX_INTERVAL && timeline.step_within(SimTime(u64::MAX)) {}
-    assert!(!replay.follow(&timeline).1, "a long run has forgotten its first messages");
+    assert!(
+        !replay.follow(&timeline).1,
+        "a long run has forgotten its first messages"
+    );
 }

@@ -8,19 +8,34 @@ use crate::{
     tui::{
         registry::Action,
         ui::{
-            ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay, PartitionEditor, Ui,
-            admin_entries, check_several_replicas, link_entries, message_entries, message_fault_entries,
-            request_from_key,
+            ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay,
+            PartitionEditor, Ui, admin_entries, check_several_replicas, link_entries,
+            message_entries, message_fault_entries, request_from_key,
         },
     },
 };
 
 impl Ui {
-    pub(super) fn submit(&self, action: Action, operation: KeyOperation, snapshot: &Snapshot) -> Vec<Effect> {
-        request_from_key(action, vec![Command::Submit(self.selection.operation(operation, snapshot))])
+    pub(super) fn submit(
+        &self,
+        action: Action,
+        operation: KeyOperation,
+        snapshot: &Snapshot,
+    ) -> Vec<Effect> {
+        request_from_key(
+            action,
+            vec![Command::Submit(
+                self.selection.operation(operation, snapshot),
+            )],
+        )
     }
 
-    pub(super) fn execute(&mut self, action: Action, plan: CommandPlan, snapshot: &Snapshot) -> Vec<Effect> {
+    pub(super) fn execute(
+        &mut self,
+        action: Action,
+        plan: CommandPlan,
+        snapshot: &Snapshot,
+    ) -> Vec<Effect> {
         self.status.show_when_done(snapshot, plan.confirmation);
         request_from_key(action, plan.commands)
     }
@@ -32,53 +47,94 @@ impl Ui {
             let client = &snapshot.view.clients[self.selection.client.index()];
             return self.done(format!("you act as {}", client.name));
         }
-        let is_taken = snapshot.view.active_clients().any(|(_, client)| &*client.name == "guest");
+        let is_taken = snapshot
+            .view
+            .active_clients()
+            .any(|(_, client)| &*client.name == "guest");
         let name = if is_taken { "visitor" } else { "guest" };
         let join = Command::Join(ClientSpec::new(name, self.selection.replica));
         let confirmation = format!("{name} joins as a second client; i again acts as {name}");
-        self.execute(Action::Client, CommandPlan::new(join, confirmation), snapshot)
+        self.execute(
+            Action::Client,
+            CommandPlan::new(join, confirmation),
+            snapshot,
+        )
     }
 
     /// Where monitors watch the primary, the user chooses between three methods.
     pub(super) fn promote(&mut self, snapshot: &Snapshot) -> ActionResult {
         CommandPlan::check_promotion(&self.selection, snapshot)?;
-        if snapshot.view.settings.primary().is_none_or(|policy| policy.monitors().is_none()) {
+        if snapshot
+            .view
+            .settings
+            .primary()
+            .is_none_or(|policy| policy.monitors().is_none())
+        {
             return Ok(self.promote_by(PromotionMethod::Hand, snapshot));
         }
         let methods = [
-            (PromotionMethod::Hand, "by hand", "REPLICAOF NO ONE: it alone is told, and monitors undo it"),
+            (
+                PromotionMethod::Hand,
+                "by hand",
+                "REPLICAOF NO ONE: it alone is told, and monitors undo it",
+            ),
             (
                 PromotionMethod::Sentinel,
                 "by monitors",
                 "SENTINEL FAILOVER: for 10 s two take writes, one in vain",
             ),
-            (PromotionMethod::Failover, "handed over", "FAILOVER: writes wait a moment, and none is lost"),
+            (
+                PromotionMethod::Failover,
+                "handed over",
+                "FAILOVER: writes wait a moment, and none is lost",
+            ),
         ];
-        let entry = |(method, label, text)| ListEntry::new(ListChoice::Promotion(method), label, text);
+        let entry =
+            |(method, label, text)| ListEntry::new(ListChoice::Promotion(method), label, text);
         Ok(self.open_list(ListKind::Promotion, methods.map(entry).into()))
     }
 
-    pub(super) fn promote_by(&mut self, method: PromotionMethod, snapshot: &Snapshot) -> Vec<Effect> {
-        self.execute(Action::Promote, CommandPlan::promote(method, &self.selection, snapshot), snapshot)
+    pub(super) fn promote_by(
+        &mut self,
+        method: PromotionMethod,
+        snapshot: &Snapshot,
+    ) -> Vec<Effect> {
+        self.execute(
+            Action::Promote,
+            CommandPlan::promote(method, &self.selection, snapshot),
+            snapshot,
+        )
     }
 
     pub(super) fn open_admin_tasks(&mut self, snapshot: &Snapshot) -> ActionResult {
         let entries = admin_entries(self.selection.replica, snapshot);
         if entries.is_empty() {
             let replica = snapshot.replica(self.selection.replica);
-            return Err(Refusal::Unavailable { name: replica.name.to_string(), status: replica.status });
+            return Err(Refusal::Unavailable {
+                name: replica.name.to_string(),
+                status: replica.status,
+            });
         }
         Ok(self.open_list(ListKind::Admin, entries))
     }
 
-    pub(super) fn choose_second_replica(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
+    pub(super) fn choose_second_replica(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
         check_several_replicas(snapshot)?;
         let entries = link_entries(action, self.selection.replica, snapshot);
         Ok(self.open_list(ListKind::SecondReplica(action), entries))
     }
 
     /// Partitions or restores the link to another replica.
-    pub(super) fn change_link(&mut self, action: Action, other: NodeId, snapshot: &Snapshot) -> ActionResult {
+    pub(super) fn change_link(
+        &mut self,
+        action: Action,
+        other: NodeId,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
         let plan = CommandPlan::link(action, self.selection.replica, other, snapshot)?;
         Ok(self.execute(action, plan, snapshot))
     }
@@ -86,7 +142,10 @@ impl Ui {
     pub(super) fn open_partition_editor(&mut self, snapshot: &Snapshot) -> ActionResult {
         check_several_replicas(snapshot)?;
         self.partition_editor = PartitionEditor::new(self.selection.replica);
-        Ok(self.open_list(ListKind::PartitionSides, self.partition_editor.entries(snapshot)))
+        Ok(self.open_list(
+            ListKind::PartitionSides,
+            self.partition_editor.entries(snapshot),
+        ))
     }
 
     /// The list stays open until the partition is complete.
@@ -105,11 +164,24 @@ impl Ui {
             return Err(Refusal::NoMessage);
         }
         self.overlay = Overlay::list(ListKind::Messages, message_entries(snapshot));
-        Ok(snapshot.is_running().then_some(Effect::Request(LaboratoryRequest::Pause)).into_iter().collect())
+        Ok(snapshot
+            .is_running()
+            .then_some(Effect::Request(LaboratoryRequest::Pause))
+            .into_iter()
+            .collect())
     }
 
-    pub(super) fn open_message_faults(&mut self, id: MessageId, snapshot: &Snapshot) -> ActionResult {
-        if snapshot.view.messages.iter().all(|message| message.id != id) {
+    pub(super) fn open_message_faults(
+        &mut self,
+        id: MessageId,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
+        if snapshot
+            .view
+            .messages
+            .iter()
+            .all(|message| message.id != id)
+        {
             return Err(Refusal::MessageGone);
         }
         Ok(self.open_list(ListKind::MessageFault, message_fault_entries(id, snapshot)))

@@ -28,7 +28,10 @@ impl Ui {
         }
         if self.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty() {
             let name = self.selection.replica_name(snapshot);
-            return Some((format!("the explanation of {name}"), snapshot.explanation.lines.join("\n")));
+            return Some((
+                format!("the explanation of {name}"),
+                snapshot.explanation.lines.join("\n"),
+            ));
         }
         (definition(self.view).copy)(self, snapshot)
     }
@@ -38,7 +41,10 @@ impl Ui {
         let link = RunLink::to_moment(snapshot).map_err(Refusal::NotRepeatable)?;
         let address = format!("{}{link}", self.options.page);
         if IS_WEB_PAGE {
-            return Ok(vec![Effect::Copy { what: LINK.into(), text: address }]);
+            return Ok(vec![Effect::Copy {
+                what: LINK.into(),
+                text: address,
+            }]);
         }
         let mut given = snapshot.run.log().iter().take(snapshot.commands.0);
         let by_hand = given.any(|entry| matches!(entry.cause, CommandSource::Key(_)));
@@ -47,7 +53,10 @@ impl Ui {
                 "the command that begins this run again",
                 format!("laggard {} --seed {}", shell_quote(preset), snapshot.seed.0),
             ),
-            None => ("the command that opens this moment", format!("laggard '{link}'")),
+            None => (
+                "the command that opens this moment",
+                format!("laggard '{link}'"),
+            ),
         };
         let entry = |(label, what, text)| ListEntry::new(ListChoice::Copy(what, text), label, what);
         let entries = [("command", what, command), ("link", LINK, address)];

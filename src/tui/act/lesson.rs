@@ -18,22 +18,32 @@ use crate::{
 
 impl Ui {
     /// `None` if the action has another meaning than on the last page or during an attempt.
-    pub(super) fn on_lesson_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<ActionResult> {
+    pub(super) fn on_lesson_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<ActionResult> {
         // Help lies over the page, which is there again afterwards.
         let stays = self.overlay.is_open() || matches!(action, Action::Help | Action::Redraw);
-        let page = if stays { SummaryPage::Hidden } else { mem::take(&mut self.summary_page) };
+        let page = if stays {
+            SummaryPage::Hidden
+        } else {
+            mem::take(&mut self.summary_page)
+        };
         let on_page = page == SummaryPage::Shown;
         match (action, &snapshot.goal_attempt) {
-            (Action::Close | Action::TellBack | Action::Backward, _) if page != SummaryPage::Hidden => {
+            (Action::Close | Action::TellBack | Action::Backward, _)
+                if page != SummaryPage::Hidden =>
+            {
                 Some(Ok(Vec::new()))
             }
             (Action::TellOn | Action::Forward, _) if matches!(page, SummaryPage::Course(_)) => {
                 self.summary_page = page;
                 Some(Err(Refusal::LastLesson))
             }
-            (Action::Inspect, _) if on_page => {
-                Some(Ok(self.start_attempt(snapshot.scenario.goal.as_ref()?, snapshot)))
-            }
+            (Action::Inspect, _) if on_page => Some(Ok(
+                self.start_attempt(snapshot.scenario.goal.as_ref()?, snapshot)
+            )),
             (Action::TellOn | Action::Forward, Some(attempt)) => Some(match attempt.progress() {
                 GoalProgress::Reached(_) if snapshot.scenario.allowed_actions.is_some() => {
                     Ok(self.done(SAVE_ANSWER.0))
@@ -49,7 +59,10 @@ impl Ui {
                 Some(Ok(Vec::new()))
             }
             (_, Some(_)) => {
-                if !matches!(registry::entry(action)?.group, ActionGroup::Program | ActionGroup::Move) {
+                if !matches!(
+                    registry::entry(action)?.group,
+                    ActionGroup::Program | ActionGroup::Move
+                ) {
                     // The goal and the actions left come back in place of a hint.
                     self.hint = 0;
                 }
@@ -62,7 +75,10 @@ impl Ui {
     /// Begins the lesson's run again, as the client that the goal names.
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
         (self.hint, self.view) = (0, View::Cluster);
-        let home = snapshot.scenario.client(goal.client).map_or(0, |client| client.node.index());
+        let home = snapshot
+            .scenario
+            .client(goal.client)
+            .map_or(0, |client| client.node.index());
         self.select_replica(home);
         self.selection.keep_client(goal.client);
         vec![Effect::Request(LaboratoryRequest::Try)]
@@ -103,18 +119,25 @@ impl Ui {
     }
 
     fn next_lesson(&self) -> Option<String> {
-        self.options.course.get(self.course_position()? + 1).cloned()
+        self.options
+            .course
+            .get(self.course_position()? + 1)
+            .cloned()
     }
 
     /// `None` if the open preset is no lesson of the course.
     fn course_position(&self) -> Option<usize> {
-        self.options.course.iter().position(|lesson| Some(lesson) == self.preset.as_ref())
+        self.options
+            .course
+            .iter()
+            .position(|lesson| Some(lesson) == self.preset.as_ref())
     }
 
     /// Opens a question when the script comes to it, also when the user has gone back.
     pub(super) fn follow_question(&mut self, snapshot: &Snapshot) {
         let step = snapshot.script.next;
-        let is_new = self.question.step != Some(step) || self.question.phase == QuestionPhase::Closed;
+        let is_new =
+            self.question.step != Some(step) || self.question.phase == QuestionPhase::Closed;
         match &snapshot.script.said {
             Some(LessonPrompt::Question { question, choices }) if is_new => {
                 self.class.ask(question, choices);
@@ -136,9 +159,16 @@ impl Ui {
         self.question.votes(&self.class.state())
     }
 
-    pub(super) fn on_question_action(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
-        let Some(LessonPrompt::Question { question, choices }) =
-            snapshot.script.said.as_ref().filter(|_| self.question.is_open())
+    pub(super) fn on_question_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
+        let Some(LessonPrompt::Question { question, choices }) = snapshot
+            .script
+            .said
+            .as_ref()
+            .filter(|_| self.question.is_open())
         else {
             return Err(Refusal::NoQuestion);
         };
@@ -155,14 +185,18 @@ impl Ui {
                 self.class.end_vote();
                 Ok(vec![Effect::Request(LaboratoryRequest::NextSentence)])
             }
-            _ => self.question.count(action, choices.len()).map(|()| Vec::new()),
+            _ => self
+                .question
+                .count(action, choices.len())
+                .map(|()| Vec::new()),
         }
     }
 
     /// Tells the phones what the screen shows: the text of the script, the question and its answer.
     pub(super) fn update_class(&mut self, snapshot: &Snapshot) {
         let script = &snapshot.script;
-        let holds = !script.changed_by_user && script.claim_result.as_ref().is_none_or(|(_, holds)| *holds);
+        let holds =
+            !script.changed_by_user && script.claim_result.as_ref().is_none_or(|(_, holds)| *holds);
         let said = match &script.said {
             Some(LessonPrompt::Text(text)) if holds => Some(Arc::clone(text)),
             _ => None,
@@ -170,10 +204,23 @@ impl Ui {
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
             let (key, phones) = (Arc::clone(key), script.phones);
             let (is_paused, generation) = (!snapshot.is_running(), snapshot.run.generation());
-            self.class.show(ScreenSummary { key, said, is_paused, phones, generation });
+            self.class.show(ScreenSummary {
+                key,
+                said,
+                is_paused,
+                phones,
+                generation,
+            });
         }
-        let asks = self.question.is_open() && matches!(script.said, Some(LessonPrompt::Question { .. }));
-        match self.class.state().question.as_ref().map(|question| &question.answer) {
+        let asks =
+            self.question.is_open() && matches!(script.said, Some(LessonPrompt::Question { .. }));
+        match self
+            .class
+            .state()
+            .question
+            .as_ref()
+            .map(|question| &question.answer)
+        {
             Some(AnswerState::Open) if !asks => self.class.withdraw(),
             Some(AnswerState::Pending) => {
                 if let Some(answer) = self.question.step.and_then(|step| outcome(snapshot, step)) {

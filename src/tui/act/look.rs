@@ -10,8 +10,9 @@ use crate::{
         picture::visible_text,
         registry::{self, Action},
         ui::{
-            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
-            SidePanel, Toggle, Ui, View, action_entries, glossary_entries, verdict_entries,
+            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt,
+            PromptKind, SidePanel, Toggle, Ui, View, action_entries, glossary_entries,
+            verdict_entries,
         },
     },
 };
@@ -32,12 +33,20 @@ impl Ui {
     pub(super) fn open_help(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let keys = action_entries(self.base_layer());
         let terms = glossary_entries(&visible_text(self, snapshot));
-        let parts = if snapshot.scenario.lesson.is_some() { [terms, keys] } else { [keys, terms] };
+        let parts = if snapshot.scenario.lesson.is_some() {
+            [terms, keys]
+        } else {
+            [keys, terms]
+        };
         self.open_list(ListKind::Help, parts.concat())
     }
 
     pub(super) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {
-        self.side_panel = if self.side_panel == panel { SidePanel::Closed } else { panel };
+        self.side_panel = if self.side_panel == panel {
+            SidePanel::Closed
+        } else {
+            panel
+        };
         Vec::new()
     }
 
@@ -57,8 +66,15 @@ impl Ui {
     pub(super) fn cycle_view(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         let is_available = |view: &View| *view != View::Compare || snapshot.comparison.is_some();
         let views: Vec<View> = View::ALL.into_iter().filter(is_available).collect();
-        let index = views.iter().position(|view| *view == self.view).unwrap_or(0);
-        let step = if action == Action::NextView { 1 } else { views.len() - 1 };
+        let index = views
+            .iter()
+            .position(|view| *view == self.view)
+            .unwrap_or(0);
+        let step = if action == Action::NextView {
+            1
+        } else {
+            views.len() - 1
+        };
         self.view = views[(index + step) % views.len()];
         self.scroll = 0;
         Vec::new()
@@ -66,13 +82,19 @@ impl Ui {
 
     /// Closes an overlay; an open question is up again then.
     pub(super) fn back_to_question(&mut self) -> Vec<Effect> {
-        self.open_overlay(if self.question.is_open() { Overlay::Question } else { Overlay::None })
+        self.open_overlay(if self.question.is_open() {
+            Overlay::Question
+        } else {
+            Overlay::None
+        })
     }
 
     /// Closes what lies on top.
     pub(super) fn close(&mut self) -> Vec<Effect> {
         match mem::take(&mut self.overlay) {
-            Overlay::None if self.side_panel != SidePanel::Closed => self.side_panel = SidePanel::Closed,
+            Overlay::None if self.side_panel != SidePanel::Closed => {
+                self.side_panel = SidePanel::Closed;
+            }
             Overlay::None if self.scroll > 0 => self.scroll = 0,
             Overlay::None => {
                 self.view = View::Cluster;
@@ -80,8 +102,13 @@ impl Ui {
             }
             Overlay::Choice(ListKind::Help, _) => return self.back_to_question(),
             // Phones go on voting.
-            Overlay::Question => self.status.show("the question waits: Esc shows it again, n goes on"),
-            Overlay::Prompt(Prompt { kind: PromptKind::Filter, .. }) => {
+            Overlay::Question => self
+                .status
+                .show("the question waits: Esc shows it again, n goes on"),
+            Overlay::Prompt(Prompt {
+                kind: PromptKind::Filter,
+                ..
+            }) => {
                 self.views.operations.table.set_filter("");
             }
             Overlay::Choice(..) | Overlay::Prompt(_) => {}
@@ -91,11 +118,19 @@ impl Ui {
 
     pub(super) fn cycle_layout(&mut self, snapshot: &Snapshot) -> ActionResult {
         let next = self.options.layout.next();
-        let next = if next == ClusterLayout::Zones && !has_zones(snapshot) { next.next() } else { next };
+        let next = if next == ClusterLayout::Zones && !has_zones(snapshot) {
+            next.next()
+        } else {
+            next
+        };
         self.set_layout(next, snapshot)
     }
 
-    pub(super) fn set_layout(&mut self, layout: ClusterLayout, snapshot: &Snapshot) -> ActionResult {
+    pub(super) fn set_layout(
+        &mut self,
+        layout: ClusterLayout,
+        snapshot: &Snapshot,
+    ) -> ActionResult {
         let has_zones = has_zones(snapshot);
         if layout == ClusterLayout::Zones && !has_zones {
             return Err(Refusal::NoZones);

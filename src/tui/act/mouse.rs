@@ -29,7 +29,9 @@ impl Ui {
         if let Some(action) = self.frame.action_at(at) {
             return self.on_action(action, snapshot);
         }
-        let choice = (0..).zip(&self.frame.choices).find(|(_, row)| row.contains(at));
+        let choice = (0..)
+            .zip(&self.frame.choices)
+            .find(|(_, row)| row.contains(at));
         if let Some((index, _)) = choice.filter(|_| matches!(self.overlay, Overlay::Question)) {
             return self.on_action(Action::Answer(index), snapshot);
         }
@@ -41,7 +43,11 @@ impl Ui {
         {
             return effects;
         }
-        if let Some(time) = self.frame.timebar.and_then(|bar| timebar::time_at(bar, at, self, snapshot)) {
+        if let Some(time) = self
+            .frame
+            .timebar
+            .and_then(|bar| timebar::time_at(bar, at, self, snapshot))
+        {
             return self.go_to(time.min(snapshot.end.at), snapshot);
         }
         let card = self.frame.cards.iter().position(|card| card.contains(at));

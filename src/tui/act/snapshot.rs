@@ -22,7 +22,9 @@ impl Ui {
 
     /// Open lists stay up to date while the run goes on.
     fn refresh_lists(&mut self, snapshot: &Snapshot) {
-        let Overlay::Choice(kind, _) = self.overlay else { return };
+        let Overlay::Choice(kind, _) = self.overlay else {
+            return;
+        };
         let has_previews = || !snapshot.is_running() && !snapshot.delivery_previews.is_empty();
         let entries = match kind {
             ListKind::Messages if has_previews() => message_entries(snapshot),
@@ -30,7 +32,9 @@ impl Ui {
             ListKind::Verdicts => self.verdict_entries(snapshot),
             _ => return,
         };
-        let Some(list) = self.overlay.list_of(kind) else { return };
+        let Some(list) = self.overlay.list_of(kind) else {
+            return;
+        };
         list.entries = entries;
         if kind == ListKind::Verdicts {
             list.move_selection(0);
@@ -44,8 +48,14 @@ impl Ui {
             return;
         }
         let view_of = |focus: &Option<StepFocus>| match focus {
-            Some(StepFocus { comparison: Some(_), .. }) => Some(View::Compare),
-            Some(StepFocus { shows_history: true, .. }) => Some(View::Operations),
+            Some(StepFocus {
+                comparison: Some(_),
+                ..
+            }) => Some(View::Compare),
+            Some(StepFocus {
+                shows_history: true,
+                ..
+            }) => Some(View::Operations),
             _ => None,
         };
         if let Some(view) = view_of(focus) {

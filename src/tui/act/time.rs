@@ -9,8 +9,8 @@ use crate::{
         coach,
         registry::{self, Action, KeymapLayer},
         ui::{
-            ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui, branch_entries,
-            stop_entries, with_heading,
+            ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui,
+            branch_entries, stop_entries, with_heading,
         },
         views::branch_candidates,
     },
@@ -75,8 +75,12 @@ impl Ui {
             let advised = coach::advised_key(self, snapshot);
             let advised = advised.and_then(|key| registry::action_of_key(KeymapLayer::Main, key));
             // These look back, or only open something to choose from.
-            let leads_on =
-                |action: &Action| !matches!(action, Action::StepBack | Action::Branches | Action::Inspect);
+            let leads_on = |action: &Action| {
+                !matches!(
+                    action,
+                    Action::StepBack | Action::Branches | Action::Inspect
+                )
+            };
             if let Some(action) = advised.filter(leads_on) {
                 return Ok(vec![Effect::Action(action)]);
             }
@@ -87,7 +91,11 @@ impl Ui {
     /// Marks the moment, or removes its mark.
     pub(super) fn toggle_mark(&mut self, snapshot: &Snapshot) -> ActionResult {
         let (line, at) = (snapshot.run.generation(), snapshot.view.position);
-        if let Some(index) = self.marks.iter().position(|mark| (mark.line, mark.at) == (line, at)) {
+        if let Some(index) = self
+            .marks
+            .iter()
+            .position(|mark| (mark.line, mark.at) == (line, at))
+        {
             let removed = self.marks.remove(index);
             return Ok(self.done(format!("mark {} is taken away", removed.number)));
         }
@@ -105,11 +113,18 @@ impl Ui {
         }
         let mark = |mark: &TimelineMark| {
             let number = mark.number.to_string();
-            ListEntry::new(ListChoice::Mark(mark.number), number, mark.describe(snapshot))
+            ListEntry::new(
+                ListChoice::Mark(mark.number),
+                number,
+                mark.describe(snapshot),
+            )
         };
         let entries = [
             with_heading("Branches", branch_entries(snapshot)),
-            with_heading("Side by side with this line", branch_candidates(snapshot).collect()),
+            with_heading(
+                "Side by side with this line",
+                branch_candidates(snapshot).collect(),
+            ),
             with_heading("Marks", self.marks.iter().map(mark).collect()),
         ];
         Ok(self.open_list(ListKind::Branch, entries.concat()))
@@ -119,13 +134,19 @@ impl Ui {
         let mark = self.marks.iter().find(|mark| mark.number == number);
         let TimelineMark { line, at, .. } = *mark.ok_or(Refusal::NoMatch)?;
         if at.at > snapshot.end.at {
-            return Err(Refusal::MarkBeyondEnd { number, end: snapshot.end.at.to_string() });
+            return Err(Refusal::MarkBeyondEnd {
+                number,
+                end: snapshot.end.at.to_string(),
+            });
         }
         self.status.show(format!("mark {number}, at {}", at.at));
         // On another line the same step may be at another time.
         let is_same_line = line == snapshot.run.generation();
-        let request =
-            if is_same_line { LaboratoryRequest::Seek(at) } else { LaboratoryRequest::SeekTime(at.at) };
+        let request = if is_same_line {
+            LaboratoryRequest::Seek(at)
+        } else {
+            LaboratoryRequest::SeekTime(at.at)
+        };
         Ok(vec![Effect::Request(request)])
     }
 }

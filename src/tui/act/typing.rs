@@ -11,8 +11,8 @@ use crate::{
     tui::{
         registry::Action,
         ui::{
-            ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind, Toggle, Ui,
-            request_from_key, stop_request,
+            ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind, Toggle,
+            Ui, request_from_key, stop_request,
         },
     },
 };
@@ -30,7 +30,10 @@ impl Ui {
                 list.type_text(text);
                 // With up to nine replicas one digit selects one.
                 let count = snapshot.view.replicas.len();
-                let number = text.parse().ok().filter(|number| count <= 9 && (1..=count).contains(number));
+                let number = text
+                    .parse()
+                    .ok()
+                    .filter(|number| count <= 9 && (1..=count).contains(number));
                 if let (ListKind::SecondReplica(action), Some(number)) = (*kind, number)
                     && number - 1 != self.selection.replica.index()
                 {
@@ -58,7 +61,9 @@ impl Ui {
 
     /// Arrow keys move in an open prompt or list, and otherwise select a replica.
     pub(super) fn navigate(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
-        if matches!(self.overlay, Overlay::Prompt(_)) && !matches!(action, Action::Left | Action::Right) {
+        if matches!(self.overlay, Overlay::Prompt(_))
+            && !matches!(action, Action::Left | Action::Right)
+        {
             return Err(Refusal::SingleLine);
         }
         if self.overlay.is_typing() {
@@ -78,15 +83,25 @@ impl Ui {
             Action::Pick(number) if (1..=count).contains(&usize::from(number)) => {
                 return Ok(self.select_replica(usize::from(number) - 1));
             }
-            Action::Pick(number) => return Err(Refusal::NoSuchReplica { count, number: number.into() }),
+            Action::Pick(number) => {
+                return Err(Refusal::NoSuchReplica {
+                    count,
+                    number: number.into(),
+                });
+            }
             arrow => {
-                let next =
-                    self.frame.neighbour(self.selection.replica.index(), count, arrow, self.options.layout);
+                let next = self.frame.neighbour(
+                    self.selection.replica.index(),
+                    count,
+                    arrow,
+                    self.options.layout,
+                );
                 return Ok(self.select_replica(next));
             }
         };
         self.explanation.restart();
-        self.selection.choose_key(KeyId::at((snapshot.focus.index() + step) % keys), snapshot);
+        self.selection
+            .choose_key(KeyId::at((snapshot.focus.index() + step) % keys), snapshot);
         Ok(Vec::new())
     }
 
@@ -122,7 +137,10 @@ impl Ui {
             ListChoice::Branch(index) => request(LaboratoryRequest::Switch(index)),
             ListChoice::Mark(number) => self.go_to_mark(number, snapshot)?,
             ListChoice::Session(change) => {
-                let command = Command::SetClient { client: self.selection.client, change };
+                let command = Command::SetClient {
+                    client: self.selection.client,
+                    change,
+                };
                 request_from_key(Action::Session, vec![command])
             }
             ListChoice::ToggleRouting => {
@@ -134,24 +152,40 @@ impl Ui {
                 request(LaboratoryRequest::SeekAnomaly(at))
             }
             ListChoice::HistoryKey(key) => self.go_to_key(key),
-            ListChoice::Until(it) if kind == ListKind::Track => request(LaboratoryRequest::Track(it)),
+            ListChoice::Until(it) if kind == ListKind::Track => {
+                request(LaboratoryRequest::Track(it))
+            }
             ListChoice::Until(condition) => request(stop_request(condition)),
             ListChoice::UntilTyped => {
-                let prompt = if kind == ListKind::Track { PromptKind::Track } else { PromptKind::Until };
-                self.open_prompt(prompt, format!("{} holds ", self.selection.replica_name(snapshot)))
+                let prompt = if kind == ListKind::Track {
+                    PromptKind::Track
+                } else {
+                    PromptKind::Until
+                };
+                self.open_prompt(
+                    prompt,
+                    format!("{} holds ", self.selection.replica_name(snapshot)),
+                )
             }
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),
             ListChoice::Promotion(method) => self.promote_by(method, snapshot),
-            ListChoice::Admin(order) => {
-                request_from_key(Action::RepairNow, vec![Command::Admin(self.selection.replica, order)])
-            }
+            ListChoice::Admin(order) => request_from_key(
+                Action::RepairNow,
+                vec![Command::Admin(self.selection.replica, order)],
+            ),
             ListChoice::OtherSide(node) => self.move_to_other_side(node, snapshot),
             ListChoice::Compare(other, knob) => self.compare_with(other, knob),
-            ListChoice::Copy(what, text) => vec![Effect::Copy { what: what.into(), text }],
+            ListChoice::Copy(what, text) => vec![Effect::Copy {
+                what: what.into(),
+                text,
+            }],
             ListChoice::Name(name) => vec![Effect::OpenPreset(name)],
             ListChoice::ResumeLesson(lesson, step) => {
-                vec![Effect::OpenPreset(lesson), Effect::Request(LaboratoryRequest::RunScriptTo(step))]
+                vec![
+                    Effect::OpenPreset(lesson),
+                    Effect::Request(LaboratoryRequest::RunScriptTo(step)),
+                ]
             }
             ListChoice::Refused(why) => return Err(why),
             ListChoice::Term(_) | ListChoice::Heading => return Err(Refusal::NoMatch),
@@ -175,7 +209,9 @@ impl Ui {
             ListChoice::Remote(remote) => {
                 self.options.remote = remote;
                 self.done(match remote {
-                    Toggle::On => "presenter's remote: PageDown forward, PageUp back, . and b pause",
+                    Toggle::On => {
+                        "presenter's remote: PageDown forward, PageUp back, . and b pause"
+                    }
                     Toggle::Off => "presenter's remote: off",
                 })
             }

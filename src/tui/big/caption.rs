@@ -33,11 +33,20 @@ struct LargeText {
 
 impl LargeText {
     /// `None` if the text needs more than `rows`. Choices are left out first.
-    fn fit(size: PixelSize, text: &str, choices: &[String], (columns, rows): (u16, u16)) -> Option<Self> {
+    fn fit(
+        size: PixelSize,
+        text: &str,
+        choices: &[String],
+        (columns, rows): (u16, u16),
+    ) -> Option<Self> {
         let lines = size.wrap(text.split_whitespace(), " ", columns)?;
         let free = usize::from(rows / size.line_rows()).checked_sub(lines.len())?;
         let choices = size.wrap(choices.iter().map(String::as_str), "   ", columns);
-        Some(Self { size, lines, choices: choices.filter(|it| it.len() <= free).unwrap_or_default() })
+        Some(Self {
+            size,
+            lines,
+            choices: choices.filter(|it| it.len() <= free).unwrap_or_default(),
+        })
     }
 
     fn rows(&self) -> u16 {
@@ -53,22 +62,42 @@ impl CaptionLayout {
         let answer = answer_size(paint).line_rows();
         let narration = coach::narration(ui, snapshot).filter(|_| ui.export.is_none());
         if narration.is_none() && (script.next == 0 || script.upcoming.is_none()) {
-            return Self { rows: if small + answer <= room { small + answer } else { small }, text: None };
+            return Self {
+                rows: if small + answer <= room {
+                    small + answer
+                } else {
+                    small
+                },
+                text: None,
+            };
         }
         let (size, longest) = story_size(paint, snapshot);
         let choices: Vec<String> = match &script.said {
-            Some(LessonPrompt::Question { choices, .. }) => {
-                choices.iter().map(|choice| format!("{}) {}", choice.letter, choice.text)).collect()
-            }
+            Some(LessonPrompt::Question { choices, .. }) => choices
+                .iter()
+                .map(|choice| format!("{}) {}", choice.letter, choice.text))
+                .collect(),
             _ => Vec::new(),
         };
         let text = narration.and_then(|narration| {
-            let fit = |size| LargeText::fit(size, &narration.text, &choices, (narrowed(screen).width, room));
+            let fit = |size| {
+                LargeText::fit(
+                    size,
+                    &narration.text,
+                    &choices,
+                    (narrowed(screen).width, room),
+                )
+            };
             let fitting = || size.and_smaller(paint.glyphs).filter_map(fit);
-            fitting().find(|text| text.choices.is_empty() == choices.is_empty()).or_else(|| fitting().next())
+            fitting()
+                .find(|text| text.choices.is_empty() == choices.is_empty())
+                .or_else(|| fitting().next())
         });
         let needed = text.as_ref().map_or(small, LargeText::rows);
-        Self { rows: (longest.max(small) + answer).min(room).max(needed), text }
+        Self {
+            rows: (longest.max(small) + answer).min(room).max(needed),
+            text,
+        }
     }
 
     pub(super) fn is_large(&self) -> bool {
@@ -96,7 +125,12 @@ impl CaptionLayout {
     pub(super) fn draw(&self, paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
         let mut rows = RemainingArea(self.draw_text(paint, area, ui, snapshot));
         if let Some(operation) = last_operation(snapshot).filter(|_| !snapshot.has_question()) {
-            draw_answer(paint, rows.take_bottom(answer_size(paint).line_rows()), operation, snapshot);
+            draw_answer(
+                paint,
+                rows.take_bottom(answer_size(paint).line_rows()),
+                operation,
+                snapshot,
+            );
         }
     }
 }
@@ -106,51 +140,88 @@ impl CaptionLayout {
 fn story_size(paint: &Painter<'_>, snapshot: &Snapshot) -> (PixelSize, u16) {
     let screen = paint.buffer.area;
     let longest = |size: PixelSize| {
-        let texts = snapshot.scenario.script.iter().filter_map(ScriptStep::prompt);
+        let texts = snapshot
+            .scenario
+            .script
+            .iter()
+            .filter_map(ScriptStep::prompt);
         let text = texts.max_by_key(|text| text.len());
-        let lines = text.and_then(|text| size.wrap(text.split_whitespace(), " ", narrowed(screen).width));
+        let lines =
+            text.and_then(|text| size.wrap(text.split_whitespace(), " ", narrowed(screen).width));
         lines.map(|lines| cells(lines.len()).saturating_mul(size.line_rows()))
     };
-    let size = largest_size(paint, |size| longest(size).is_some_and(|rows| rows <= screen.height / 2));
+    let size = largest_size(paint, |size| {
+        longest(size).is_some_and(|rows| rows <= screen.height / 2)
+    });
     (size, longest(size).unwrap_or(0).min(screen.height))
 }
 
 fn answer_size(paint: &Painter<'_>) -> PixelSize {
-    largest_size(paint, |size| size.line_rows() <= paint.buffer.area.height / 8)
+    largest_size(paint, |size| {
+        size.line_rows() <= paint.buffer.area.height / 8
+    })
 }
 
 /// If no size fits, the smallest.
 fn largest_size(paint: &Painter<'_>, fits: impl Fn(PixelSize) -> bool) -> PixelSize {
     let sizes = PixelSize::with_narrow(paint.glyphs);
-    sizes[sizes.iter().position(|size| fits(*size)).unwrap_or(sizes.len() - 1)]
+    sizes[sizes
+        .iter()
+        .position(|size| fits(*size))
+        .unwrap_or(sizes.len() - 1)]
 }
 
 /// Draws the lines, and in small letters the key that goes on, if the last line leaves room.
-fn draw_text(paint: &mut Painter<'_>, area: Rect, text: &LargeText, (ui, snapshot): (&Ui, &Snapshot)) {
+fn draw_text(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    text: &LargeText,
+    (ui, snapshot): (&Ui, &Snapshot),
+) {
     let mut rows = RemainingArea(narrowed(area));
     let lines = text.lines.iter().map(|line| (line, ColourRole::Advice));
     let mut free = 0;
     for (line, role) in lines.chain(text.choices.iter().map(|line| (line, ColourRole::HintKey))) {
         let row = rows.take_top(text.size.line_rows());
         draw_large_text(paint, row, text.size, line, bold(paint.style(role)));
-        free = rows.0.width.saturating_sub(text.size.width(line).unwrap_or(0));
+        free = rows
+            .0
+            .width
+            .saturating_sub(text.size.width(line).unwrap_or(0));
     }
-    let forms = coach::narration(ui, snapshot).into_iter().flat_map(|it| [it.progress, it.short]);
-    if let Some(progress) = forms.into_iter().find(|form| form.len() < usize::from(free)) {
-        paint.text_right(area, area.height.saturating_sub(2), &format!("{progress} "), ColourRole::Dim);
+    let forms = coach::narration(ui, snapshot)
+        .into_iter()
+        .flat_map(|it| [it.progress, it.short]);
+    if let Some(progress) = forms
+        .into_iter()
+        .find(|form| form.len() < usize::from(free))
+    {
+        paint.text_right(
+            area,
+            area.height.saturating_sub(2),
+            &format!("{progress} "),
+            ColourRole::Dim,
+        );
     }
 }
 
 /// The operation on the focused key that began or ended last.
 fn last_operation(snapshot: &Snapshot) -> Option<&RunOperation> {
-    let recent = snapshot.operations.operations.iter().rev().take(RECENT_OPERATIONS);
+    let recent = snapshot
+        .operations
+        .operations
+        .iter()
+        .rev()
+        .take(RECENT_OPERATIONS);
     let on_key = recent.filter(|operation| operation.key == snapshot.focus);
     on_key.max_by_key(|operation| operation.returned.unwrap_or(operation.invoked))
 }
 
 /// `alice: OK, 2 of 3`, `bob: 150, stale`.
 fn draw_answer(paint: &mut Painter<'_>, area: Rect, operation: &RunOperation, snapshot: &Snapshot) {
-    let Some(client) = snapshot.view.clients.get(operation.client.index()) else { return };
+    let Some(client) = snapshot.view.clients.get(operation.client.index()) else {
+        return;
+    };
     let (answer, how) = cluster::answer_text(snapshot, operation);
     let text = format!("{}{answer}{how}", client.name);
     let role = match operation.standing() {

@@ -17,7 +17,9 @@ mod text;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::terminal::paint::{ColourRole, Line, Painter, Rect, Span, inside, narrowed, spans_width};
+use crate::terminal::paint::{
+    ColourRole, Line, Painter, Rect, Span, inside, narrowed, spans_width,
+};
 
 use super::card_layout::{CardLayout, CardSize, LayoutGeometry};
 pub(crate) use badges::answer_text;
@@ -31,7 +33,9 @@ pub(crate) use text::{status_word, summary_line, summary_lines, value_spans};
 pub(super) fn draw(paint: &mut Painter<'_>, layout: &CardLayout, ctx: CardContext<'_>) {
     let area = layout.cards[ctx.node.index()];
     match layout.size {
-        CardSize::Large | CardSize::Medium | CardSize::Small => draw_framed(paint, area, layout.size, ctx),
+        CardSize::Large | CardSize::Medium | CardSize::Small => {
+            draw_framed(paint, area, layout.size, ctx);
+        }
         CardSize::Tile => draw_tile(paint, area, &layout.geometry, ctx),
         CardSize::Cell => draw_cell(paint, area, ctx),
     }
@@ -45,7 +49,13 @@ pub(crate) fn draw_frame(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'
         (paint.glyphs.frame, ColourRole::Border)
     };
     paint.outline(area, &frame, paint.style(role));
-    let name = format!(" {} ", paint.clip(&ctx.numbered_name(), usize::from(area.width).saturating_sub(4)));
+    let name = format!(
+        " {} ",
+        paint.clip(
+            &ctx.numbered_name(),
+            usize::from(area.width).saturating_sub(4)
+        )
+    );
     paint.text(narrowed(area), 0, &name, ColourRole::Title);
     name.width()
 }
@@ -57,7 +67,11 @@ fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardCon
     if let Some(text) = top_edge_text(paint, size, free, ctx) {
         paint.text_right(edge, 0, &format!(" {text} "), ColourRole::Dim);
     }
-    let bottom = Rect { y: area.bottom().saturating_sub(1), height: 1, ..edge };
+    let bottom = Rect {
+        y: area.bottom().saturating_sub(1),
+        height: 1,
+        ..edge
+    };
     if size == CardSize::Small {
         draw_small_bottom_edge(paint, bottom, ctx);
     } else {
@@ -78,7 +92,12 @@ fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardCon
 
 /// The zone or the version, in the `free` columns beside the name. A medium card without a zone has the monitored lag of a
 /// SQL standby there.
-fn top_edge_text(paint: &Painter<'_>, size: CardSize, free: usize, ctx: CardContext<'_>) -> Option<String> {
+fn top_edge_text(
+    paint: &Painter<'_>,
+    size: CardSize,
+    free: usize,
+    ctx: CardContext<'_>,
+) -> Option<String> {
     let right = match size {
         CardSize::Small => text::version(ctx),
         _ => ctx.replica().zone.as_deref().unwrap_or_default().to_owned(),
@@ -106,8 +125,15 @@ fn draw_bottom_edge(paint: &mut Painter<'_>, edge: Rect, size: CardSize, ctx: Ca
     let badges = badges(ctx, size);
     let beside = |badges: usize| free.saturating_sub(2 + if badges == 0 { 0 } else { badges + 3 });
     // An answer has a shorter form, a name has none.
-    let (all, few) = (beside(fit_badges(&badges, free).width()), beside(min_width(&badges)));
-    let room = if describe_last_answer(paint, ctx, all).is_some() { all } else { few };
+    let (all, few) = (
+        beside(fit_badges(&badges, free).width()),
+        beside(min_width(&badges)),
+    );
+    let room = if describe_last_answer(paint, ctx, all).is_some() {
+        all
+    } else {
+        few
+    };
     let line = padded(clients_line(paint, ctx, room));
     if line.width() > 0 {
         free = usize::from(paint.line_right(edge, 0, &line));
@@ -128,16 +154,23 @@ fn padded(mut spans: Vec<Span<'static>>) -> Line<'static> {
 }
 
 /// The lines below the value.
-fn body_lines(paint: &Painter<'_>, size: CardSize, width: usize, ctx: CardContext<'_>) -> Vec<Line<'static>> {
+fn body_lines(
+    paint: &Painter<'_>,
+    size: CardSize,
+    width: usize,
+    ctx: CardContext<'_>,
+) -> Vec<Line<'static>> {
     if !matches!(size, CardSize::Large | CardSize::Medium) {
         return Vec::new();
     }
     let doubt = unconfirmed(ctx).map(|text| paint.span_line(text, ColourRole::Error));
-    let member =
-        doubt.or_else(|| member_line(paint, ctx, width)).unwrap_or_else(|| vector(paint, ctx, width));
+    let member = doubt
+        .or_else(|| member_line(paint, ctx, width))
+        .unwrap_or_else(|| vector(paint, ctx, width));
     let mut lines = vec![Line::from(state(paint, ctx, width)), member];
     if size == CardSize::Large {
-        let upstream = || Some(paint.span_line(describe_upstream(paint, ctx, width)?, ColourRole::Dim));
+        let upstream =
+            || Some(paint.span_line(describe_upstream(paint, ctx, width)?, ColourRole::Dim));
         let clock = text::clock(paint, ctx).or_else(upstream);
         lines.extend([clock.unwrap_or_default(), traffic(paint, ctx, width)]);
     }
@@ -147,7 +180,11 @@ fn body_lines(paint: &Painter<'_>, size: CardSize, width: usize, ctx: CardContex
 /// `12▮▲ green`: number, state, value. `12▮▒▲ green`: a partition separates it from the selected replica. `12▮▲ green PRIMARY
 /// h3`: badges, where the value leaves room. On a ring and in a zone the name replaces the number.
 fn draw_tile(paint: &mut Painter<'_>, area: Rect, geometry: &LayoutGeometry, ctx: CardContext<'_>) {
-    let role = if ctx.is_selected() { ColourRole::Selected } else { ColourRole::Dim };
+    let role = if ctx.is_selected() {
+        ColourRole::Selected
+    } else {
+        ColourRole::Dim
+    };
     let width = usize::from(area.width);
     let head = match geometry {
         LayoutGeometry::Rows => format!("{:>2}", ctx.node.index() + 1),
@@ -157,8 +194,15 @@ fn draw_tile(paint: &mut Painter<'_>, area: Rect, geometry: &LayoutGeometry, ctx
     if ctx.snapshot.view.sides.len() > 1 {
         spans.push(text::partition(paint, ctx));
     }
-    spans.extend(value_spans(paint, ctx, width.saturating_sub(spans_width(&spans))));
-    let badges = fit_badges(&tile_badges(ctx), width.saturating_sub(spans_width(&spans) + 1));
+    spans.extend(value_spans(
+        paint,
+        ctx,
+        width.saturating_sub(spans_width(&spans)),
+    ));
+    let badges = fit_badges(
+        &tile_badges(ctx),
+        width.saturating_sub(spans_width(&spans) + 1),
+    );
     if !badges.is_empty() {
         spans.push(paint.span(format!(" {badges}"), ColourRole::Advice));
     }
@@ -175,12 +219,27 @@ fn state_mark(paint: &Painter<'_>, ctx: CardContext<'_>) -> Span<'static> {
 }
 
 fn draw_cell(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) {
-    let role = if ctx.is_selected() { ColourRole::Selected } else { ColourRole::Dim };
-    let (shape, style) = match ctx.versions().first().map(|version| version.value.to_string()) {
+    let role = if ctx.is_selected() {
+        ColourRole::Selected
+    } else {
+        ColourRole::Dim
+    };
+    let (shape, style) = match ctx
+        .versions()
+        .first()
+        .map(|version| version.value.to_string())
+    {
         Some(text) => (paint.shape(&text), paint.theme.value(&text)),
         None => (paint.glyphs.dot, paint.style(role)),
     };
-    let shape = Span::styled(shape, if ctx.is_selected() { paint.style(role) } else { style });
+    let shape = Span::styled(
+        shape,
+        if ctx.is_selected() {
+            paint.style(role)
+        } else {
+            style
+        },
+    );
     let mark = state_mark(paint, ctx);
     let spans = match area.width {
         0 | 1 if status_word(ctx.snapshot, ctx.node).is_some() => vec![mark],
@@ -188,7 +247,11 @@ fn draw_cell(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) {
         2 | 3 => vec![shape, mark],
         width => {
             let wide = usize::from(width) - 3;
-            vec![paint.span(format!("{:>wide$}", ctx.node.index() + 1), role), shape, mark]
+            vec![
+                paint.span(format!("{:>wide$}", ctx.node.index() + 1), role),
+                shape,
+                mark,
+            ]
         }
     };
     paint.line(area, 0, &Line::from(spans));

@@ -135,15 +135,34 @@ impl PathQuery {
     pub(super) fn between(layout: &CardLayout, from: usize, to: usize) -> Option<Self> {
         let (start, goal) = (*layout.cards.get(from)?, *layout.cards.get(to)?);
         let LayoutGeometry::Zones(boxes) = &layout.geometry else {
-            return Some(Self { area: layout.area, start, goal, obstacles: layout.cards.clone() });
+            return Some(Self {
+                area: layout.area,
+                start,
+                goal,
+                obstacles: layout.cards.clone(),
+            });
         };
         let (home, away) = (box_of(boxes, from)?, box_of(boxes, to)?);
         if home.grid_position == away.grid_position {
-            let obstacles = home.members.iter().map(|member| layout.cards[*member]).collect();
-            return Some(Self { area: inside(home.area), start, goal, obstacles });
+            let obstacles = home
+                .members
+                .iter()
+                .map(|member| layout.cards[*member])
+                .collect();
+            return Some(Self {
+                area: inside(home.area),
+                start,
+                goal,
+                obstacles,
+            });
         }
         let obstacles = boxes.iter().map(|zone| zone.area).collect();
-        Some(Self { area: layout.area, start: home.area, goal: away.area, obstacles })
+        Some(Self {
+            area: layout.area,
+            start: home.area,
+            goal: away.area,
+            obstacles,
+        })
     }
 }
 
@@ -153,13 +172,27 @@ pub(super) fn box_of(boxes: &[ZoneBox], node: usize) -> Option<&ZoneBox> {
 
 /// The shortest path around obstacles and partitions, by breadth-first search.
 pub(super) fn detour(query: &PathQuery, partitions: &[Position]) -> Option<Vec<Position>> {
-    let PathQuery { area, start, goal, obstacles } = query;
+    let PathQuery {
+        area,
+        start,
+        goal,
+        obstacles,
+    } = query;
     let index = |cell: Position| {
         usize::from(cell.y - area.y) * usize::from(area.width) + usize::from(cell.x - area.x)
     };
-    let mut came_from: Vec<Option<Position>> = vec![None; usize::from(area.width) * usize::from(area.height)];
-    let blocked = obstacles.iter().map(|obstacle| obstacle.intersection(*area)).flat_map(Rect::positions);
-    for cell in blocked.chain(partitions.iter().copied().filter(|cell| area.contains(*cell))) {
+    let mut came_from: Vec<Option<Position>> =
+        vec![None; usize::from(area.width) * usize::from(area.height)];
+    let blocked = obstacles
+        .iter()
+        .map(|obstacle| obstacle.intersection(*area))
+        .flat_map(Rect::positions);
+    for cell in blocked.chain(
+        partitions
+            .iter()
+            .copied()
+            .filter(|cell| area.contains(*cell)),
+    ) {
         came_from[index(cell)] = Some(cell);
     }
     let mut frontier: VecDeque<Position> = VecDeque::new();
@@ -170,7 +203,11 @@ pub(super) fn detour(query: &PathQuery, partitions: &[Position]) -> Option<Vec<P
         (start.right(), middle_y),
         (start.x.wrapping_sub(1), middle_y),
     ];
-    for door in doors.into_iter().map(Position::from).filter(|door| area.contains(*door)) {
+    for door in doors
+        .into_iter()
+        .map(Position::from)
+        .filter(|door| area.contains(*door))
+    {
         if came_from[index(door)].is_none() {
             came_from[index(door)] = Some(door);
             frontier.push_back(door);
@@ -178,10 +215,16 @@ pub(super) fn detour(query: &PathQuery, partitions: &[Position]) -> Option<Vec<P
     }
     while let Some(cell) = frontier.pop_front() {
         let Position { x, y } = cell;
-        let sides = [(x.wrapping_sub(1), y), (x + 1, y), (x, y.wrapping_sub(1)), (x, y + 1)];
+        let sides = [
+            (x.wrapping_sub(1), y),
+            (x + 1, y),
+            (x, y.wrapping_sub(1)),
+            (x, y + 1),
+        ];
         for next in sides.into_iter().map(Position::from) {
             if goal.contains(next) {
-                let before = |cell: &Position| came_from[index(*cell)].filter(|before| before != cell);
+                let before =
+                    |cell: &Position| came_from[index(*cell)].filter(|before| before != cell);
                 let mut path: Vec<Position> = std::iter::successors(Some(cell), before).collect();
                 path.reverse();
                 return Some(path);
@@ -197,7 +240,11 @@ pub(super) fn detour(query: &PathQuery, partitions: &[Position]) -> Option<Vec<P
 
 /// Every cell from corner to corner.
 pub(super) fn walk(corners: &[(u16, u16)]) -> Vec<Position> {
-    let mut cells: Vec<Position> = corners.first().map(|(x, y)| Position::new(*x, *y)).into_iter().collect();
+    let mut cells: Vec<Position> = corners
+        .first()
+        .map(|(x, y)| Position::new(*x, *y))
+        .into_iter()
+        .collect();
     for pair in corners.windows(2) {
         let ((mut x, mut y), (to_x, to_y)) = (pair[0], pair[1]);
         while (x, y) != (to_x, to_y) {
@@ -212,7 +259,11 @@ pub(super) fn walk(corners: &[(u16, u16)]) -> Vec<Position> {
 }
 
 fn toward(at: u16, goal: u16) -> u16 {
-    if at < goal { at + 1 } else { at - u16::from(at > goal) }
+    if at < goal {
+        at + 1
+    } else {
+        at - u16::from(at > goal)
+    }
 }
 
 /// Cards of one size, and the minimal free columns and rows between them.
@@ -242,14 +293,24 @@ const WIDE_TILE: u16 = 20;
 
 impl CardLayout {
     pub(crate) fn new(count: usize, area: Rect) -> Self {
-        let fits = DIMENSIONS.iter().find_map(|dimensions| Self::fit(count, area, dimensions));
+        let fits = DIMENSIONS
+            .iter()
+            .find_map(|dimensions| Self::fit(count, area, dimensions));
         fits.unwrap_or_else(|| Self::heat_map(count, area))
     }
 
     /// Cards of this size in the usual number of columns, or the nearest number that fits. The usual number does not depend on
     /// the height, so cards do not jump about when a panel opens.
-    fn fit(count: usize, area: Rect, (dimensions, max_width): &(CardDimensions, u16)) -> Option<Self> {
-        let &CardDimensions { size, card: (min_width, height), gap } = dimensions;
+    fn fit(
+        count: usize,
+        area: Rect,
+        (dimensions, max_width): &(CardDimensions, u16),
+    ) -> Option<Self> {
+        let &CardDimensions {
+            size,
+            card: (min_width, height),
+            gap,
+        } = dimensions;
         let usual = match size {
             // So that there is room for more than a value.
             CardSize::Tile => usize::from(area.width / WIDE_TILE).clamp(1, count.max(1)),
@@ -260,7 +321,11 @@ impl CardLayout {
             let (c, r) = (u16::try_from(columns).ok()?, u16::try_from(rows).ok()?);
             let each = area.width / c;
             // Only messages need streets, and there are none between tiles.
-            let width = if size.has_frame() { each * 2 / 3 } else { each.saturating_sub(gap.0) };
+            let width = if size.has_frame() {
+                each * 2 / 3
+            } else {
+                each.saturating_sub(gap.0)
+            };
             let width = width.clamp(min_width, *max_width);
             let gap_x = area.width.checked_sub(width.saturating_mul(c))? / c;
             let gap_y = area.height.checked_sub(height.saturating_mul(r))? / r.max(1);
@@ -269,20 +334,54 @@ impl CardLayout {
             (suits_columns && gap_y >= gap.1).then_some((columns, width, (gap_x, gap_y)))
         };
         let (columns, width, gap) =
-            (1..=count.max(1)).filter_map(arrange).min_by_key(|(columns, _, gap)| {
-                (columns.abs_diff(usual), Reverse(gap.0.min(gap.1.saturating_mul(5))))
-            })?;
-        let cards = grid(count, columns, (area.x + gap.0 / 2, area.y + gap.1 / 2), (width, height), gap);
-        Some(Self { size, columns, geometry: LayoutGeometry::Rows, cards, area, gap })
+            (1..=count.max(1))
+                .filter_map(arrange)
+                .min_by_key(|(columns, _, gap)| {
+                    (
+                        columns.abs_diff(usual),
+                        Reverse(gap.0.min(gap.1.saturating_mul(5))),
+                    )
+                })?;
+        let cards = grid(
+            count,
+            columns,
+            (area.x + gap.0 / 2, area.y + gap.1 / 2),
+            (width, height),
+            gap,
+        );
+        Some(Self {
+            size,
+            columns,
+            geometry: LayoutGeometry::Rows,
+            cards,
+            area,
+            gap,
+        })
     }
 
     /// The heat map: as many cells as there is room for.
     fn heat_map(count: usize, area: Rect) -> Self {
         let room = |width: u16| usize::from(area.width / width) * usize::from(area.height);
-        let width = [6, 4, 2, 1].into_iter().find(|width| room(*width) >= count).unwrap_or(1);
+        let width = [6, 4, 2, 1]
+            .into_iter()
+            .find(|width| room(*width) >= count)
+            .unwrap_or(1);
         let columns = usize::from((area.width / width).max(1));
-        let cards = grid(count.min(room(width)), columns, (area.x, area.y), (width, 1), (0, 0));
-        Self { size: CardSize::Cell, columns, geometry: LayoutGeometry::Rows, cards, area, gap: (0, 0) }
+        let cards = grid(
+            count.min(room(width)),
+            columns,
+            (area.x, area.y),
+            (width, 1),
+            (0, 0),
+        );
+        Self {
+            size: CardSize::Cell,
+            columns,
+            geometry: LayoutGeometry::Rows,
+            cards,
+            area,
+            gap: (0, 0),
+        }
     }
 
     /// The cells of partitions between rows and columns. `side` is the side of each card.
@@ -291,8 +390,9 @@ impl CardLayout {
         let (gap_x, gap_y) = self.gap;
         for (index, card) in self.cards.iter().enumerate() {
             let (_, column) = self.row_and_column(index);
-            let right =
-                (column + 1 < self.columns).then_some(index + 1).filter(|other| *other < self.cards.len());
+            let right = (column + 1 < self.columns)
+                .then_some(index + 1)
+                .filter(|other| *other < self.cards.len());
             let top = card.y.saturating_sub(gap_y / 2);
             let bottom = card.bottom() + gap_y.div_ceil(2);
             if right.is_some_and(|other| side[other] != side[index]) {
@@ -320,14 +420,21 @@ pub(super) fn grid(
 ) -> Vec<Rect> {
     let card = |index: usize| {
         let (row, column) = (cells(index / columns), cells(index % columns));
-        Rect { x: x + column * (width + gap.0), y: y + row * (height + gap.1), width, height }
+        Rect {
+            x: x + column * (width + gap.0),
+            y: y + row * (height + gap.1),
+            width,
+            height,
+        }
     };
     (0..count).map(card).collect()
 }
 
 /// A little wider than high: 3 and 4 cards stand in two columns, 5 and 6 in three.
 fn usual_columns(count: usize) -> usize {
-    (1..=count).find(|columns| columns * columns >= count).unwrap_or(1)
+    (1..=count)
+        .find(|columns| columns * columns >= count)
+        .unwrap_or(1)
 }
 
 #[cfg(test)]
@@ -339,15 +446,26 @@ mod tests {
     fn cards_shrink_as_replicas_come_and_never_overlap_or_leave_the_area() {
         for width in (1..200).step_by(7) {
             for height in (1..60).step_by(every(5)) {
-                let area = Rect { x: 3, y: 2, width, height };
+                let area = Rect {
+                    x: 3,
+                    y: 2,
+                    width,
+                    height,
+                };
                 let mut last = 0;
                 for count in [1, 2, 3, 5, 6, 9, 16, 64, 300, 1000] {
                     let placed = CardLayout::new(count, area);
-                    assert!(placed.size as u8 >= last, "{count} replicas at {width}x{height}");
+                    assert!(
+                        placed.size as u8 >= last,
+                        "{count} replicas at {width}x{height}"
+                    );
                     last = placed.size as u8;
                     assert!(!placed.cards.is_empty() && placed.cards.len() <= count);
                     for card in &placed.cards {
-                        assert!(area.contains((*card).as_position()) && area.union(*card) == area, "{card}");
+                        assert!(
+                            area.contains((*card).as_position()) && area.union(*card) == area,
+                            "{card}"
+                        );
                     }
                     for pair in placed.cards.windows(2) {
                         assert!(pair[0].intersection(pair[1]).is_empty());
@@ -359,8 +477,19 @@ mod tests {
 
     #[test]
     fn the_projector_shows_three_cards_in_two_columns_and_sixty_four_tiles() {
-        let area = Rect { x: 0, y: 0, width: 80, height: 13 };
-        assert_eq!((CardLayout::new(3, area).size, CardLayout::new(3, area).columns), (CardSize::Medium, 2));
+        let area = Rect {
+            x: 0,
+            y: 0,
+            width: 80,
+            height: 13,
+        };
+        assert_eq!(
+            (
+                CardLayout::new(3, area).size,
+                CardLayout::new(3, area).columns
+            ),
+            (CardSize::Medium, 2)
+        );
         assert_eq!(CardLayout::new(6, area).columns, 3);
         assert_eq!(CardLayout::new(64, area).cards.len(), 64);
     }

@@ -26,7 +26,13 @@ pub(super) fn draw(paint: &mut Painter<'_>, layout: &CardLayout, snapshot: &Snap
     }
     draw_broken_links(paint, layout, snapshot);
     let labels = vec![false; paint.buffer.content.len()];
-    Streets { layout, snapshot, partitions, labels }.draw_messages(paint);
+    Streets {
+        layout,
+        snapshot,
+        partitions,
+        labels,
+    }
+    .draw_messages(paint);
 }
 
 /// The cells of partitions between cards on different sides.
@@ -35,7 +41,11 @@ fn partition_cells(layout: &CardLayout, snapshot: &Snapshot) -> Vec<Position> {
     if sides.len() <= 1 {
         return Vec::new();
     }
-    let side = |index: usize| sides.iter().position(|side| side.contains(&NodeId::at(index)));
+    let side = |index: usize| {
+        sides
+            .iter()
+            .position(|side| side.contains(&NodeId::at(index)))
+    };
     let side: Vec<Option<usize>> = (0..snapshot.view.replicas.len()).map(side).collect();
     match &layout.geometry {
         LayoutGeometry::Rows => layout.partitions_between_rows(&side),
@@ -82,14 +92,25 @@ impl Streets<'_> {
     /// Draws each message at its position, and a mark where one was just dropped.
     fn draw_messages(&mut self, paint: &mut Painter<'_>) {
         let messages = &self.snapshot.view.messages;
-        for message in messages.iter().filter(|message| message.kind == MessageKind::Write) {
+        for message in messages
+            .iter()
+            .filter(|message| message.kind == MessageKind::Write)
+        {
             let path = self.path(paint, message);
-            let length = if message.is_blocked() { self.blocked_length(&path) } else { path.len() };
+            let length = if message.is_blocked() {
+                self.blocked_length(&path)
+            } else {
+                path.len()
+            };
             draw_trail(paint, &path[..length]);
         }
         for drop in &*self.snapshot.dropped_messages {
             let path = route(self.layout, drop.from.index(), drop.to.index());
-            let length = if has_arrived(drop) { path.len() } else { self.blocked_length(&path) };
+            let length = if has_arrived(drop) {
+                path.len()
+            } else {
+                self.blocked_length(&path)
+            };
             if let Some(cell) = path.get(length.saturating_sub(1)) {
                 paint.mark_cell(*cell, ColourRole::Lost);
             }
@@ -107,22 +128,35 @@ impl Streets<'_> {
             return straight;
         }
         let query = PathQuery::between(self.layout, from, to);
-        let query = query.map(|it| PathQuery { area: it.area.intersection(paint.buffer.area), ..it });
-        query.and_then(|query| detour(&query, &self.partitions)).unwrap_or(straight)
+        let query = query.map(|it| PathQuery {
+            area: it.area.intersection(paint.buffer.area),
+            ..it
+        });
+        query
+            .and_then(|query| detour(&query, &self.partitions))
+            .unwrap_or(straight)
     }
 
     /// The part of its path that a message covers before it is dropped: up to the partition, else half of it.
     fn blocked_length(&self, path: &[Position]) -> usize {
         let partition = path.iter().position(|cell| self.partitions.contains(cell));
         // 0: the partition fills the street along the path.
-        partition.filter(|partition| *partition > 0).unwrap_or(path.len() / 2).max(1).min(path.len())
+        partition
+            .filter(|partition| *partition > 0)
+            .unwrap_or(path.len() / 2)
+            .max(1)
+            .min(path.len())
     }
 
     fn draw_message(&mut self, paint: &mut Painter<'_>, message: &MessageView) {
         let path = self.path(paint, message);
         // A message that the link will lose covers half its path. Until then it looks like any other.
         let is_stopped = message.is_blocked() || message.is_lost();
-        let length = if is_stopped { self.blocked_length(&path) } else { path.len() };
+        let length = if is_stopped {
+            self.blocked_length(&path)
+        } else {
+            path.len()
+        };
         let index = index_on_path(message, length, self.snapshot);
         let Some(at) = path.get(index) else { return };
         let (from, to) = (message.from.index(), message.to.index());
@@ -138,12 +172,23 @@ impl Streets<'_> {
             arrow(paint, path[index.saturating_sub(1)], *at)
         };
         let (text, style) = label(paint, self.snapshot, message, arrow);
-        self.draw_label(paint, &path[..length.max(index + 1)], index, &Span::styled(text, style));
+        self.draw_label(
+            paint,
+            &path[..length.max(index + 1)],
+            index,
+            &Span::styled(text, style),
+        );
     }
 
     /// Draws a label as near to its position on the path as there is room. It covers no card, partition or other label. If no
     /// street is wide enough, only its first character is drawn.
-    fn draw_label(&mut self, paint: &mut Painter<'_>, path: &[Position], index: usize, label: &Span<'_>) {
+    fn draw_label(
+        &mut self,
+        paint: &mut Painter<'_>,
+        path: &[Position],
+        index: usize,
+        label: &Span<'_>,
+    ) {
         let width = cells(label.width());
         // A partition may fill the street: then messages are drawn on it.
         let in_partition = self.partitions.contains(&path[index]);
@@ -157,17 +202,37 @@ impl Streets<'_> {
             (start.x..start.x.saturating_add(width)).map(move |x| Position::new(x, start.y))
         };
         let starts = |at: Position| {
-            let starts = [at.x.saturating_sub(width / 2), at.x, (at.x + 1).saturating_sub(width)];
+            let starts = [
+                at.x.saturating_sub(width / 2),
+                at.x,
+                (at.x + 1).saturating_sub(width),
+            ];
             starts.map(|x| Position::new(x, at.y))
         };
         let (behind, ahead) = path.split_at(index);
         let reach = usize::from(width) + 1;
-        let near = || ahead.iter().take(reach).chain(behind.iter().rev().take(reach)).copied();
-        if let Some(start) = near().flat_map(starts).find(|start| covered(*start).all(is_clear)) {
-            paint.buffer.set_line(start.x, start.y, &Line::from(label.clone()), width);
-            covered(start).for_each(|cell| self.labels[paint.buffer.index_of(cell.x, cell.y)] = true);
+        let near = || {
+            ahead
+                .iter()
+                .take(reach)
+                .chain(behind.iter().rev().take(reach))
+                .copied()
+        };
+        if let Some(start) = near()
+            .flat_map(starts)
+            .find(|start| covered(*start).all(is_clear))
+        {
+            paint
+                .buffer
+                .set_line(start.x, start.y, &Line::from(label.clone()), width);
+            covered(start)
+                .for_each(|cell| self.labels[paint.buffer.index_of(cell.x, cell.y)] = true);
         } else if let Some(at) = near().find(|cell| is_clear(*cell)) {
-            paint.cell(at, &label.content.chars().take(1).collect::<String>(), label.style);
+            paint.cell(
+                at,
+                &label.content.chars().take(1).collect::<String>(),
+                label.style,
+            );
             self.labels[paint.buffer.index_of(at.x, at.y)] = true;
         }
     }
@@ -176,7 +241,12 @@ impl Streets<'_> {
 /// The cell that a message has reached on a path of `length` cells.
 pub(crate) fn index_on_path(message: &MessageView, length: usize, snapshot: &Snapshot) -> usize {
     let flight = message.arrives.since(message.sent).0.max(1);
-    let flown = message.held_since().unwrap_or(snapshot.view.position.at).since(message.sent).0.min(flight);
+    let flown = message
+        .held_since()
+        .unwrap_or(snapshot.view.position.at)
+        .since(message.sent)
+        .0
+        .min(flight);
     let index = u128::from(flown) * length.saturating_sub(1) as u128 / u128::from(flight);
     usize::try_from(index).unwrap_or(0)
 }
@@ -190,7 +260,10 @@ pub(crate) fn by_priority(messages: &[MessageView]) -> Vec<&MessageView> {
 
 /// True if the message was dropped at its receiver, and not on its way.
 pub(crate) fn has_arrived(message: &DroppedMessage) -> bool {
-    matches!(message.reason, DropReason::Down | DropReason::InboxFull | DropReason::Expired)
+    matches!(
+        message.reason,
+        DropReason::Down | DropReason::InboxFull | DropReason::Expired
+    )
 }
 
 fn arrow(paint: &Painter<'_>, from: Position, to: Position) -> &'static str {
@@ -211,11 +284,15 @@ pub(crate) fn label(
     arrow: &str,
 ) -> (String, Style) {
     use MessageKind::{
-        Compare, Digest, Heartbeat, Hint, HintAck, Read, ReadReply, Repair, RepairAck, Sync, SyncReply,
-        Write, WriteAck,
+        Compare, Digest, Heartbeat, Hint, HintAck, Read, ReadReply, Repair, RepairAck, Sync,
+        SyncReply, Write, WriteAck,
     };
     let is_ack = matches!(message.kind, WriteAck | HintAck | RepairAck);
-    let role = if is_ack { ColourRole::Ack } else { ColourRole::Message };
+    let role = if is_ack {
+        ColourRole::Ack
+    } else {
+        ColourRole::Message
+    };
     let Some(write) = message.carries else {
         let word = match message.kind {
             _ if is_ack => "ack",
@@ -227,10 +304,18 @@ pub(crate) fn label(
         };
         return (format!("{word}{arrow}"), paint.style(role));
     };
-    let held = snapshot.view.replicas.iter().flat_map(|replica| &replica.held);
-    let version = held.flat_map(KeyState::versions).find(|version| version.id == write);
+    let held = snapshot
+        .view
+        .replicas
+        .iter()
+        .flat_map(|replica| &replica.held);
+    let version = held
+        .flat_map(KeyState::versions)
+        .find(|version| version.id == write);
     let value = version.map(|version| version.value.to_string());
-    let style = value.as_ref().map_or_else(|| paint.style(role), |value| paint.theme.value(value));
+    let style = value
+        .as_ref()
+        .map_or_else(|| paint.style(role), |value| paint.theme.value(value));
     let lead = match &value {
         _ if message.kind.is_gossip() => "~",
         Some(value) => paint.shape(value),
@@ -249,7 +334,8 @@ pub(super) fn route(layout: &CardLayout, from: usize, to: usize) -> Vec<Position
         LayoutGeometry::Ring(ellipse) => return ring::route(layout, *ellipse, (from, to)),
         LayoutGeometry::Zones(boxes) => return zones::route(layout, boxes, (from, to)),
     }
-    let ((row_a, column_a), (row_b, column_b)) = (layout.row_and_column(from), layout.row_and_column(to));
+    let ((row_a, column_a), (row_b, column_b)) =
+        (layout.row_and_column(from), layout.row_and_column(to));
     // The two directions of a link use different cells.
     let shift = u16::from(from > to);
     let (above_a, above_b) = (a.y.saturating_sub(1), b.y.saturating_sub(1));
@@ -264,13 +350,25 @@ pub(super) fn route(layout: &CardLayout, from: usize, to: usize) -> Vec<Position
         // Along the street: down in its left half, up in its right half.
         let middle = a.x + a.width / 2;
         if a.y < b.y {
-            vec![(a.x + 1, a.bottom()), (middle - 3, a.bottom()), (middle - 3, above_b)]
+            vec![
+                (a.x + 1, a.bottom()),
+                (middle - 3, a.bottom()),
+                (middle - 3, above_b),
+            ]
         } else {
-            vec![(a.right() - 2, above_a), (middle + 2, above_a), (middle + 2, b.bottom())]
+            vec![
+                (a.right() - 2, above_a),
+                (middle + 2, above_a),
+                (middle + 2, b.bottom()),
+            ]
         }
     } else if column_a == column_b && row_a.abs_diff(row_b) == 1 {
         let x = a.x + a.width / 2 - 1 + 2 * shift;
-        if a.y < b.y { vec![(x, a.bottom()), (x, above_b)] } else { vec![(x, above_a), (x, b.bottom())] }
+        if a.y < b.y {
+            vec![(x, a.bottom()), (x, above_b)]
+        } else {
+            vec![(x, above_a), (x, b.bottom())]
+        }
     } else {
         street_corners(layout, (*a, row_a), (*b, row_b), shift)
     };
@@ -292,7 +390,12 @@ fn street_corners(
         // Through the street below.
         let street = below(a);
         let start = a.bottom().min(street);
-        return vec![(lane(a), start), (lane(a), street), (lane(b), street), (lane(b), start)];
+        return vec![
+            (lane(a), start),
+            (lane(a), street),
+            (lane(b), street),
+            (lane(b), start),
+        ];
     }
     let (first, out, enter, last) = if row_a < row_b {
         (a.bottom(), below(a), above(b), b.y.saturating_sub(1))
@@ -300,11 +403,27 @@ fn street_corners(
         (a.y.saturating_sub(1), above(a), below(b), b.bottom())
     };
     if row_a.abs_diff(row_b) == 1 {
-        return vec![(lane(a), first), (lane(a), out), (lane(b), out), (lane(b), last)];
+        return vec![
+            (lane(a), first),
+            (lane(a), out),
+            (lane(b), out),
+            (lane(b), last),
+        ];
     }
     // Over several rows: down the street beside the target's column.
-    let beside = if a.x <= b.x { b.x.saturating_sub(1 + shift) } else { b.right() + shift };
-    vec![(lane(a), first), (lane(a), out), (beside, out), (beside, enter), (lane(b), enter), (lane(b), last)]
+    let beside = if a.x <= b.x {
+        b.x.saturating_sub(1 + shift)
+    } else {
+        b.right() + shift
+    };
+    vec![
+        (lane(a), first),
+        (lane(a), out),
+        (beside, out),
+        (beside, enter),
+        (lane(b), enter),
+        (lane(b), last),
+    ]
 }
 
 #[cfg(test)]
@@ -313,10 +432,23 @@ mod tests {
 
     #[test]
     fn every_route_is_connected_and_runs_in_the_streets() {
-        for (count, width, height) in
-            [(2, 80, 13), (3, 80, 13), (6, 80, 14), (6, 130, 30), (9, 130, 40), (12, 180, 40)]
-        {
-            let placed = CardLayout::new(count, Rect { x: 0, y: 0, width, height });
+        for (count, width, height) in [
+            (2, 80, 13),
+            (3, 80, 13),
+            (6, 80, 14),
+            (6, 130, 30),
+            (9, 130, 40),
+            (12, 180, 40),
+        ] {
+            let placed = CardLayout::new(
+                count,
+                Rect {
+                    x: 0,
+                    y: 0,
+                    width,
+                    height,
+                },
+            );
             for from in 0..count {
                 for to in (0..count).filter(|to| *to != from) {
                     let cells = route(&placed, from, to);
@@ -325,9 +457,14 @@ mod tests {
                         let apart = pair[0].x.abs_diff(pair[1].x) + pair[0].y.abs_diff(pair[1].y);
                         assert!(apart <= 1, "{from}→{to} of {count}: {pair:?}");
                     }
-                    let hidden =
-                        cells.iter().filter(|cell| placed.cards.iter().any(|card| card.contains(**cell)));
-                    assert_eq!(hidden.count(), 0, "{from}→{to} of {count} at {width}x{height}");
+                    let hidden = cells
+                        .iter()
+                        .filter(|cell| placed.cards.iter().any(|card| card.contains(**cell)));
+                    assert_eq!(
+                        hidden.count(),
+                        0,
+                        "{from}→{to} of {count} at {width}x{height}"
+                    );
                 }
             }
         }

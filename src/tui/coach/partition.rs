@@ -20,56 +20,86 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if view.partitions.is_empty() {
         return None;
     }
-    let here = view.sides.iter().find(|side| side.contains(&ui.selection.replica))?;
+    let here = view
+        .sides
+        .iter()
+        .find(|side| side.contains(&ui.selection.replica))?;
     if view.sides.len() < 2 {
         return Some(advise(Tip::HealOrWrite));
     }
     let others = || view.sides.iter().filter(|side| *side != here);
     let across: Vec<NodeId> = others().flatten().copied().collect();
     let written_here = unshared_writes(snapshot, here);
-    let written_across: Vec<WriteId> = others().flat_map(|side| unshared_writes(snapshot, side)).collect();
-    let writer =
-        single_client(snapshot, |write| written_here.contains(&write) || written_across.contains(&write));
+    let written_across: Vec<WriteId> = others()
+        .flat_map(|side| unshared_writes(snapshot, side))
+        .collect();
+    let writer = single_client(snapshot, |write| {
+        written_here.contains(&write) || written_across.contains(&write)
+    });
     let selected = name(snapshot, ui.selection.replica);
-    Some(match (written_here.is_empty(), written_across.is_empty(), writer) {
-        (true, true, _) => advise(Tip::WriteBehindPartition(selected)),
-        // The second client writes where the last write of the first one cannot reach it.
-        (.., Some(writer)) if written_here.iter().max() > written_across.iter().max() => {
-            about_second_client(writer, &across, ui, snapshot)?
-        }
-        (.., Some(writer)) => about_second_client(writer, here, ui, snapshot)?,
-        (false, true, None) => {
-            let node = across.iter().min_by_key(|node| (clients_at(snapshot, **node).is_empty(), **node))?;
-            advise_at(*node, Tip::WriteAcross, snapshot)
-        }
-        (true, false, None) => advise(Tip::WriteOnThisSide(selected)),
-        (false, false, None) => advise(Tip::HealAndCompare),
-    })
+    Some(
+        match (written_here.is_empty(), written_across.is_empty(), writer) {
+            (true, true, _) => advise(Tip::WriteBehindPartition(selected)),
+            // The second client writes where the last write of the first one cannot reach it.
+            (.., Some(writer)) if written_here.iter().max() > written_across.iter().max() => {
+                about_second_client(writer, &across, ui, snapshot)?
+            }
+            (.., Some(writer)) => about_second_client(writer, here, ui, snapshot)?,
+            (false, true, None) => {
+                let node = across
+                    .iter()
+                    .min_by_key(|node| (clients_at(snapshot, **node).is_empty(), **node))?;
+                advise_at(*node, Tip::WriteAcross, snapshot)
+            }
+            (true, false, None) => advise(Tip::WriteOnThisSide(selected)),
+            (false, false, None) => advise(Tip::HealAndCompare),
+        },
+    )
 }
 
 /// The name of the client that has made all writes of the focused key, where every replica takes writes.
 pub(super) fn only_writer(snapshot: &Snapshot) -> Option<String> {
-    let writer =
-        single_client(snapshot, |_| true).filter(|_| snapshot.view.settings.protocol.has_no_leader())?;
+    let writer = single_client(snapshot, |_| true)
+        .filter(|_| snapshot.view.settings.protocol.has_no_leader())?;
     Some(client_name(snapshot, writer))
 }
 
 /// Leads to a write at one of these replicas, by another client than `writer`.
-fn about_second_client(writer: ClientId, side: &[NodeId], ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+fn about_second_client(
+    writer: ClientId,
+    side: &[NodeId],
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Option<Advice> {
     // A newly selected replica brings its own client.
     let client_at = |node: NodeId| {
         let clients = clients_at(snapshot, node);
         let changes = node != ui.selection.replica && !clients.contains(&ui.selection.client);
-        clients.first().copied().filter(|_| changes).unwrap_or(ui.selection.client)
+        clients
+            .first()
+            .copied()
+            .filter(|_| changes)
+            .unwrap_or(ui.selection.client)
     };
-    let node = *side.iter().min_by_key(|it| (client_at(**it) == writer, **it != ui.selection.replica))?;
+    let node = *side
+        .iter()
+        .min_by_key(|it| (client_at(**it) == writer, **it != ui.selection.replica))?;
     let (client, name) = (client_at(node), client_name(snapshot, client_at(node)));
-    let tip = if client == writer { Tip::ChangeClient(name) } else { Tip::WriteAs(name) };
+    let tip = if client == writer {
+        Tip::ChangeClient(name)
+    } else {
+        Tip::WriteAs(name)
+    };
     Some(advise_at(node, tip, snapshot))
 }
 
 fn clients_at(snapshot: &Snapshot, node: NodeId) -> Vec<ClientId> {
-    snapshot.view.active_clients().filter(|(_, client)| client.node == node).map(|(id, _)| id).collect()
+    snapshot
+        .view
+        .active_clients()
+        .filter(|(_, client)| client.node == node)
+        .map(|(id, _)| id)
+        .collect()
 }
 
 /// The client that made all chosen writes of the focused key. `None` also where the user is another client at each replica, or
@@ -93,11 +123,23 @@ fn client_name(snapshot: &Snapshot, client: ClientId) -> String {
 
 /// The writes of a side that no replica beyond the partition has.
 fn unshared_writes(snapshot: &Snapshot, side: &[NodeId]) -> Vec<WriteId> {
-    let beyond =
-        |dot| snapshot.node_ids().any(|node| !side.contains(&node) && snapshot.vector(node).covers(dot));
+    let beyond = |dot| {
+        snapshot
+            .node_ids()
+            .any(|node| !side.contains(&node) && snapshot.vector(node).covers(dot))
+    };
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
-    let is_own =
-        |version: &Version| version.dot.counter > 0 && side.contains(&replica_of(version.dot.node, count).0);
-    let held = side.iter().flat_map(|node| snapshot.run.simulation().held(*node, snapshot.focus).versions());
-    held.filter(|version| is_own(version) && !beyond(version.dot)).map(|version| version.id).collect()
+    let is_own = |version: &Version| {
+        version.dot.counter > 0 && side.contains(&replica_of(version.dot.node, count).0)
+    };
+    let held = side.iter().flat_map(|node| {
+        snapshot
+            .run
+            .simulation()
+            .held(*node, snapshot.focus)
+            .versions()
+    });
+    held.filter(|version| is_own(version) && !beyond(version.dot))
+        .map(|version| version.id)
+        .collect()
 }

@@ -3,8 +3,8 @@
 
 use crate::{
     action::{
-        Command, FailoverMode, NodeFault, NonPrimaryWrites, PrimaryPolicy, ReadConsistency, RegionPolicy,
-        SingleWriteRegion,
+        Command, FailoverMode, NodeFault, NonPrimaryWrites, PrimaryPolicy, ReadConsistency,
+        RegionPolicy, SingleWriteRegion,
     },
     base::NodeId,
     data::KeyState,
@@ -31,8 +31,14 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
                 _ if snapshot.view.partitions.is_empty() => advise(Tip::RunUntilAgreed),
                 _ => advise(Tip::Heal),
             };
-            let tip = Tip::EndSplitBrain { by: Box::new(end.tip), role: policy.leader_name() };
-            Some(Advice { select: end.select, tip })
+            let tip = Tip::EndSplitBrain {
+                by: Box::new(end.tip),
+                role: policy.leader_name(),
+            };
+            Some(Advice {
+                select: end.select,
+                tip,
+            })
         }
         (Some(primary), None) => about_isolated_primary(policy, *primary, snapshot).or_else(|| {
             let refuses = policy.writes_elsewhere == NonPrimaryWrites::Refuse;
@@ -53,26 +59,52 @@ pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
     snapshot.view.partitions.is_empty() && snapshot.tally.writes == 0
 }
 
-fn about_missing_primary(policy: &PrimaryPolicy, members: &[NodeId], snapshot: &Snapshot) -> Advice {
-    let by_election = match (&policy.failover, members.iter().find(|node| snapshot.is_up(**node))) {
+fn about_missing_primary(
+    policy: &PrimaryPolicy,
+    members: &[NodeId],
+    snapshot: &Snapshot,
+) -> Advice {
+    let by_election = match (
+        &policy.failover,
+        members.iter().find(|node| snapshot.is_up(**node)),
+    ) {
         (FailoverMode::Manual, Some(up)) => return advise_at(*up, Tip::Promote, snapshot),
         (FailoverMode::Manual, None) => return advise(Tip::RestartOne),
         (FailoverMode::Monitors(_), _) => false,
         (FailoverMode::Members { .. }, _) => true,
     };
-    advise(Tip::AwaitFailover { role: policy.leader_name(), by_election })
+    advise(Tip::AwaitFailover {
+        role: policy.leader_name(),
+        by_election,
+    })
 }
 
 /// A partition keeps the primary from most of its replicas, or a few replicas from it.
-fn about_isolated_primary(policy: &PrimaryPolicy, primary: NodeId, snapshot: &Snapshot) -> Option<Advice> {
+fn about_isolated_primary(
+    policy: &PrimaryPolicy,
+    primary: NodeId,
+    snapshot: &Snapshot,
+) -> Option<Advice> {
     let members = &policy.group_of(primary)?.members;
     let sides = &snapshot.view.sides;
-    let side = sides.iter().find(|side| side.contains(&primary)).filter(|_| sides.len() > 1)?;
-    let with = members.iter().filter(|member| side.contains(member)).count();
+    let side = sides
+        .iter()
+        .find(|side| side.contains(&primary))
+        .filter(|_| sides.len() > 1)?;
+    let with = members
+        .iter()
+        .filter(|member| side.contains(member))
+        .count();
     let beyond = members.iter().find(|member| !side.contains(member))?;
     let old = name(snapshot, primary);
     let (node, tip) = if with * 2 > members.len() {
-        (primary, Tip::WriteWithMajority { primary: old, far: name(snapshot, *beyond) })
+        (
+            primary,
+            Tip::WriteWithMajority {
+                primary: old,
+                far: name(snapshot, *beyond),
+            },
+        )
     } else if matches!(policy.failover, FailoverMode::Manual) {
         (*beyond, Tip::PromoteBeyond(old))
     } else {
@@ -93,14 +125,24 @@ struct RegionAdvisor<'a> {
 pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.primary()?;
     let regions = policy.regions.as_ref()?;
-    let home = policy.groups.iter().position(|group| group.members.contains(&ui.selection.replica))?;
-    let advisor = RegionAdvisor { policy, regions, snapshot, home };
+    let home = policy
+        .groups
+        .iter()
+        .position(|group| group.members.contains(&ui.selection.replica))?;
+    let advisor = RegionAdvisor {
+        policy,
+        regions,
+        snapshot,
+        home,
+    };
     let log = regions.one_log.as_ref();
     let partition = log.and_then(|log| advisor.about_partition(log)).map(advise);
-    partition.or_else(|| advisor.about_stale_region(log)).or_else(|| {
-        let log = log.filter(|log| log.write_region != home && is_untouched(snapshot))?;
-        Some(advise(Tip::WriteForwarded(advisor.name(log.write_region))))
-    })
+    partition
+        .or_else(|| advisor.about_stale_region(log))
+        .or_else(|| {
+            let log = log.filter(|log| log.write_region != home && is_untouched(snapshot))?;
+            Some(advise(Tip::WriteForwarded(advisor.name(log.write_region))))
+        })
 }
 
 impl RegionAdvisor<'_> {
@@ -109,12 +151,18 @@ impl RegionAdvisor<'_> {
     }
 
     fn leader(&self, region: usize) -> Option<NodeId> {
-        self.policy.groups[region].members.iter().copied().find(|node| is_leader(*node, self.snapshot))
+        self.policy.groups[region]
+            .members
+            .iter()
+            .copied()
+            .find(|node| is_leader(*node, self.snapshot))
     }
 
     /// True if messages pass both ways between the leaders of two regions.
     fn connected(&self, one: usize, other: usize) -> bool {
-        let (Some(one), Some(other)) = (self.leader(one), self.leader(other)) else { return false };
+        let (Some(one), Some(other)) = (self.leader(one), self.leader(other)) else {
+            return false;
+        };
         !self.snapshot.blocks(one, other) && !self.snapshot.blocks(other, one)
     }
 
@@ -123,8 +171,9 @@ impl RegionAdvisor<'_> {
         if self.snapshot.view.partitions.is_empty() {
             return None;
         }
-        let is_far =
-            |region: &usize| *region != log.write_region && !self.connected(*region, log.write_region);
+        let is_far = |region: &usize| {
+            *region != log.write_region && !self.connected(*region, log.write_region)
+        };
         if self.home != log.write_region {
             return is_far(&self.home).then(|| Tip::ReachWriteRegion(self.name(log.write_region)));
         }
@@ -158,7 +207,11 @@ impl RegionAdvisor<'_> {
             level: level.unwrap_or_else(|| self.regions.default_level()),
             bound: log.map(|log| (log.bound.versions, log.bound.time)),
         };
-        Some(if region == self.home { advise(tip) } else { advise_at(leader, tip, snapshot) })
+        Some(if region == self.home {
+            advise(tip)
+        } else {
+            advise_at(leader, tip, snapshot)
+        })
     }
 }
 
@@ -169,7 +222,10 @@ pub(super) fn advise(tip: Tip) -> Advice {
 
 /// At `node`, which the user selects first.
 pub(super) fn advise_at(node: NodeId, tip: Tip, snapshot: &Snapshot) -> Advice {
-    Advice { select: Some((node.index(), name(snapshot, node))), tip }
+    Advice {
+        select: Some((node.index(), name(snapshot, node))),
+        tip,
+    }
 }
 
 pub(super) fn name(snapshot: &Snapshot, node: NodeId) -> String {
@@ -184,7 +240,11 @@ pub(super) fn clip_name(text: &str) -> String {
 /// Brings a replica up again; what it does then.
 pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Tip {
     let hints = |holder: NodeId| {
-        let hints = snapshot.replica(holder).hints.iter().filter(|hint| hint.target == node);
+        let hints = snapshot
+            .replica(holder)
+            .hints
+            .iter()
+            .filter(|hint| hint.target == node);
         let can_send = snapshot.is_up(holder) && !snapshot.blocks(holder, node);
         if can_send { hints.count() } else { 0 }
     };
@@ -192,13 +252,20 @@ pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Ti
     let then = if replica.status != NodeStatus::Crashed {
         AfterRecovery::HandlesQueue
     } else if let Some(holder) = snapshot.node_ids().find(|holder| hints(*holder) > 0) {
-        AfterRecovery::GetsHints { holder: name(snapshot, holder), one: hints(holder) == 1 }
+        AfterRecovery::GetsHints {
+            holder: name(snapshot, holder),
+            one: hints(holder) == 1,
+        }
     } else if replica.held.iter().all(KeyState::is_empty) {
         AfterRecovery::IsEmpty
     } else {
         AfterRecovery::KeepsDisk
     };
-    Tip::Recover { fault, replica: name(snapshot, node), then }
+    Tip::Recover {
+        fault,
+        replica: name(snapshot, node),
+        then,
+    }
 }
 
 /// The first command of a plan that makes all replicas agree.

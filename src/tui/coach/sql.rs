@@ -16,11 +16,18 @@ use super::replication::{advise, advise_at, is_untouched, name};
 pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.sql()?;
     let selected = SqlStatus::of(ui.selection.replica, snapshot)?;
-    let is_down = matches!(selected.view.process, ProcessState::Stopped | ProcessState::Killed);
+    let is_down = matches!(
+        selected.view.process,
+        ProcessState::Stopped | ProcessState::Killed
+    );
     if is_down && policy.patroni.is_none() {
-        return Some(advise(Tip::AdministerDatabase(name(snapshot, selected.node))));
+        return Some(advise(Tip::AdministerDatabase(name(
+            snapshot,
+            selected.node,
+        ))));
     }
-    let primaries = || SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
+    let primaries =
+        || SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
     let offered = snapshot.run.simulation().offered(ServerPool::Primary);
     let Some(primary) = primaries().max_by_key(|server| offered.contains(&server.node)) else {
         return Some(about_missing_primary(policy, snapshot));
@@ -34,7 +41,8 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .or_else(|| about_followers(primary, ui, snapshot).filter(|_| policy.patroni.is_none()))
         .or_else(|| {
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
-            (is_idle && selected.node != primary.node).then(|| at_primary(Tip::WriteThenRead(primary_name)))
+            (is_idle && selected.node != primary.node)
+                .then(|| at_primary(Tip::WriteThenRead(primary_name)))
         })
 }
 
@@ -60,14 +68,27 @@ fn best_standby<'a>(servers: impl Iterator<Item = SqlStatus<'a>>) -> Option<SqlS
 }
 
 /// Only the side of the primary takes writes, unless a server beyond the partition is promoted.
-fn about_partition(policy: &SqlPolicy, primary: SqlStatus<'_>, snapshot: &Snapshot) -> Option<Advice> {
-    let side = snapshot.view.sides.iter().find(|side| side.contains(&primary.node))?;
+fn about_partition(
+    policy: &SqlPolicy,
+    primary: SqlStatus<'_>,
+    snapshot: &Snapshot,
+) -> Option<Advice> {
+    let side = snapshot
+        .view
+        .sides
+        .iter()
+        .find(|side| side.contains(&primary.node))?;
     let beyond = || SqlStatus::all(snapshot).filter(|server| !side.contains(&server.node));
     let far = name(snapshot, beyond().next()?.node);
-    if beyond().any(|server| server.view.role != SqlRole::Standby) || !snapshot.convergence.converged() {
+    if beyond().any(|server| server.view.role != SqlRole::Standby)
+        || !snapshot.convergence.converged()
+    {
         return Some(advise(Tip::Heal));
     }
-    let (old, is_alone) = (name(snapshot, primary.node), side.len() == 1 && beyond().nth(1).is_some());
+    let (old, is_alone) = (
+        name(snapshot, primary.node),
+        side.len() == 1 && beyond().nth(1).is_some(),
+    );
     let (node, tip) = match (policy.patroni, best_standby(beyond()).filter(|_| is_alone)) {
         (None, Some(best)) => (best.node, Tip::PromoteBeyond(old)),
         (Some(rules), Some(_)) if rules.etcd == EtcdReach::MajoritySide => {
@@ -90,8 +111,14 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
     let server = astray.min_by_key(|server| server.node != ui.selection.replica)?;
     let (own, primary) = (name(snapshot, server.node), name(snapshot, primary.node));
     let tip = match server.view.fault {
-        Some(_) => Tip::ReplaceData { server: own, primary },
-        None => Tip::Follow { server: own, primary },
+        Some(_) => Tip::ReplaceData {
+            server: own,
+            primary,
+        },
+        None => Tip::Follow {
+            server: own,
+            primary,
+        },
     };
     Some(advise_at(server.node, tip, snapshot))
 }

@@ -26,13 +26,21 @@ pub async fn run(
     let mut input = InputStream::start(guard)?;
     let mut screen = Screen::new(input::size());
     let nobody = Classroom::default();
-    let mut votes = game.class.as_ref().map_or(&nobody, |class| &class.room).follow();
+    let mut votes = game
+        .class
+        .as_ref()
+        .map_or(&nobody, |class| &class.room)
+        .follow();
     loop {
         let drawn = screen.show(|buffer| {
             draw(&mut game, (&theme, glyphs), buffer);
             None
         });
-        if drawn.is_err() || game.output.take().is_some_and(|output| guard::write(output.as_bytes()).is_err())
+        if drawn.is_err()
+            || game
+                .output
+                .take()
+                .is_some_and(|output| guard::write(output.as_bytes()).is_err())
         {
             return Ok(TerminationSignal::HANGUP.exit_status());
         }

@@ -21,7 +21,11 @@ pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str)
 
 /// The page, without the first `known` lines of its log.
 pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
-    let mut lines = vec![format!("{}. {}", page.title, page.status).trim_end().to_owned()];
+    let mut lines = vec![
+        format!("{}. {}", page.title, page.status)
+            .trim_end()
+            .to_owned(),
+    ];
     lines.extend(page.text.iter().map(|(_, text)| text.clone()));
     if let Some(run) = page.run {
         let log = run_log(run).into_iter().skip(known);
@@ -30,9 +34,17 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     }
     lines.extend(page.outcome.iter().map(|(_, text)| text.clone()));
     lines.push(page.question.clone());
-    lines.extend((1..).zip(&page.choices).map(|(number, (text, _)): (usize, _)| format!("{number}: {text}")));
-    let words: Vec<&str> =
-        page.shortcuts.iter().map(|choice| shortcut_names(*choice).1).chain(["quit"]).collect();
+    lines.extend(
+        (1..)
+            .zip(&page.choices)
+            .map(|(number, (text, _)): (usize, _)| format!("{number}: {text}")),
+    );
+    let words: Vec<&str> = page
+        .shortcuts
+        .iter()
+        .map(|choice| shortcut_names(*choice).1)
+        .chain(["quit"])
+        .collect();
     lines.push(format!("Type a number, or: {}.\n\n", words.join(", ")));
     lines.join("\n")
 }
@@ -40,25 +52,48 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
 fn replica_lines(run: &GameRun) -> Vec<String> {
     let view = run.timeline.simulation().view();
     let line = |replica: &ReplicaView| {
-        let held =
-            view.keys.iter().zip(&replica.held).map(|(key, held)| format!("{key}={}", values_text(held)));
+        let held = view
+            .keys
+            .iter()
+            .zip(&replica.held)
+            .map(|(key, held)| format!("{key}={}", values_text(held)));
         let leader = replica.role_label.as_ref().filter(|role| role.is_leader);
         let role = leader.map_or_else(String::new, |role| format!(", {}", role.name));
-        format!("{} ({}{role}) has {}.", replica.name, replica.status.labels().0, join(held, ", "))
+        format!(
+            "{} ({}{role}) has {}.",
+            replica.name,
+            replica.status.labels().0,
+            join(held, ", ")
+        )
     };
     view.replicas.iter().map(line).collect()
 }
 
 /// The answer to one line of the player.
-pub fn on_line(session: &mut GameSession, file: &mut ProgressFile, line: &str) -> ControlFlow<(), String> {
+pub fn on_line(
+    session: &mut GameSession,
+    file: &mut ProgressFile,
+    line: &str,
+) -> ControlFlow<(), String> {
     let (page, word) = (session.page(), line.trim());
-    let numbered = word.parse::<usize>().ok().and_then(|number| page.choices.get(number.checked_sub(1)?));
-    let named = || page.shortcuts.iter().copied().find(|choice| shortcut_names(*choice).1 == word);
+    let numbered = word
+        .parse::<usize>()
+        .ok()
+        .and_then(|number| page.choices.get(number.checked_sub(1)?));
+    let named = || {
+        page.shortcuts
+            .iter()
+            .copied()
+            .find(|choice| shortcut_names(*choice).1 == word)
+    };
     let Some(choice) = numbered.map(|(_, choice)| *choice).or_else(named) else {
         if word == "quit" {
             return ControlFlow::Break(());
         }
-        return ControlFlow::Continue(format!("Type a number from 1 to {}, or quit.\n", page.choices.len()));
+        return ControlFlow::Continue(format!(
+            "Type a number from 1 to {}, or quit.\n",
+            page.choices.len()
+        ));
     };
     let known = match choice {
         GameChoice::Pass | GameChoice::Move(_) => page.run.map_or(0, |run| run_log(run).len()),
@@ -66,6 +101,9 @@ pub fn on_line(session: &mut GameSession, file: &mut ProgressFile, line: &str) -
         _ => usize::MAX,
     };
     session.choose(choice);
-    let warning = file.save(&session.progress).err().map_or_else(String::new, |why| why + "\n");
+    let warning = file
+        .save(&session.progress)
+        .err()
+        .map_or_else(String::new, |why| why + "\n");
     ControlFlow::Continue(warning + &page_text(&session.page(), known))
 }

@@ -23,8 +23,10 @@ pub struct ProgressFile {
 impl ProgressFile {
     /// The user's file, and the progress in it. A damaged file counts as empty; [`Self::save`] reports it.
     pub fn of_user() -> (Self, GameProgress) {
-        let mut file =
-            Self { path: state_folder().map(|folder| folder.join("play.json")), ..Self::default() };
+        let mut file = Self {
+            path: state_folder().map(|folder| folder.join("play.json")),
+            ..Self::default()
+        };
         file.kept = file.read().unwrap_or_default();
         let progress = file.kept.clone();
         (file, progress)
@@ -39,7 +41,8 @@ impl ProgressFile {
         if text.is_empty() {
             return Ok(GameProgress::default());
         }
-        serde_json::from_str(&text).map_err(|_| io::Error::other("the file is damaged; mend or remove it"))
+        serde_json::from_str(&text)
+            .map_err(|_| io::Error::other("the file is damaged; mend or remove it"))
     }
 
     /// Adds new results to the file; another game may have added its own. Returns the sequence that a web page needs.
@@ -53,15 +56,28 @@ impl ProgressFile {
         }
         self.kept = progress.clone();
         if IS_WEB_PAGE {
-            return Ok(serde_json::to_string(progress).ok().map(|text| format!("\x1b]7000;{text}\x07")));
+            return Ok(serde_json::to_string(progress)
+                .ok()
+                .map(|text| format!("\x1b]7000;{text}\x07")));
         }
-        let path = self.path.as_ref().ok_or("Your progress is not kept: set HOME or XDG_STATE_HOME.")?;
+        let path = self
+            .path
+            .as_ref()
+            .ok_or("Your progress is not kept: set HOME or XDG_STATE_HOME.")?;
         let written = self.read().and_then(|mut all| {
             all.merge(progress);
-            write_whole_file(path, &(serde_json::to_string(&all)? + "\n"), WriteMode::Private)
+            write_whole_file(
+                path,
+                &(serde_json::to_string(&all)? + "\n"),
+                WriteMode::Private,
+            )
         });
         written.map(|()| None).map_err(|why| {
-            format!("Your progress is not kept: {} ({}).", describe_io_error(&why), path.display())
+            format!(
+                "Your progress is not kept: {} ({}).",
+                describe_io_error(&why),
+                path.display()
+            )
         })
     }
 }

@@ -63,9 +63,15 @@ pub(super) struct StoryReplay {
 impl StoryReplay {
     /// Each event takes the same time on the screen: a level has milliseconds beside minutes.
     fn of(run: &GameRun, from: SimTime) -> Option<Self> {
-        let events = run_log(run).into_iter().map(|line| line.at.at).filter(|at| *at > from);
-        let mut stops: Vec<SimTime> =
-            [from].into_iter().chain(events).chain([run.timeline.position().at]).collect();
+        let events = run_log(run)
+            .into_iter()
+            .map(|line| line.at.at)
+            .filter(|at| *at > from);
+        let mut stops: Vec<SimTime> = [from]
+            .into_iter()
+            .chain(events)
+            .chain([run.timeline.position().at])
+            .collect();
         stops.dedup();
         let count = FRAMES_PER_EVENT.min(MAX_FRAMES / stops.len() as u64).max(1);
         let between = |pair: &[SimTime]| {
@@ -74,18 +80,29 @@ impl StoryReplay {
         };
         let mut frames: Vec<SimTime> = stops.windows(2).flat_map(between).collect();
         frames.reverse();
-        let mut replay = Self { timeline: run.timeline.clone(), frames };
+        let mut replay = Self {
+            timeline: run.timeline.clone(),
+            frames,
+        };
         replay.advance().then_some(replay)
     }
 
     /// False after the last picture.
     fn advance(&mut self) -> bool {
-        self.frames.pop().map(|time| self.timeline.seek_time(time)).is_some()
+        self.frames
+            .pop()
+            .map(|time| self.timeline.seek_time(time))
+            .is_some()
     }
 }
 
 impl GameScreen {
-    pub fn new(session: GameSession, file: ProgressFile, motion: Motion, class: Option<GameClass>) -> Self {
+    pub fn new(
+        session: GameSession,
+        file: ProgressFile,
+        motion: Motion,
+        class: Option<GameClass>,
+    ) -> Self {
         let screen = Self {
             session,
             file,
@@ -105,7 +122,9 @@ impl GameScreen {
 
     /// The votes for each choice; empty without a class.
     pub(super) fn votes(&self, choices: usize) -> Vec<u32> {
-        let Some(class) = &self.class else { return Vec::new() };
+        let Some(class) = &self.class else {
+            return Vec::new();
+        };
         let state = class.room.state();
         (0..choices).map(|choice| state.votes(choice)).collect()
     }
@@ -124,16 +143,23 @@ impl GameScreen {
         let page = self.session.page();
         let choices = ('a'..='z').cycle().zip(&page.choices);
         let choices: Vec<_> = choices
-            .map(|(letter, (text, _))| PredictionChoice { letter, text: text.as_str().into() })
+            .map(|(letter, (text, _))| PredictionChoice {
+                letter,
+                text: text.as_str().into(),
+            })
             .collect();
         class.room.ask(&page.question.into(), &choices);
     }
 
     fn choose(&mut self, choice: GameChoice) {
-        let from = self.session.choose(choice).filter(|_| self.motion == Motion::Full);
+        let from = self
+            .session
+            .choose(choice)
+            .filter(|_| self.motion == Motion::Full);
         self.replay = from.and_then(|from| StoryReplay::of(self.session.page().run?, from));
         let saved = self.file.save(&self.session.progress);
-        (self.output, self.warning) = saved.map_or_else(|why| (None, Some(why)), |output| (output, None));
+        (self.output, self.warning) =
+            saved.map_or_else(|why| (None, Some(why)), |output| (output, None));
         if choice != GameChoice::Hint {
             (self.selected, self.scroll) = (None, 0);
             if self.replay.is_none() {
@@ -190,7 +216,10 @@ impl GameScreen {
             // A digit only selects: 1 may be the beginning of 12.
             KeyCode::Char(digit @ '0'..='9') => {
                 let digit = digit as usize - '0' as usize;
-                let mut numbers = typed.map(|tens| tens * 10 + digit).into_iter().chain([digit]);
+                let mut numbers = typed
+                    .map(|tens| tens * 10 + digit)
+                    .into_iter()
+                    .chain([digit]);
                 self.typed = numbers.find(|number| (1..=count).contains(number));
                 self.selected = self.typed.map(|number| number - 1).or(self.selected);
             }
@@ -204,9 +233,13 @@ impl GameScreen {
 
     /// True if the key belongs to the page on which phones join.
     fn on_class_key(&mut self, code: KeyCode) -> bool {
-        let Some(class) = &mut self.class else { return false };
+        let Some(class) = &mut self.class else {
+            return false;
+        };
         class.shown_address = match (class.shown_address, code) {
-            (Some(index), KeyCode::Right) => Some((index + 1) % class.server.addresses.len().max(1)),
+            (Some(index), KeyCode::Right) => {
+                Some((index + 1) % class.server.addresses.len().max(1))
+            }
             (Some(_), _) => None,
             (None, KeyCode::Char('j')) => Some(0),
             (None, _) => return false,
@@ -218,7 +251,8 @@ impl GameScreen {
         match mouse.kind {
             MouseEventKind::Down(MouseButton::Left) if !self.end_replay() => {
                 let at = Position::new(mouse.column, mouse.row);
-                if let Some((_, index)) = self.choice_rows.iter().find(|(row, _)| row.contains(at)) {
+                if let Some((_, index)) = self.choice_rows.iter().find(|(row, _)| row.contains(at))
+                {
                     self.choose_entry(*index);
                 }
             }

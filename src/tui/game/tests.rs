@@ -5,7 +5,9 @@ use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::{GameScreen, ProgressFile, draw::draw};
 use crate::{
-    lab::game::{GameChoice, GameProgress, GameSession, TextTone, builtin_level, builtin_level_names},
+    lab::game::{
+        GameChoice, GameProgress, GameSession, TextTone, builtin_level, builtin_level_names,
+    },
     system::events::{KeyCode, KeyEvent, KeyModifiers},
     terminal::theme::{ASCII, Glyphs, Theme, UNICODE},
     tui::ui::Motion,
@@ -13,14 +15,29 @@ use crate::{
 
 fn screen(motion: Motion) -> GameScreen {
     let levels = builtin_level_names().filter_map(builtin_level).collect();
-    GameScreen::new(GameSession::new(levels, GameProgress::default()), ProgressFile::default(), motion, None)
+    GameScreen::new(
+        GameSession::new(levels, GameProgress::default()),
+        ProgressFile::default(),
+        motion,
+        None,
+    )
 }
 
-fn picture(screen: &mut GameScreen, (width, height): (u16, u16), glyphs: &'static Glyphs) -> String {
+fn picture(
+    screen: &mut GameScreen,
+    (width, height): (u16, u16),
+    glyphs: &'static Glyphs,
+) -> String {
     let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
     draw(screen, (&Theme::default(), glyphs), &mut buffer);
     let rows = buffer.content.chunks(usize::from(width).max(1));
-    rows.map(|row| row.iter().map(ratatui::buffer::Cell::symbol).collect::<String>() + "\n").collect()
+    rows.map(|row| {
+        row.iter()
+            .map(ratatui::buffer::Cell::symbol)
+            .collect::<String>()
+            + "\n"
+    })
+    .collect()
 }
 
 fn without_blanks(text: &str) -> String {
@@ -36,16 +53,28 @@ fn assert_fits(screen: &mut GameScreen) {
     for text in texts.chain(choices).chain([&page.title, &page.question]) {
         assert!(shown.contains(&without_blanks(text)), "{text}\n{picture}");
     }
-    let replicas = page.run.iter().flat_map(|run| &run.timeline.simulation().scenario().replicas);
-    assert_eq!(picture.matches(UNICODE.frame.bottom_left).count(), replicas.count(), "{picture}");
+    let replicas = page
+        .run
+        .iter()
+        .flat_map(|run| &run.timeline.simulation().scenario().replicas);
+    assert_eq!(
+        picture.matches(UNICODE.frame.bottom_left).count(),
+        replicas.count(),
+        "{picture}"
+    );
 }
 
 /// Plays on to the first win. False if there is none.
 fn win(screen: &mut GameScreen) -> bool {
     let page = screen.session.page();
-    let is_won = page.outcome.iter().any(|(tone, _)| *tone == TextTone::Success);
+    let is_won = page
+        .outcome
+        .iter()
+        .any(|(tone, _)| *tone == TextTone::Success);
     let choices: Vec<GameChoice> = page.choices.iter().map(|(_, choice)| *choice).collect();
-    let mut turns = choices.into_iter().filter(|it| matches!(it, GameChoice::Pass | GameChoice::Move(_)));
+    let mut turns = choices
+        .into_iter()
+        .filter(|it| matches!(it, GameChoice::Pass | GameChoice::Move(_)));
     is_won
         || turns.any(|choice| {
             screen.session.choose(choice);
@@ -70,12 +99,17 @@ fn every_page_fits_80_by_24() {
         }
         assert_fits(&mut screen);
         screen.session.choose(GameChoice::Begin);
-        let cures = screen.session.page().run.map_or(0, |run| run.level.cures.len());
+        let cures = screen
+            .session
+            .page()
+            .run
+            .map_or(0, |run| run.level.cures.len());
         let mut pages = vec![GameChoice::ClaimImpossible];
         if win(&mut screen) {
             assert_fits(&mut screen);
             pages = vec![GameChoice::Debrief];
-            pages.extend((0..cures).flat_map(|cure| [GameChoice::CureMenu, GameChoice::Cure(cure)]));
+            pages
+                .extend((0..cures).flat_map(|cure| [GameChoice::CureMenu, GameChoice::Cure(cure)]));
         }
         for choice in pages {
             screen.session.choose(choice);

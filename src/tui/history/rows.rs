@@ -12,7 +12,8 @@ use crate::{
     histories::HistoryFormat,
     terminal::paint::{ColourRole, cells},
     tui::operations::{
-        CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow, truncated,
+        CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow,
+        truncated,
     },
 };
 
@@ -74,19 +75,39 @@ impl HistoryRows {
     pub(super) fn new(imported: ImportedHistory) -> Self {
         let (mut operations, mut end) = (Vec::new(), 0);
         let mut add = |index, invoked, returned: Option<u64>, lines: SourceLines| {
-            operations.push(RowKey { invoked, line: lines.invoked, index });
+            operations.push(RowKey {
+                invoked,
+                line: lines.invoked,
+                index,
+            });
             end = returned.unwrap_or(invoked).max(end);
         };
         for (object, history) in imported.history.objects.iter().enumerate() {
             for (at, it) in history.operations.iter().enumerate() {
-                add(OperationIndex::of_object(object, at), it.invoked, it.returned, it.lines);
+                add(
+                    OperationIndex::of_object(object, at),
+                    it.invoked,
+                    it.returned,
+                    it.lines,
+                );
             }
         }
         for (at, it) in imported.history.uninformative.iter().enumerate() {
-            add(OperationIndex::Uninformative(narrow(at)), it.invoked, it.returned, it.lines);
+            add(
+                OperationIndex::Uninformative(narrow(at)),
+                it.invoked,
+                it.returned,
+                it.lines,
+            );
         }
         operations.sort();
-        let mut rows = Self { imported, operations, columns: Vec::new(), end, marks: BTreeMap::new() };
+        let mut rows = Self {
+            imported,
+            operations,
+            columns: Vec::new(),
+            end,
+            marks: BTreeMap::new(),
+        };
         rows.columns = rows.fit_columns();
         rows
     }
@@ -99,7 +120,9 @@ impl HistoryRows {
             lines = lines.max(width(&line_range(details.lines)));
             process = process.max(width(&truncated(&details.process)));
             key = key.max(details.key.map_or(0, |key| width(&truncated(key)).max(3)));
-            let value = details.displayed_value().map_or(0, |(_, value)| width(&value) + 5);
+            let value = details
+                .displayed_value()
+                .map_or(0, |(_, value)| width(&value) + 5);
             what = what.max(width(details.function) + value);
         }
         if let Some(last) = self.operations.last() {
@@ -123,9 +146,16 @@ impl HistoryRows {
                 let operation = &object.operations[at as usize];
                 let operand = Some(truncated(&operation.action));
                 let is_read = operation.action.is_read();
-                let (argument, result) = if is_read { (None, operand) } else { (operand, None) };
-                let outcome =
-                    if operation.returned.is_some() { HistoryOutcome::Ok } else { HistoryOutcome::Unknown };
+                let (argument, result) = if is_read {
+                    (None, operand)
+                } else {
+                    (operand, None)
+                };
+                let outcome = if operation.returned.is_some() {
+                    HistoryOutcome::Ok
+                } else {
+                    HistoryOutcome::Unknown
+                };
                 OperationDetails {
                     process: &operation.process,
                     key: object.key.as_ref(),
@@ -161,26 +191,48 @@ impl HistoryRows {
     }
 
     pub(super) fn row_of(&self, object: usize, at: usize) -> Option<usize> {
-        let it = self.imported.history.objects.get(object)?.operations.get(at)?;
+        let it = self
+            .imported
+            .history
+            .objects
+            .get(object)?
+            .operations
+            .get(at)?;
         let index = OperationIndex::of_object(object, at);
-        self.operations.binary_search(&RowKey { invoked: it.invoked, line: it.lines.invoked, index }).ok()
+        self.operations
+            .binary_search(&RowKey {
+                invoked: it.invoked,
+                line: it.lines.invoked,
+                index,
+            })
+            .ok()
     }
 
     /// Marks the evidence of each violation.
     pub(super) fn mark(&mut self, judged: &HistoryVerdict) {
         for (object, verdict) in judged.verdicts.iter().enumerate() {
-            let ObjectVerdict::Violated(Some(witness)) = verdict else { continue };
+            let ObjectVerdict::Violated(Some(witness)) = verdict else {
+                continue;
+            };
             for at in &witness.operations {
-                let mark = if *at == witness.culprit { RowMark::Violation } else { RowMark::Evidence };
-                self.marks.extend(self.row_of(object, *at).map(|row| (row, mark)));
+                let mark = if *at == witness.culprit {
+                    RowMark::Violation
+                } else {
+                    RowMark::Evidence
+                };
+                self.marks
+                    .extend(self.row_of(object, *at).map(|row| (row, mark)));
             }
         }
     }
 
     /// The rows of a violation's evidence, in their order.
     pub(super) fn evidence(&self, object: usize, witness: &Witness) -> Vec<usize> {
-        let mut rows: Vec<usize> =
-            witness.operations.iter().filter_map(|at| self.row_of(object, *at)).collect();
+        let mut rows: Vec<usize> = witness
+            .operations
+            .iter()
+            .filter_map(|at| self.row_of(object, *at))
+            .collect();
         rows.sort_unstable();
         rows
     }
@@ -188,7 +240,10 @@ impl HistoryRows {
 
 impl OperationIndex {
     fn of_object(object: usize, at: usize) -> Self {
-        Self::OfObject { object: narrow(object), at: narrow(at) }
+        Self::OfObject {
+            object: narrow(object),
+            at: narrow(at),
+        }
     }
 }
 
@@ -199,7 +254,10 @@ fn narrow(at: usize) -> u32 {
 impl OperationDetails<'_> {
     /// The value to show, with the text before it.
     pub(super) fn displayed_value(&self) -> Option<(&'static str, String)> {
-        self.result.clone().map(|result| ("→ ", result)).or_else(|| Some(("", self.argument.clone()?)))
+        self.result
+            .clone()
+            .map(|result| ("→ ", result))
+            .or_else(|| Some(("", self.argument.clone()?)))
     }
 
     pub(super) fn outcome_name(&self) -> &'static str {
@@ -223,17 +281,24 @@ impl RowSource for HistoryRows {
     fn row(&self, row: usize) -> TableRow {
         let details = self.details(self.operations[row].index);
         let plain = |text: String, role| -> TableCell { vec![(text, CellStyle::Plain(role))] };
-        let mark = self.marks.get(&row).copied().unwrap_or(match details.outcome {
-            HistoryOutcome::Fail => RowMark::Failed,
-            HistoryOutcome::Ok | HistoryOutcome::Unknown => RowMark::Nothing,
-        });
+        let mark = self
+            .marks
+            .get(&row)
+            .copied()
+            .unwrap_or(match details.outcome {
+                HistoryOutcome::Fail => RowMark::Failed,
+                HistoryOutcome::Ok | HistoryOutcome::Unknown => RowMark::Nothing,
+            });
         let verdict = match mark {
             RowMark::Violation => "BREAKS HERE",
             RowMark::Evidence => "evidence",
             RowMark::Failed => "did nothing",
             RowMark::Stale | RowMark::Nothing => "",
         };
-        let mut what = plain(format!("{} ", truncated(&details.function)), ColourRole::Text);
+        let mut what = plain(
+            format!("{} ", truncated(&details.function)),
+            ColourRole::Text,
+        );
         if let Some((lead, value)) = details.displayed_value() {
             what.push((lead.to_owned(), CellStyle::Plain(ColourRole::Dim)));
             what.push((value, CellStyle::Value));
@@ -257,7 +322,10 @@ impl RowSource for HistoryRows {
             key,
             kind: details.function.to_owned(),
             outcome: details.outcome_name(),
-            interval: Interval { from: details.invoked, to: details.returned },
+            interval: Interval {
+                from: details.invoked,
+                to: details.returned,
+            },
             mark,
         }
     }

@@ -23,7 +23,9 @@ use crate::{
         pluralize,
     },
     histories::HistoryFormat,
-    terminal::paint::{ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, cells, join, wrap_words},
+    terminal::paint::{
+        ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, cells, join, wrap_words,
+    },
     tui::{
         operations::{RowMark, RowSource as _, truncated},
         ui::{ListChoice, ListEntry},
@@ -46,18 +48,36 @@ impl HistoryViewer {
         self.draw_verdict(paint, rest.take_top(1));
         let violation = self.violation_lines(paint, area.width);
         let max_height = if area.height < 24 { 3 } else { 5 };
-        paint.lines(rest.take_top(cells(violation.len()).min(max_height)), &violation);
-        if self.rows.imported.history.objects.iter().any(|object| object.key.is_some()) {
+        paint.lines(
+            rest.take_top(cells(violation.len()).min(max_height)),
+            &violation,
+        );
+        if self
+            .rows
+            .imported
+            .history
+            .objects
+            .iter()
+            .any(|object| object.key.is_some())
+        {
             self.draw_keys(paint, rest.take_top(1));
         }
     }
 
     fn draw_title(&self, paint: &mut Painter<'_>, area: Rect) {
         let imported = &self.rows.imported;
-        let how = format!("  {}, read as {}", imported.history.model.name(), imported.format.name());
+        let how = format!(
+            "  {}, read as {}",
+            imported.history.model.name(),
+            imported.format.name()
+        );
         let room = usize::from(area.width).saturating_sub(how.len() + 11);
         let name = format!(" {}", paint.clip(&truncated(&imported.name), room));
-        let parts = [(" laggard ", ColourRole::Title), (&name, ColourRole::Text), (&how, ColourRole::Dim)];
+        let parts = [
+            (" laggard ", ColourRole::Title),
+            (&name, ColourRole::Text),
+            (&how, ColourRole::Dim),
+        ];
         paint.line(area, 0, &paint.mixed_line(&parts));
     }
 
@@ -76,8 +96,15 @@ impl HistoryViewer {
         };
         let sentence = judged.sentence(&self.rows.imported.history);
         let (word, rest) = sentence.split_once(':').unwrap_or((&sentence, ""));
-        let (word, rest) = (format!("{mark} {}", word.to_uppercase()), format!(" {rest}"));
-        let parts = [("  ", ColourRole::Text), (&word, role), (&rest, ColourRole::Text)];
+        let (word, rest) = (
+            format!("{mark} {}", word.to_uppercase()),
+            format!(" {rest}"),
+        );
+        let parts = [
+            ("  ", ColourRole::Text),
+            (&word, role),
+            (&rest, ColourRole::Text),
+        ];
         paint.line(area, 0, &paint.mixed_line(&parts));
     }
 
@@ -86,9 +113,16 @@ impl HistoryViewer {
         let sentences = match self.current_violation() {
             Some((_, Some(witness))) => {
                 let unproved =
-                    "Some of the evidence may be spared: to tell would have cost too much.".to_owned();
-                let unproved = Some(unproved).filter(|_| witness.minimality == Minimality::Unproved);
-                witness.explanation.iter().cloned().chain(unproved).collect()
+                    "Some of the evidence may be spared: to tell would have cost too much."
+                        .to_owned();
+                let unproved =
+                    Some(unproved).filter(|_| witness.minimality == Minimality::Unproved);
+                witness
+                    .explanation
+                    .iter()
+                    .cloned()
+                    .chain(unproved)
+                    .collect()
             }
             Some((_, None)) => {
                 vec!["The first violated keys have the evidence: [ goes back to them.".to_owned()]
@@ -105,15 +139,20 @@ impl HistoryViewer {
 
     fn status_text(&self) -> Option<String> {
         let Some(judged) = self.history_verdict() else {
-            return Some("Keys work meanwhile; q leaves without a verdict (exit status 3).".to_owned());
+            return Some(
+                "Keys work meanwhile; q leaves without a verdict (exit status 3).".to_owned(),
+            );
         };
         match judged.overall() {
-            OverallVerdict::Holds => {
-                Some("One order of all operations respects real time and explains every answer.".into())
-            }
+            OverallVerdict::Holds => Some(
+                "One order of all operations respects real time and explains every answer.".into(),
+            ),
             OverallVerdict::Violated => None,
             OverallVerdict::Unknown => {
-                let why = judged.verdicts.iter().find_map(|verdict| verdict.reason(self.budget));
+                let why = judged
+                    .verdicts
+                    .iter()
+                    .find_map(|verdict| verdict.reason(self.budget));
                 why.map(|why| format!("{}{}.", why[..1].to_uppercase(), &why[1..]))
             }
         }
@@ -128,7 +167,11 @@ impl HistoryViewer {
         for (shown, object) in self.by_urgency().iter().take(MAX_KEYS).enumerate() {
             let (sign, word, role) = verdict_label(self.verdict(*object), paint.glyphs);
             let ObjectHistory { key, .. } = &objects[*object];
-            let key = paint.clip(&key.as_ref().map_or_else(|| "(none)".into(), |key| truncated(key)), 16);
+            let key = paint.clip(
+                &key.as_ref()
+                    .map_or_else(|| "(none)".into(), |key| truncated(key)),
+                16,
+            );
             let text = format!(" {sign} {key} {word} ");
             let left = objects.len() - shown;
             let spare = if left > 1 { more(left).len() } else { 0 };
@@ -147,7 +190,11 @@ impl HistoryViewer {
 
     /// The number of operations by outcome.
     pub(crate) fn describe_outcomes(&self) -> String {
-        let OutcomeCounts { ok, failed, unknown } = &self.rows.imported.history.counts;
+        let OutcomeCounts {
+            ok,
+            failed,
+            unknown,
+        } = &self.rows.imported.history.counts;
         let ok = pluralize(*ok as u64, "operation");
         let skipped = match self.rows.imported.skipped {
             0 => String::new(),
@@ -168,25 +215,37 @@ impl HistoryViewer {
             let why = verdict.and_then(|verdict| verdict.reason(self.budget));
             let why = why.map_or_else(String::new, |why| format!(": {why}"));
             let ObjectHistory { key, operations } = &self.rows.imported.history.objects[object];
-            let key = key.as_ref().map_or_else(|| "the only key".to_owned(), |key| truncated(key));
-            let text = format!("{key}: {}{why}", pluralize(operations.len() as u64, "operation"));
-            ListEntry::new(ListChoice::HistoryKey(object), format!("{sign} {word}"), text)
+            let key = key
+                .as_ref()
+                .map_or_else(|| "the only key".to_owned(), |key| truncated(key));
+            let text = format!(
+                "{key}: {}{why}",
+                pluralize(operations.len() as u64, "operation")
+            );
+            ListEntry::new(
+                ListChoice::HistoryKey(object),
+                format!("{sign} {word}"),
+                text,
+            )
         };
         self.by_urgency().into_iter().map(entry).collect()
     }
 
     fn verdict(&self, object: usize) -> Option<&ObjectVerdict> {
-        self.history_verdict().map(|judged| &judged.verdicts[object])
+        self.history_verdict()
+            .map(|judged| &judged.verdicts[object])
     }
 
     /// All keys, sorted by verdict: violated, unknown, holds.
     fn by_urgency(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.rows.imported.history.objects.len()).collect();
-        order.sort_by_key(|object| match self.verdict(*object).map(ObjectVerdict::overall) {
-            None | Some(OverallVerdict::Violated) => 0,
-            Some(OverallVerdict::Unknown) => 1,
-            Some(OverallVerdict::Holds) => 2,
-        });
+        order.sort_by_key(
+            |object| match self.verdict(*object).map(ObjectVerdict::overall) {
+                None | Some(OverallVerdict::Violated) => 0,
+                Some(OverallVerdict::Unknown) => 1,
+                Some(OverallVerdict::Holds) => 2,
+            },
+        );
         order
     }
 }
@@ -215,12 +274,20 @@ impl HistoryRows {
         };
         let details = self.details(index);
         let mut lines = vec![(details.sentence(), ColourRole::Text)];
-        lines.extend(details.outcome_note().map(|text| (text.to_owned(), ColourRole::Dim)));
-        let violated = "Here the violation is complete: until this answer there was still an order.";
+        lines.extend(
+            details
+                .outcome_note()
+                .map(|text| (text.to_owned(), ColourRole::Dim)),
+        );
+        let violated =
+            "Here the violation is complete: until this answer there was still an order.";
         match self.row(row).mark {
             RowMark::Violation => lines.push((violated.into(), ColourRole::Error)),
             RowMark::Evidence => {
-                lines.push(("It is one of the few that show the violation.".into(), ColourRole::Stale));
+                lines.push((
+                    "It is one of the few that show the violation.".into(),
+                    ColourRole::Stale,
+                ));
             }
             RowMark::Failed | RowMark::Stale | RowMark::Nothing => {}
         }
@@ -233,26 +300,43 @@ impl HistoryRows {
         let history = &self.imported.history;
         let details = self.details(index);
         let same = |object: &&ObjectHistory| object.key.as_ref() == details.key;
-        let Some(object) = history.objects.iter().find(same) else { return String::new() };
+        let Some(object) = history.objects.iter().find(same) else {
+            return String::new();
+        };
         let overlaps = |operation: &&Operation| {
-            operation.returned.is_none_or(|returned| returned >= details.invoked)
+            operation
+                .returned
+                .is_none_or(|returned| returned >= details.invoked)
                 && operation.lines != details.lines
         };
         // Operations are sorted by invocation: those after the end of this one do not overlap.
         let end = details.returned.unwrap_or(u64::MAX);
-        let begun = object.operations.partition_point(|operation| operation.invoked <= end);
-        let overlapping: Vec<&Operation> = object.operations[..begun].iter().filter(overlaps).collect();
+        let begun = object
+            .operations
+            .partition_point(|operation| operation.invoked <= end);
+        let overlapping: Vec<&Operation> =
+            object.operations[..begun].iter().filter(overlaps).collect();
         let name = |operation: &&Operation| {
             let what = truncated(&format_args!("{} {}", operation.function, operation.action));
             let process = truncated(&operation.process);
-            format!("{what} ({}, process {process})", line_range(operation.lines))
+            format!(
+                "{what} ({}, process {process})",
+                line_range(operation.lines)
+            )
         };
         let named = join(overlapping.iter().take(MAX_NAMED).map(name), "; ");
-        let on_key = if details.key.is_some() { " on its key" } else { "" };
+        let on_key = if details.key.is_some() {
+            " on its key"
+        } else {
+            ""
+        };
         match overlapping.len() {
             0 => format!("Concurrent with nothing{on_key}: its order to all others is fixed."),
             1..=MAX_NAMED => format!("Concurrent{on_key} with {named}."),
-            count => format!("Concurrent{on_key} with {named}; and {} more.", count - MAX_NAMED),
+            count => format!(
+                "Concurrent{on_key} with {named}; and {} more.",
+                count - MAX_NAMED
+            ),
         }
     }
 }
@@ -261,8 +345,13 @@ impl OperationDetails<'_> {
     /// `Process 2 asked read on line 8 and was told "blue" on line 9.`
     fn sentence(&self) -> String {
         let (process, function) = (truncated(&self.process), truncated(&self.function));
-        let asked = self.argument.as_ref().map_or_else(String::new, |argument| format!(" {argument}"));
-        let key = self.key.map_or_else(String::new, |key| format!(" of key {}", truncated(key)));
+        let asked = self
+            .argument
+            .as_ref()
+            .map_or_else(String::new, |argument| format!(" {argument}"));
+        let key = self
+            .key
+            .map_or_else(String::new, |key| format!(" of key {}", truncated(key)));
         let began = self.lines.invoked;
         let end = match (self.lines.returned, &self.result) {
             (Some(line), Some(result)) => format!(" and was told {result} on line {line}"),

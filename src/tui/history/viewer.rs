@@ -7,7 +7,8 @@ use std::{
 };
 
 use crate::check::linear::{
-    Budget, HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, Witness, judge_with_progress,
+    Budget, HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, Witness,
+    judge_with_progress,
 };
 
 use super::rows::{HistoryRows, ImportedHistory, OperationIndex};
@@ -33,8 +34,16 @@ pub(crate) type JumpResult = Result<(usize, String), String>;
 
 impl HistoryViewer {
     pub fn new(imported: ImportedHistory, budget: Budget) -> Self {
-        let (rows, progress, verdicts) = (HistoryRows::new(imported), Arc::default(), Arc::default());
-        Self { rows, budget, progress, verdicts, is_marked: false, violation_index: 0 }
+        let (rows, progress, verdicts) =
+            (HistoryRows::new(imported), Arc::default(), Arc::default());
+        Self {
+            rows,
+            budget,
+            progress,
+            verdicts,
+            is_marked: false,
+            violation_index: 0,
+        }
     }
 
     /// Judges in a thread of its own, and calls `then` at the end. The program does not wait for the thread when it ends.
@@ -64,7 +73,9 @@ impl HistoryViewer {
 
     /// Marks the rows when the verdicts are known. Returns true the first time.
     pub(crate) fn mark_rows(&mut self) -> bool {
-        let Some(verdict) = self.verdicts.get().filter(|_| !self.is_marked) else { return false };
+        let Some(verdict) = self.verdicts.get().filter(|_| !self.is_marked) else {
+            return false;
+        };
         self.rows.mark(verdict);
         self.is_marked = true;
         true
@@ -72,7 +83,9 @@ impl HistoryViewer {
 
     /// The indexes of the violated keys.
     pub(super) fn violated(&self) -> Vec<usize> {
-        let verdicts = self.history_verdict().map_or(&[][..], |judged| &judged.verdicts);
+        let verdicts = self
+            .history_verdict()
+            .map_or(&[][..], |judged| &judged.verdicts);
         let is_violated = |object: &usize| verdicts[*object].overall() == OverallVerdict::Violated;
         (0..verdicts.len()).filter(is_violated).collect()
     }
@@ -89,12 +102,17 @@ impl HistoryViewer {
     /// The row of the operation that completes the current violation.
     pub(crate) fn violation_row(&self) -> Option<usize> {
         let (object, witness) = self.current_violation()?;
-        self.rows.row_of(object, witness.map_or(0, |witness| witness.culprit))
+        self.rows
+            .row_of(object, witness.map_or(0, |witness| witness.culprit))
     }
 
     /// The row of a key's violation, or of its first operation.
     pub(crate) fn find_key(&mut self, object: usize) -> Option<usize> {
-        let Some(violation) = self.violated().iter().position(|violated| *violated == object) else {
+        let Some(violation) = self
+            .violated()
+            .iter()
+            .position(|violated| *violated == object)
+        else {
             return self.rows.row_of(object, 0);
         };
         self.violation_index = violation;
@@ -108,14 +126,20 @@ impl HistoryViewer {
             return self.find_next_key(here, by);
         }
         if here == self.violation_row() {
-            let next = self.violation_index.checked_add_signed(by).filter(|next| *next < count);
+            let next = self
+                .violation_index
+                .checked_add_signed(by)
+                .filter(|next| *next < count);
             self.violation_index = next.ok_or_else(|| match count {
                 1 => "that is the only violation; n goes through its evidence".into(),
                 _ => format!("that is the {} violation", end(by)),
             })?;
         }
         let row = self.violation_row().ok_or("it has no operation")?;
-        Ok((row, format!("violation {} of {count}", self.violation_index + 1)))
+        Ok((
+            row,
+            format!("violation {} of {count}", self.violation_index + 1),
+        ))
     }
 
     /// Without violations the jumps go from key to key.
@@ -130,8 +154,14 @@ impl HistoryViewer {
         }
         let next = here.checked_add_signed(by).filter(|next| *next < keys);
         let next = next.ok_or_else(|| format!("that is the {} key", end(by)))?;
-        let row = self.rows.row_of(next, 0).ok_or("that key has no operation")?;
-        Ok((row, format!("no violation is known: key {} of {keys}", next + 1)))
+        let row = self
+            .rows
+            .row_of(next, 0)
+            .ok_or("that key has no operation")?;
+        Ok((
+            row,
+            format!("no violation is known: key {} of {keys}", next + 1),
+        ))
     }
 
     /// From a row to the next evidence of the current violation (`by` = 1), or the one before.
@@ -147,7 +177,14 @@ impl HistoryViewer {
             rows.iter().rposition(|row| *row < here)
         };
         let next = next.ok_or_else(|| format!("that is the {} of the evidence", end(by)))?;
-        Ok((rows[next], format!("operation {} of the {} that show the violation", next + 1, rows.len())))
+        Ok((
+            rows[next],
+            format!(
+                "operation {} of the {} that show the violation",
+                next + 1,
+                rows.len()
+            ),
+        ))
     }
 }
 

@@ -18,14 +18,23 @@ pub(super) fn protocol(snapshot: &Snapshot) -> &Protocol {
 /// The protocol, if every replica takes writes.
 pub(super) fn leaderless(snapshot: &Snapshot) -> Result<&Protocol, &'static str> {
     let protocol = protocol(snapshot);
-    protocol.has_no_leader().then_some(protocol).ok_or(HAS_LEADER)
+    protocol
+        .has_no_leader()
+        .then_some(protocol)
+        .ok_or(HAS_LEADER)
 }
 
 /// A setting that only a preset has: the knob shows it, and does not turn.
-#[expect(clippy::unnecessary_wraps, reason = "a knob that is always there gives a result too")]
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "a knob that is always there gives a result too"
+)]
 pub(super) fn fixed(setting: Setting) -> KnobResult {
     let state = KnobState::turning(setting, None, None);
-    Ok(KnobState { meaning: format!("{} (set by the preset)", state.meaning), ..state })
+    Ok(KnobState {
+        meaning: format!("{} (set by the preset)", state.meaning),
+        ..state
+    })
 }
 
 /// The dial of a rule that has one word for each of its values.
@@ -34,7 +43,12 @@ pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
         return leaderless(snapshot).and(Err(NO_LEADER));
     };
     let set = |value: R| Command::Set(SettingChange::Protocol(value.into()));
-    KnobState::choices(Setting::Rule((now.name(), now.meaning().into())), R::ALL, now, set)
+    KnobState::choices(
+        Setting::Rule((now.name(), now.meaning().into())),
+        R::ALL,
+        now,
+        set,
+    )
 }
 
 /// What a knob shows, and the commands that turn it.
@@ -60,10 +74,14 @@ pub(crate) enum KnobDirection {
     Cycle,
 }
 
-#[expect(clippy::unnecessary_wraps, reason = "a knob that is always there gives a result too")]
+#[expect(
+    clippy::unnecessary_wraps,
+    reason = "a knob that is always there gives a result too"
+)]
 impl KnobState {
     pub(crate) fn is_fixed(&self) -> bool {
-        self.command_for(KnobDirection::Down).is_none() && self.command_for(KnobDirection::Cycle).is_none()
+        self.command_for(KnobDirection::Down).is_none()
+            && self.command_for(KnobDirection::Cycle).is_none()
     }
 
     pub(crate) fn command_for(&self, turn: KnobDirection) -> Option<&Command> {
@@ -77,7 +95,14 @@ impl KnobState {
     /// A knob with these commands to turn it.
     pub(super) fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
         let alternatives = down.iter().chain(&up).cloned().collect();
-        Self { value: setting.value(), meaning: setting_meaning(setting), alternatives, down, up, wrap: None }
+        Self {
+            value: setting.value(),
+            meaning: setting_meaning(setting),
+            alternatives,
+            down,
+            up,
+            wrap: None,
+        }
     }
 
     /// A knob with named choices, from left to right.
@@ -88,11 +113,27 @@ impl KnobState {
         set: impl Fn(T) -> Command,
     ) -> KnobResult {
         let at = choices.iter().position(|choice| *choice == now);
-        let down = at.and_then(|at| at.checked_sub(1)).map(|at| set(choices[at]));
-        let up = choices.get(at.map_or(0, |at| at + 1)).map(|choice| set(*choice));
-        let wrap = choices.first().filter(|first| **first != now).map(|first| set(*first));
-        let alternatives = choices.iter().copied().filter(|choice| *choice != now).map(set).collect();
-        Ok(Self { alternatives, wrap, ..Self::turning(setting, down, up) })
+        let down = at
+            .and_then(|at| at.checked_sub(1))
+            .map(|at| set(choices[at]));
+        let up = choices
+            .get(at.map_or(0, |at| at + 1))
+            .map(|choice| set(*choice));
+        let wrap = choices
+            .first()
+            .filter(|first| **first != now)
+            .map(|first| set(*first));
+        let alternatives = choices
+            .iter()
+            .copied()
+            .filter(|choice| *choice != now)
+            .map(set)
+            .collect();
+        Ok(Self {
+            alternatives,
+            wrap,
+            ..Self::turning(setting, down, up)
+        })
     }
 
     /// A knob with an order: it goes to the next step below or above its value.
@@ -102,10 +143,23 @@ impl KnobState {
         now: T,
         set: impl Fn(T) -> Command,
     ) -> KnobResult {
-        let down = steps.iter().rev().find(|step| **step < now).map(|step| set(*step));
-        let up = steps.iter().find(|step| **step > now).map(|step| set(*step));
-        let wrap = steps.first().filter(|first| **first < now).map(|first| set(*first));
-        Ok(Self { wrap, ..Self::turning(setting, down, up) })
+        let down = steps
+            .iter()
+            .rev()
+            .find(|step| **step < now)
+            .map(|step| set(*step));
+        let up = steps
+            .iter()
+            .find(|step| **step > now)
+            .map(|step| set(*step));
+        let wrap = steps
+            .first()
+            .filter(|first| **first < now)
+            .map(|first| set(*first));
+        Ok(Self {
+            wrap,
+            ..Self::turning(setting, down, up)
+        })
     }
 }
 
@@ -118,11 +172,18 @@ pub(crate) struct KnobParser {
 
 /// A span as a user types it.
 pub(crate) fn parse_duration(text: &str, example: &str) -> Result<SimDuration, String> {
-    units::parse_duration(text).map(SimDuration).map_err(|error| format!("{error}; for example {example}"))
+    units::parse_duration(text)
+        .map(SimDuration)
+        .map_err(|error| format!("{error}; for example {example}"))
 }
 
 /// The same, or `off`.
-pub(super) fn parse_duration_or_off(text: &str, example: &str) -> Result<Option<SimDuration>, String> {
+pub(super) fn parse_duration_or_off(
+    text: &str,
+    example: &str,
+) -> Result<Option<SimDuration>, String> {
     let nanos = units::parse_duration_or_off(text);
-    nanos.map(|nanos| nanos.map(SimDuration)).map_err(|error| format!("{error}; for example {example}"))
+    nanos
+        .map(|nanos| nanos.map(SimDuration))
+        .map_err(|error| format!("{error}; for example {example}"))
 }

@@ -12,8 +12,9 @@ use crate::{
 use super::{KnobParser, KnobResult, KnobState, dial::parse_duration};
 
 /// The latencies that `-` and `=` step through, in percent of the preset's.
-pub(crate) const LATENCY_STEPS: [u32; 15] =
-    [1, 2, 5, 10, 20, 50, 70, 100, 150, 200, 300, 500, 1_000, 2_000, 5_000];
+pub(crate) const LATENCY_STEPS: [u32; 15] = [
+    1, 2, 5, 10, 20, 50, 70, 100, 150, 200, 300, 500, 1_000, 2_000, 5_000,
+];
 
 pub(super) const LATENCY: KnobParser = KnobParser {
     usage: "the same fixed delay on every link: 80ms, 2s",
@@ -22,7 +23,9 @@ pub(super) const LATENCY: KnobParser = KnobParser {
         // The factor still applies: the user sees the time that he types.
         let own = u128::from(span.0) * 100 / u128::from(snapshot.view.latency_percent.max(1));
         let own = u64::try_from(own).unwrap_or(u64::MAX / 2);
-        Ok(set_all_links(LinkChange::Delay(LatencyDistribution::Fixed(SimDuration(own)))))
+        Ok(set_all_links(LinkChange::Delay(
+            LatencyDistribution::Fixed(SimDuration(own)),
+        )))
     },
 };
 
@@ -33,11 +36,18 @@ pub(super) const LOSS: KnobParser = KnobParser {
 
 pub(super) const DUPLICATION: KnobParser = KnobParser {
     usage: "the share of messages that arrive twice: 5%",
-    parse: |text, _| Ok(set_all_links(LinkChange::Duplicate(parse_probability(text)?))),
+    parse: |text, _| {
+        Ok(set_all_links(LinkChange::Duplicate(parse_probability(
+            text,
+        )?)))
+    },
 };
 
 fn set_all_links(change: LinkChange) -> Command {
-    Command::SetLink { scope: LinkSelector::All, change }
+    Command::SetLink {
+        scope: LinkSelector::All,
+        change,
+    }
 }
 
 /// A share as a user types it.
@@ -51,9 +61,12 @@ pub(crate) fn parse_probability(text: &str) -> Result<Probability, String> {
 
 pub(super) fn latency(snapshot: &Snapshot) -> KnobResult {
     let now = snapshot.view.latency_percent;
-    KnobState::steps(Setting::Latency(now, snapshot.view.links.delay), &LATENCY_STEPS, now, |percent| {
-        Command::Set(SettingChange::LatencyPercent(percent))
-    })
+    KnobState::steps(
+        Setting::Latency(now, snapshot.view.links.delay),
+        &LATENCY_STEPS,
+        now,
+        |percent| Command::Set(SettingChange::LatencyPercent(percent)),
+    )
 }
 
 pub(super) fn loss(snapshot: &Snapshot) -> KnobResult {
@@ -72,7 +85,12 @@ fn probability_state(
     change: fn(Probability) -> LinkChange,
 ) -> KnobResult {
     let steps = [0, 1, 2, 5, 10, 20, 30, 50, 80, 100].map(Probability::percent);
-    KnobState::steps(setting, &steps, now.unwrap_or(Probability::NEVER), |share| set_all_links(change(share)))
+    KnobState::steps(
+        setting,
+        &steps,
+        now.unwrap_or(Probability::NEVER),
+        |share| set_all_links(change(share)),
+    )
 }
 
 pub(super) fn order(snapshot: &Snapshot) -> KnobResult {

@@ -2,8 +2,8 @@
 
 use crate::{
     action::{
-        ClusterSettings, Command, ConsistencyLevel, OperationKind, ReadConsistency, ReplicationFactor,
-        RequiredResponses, SettingChange,
+        ClusterSettings, Command, ConsistencyLevel, OperationKind, ReadConsistency,
+        ReplicationFactor, RequiredResponses, SettingChange,
     },
     base::{NodeId, SimDuration, ZoneId},
     lab::Snapshot,
@@ -16,19 +16,24 @@ use super::{
     dial::{leaderless, parse_duration},
 };
 
-const LEVEL_USAGE: &str = "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";
+const LEVEL_USAGE: &str =
+    "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";
 
 pub(super) const WRITE_LEVEL: KnobParser = KnobParser {
     usage: LEVEL_USAGE,
     parse: |text, snapshot| {
-        parse_level(text, OperationKind::Write, snapshot).map(SettingChange::WriteLevel).map(Command::Set)
+        parse_level(text, OperationKind::Write, snapshot)
+            .map(SettingChange::WriteLevel)
+            .map(Command::Set)
     },
 };
 
 pub(super) const READ_LEVEL: KnobParser = KnobParser {
     usage: LEVEL_USAGE,
     parse: |text, snapshot| {
-        parse_level(text, OperationKind::Read, snapshot).map(SettingChange::ReadLevel).map(Command::Set)
+        parse_level(text, OperationKind::Read, snapshot)
+            .map(SettingChange::ReadLevel)
+            .map(Command::Set)
     },
 };
 
@@ -39,7 +44,11 @@ pub(super) const COPIES: KnobParser = KnobParser {
 
 pub(super) const TIMEOUT: KnobParser = KnobParser {
     usage: "how long a client waits: 500ms, 2s, 1min",
-    parse: |text, _| Ok(Command::Set(SettingChange::Timeout(parse_duration(text, "2s")?))),
+    parse: |text, _| {
+        Ok(Command::Set(SettingChange::Timeout(parse_duration(
+            text, "2s",
+        )?)))
+    },
 };
 
 /// A level as a user types it.
@@ -50,31 +59,54 @@ pub(crate) fn parse_level(
 ) -> Result<ConsistencyLevel, String> {
     let settings = &snapshot.view.settings;
     let level = ConsistencyLevel::parse(text).ok_or_else(|| level_names(settings))?;
-    settings.check_level(level, operation).map_err(|unfit| level_error_text(level, unfit))?;
+    settings
+        .check_level(level, operation)
+        .map_err(|unfit| level_error_text(level, unfit))?;
     Ok(level)
 }
 
 /// The levels that can be met, as the keys go through them. Of levels that wait for the same number, only the one that is
 /// set, or else the one with the clearest name.
 fn available_levels(settings: &ClusterSettings, operation: OperationKind) -> Vec<ConsistencyLevel> {
-    let now = if operation == OperationKind::Read { settings.read_level } else { settings.write_level };
+    let now = if operation == OperationKind::Read {
+        settings.read_level
+    } else {
+        settings.write_level
+    };
     // Without hints ANY means ONE.
     let hints = settings.protocol.hints().is_some();
     let makes_sense = |level: &ConsistencyLevel| {
-        settings.check_level(*level, operation).is_ok() && (hints || *level != ConsistencyLevel::Any)
+        settings.check_level(*level, operation).is_ok()
+            && (hints || *level != ConsistencyLevel::Any)
     };
-    let all = ConsistencyLevel::NAMED.into_iter().chain(ReadConsistency::ALL.map(ConsistencyLevel::Fresh));
+    let all = ConsistencyLevel::NAMED
+        .into_iter()
+        .chain(ReadConsistency::ALL.map(ConsistencyLevel::Fresh));
     let possible: Vec<ConsistencyLevel> = all.filter(makes_sense).collect();
-    let telling = [now, ConsistencyLevel::One, ConsistencyLevel::All, ConsistencyLevel::Quorum];
+    let telling = [
+        now,
+        ConsistencyLevel::One,
+        ConsistencyLevel::All,
+        ConsistencyLevel::Quorum,
+    ];
     let mut kept: Vec<(ConsistencyLevel, RequiredResponses)> = Vec::new();
-    for level in telling.iter().filter(|level| possible.contains(level)).chain(&possible) {
+    for level in telling
+        .iter()
+        .filter(|level| possible.contains(level))
+        .chain(&possible)
+    {
         let waits_for = settings.block_for(*level, None);
-        let is_new = kept.iter().all(|(other, same)| other != level && *same != waits_for);
+        let is_new = kept
+            .iter()
+            .all(|(other, same)| other != level && *same != waits_for);
         if is_new || level.needs_zones() || level.freshness().is_some() {
             kept.push((*level, waits_for));
         }
     }
-    possible.into_iter().filter(|level| kept.iter().any(|(kept, _)| kept == level)).collect()
+    possible
+        .into_iter()
+        .filter(|level| kept.iter().any(|(kept, _)| kept == level))
+        .collect()
 }
 
 pub(super) fn write_level(snapshot: &Snapshot) -> KnobResult {
@@ -96,17 +128,27 @@ pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
         leaderless(snapshot)?;
         level_setting(now, snapshot)
     };
-    KnobState::choices(setting, &available_levels(settings, OperationKind::Read), now, |level| {
-        Command::Set(SettingChange::ReadLevel(level))
-    })
+    KnobState::choices(
+        setting,
+        &available_levels(settings, OperationKind::Read),
+        now,
+        |level| Command::Set(SettingChange::ReadLevel(level)),
+    )
 }
 
 /// A level with what both promise, and how stale a read right after a write is expected to be.
 fn level_setting(level: ConsistencyLevel, snapshot: &Snapshot) -> Setting {
     let overlap = overlap_text(&snapshot.view.settings, snapshot.zone_of(NodeId(0)));
     let forecast = snapshot.forecast();
-    let stale = (*forecast).as_ref().ok().map(|it| format_per_mille(it.stale_at(SimDuration::ZERO)));
-    Setting::Level { level, overlap, stale }
+    let stale = (*forecast)
+        .as_ref()
+        .ok()
+        .map(|it| format_per_mille(it.stale_at(SimDuration::ZERO)));
+    Setting::Level {
+        level,
+        overlap,
+        stale,
+    }
 }
 
 pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
@@ -117,27 +159,39 @@ pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
     leaderless(snapshot)?;
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=count).collect();
-    KnobState::steps(Setting::Copies(settings.copies, count), &steps, settings.copies, |n| {
-        Command::Set(SettingChange::Copies(ReplicationFactor::InAll(n)))
-    })
+    KnobState::steps(
+        Setting::Copies(settings.copies, count),
+        &steps,
+        settings.copies,
+        |n| Command::Set(SettingChange::Copies(ReplicationFactor::InAll(n))),
+    )
 }
 
 /// N of each zone: turned, every zone has one copy more, or one less; typed, each has its own.
 fn copies_of_zones(snapshot: &Snapshot) -> KnobState {
     let now = &snapshot.view.settings.per_zone;
-    let sizes: Vec<u16> = (0..now.len()).map(|zone| zone_size(snapshot, zone)).collect();
+    let sizes: Vec<u16> = (0..now.len())
+        .map(|zone| zone_size(snapshot, zone))
+        .collect();
     let turned = |by: i32| -> Option<Command> {
         // A zone without a copy stays without, and at one the others stop.
         let turn = |(copies, size): (&u16, &u16)| match *copies {
             0 => 0,
-            some => u16::try_from((i32::from(some) + by).clamp(1, i32::from(*size).max(1))).unwrap_or(some),
+            some => u16::try_from((i32::from(some) + by).clamp(1, i32::from(*size).max(1)))
+                .unwrap_or(some),
         };
         let next: Vec<u16> = now.iter().zip(&sizes).map(turn).collect();
-        (next != *now).then_some(Command::Set(SettingChange::Copies(ReplicationFactor::PerZone(next))))
+        (next != *now).then_some(Command::Set(SettingChange::Copies(
+            ReplicationFactor::PerZone(next),
+        )))
     };
     let topology = snapshot.scenario.topology();
     let names = topology.zones().iter().map(ToString::to_string);
-    KnobState::turning(Setting::CopiesByZone(names.zip(now.iter().copied()).collect()), turned(-1), turned(1))
+    KnobState::turning(
+        Setting::CopiesByZone(names.zip(now.iter().copied()).collect()),
+        turned(-1),
+        turned(1),
+    )
 }
 
 /// The number of replicas in a zone.
@@ -150,14 +204,20 @@ fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, String> {
     let settings = &snapshot.view.settings;
     let number = |text: &str, most: u16| match text.parse::<u16>() {
         Ok(count) if count <= most => Ok(count),
-        Ok(count) => Err(format!("{count} copies are more than there are replicas: {most}")),
+        Ok(count) => Err(format!(
+            "{count} copies are more than there are replicas: {most}"
+        )),
         Err(_) => Err(format!("{text} is no number of copies")),
     };
     let nothing = "a key needs one copy at least";
     if settings.per_zone.is_empty() {
         let most = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
-        let count = Some(number(text.trim(), most)?).filter(|count| *count > 0).ok_or(nothing)?;
-        return Ok(Command::Set(SettingChange::Copies(ReplicationFactor::InAll(count))));
+        let count = Some(number(text.trim(), most)?)
+            .filter(|count| *count > 0)
+            .ok_or(nothing)?;
+        return Ok(Command::Set(SettingChange::Copies(
+            ReplicationFactor::InAll(count),
+        )));
     }
     let topology = snapshot.scenario.topology();
     let names = topology.zones();
@@ -166,18 +226,25 @@ fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, String> {
         let example = || format!("name the zone and its copies: {} {}", names[0], copies[0]);
         let (name, count) = part.trim().rsplit_once(' ').ok_or_else(example)?;
         let zone = names.iter().position(|known| **known == *name.trim());
-        let zone = zone.ok_or_else(|| format!("no zone is called {name}: there are {}", names.join(", ")))?;
+        let zone = zone
+            .ok_or_else(|| format!("no zone is called {name}: there are {}", names.join(", ")))?;
         copies[zone] = number(count, zone_size(snapshot, zone))?;
     }
     if copies.iter().all(|count| *count == 0) {
         return Err(nothing.into());
     }
-    Ok(Command::Set(SettingChange::Copies(ReplicationFactor::PerZone(copies))))
+    Ok(Command::Set(SettingChange::Copies(
+        ReplicationFactor::PerZone(copies),
+    )))
 }
 
 pub(super) fn timeout(snapshot: &Snapshot) -> KnobResult {
-    let steps =
-        [100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 600_000].map(SimDuration::millis);
+    let steps = [
+        100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 600_000,
+    ]
+    .map(SimDuration::millis);
     let now = snapshot.view.settings.timeout;
-    KnobState::steps(Setting::Timeout(now), &steps, now, |span| Command::Set(SettingChange::Timeout(span)))
+    KnobState::steps(Setting::Timeout(now), &steps, now, |span| {
+        Command::Set(SettingChange::Timeout(span))
+    })
 }

@@ -20,7 +20,9 @@ fn turned_by(command: &Command) -> &'static [Knob] {
             SettingChange::Copies(_) => &[Knob::Copies],
             SettingChange::WriteLevel(_) => &[Knob::WriteLevel],
             SettingChange::ReadLevel(_) => &[Knob::ReadLevel],
-            SettingChange::AntiEntropy(_) => &[Knob::AntiEntropy, Knob::Style, Knob::FanOut, Knob::Digest],
+            SettingChange::AntiEntropy(_) => {
+                &[Knob::AntiEntropy, Knob::Style, Knob::FanOut, Knob::Digest]
+            }
             SettingChange::Timeout(_) => &[Knob::Timeout],
             SettingChange::MinReplicas(_) => &[Knob::MinReplicas],
             SettingChange::MaxLag(_) => &[Knob::MaxLag],
@@ -55,14 +57,21 @@ fn turned_by(command: &Command) -> &'static [Knob] {
 /// The knob of a rule has its name.
 fn called_as(rule: ProtocolOption) -> &'static [Knob] {
     let is_its = |knob: &[Knob]| format!("{rule:?}").starts_with(&format!("{:?}(", knob[0]));
-    Knob::ALL.chunks(1).find(|knob| is_its(knob)).expect("each has a knob")
+    Knob::ALL
+        .chunks(1)
+        .find(|knob| is_its(knob))
+        .expect("each has a knob")
 }
 
 fn stages() -> Vec<Stage> {
     let mut hints = favourite_colour(5);
     hints.settings.leaderless_mut().expect("leaderless").hints = Some(HintRules::default());
     let sql = ["postgres-standby-ahead", "mariadb-lost-order"].map(of_preset);
-    [favourite_colour(5), hints, monitored()].map(Stage::new).into_iter().chain(sql).collect()
+    [favourite_colour(5), hints, monitored()]
+        .map(Stage::new)
+        .into_iter()
+        .chain(sql)
+        .collect()
 }
 
 /// The value that a knob shows.
@@ -81,14 +90,21 @@ fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
             stage.ui.views.knobs = *knob;
             for turn in [KnobDirection::Up, KnobDirection::Down] {
                 for _ in 0..20 {
-                    let Ok(reading) = knob.state(&stage.snapshot()) else { break };
+                    let Ok(reading) = knob.state(&stage.snapshot()) else {
+                        break;
+                    };
                     assert!(
                         !reading.meaning.is_empty() && reading.meaning.chars().count() <= 152,
                         "{}",
                         reading.meaning
                     );
-                    let Some(command) = reading.command_for(turn).cloned() else { break };
-                    assert!(turned_by(&command).contains(knob), "{knob:?} gives {command:?}");
+                    let Some(command) = reading.command_for(turn).cloned() else {
+                        break;
+                    };
+                    assert!(
+                        turned_by(&command).contains(knob),
+                        "{knob:?} gives {command:?}"
+                    );
                     let before = value(&stage, *knob);
                     stage.keys(if turn == KnobDirection::Up { "l" } else { "h" });
                     assert_ne!(
@@ -121,7 +137,10 @@ fn a_knob_that_goes_round_comes_back_to_where_it_was() {
                 if now == first {
                     break;
                 }
-                assert!(!seen.contains(&now) && seen.len() < 20, "{knob:?}: {seen:?} then {now}");
+                assert!(
+                    !seen.contains(&now) && seen.len() < 20,
+                    "{knob:?}: {seen:?} then {now}"
+                );
                 seen.push(now);
             }
             assert!(seen.len() > 1, "{knob:?}");
@@ -168,7 +187,11 @@ fn a_knob_refuses_what_makes_no_sense_and_says_why() {
         let mut stage = Stage::after(5, "K");
         stage.ui.views.knobs = knob;
         stage.keys(&format!("⏎{typed}⏎"));
-        assert!(stage.status().contains(says), "{knob:?} {typed}: {}", stage.status());
+        assert!(
+            stage.status().contains(says),
+            "{knob:?} {typed}: {}",
+            stage.status()
+        );
     }
 }
 
@@ -177,7 +200,10 @@ fn an_end_of_the_scale_says_so() {
     let mut stage = Stage::after(3, "Kh");
     assert!(stage.status().contains("no further"), "{}", stage.status());
     stage.keys("K");
-    assert!(!stage.text(80, 24).contains("duplication"), "K closes what K opened");
+    assert!(
+        !stage.text(80, 24).contains("duplication"),
+        "K closes what K opened"
+    );
 }
 
 #[test]
@@ -186,21 +212,34 @@ fn n_of_each_zone_is_turned_together_and_typed_apart() {
     assert_eq!(value(&stage, Knob::Copies), "eu 3, us 3");
     let turn = |stage: &mut Stage, turn| {
         let snapshot = stage.snapshot();
-        let Ok(reading) = Knob::Copies.state(&snapshot) else { panic!("it is here") };
+        let Ok(reading) = Knob::Copies.state(&snapshot) else {
+            panic!("it is here")
+        };
         let command = reading.command_for(turn).cloned();
         let typed = |command| {
-            crate::lab::LaboratoryRequest::Execute(vec![command], crate::lab::CommandSource::Program)
+            crate::lab::LaboratoryRequest::Execute(
+                vec![command],
+                crate::lab::CommandSource::Program,
+            )
         };
-        command.map(|command| stage.obey(vec![crate::tui::ui::Effect::Request(typed(command))])).is_some()
+        command
+            .map(|command| stage.obey(vec![crate::tui::ui::Effect::Request(typed(command))]))
+            .is_some()
     };
-    assert!(!turn(&mut stage, KnobDirection::Up), "no zone has more than three replicas");
+    assert!(
+        !turn(&mut stage, KnobDirection::Up),
+        "no zone has more than three replicas"
+    );
     assert!(turn(&mut stage, KnobDirection::Down));
     assert_eq!(value(&stage, Knob::Copies), "eu 2, us 2");
     let typed = |stage: &Stage, text: &str| {
         (Knob::Copies.parser().expect("it can be typed").parse)(text, &stage.snapshot())
     };
-    let copies =
-        |zones: &[u16]| Ok(Command::Set(SettingChange::Copies(ReplicationFactor::PerZone(zones.to_vec()))));
+    let copies = |zones: &[u16]| {
+        Ok(Command::Set(SettingChange::Copies(
+            ReplicationFactor::PerZone(zones.to_vec()),
+        )))
+    };
     assert_eq!(typed(&stage, "us 3"), copies(&[2, 3]));
     assert_eq!(typed(&stage, "eu 1, us 0"), copies(&[1, 0]));
     for wrong in ["3", "ue 1", "eu 4", "eu x", "eu 0, us 0", ""] {

@@ -14,8 +14,8 @@ use std::{cell::Cell, mem, sync::Arc};
 use crate::{
     check::Verdict,
     lab::{
-        CommandSource, Laboratory, LaboratoryRequest, LaneValue, LessonPrompt, RequestResult, Snapshot,
-        TimePrecision,
+        CommandSource, Laboratory, LaboratoryRequest, LaneValue, LessonPrompt, RequestResult,
+        Snapshot, TimePrecision,
     },
     latencies::find_preset,
     sentences::LUCK_OFFER,
@@ -24,8 +24,8 @@ use crate::{
         registry::Action,
         save,
         ui::{
-            Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel, stop_entries,
-            stop_request,
+            Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
+            stop_entries, stop_request,
         },
     },
 };
@@ -52,7 +52,9 @@ impl Repl {
                     }
                     Err(problems) => say(&problems.to_string()),
                 },
-                Effect::SaveSession => say(&save::session(&self.snapshot()).unwrap_or_else(|why| why)),
+                Effect::SaveSession => {
+                    say(&save::session(&self.snapshot()).unwrap_or_else(|why| why));
+                }
                 Effect::Copy { text, .. } => say(&text),
                 // The others are for the screen.
                 _ => {}
@@ -61,7 +63,9 @@ impl Repl {
     }
 
     pub(super) fn handle_request(&mut self, request: LaboratoryRequest, say: LineOutput<'_>) {
-        let Some(request) = without_clock(request) else { return };
+        let Some(request) = without_clock(request) else {
+            return;
+        };
         let changes_time = changes_time(&request);
         let before = self.laboratory.timeline().position();
         let is_silent = Cell::new(true);
@@ -107,7 +111,9 @@ impl Repl {
     /// Prints the last periods in which the tracked condition was true.
     pub(super) fn print_lane(&mut self, say: LineOutput<'_>) {
         self.laboratory.finish_lanes();
-        let Some(lane) = self.snapshot().condition_lane.clone() else { return };
+        let Some(lane) = self.snapshot().condition_lane.clone() else {
+            return;
+        };
         let text = |(from, to, value)| match value {
             LaneValue::False => None,
             LaneValue::True if from == to => Some(format!("at {from}")),
@@ -116,8 +122,16 @@ impl Repl {
         };
         let periods: Vec<String> = lane.periods().filter_map(text).collect();
         let (earlier, last) = periods.split_at(periods.len().saturating_sub(MAX_PERIODS));
-        let start = if earlier.is_empty() { "true" } else { "true earlier, and" };
-        let when = if last.is_empty() { "never true".into() } else { format!("{start} {}", last.join(", ")) };
+        let start = if earlier.is_empty() {
+            "true"
+        } else {
+            "true earlier, and"
+        };
+        let when = if last.is_empty() {
+            "never true".into()
+        } else {
+            format!("{start} {}", last.join(", "))
+        };
         say(&format!("{}: {when}", lane.label));
     }
 
@@ -134,7 +148,13 @@ impl Repl {
     }
 
     /// Does what a prompt of the screen does with this text.
-    pub(super) fn accept(&mut self, kind: PromptKind, text: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
+    pub(super) fn accept(
+        &mut self,
+        kind: PromptKind,
+        text: &str,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) {
         match Prompt::new(kind, text.into()).effects(&self.ui.selection, snapshot) {
             Ok(effects) => self.run_effects(effects, say),
             Err(why) => say(&why),
@@ -153,7 +173,10 @@ impl Repl {
 
     /// Handles a request and runs until everything that it waits for has happened.
     fn run_request(&mut self, request: LaboratoryRequest, say: LineOutput<'_>) {
-        let has_events = matches!(request, LaboratoryRequest::Execute(..) | LaboratoryRequest::NextStep);
+        let has_events = matches!(
+            request,
+            LaboratoryRequest::Execute(..) | LaboratoryRequest::NextStep
+        );
         let result = self.laboratory.handle(request);
         if has_events {
             print_events(&self.laboratory, &mut self.reported_step, say);
@@ -161,11 +184,18 @@ impl Repl {
         // After a jump in time, the events on the way are not news.
         self.reported_step = self.laboratory.timeline().position().step;
         print_result(result, say);
-        let result = self.laboratory.run_to_completion(1, MAX_STEPS, |laboratory| {
-            print_events(laboratory, &mut self.reported_step, say);
-        });
+        let result = self
+            .laboratory
+            .run_to_completion(1, MAX_STEPS, |laboratory| {
+                print_events(laboratory, &mut self.reported_step, say);
+            });
         print_result(result, say);
-        for (what, verdict) in self.laboratory.take_step_result().into_iter().flat_map(|done| done.verdicts) {
+        for (what, verdict) in self
+            .laboratory
+            .take_step_result()
+            .into_iter()
+            .flat_map(|done| done.verdicts)
+        {
             say(&match verdict {
                 Verdict::Holds => format!("{what}: holds"),
                 Verdict::Violated(evidence) => {
@@ -181,7 +211,9 @@ impl Repl {
     fn print_script(&mut self, say: LineOutput<'_>) {
         let snapshot = self.snapshot();
         self.ui.on_snapshot(&snapshot);
-        if mem::replace(&mut self.reported_script_step, snapshot.script.next) == snapshot.script.next {
+        if mem::replace(&mut self.reported_script_step, snapshot.script.next)
+            == snapshot.script.next
+        {
             return;
         }
         match snapshot.script.said {
@@ -192,7 +224,9 @@ impl Repl {
                 for choice in choices {
                     say(&format!("  {}: {}", choice.letter, choice.text));
                 }
-                say("A letter marks an answer, reveal shows what happens, close leaves the question.");
+                say(
+                    "A letter marks an answer, reveal shows what happens, close leaves the question.",
+                );
             }
         }
     }
@@ -206,10 +240,15 @@ impl Repl {
         say: LineOutput<'_>,
     ) -> Vec<Effect> {
         let mut effects = Vec::new();
-        let mut choices = words.split(',').map(str::trim).filter(|word| !word.is_empty());
+        let mut choices = words
+            .split(',')
+            .map(str::trim)
+            .filter(|word| !word.is_empty());
         let mut choice = choices.next().unwrap_or_default();
         while let Overlay::Choice(_, list) = &mut self.ui.overlay {
-            let Some(index) = find_entry(list, choice, name, say) else { break };
+            let Some(index) = find_entry(list, choice, name, say) else {
+                break;
+            };
             list.selected = index;
             effects.extend(self.ui.on_action(Action::Accept, snapshot));
             let is_done = self.ui.status.line.is_some() || !effects.is_empty();
@@ -222,7 +261,10 @@ impl Repl {
     }
 
     pub(super) fn run_until(&mut self, condition: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
-        if [" holds ", " lacks "].iter().any(|verb| condition.contains(verb)) {
+        if [" holds ", " lacks "]
+            .iter()
+            .any(|verb| condition.contains(verb))
+        {
             return self.accept(PromptKind::Until, condition, snapshot, say);
         }
         let mut entries = stop_entries(&self.ui.selection, snapshot);
@@ -240,13 +282,19 @@ impl Repl {
     pub(super) fn set_knob(&mut self, setting: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
         let parse = |knob: &Knob| {
             let name = knob.name().trim();
-            let value = setting.strip_prefix(name).filter(|rest| rest.is_empty() || rest.starts_with(' '))?;
+            let value = setting
+                .strip_prefix(name)
+                .filter(|rest| rest.is_empty() || rest.starts_with(' '))?;
             Some((*knob, name, value.trim()))
         };
-        let usage =
-            "set takes a knob and a value, such as set loss 5% or set read repair next; knobs lists them";
-        let longest = Knob::ALL.iter().filter_map(parse).max_by_key(|(_, name, _)| name.len());
-        let Some((knob, name, value)) = longest else { return say(usage) };
+        let usage = "set takes a knob and a value, such as set loss 5% or set read repair next; knobs lists them";
+        let longest = Knob::ALL
+            .iter()
+            .filter_map(parse)
+            .max_by_key(|(_, name, _)| name.len());
+        let Some((knob, name, value)) = longest else {
+            return say(usage);
+        };
         let command = match (knob.state(snapshot), knob.parser()) {
             (Err(why), _) => Err(format!("{name}: {why}")),
             (Ok(state), _) if value == "next" => {
@@ -257,7 +305,10 @@ impl Repl {
             (Ok(_), None) => Err(format!("{name} goes from value to value: set {name} next")),
         };
         match command {
-            Ok(it) => self.handle_request(LaboratoryRequest::Execute(vec![it], CommandSource::Program), say),
+            Ok(it) => self.handle_request(
+                LaboratoryRequest::Execute(vec![it], CommandSource::Program),
+                say,
+            ),
             Err(why) => say(&why),
         }
     }
@@ -288,7 +339,9 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
     match request {
         Execute(commands, CommandSource::Key(_)) => Some(Execute(commands, CommandSource::Program)),
         LaboratoryRequest::SetBreakpoint(kind) => Some(LaboratoryRequest::SearchAnomaly(kind)),
-        Play | Pause | SetSpeed(_) | ClearBreakpoint | Comparison(None) | CancelReplay | Frame => None,
+        Play | Pause | SetSpeed(_) | ClearBreakpoint | Comparison(None) | CancelReplay | Frame => {
+            None
+        }
         request => Some(request),
     }
 }
@@ -296,19 +349,31 @@ fn without_clock(request: LaboratoryRequest) -> Option<LaboratoryRequest> {
 /// True if the answer must say what time it is.
 fn changes_time(request: &LaboratoryRequest) -> bool {
     use LaboratoryRequest::{Comparison, Execute, Load, Redo, Undo};
-    !matches!(request, Execute(..) | Undo | Redo | Comparison(_) | Load(..))
+    !matches!(
+        request,
+        Execute(..) | Undo | Redo | Comparison(_) | Load(..)
+    )
 }
 
 /// The index of the only entry that `words` can mean. Otherwise prints the entries to choose from.
 fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>) -> Option<usize> {
-    let entries = || list.entries.iter().enumerate().filter(|(_, entry)| !entry.is_heading());
+    let entries = || {
+        list.entries
+            .iter()
+            .enumerate()
+            .filter(|(_, entry)| !entry.is_heading())
+    };
     let wanted = words.to_lowercase();
     let find = |matches: &dyn Fn(&ListEntry) -> bool| -> Vec<usize> {
-        entries().filter(|(_, entry)| matches(entry)).map(|(index, _)| index).collect()
+        entries()
+            .filter(|(_, entry)| matches(entry))
+            .map(|(index, _)| index)
+            .collect()
     };
     let equals = |text: &str| !wanted.is_empty() && text.trim().to_lowercase() == wanted;
-    let named =
-        find(&|entry| equals(&entry.label) || equals(entry.text.split(':').next().unwrap_or_default()));
+    let named = find(&|entry| {
+        equals(&entry.label) || equals(entry.text.split(':').next().unwrap_or_default())
+    });
     if let [index] = named[..] {
         return Some(index);
     }
@@ -327,8 +392,16 @@ fn find_entry(list: &FilterList, words: &str, command: &str, say: LineOutput<'_>
     say(&format!("{command} takes one of these:"));
     for ((index, entry), number) in entries().zip(1..) {
         if found.is_empty() || found.contains(&index) {
-            let number = if is_numbered { format!("{number}. ") } else { String::new() };
-            say(&format!("  {number}{} {}", entry.label.trim(), entry.text.trim()));
+            let number = if is_numbered {
+                format!("{number}. ")
+            } else {
+                String::new()
+            };
+            say(&format!(
+                "  {number}{} {}",
+                entry.label.trim(),
+                entry.text.trim()
+            ));
         }
     }
     None

@@ -32,15 +32,23 @@ pub struct Repl {
 impl Repl {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         let ui = Ui::new(Theme::new(ThemeKind::Mono, ColourDepth::None), &ASCII);
-        let options =
-            LaboratoryOptions { seed, first_stale_read: StaleReadAction::Ignore, clock: ClockState::Running };
+        let options = LaboratoryOptions {
+            seed,
+            first_stale_read: StaleReadAction::Ignore,
+            clock: ClockState::Running,
+        };
         let is_challenge = scenario.allowed_actions.is_some();
         let mut laboratory = Laboratory::opened(scenario, options);
         if is_challenge {
             drop(laboratory.handle(LaboratoryRequest::Try));
         }
         drop(laboratory.handle(LaboratoryRequest::Pause));
-        Self { laboratory, ui, reported_step: 0, reported_script_step: 0 }
+        Self {
+            laboratory,
+            ui,
+            reported_step: 0,
+            reported_script_step: 0,
+        }
     }
 
     /// Without the notification, which was printed as the result of its request.
@@ -53,7 +61,10 @@ impl Repl {
 
 /// The goal of a challenge with its actions; `None` for other presets.
 pub(super) fn describe_challenge(snapshot: &Snapshot) -> Option<String> {
-    let (goal, allowed) = (snapshot.scenario.goal.as_ref()?, snapshot.scenario.allowed_actions.as_ref()?);
+    let (goal, allowed) = (
+        snapshot.scenario.goal.as_ref()?,
+        snapshot.scenario.allowed_actions.as_ref()?,
+    );
     Some(format!("Goal: {}", challenge_text(&goal.text, allowed)))
 }
 
@@ -62,7 +73,9 @@ pub(super) fn describe_attempt(snapshot: &Snapshot) -> Option<String> {
     let attempt = snapshot.goal_attempt.as_ref()?;
     Some(match attempt.progress() {
         GoalProgress::ActionsLeft(left) => format!("{} left.", pluralize(left as u64, "action")),
-        GoalProgress::NeedsTime => "No action is left. Wait, and the run reaches the goal by itself.".into(),
+        GoalProgress::NeedsTime => {
+            "No action is left. Wait, and the run reaches the goal by itself.".into()
+        }
         GoalProgress::Missed => GOAL_MISSED.into(),
         GoalProgress::Reached(needed) => goal_reached_text(needed, attempt.goal.actions),
     })
@@ -74,15 +87,29 @@ pub(in crate::tui) type LineOutput<'a> = &'a mut dyn FnMut(&str);
 /// Spells out the signs that a screen reader cannot say. Names and values of the user stay as they are.
 pub(super) fn to_plain_text(text: &str) -> String {
     let text: String = text.chars().filter(|c| !c.is_control()).collect();
-    [("→", "->"), ("–", "-"), ("−", "-"), ("×", "x"), ("…", "..."), ("·", "."), ("≤", "<="), ("≥", ">=")]
-        .iter()
-        .fold(text, |text, (sign, words)| text.replace(sign, words))
+    [
+        ("→", "->"),
+        ("–", "-"),
+        ("−", "-"),
+        ("×", "x"),
+        ("…", "..."),
+        ("·", "."),
+        ("≤", "<="),
+        ("≥", ">="),
+    ]
+    .iter()
+    .fold(text, |text, (sign, words)| text.replace(sign, words))
 }
 
 pub(super) fn print_knobs(snapshot: &Snapshot, say: LineOutput<'_>) {
     for (knob, state) in Knob::all_with_state(snapshot) {
         if let Ok(state) = state {
-            say(&format!("{}: {}. {}", knob.name().trim(), state.value, state.meaning));
+            say(&format!(
+                "{}: {}. {}",
+                knob.name().trim(),
+                state.value,
+                state.meaning
+            ));
         }
     }
 }
@@ -102,10 +129,17 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
     say(&format!(
         "At {}{}: {} on {}: {} over {} replicas, {} in flight.",
         view.position.at,
-        if snapshot.is_in_past() { ", in the past" } else { "" },
+        if snapshot.is_in_past() {
+            ", in the past"
+        } else {
+            ""
+        },
         convergence.word(),
         snapshot.key_name(snapshot.focus),
-        pluralize(count_values(convergence.groups.iter().map(|(held, _)| held)), "value"),
+        pluralize(
+            count_values(convergence.groups.iter().map(|(held, _)| held)),
+            "value"
+        ),
         convergence.copies,
         view.messages.len(),
     ));
@@ -113,20 +147,36 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
         let selected = ui.selection.replica.index() == index && ui.export.is_none();
         say(&(describe_replica(index, snapshot) + if selected { ", selected" } else { "" }));
         if let Some(sql) = SqlStatus::of(NodeId::at(index), snapshot) {
-            let fields: Vec<_> = sql.fields().iter().map(|(name, text)| format!("{name}: {text}.")).collect();
+            let fields: Vec<_> = sql
+                .fields()
+                .iter()
+                .map(|(name, text)| format!("{name}: {text}."))
+                .collect();
             say(&format!("  {}", fields.join(" ")));
         }
     }
     if snapshot.view.sides.len() > 1 {
         let names = |side: &Vec<NodeId>| view.names.nodes(side).join(" ");
-        say(&format!("A partition: {}.", join(view.sides.iter().map(names), " | ")));
+        say(&format!(
+            "A partition: {}.",
+            join(view.sides.iter().map(names), " | ")
+        ));
     } else if !view.partitions.is_empty() {
         let links = pluralize(view.partitions.len() as u64, "link");
-        say(&format!("{links} partitioned; every replica still reaches every other by some way."));
+        say(&format!(
+            "{links} partitioned; every replica still reaches every other by some way."
+        ));
     }
     for (key, lost) in snapshot.lost_writes() {
-        let of = if key == snapshot.focus { "" } else { &format!(" of {}", snapshot.key_name(key)) };
-        say(&format!("{}{of} LOST.", pluralize(lost, "acknowledged write")));
+        let of = if key == snapshot.focus {
+            ""
+        } else {
+            &format!(" of {}", snapshot.key_name(key))
+        };
+        say(&format!(
+            "{}{of} LOST.",
+            pluralize(lost, "acknowledged write")
+        ));
     }
 }
 
@@ -134,13 +184,18 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
 fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
     let owns = replica.owns[snapshot.focus.index()];
-    let contents =
-        if owns { describe_contents(&replica.held[snapshot.focus.index()]) } else { "keeps no copy".into() };
+    let contents = if owns {
+        describe_contents(&replica.held[snapshot.focus.index()])
+    } else {
+        "keeps no copy".into()
+    };
     let mut line = format!("{} {}: {contents}", index + 1, replica.name);
     match snapshot.freshness(NodeId::at(index)) {
         ReplicaFreshness::Stale(stale) => {
-            let (versions, age) =
-                (pluralize(stale.versions, "version"), snapshot.view.position.at.since(stale.since));
+            let (versions, age) = (
+                pluralize(stale.versions, "version"),
+                snapshot.view.position.at.since(stale.since),
+            );
             // Writing to a String cannot fail.
             let _ = write!(line, ", STALE by {versions} for {age}");
         }
@@ -156,7 +211,9 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
 
 /// The versions that lost against the shown one. A delete that lost is no value.
 fn kept_losers(held: &KeyState) -> impl Iterator<Item = &Arc<Version>> {
-    held.hidden_versions().iter().filter(|version| !version.value.is_tombstone())
+    held.hidden_versions()
+        .iter()
+        .filter(|version| !version.value.is_tombstone())
 }
 
 /// The number of different values in these states. Each sibling and each kept loser counts, and so does nothing.
@@ -176,11 +233,19 @@ fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
 /// `holds figs (w3) and keeps the loser jam (w2)`.
 fn describe_contents(held: &KeyState) -> String {
     let name = |version: &Arc<Version>| format!("{} ({})", version.value, version.id);
-    let shown = held.versions().iter().map(name).collect::<Vec<_>>().join(" and ");
+    let shown = held
+        .versions()
+        .iter()
+        .map(name)
+        .collect::<Vec<_>>()
+        .join(" and ");
     match &kept_losers(held).map(name).collect::<Vec<_>>()[..] {
         _ if held.is_empty() => "holds nothing".into(),
         [] => format!("holds {shown}"),
         [loser] => format!("holds {shown} and keeps the loser {loser}"),
-        losers => format!("holds {shown} and keeps the losers {}", losers.join(" and ")),
+        losers => format!(
+            "holds {shown} and keeps the losers {}",
+            losers.join(" and ")
+        ),
     }
 }

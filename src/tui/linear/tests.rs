@@ -107,10 +107,23 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
         "a=b c=d",
         ",,,",
     ];
-    let names =
-        TABLE.iter().map(|entry| entry.name).filter(|name| !["quit", "save", "open-preset"].contains(name));
-    let own =
-        ["status", "wait", "run until", "run", "why", "pick", "knobs", "set", "set loss", "?", "\u{1b}"];
+    let names = TABLE
+        .iter()
+        .map(|entry| entry.name)
+        .filter(|name| !["quit", "save", "open-preset"].contains(name));
+    let own = [
+        "status",
+        "wait",
+        "run until",
+        "run",
+        "why",
+        "pick",
+        "knobs",
+        "set",
+        "set loss",
+        "?",
+        "\u{1b}",
+    ];
     for name in names.chain(own) {
         for word in words {
             let mut text = String::new();
@@ -131,10 +144,16 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
 fn every_action_does_something_or_says_why_not() {
     let answer = |action: &str| {
         let told = transcript(favourite_colour(3), &format!("w\nwait 1s\n{action}"));
-        let last = told.rsplit("\n> ").next().and_then(|last| last.split_once('\n'));
+        let last = told
+            .rsplit("\n> ")
+            .next()
+            .and_then(|last| last.split_once('\n'));
         last.map_or(String::new(), |(_, answer)| answer.trim().to_owned())
     };
-    let names = TABLE.iter().map(|entry| entry.name).filter(|name| !["quit", "save"].contains(name));
+    let names = TABLE
+        .iter()
+        .map(|entry| entry.name)
+        .filter(|name| !["quit", "save"].contains(name));
     let silent: Vec<&str> = names.filter(|name| answer(name).is_empty()).collect();
     assert!(silent.is_empty(), "not answered: {silent:?}");
 }
@@ -142,10 +161,16 @@ fn every_action_does_something_or_says_why_not() {
 #[test]
 fn every_key_of_the_laboratory_is_understood() {
     for entry in &*TABLE {
-        let chords = entry.keys.iter().filter(|(layers, _)| layers.contains(&KeymapLayer::Main));
+        let chords = entry
+            .keys
+            .iter()
+            .filter(|(layers, _)| layers.contains(&KeymapLayer::Main));
         for chord in chords.flat_map(|(_, chords)| *chords) {
-            let key =
-                if let KeyChord::Range(first, _) = chord { first.to_string() } else { chord.to_string() };
+            let key = if let KeyChord::Range(first, _) = chord {
+                first.to_string()
+            } else {
+                chord.to_string()
+            };
             if !["quit", "save"].contains(&entry.name) {
                 let told = transcript(favourite_colour(3), &key);
                 assert!(!told.contains("nothing is called"), "{key}: {told}");

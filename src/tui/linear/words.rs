@@ -33,19 +33,28 @@ pub(super) enum ReplCommand<'a> {
 
 /// The commands that are no actions of the registry.
 const COMMANDS: [(&str, &str); 8] = [
-    ("status", "how things stand: every replica, what it holds, whether it is stale"),
+    (
+        "status",
+        "how things stand: every replica, what it holds, whether it is stale",
+    ),
     ("wait TIME", "let time pass: wait 3s, wait 250ms"),
     (
         "run until WHAT",
         "run on until it comes: converged, settled, lima holds green; without a word it lists them all",
     ),
-    ("why [REPLICA]", "why the selected replica, or this one, is stale, and what will fix it"),
+    (
+        "why [REPLICA]",
+        "why the selected replica, or this one, is stale, and what will fix it",
+    ),
     (
         "pick REPLICA",
         "pick a replica by its name or number; either alone picks too, unless it is a key or a command",
     ),
     ("knobs", "every setting and how it stands"),
-    ("set KNOB VALUE", "change one: set loss 5%, set read repair next"),
+    (
+        "set KNOB VALUE",
+        "change one: set loss 5%, set read repair next",
+    ),
     ("quit", "the end; so is the end of the input"),
 ];
 
@@ -81,14 +90,17 @@ impl<'a> ReplCommand<'a> {
             ("run", words) if let Some(condition) = words.strip_prefix("until ") => {
                 Self::RunUntil(condition.trim())
             }
-            ("run", _) => return Err("run until what? run until converged; run until lists them".into()),
+            ("run", _) => {
+                return Err("run until what? run until converged; run until lists them".into());
+            }
             ("back", "") => Self::Act(Action::StepBack, ""),
             ("why", "") => Self::Why(None),
             ("why", name) => Self::Why(Some(replica_named(snapshot, name)?)),
             ("pick", name) => Self::Pick(replica_named(snapshot, name)?),
             _ => {
                 // A key comes before the name of a replica: `c` crashes, also where a replica is called c.
-                let action = registry::named(first).or_else(|| registry::action_of_key(layer, first));
+                let action =
+                    registry::named(first).or_else(|| registry::action_of_key(layer, first));
                 match (action, find_replica(snapshot, line)) {
                     (Some(action), _) => Self::Act(action, rest),
                     (None, Some(node)) => Self::Pick(node),
@@ -105,42 +117,72 @@ fn is_question(layer: KeymapLayer) -> bool {
 }
 
 fn describe_unknown(word: &str) -> String {
-    let commands = COMMANDS.iter().filter_map(|(usage, _)| usage.split(' ').next());
-    let fit = TABLE.iter().filter(|entry| why_unavailable(entry.action, KeymapLayer::Main).is_none());
+    let commands = COMMANDS
+        .iter()
+        .filter_map(|(usage, _)| usage.split(' ').next());
+    let fit = TABLE
+        .iter()
+        .filter(|entry| why_unavailable(entry.action, KeymapLayer::Main).is_none());
     let near = nearest(word, commands.chain(fit.map(|entry| entry.name)));
     let near = near.map_or_else(String::new, |near| format!("did you mean {near}? "));
-    format!("nothing is called {}: {near}help tells what can be said", quoted(word))
+    format!(
+        "nothing is called {}: {near}help tells what can be said",
+        quoted(word)
+    )
 }
 
 fn replica_named(snapshot: &Snapshot, word: &str) -> Result<NodeId, String> {
     find_replica(snapshot, word).ok_or_else(|| {
         let names = snapshot.view.replicas.iter().map(|replica| &*replica.name);
         match nearest(word, names) {
-            Some(near) => format!("no replica is called {}: did you mean {near}?", quoted(word)),
-            None => format!("no replica is called {}; {}", quoted(word), describe_replicas(snapshot)),
+            Some(near) => format!(
+                "no replica is called {}: did you mean {near}?",
+                quoted(word)
+            ),
+            None => format!(
+                "no replica is called {}; {}",
+                quoted(word),
+                describe_replicas(snapshot)
+            ),
         }
     })
 }
 
 /// Names the replicas that need `pick`, because their names are keys or commands.
 pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
-    let picks = |index: usize, name: &str| match ReplCommand::parse(name, KeymapLayer::Main, snapshot) {
-        ReplCommand::Pick(node) => node == NodeId::at(index),
-        ReplCommand::Act(Action::Pick(number), "") => usize::from(number) == index,
-        _ => false,
-    };
-    let names = snapshot.view.replicas.iter().map(|replica| &*replica.name).enumerate();
-    let taken: Vec<&str> = names.filter(|(index, name)| !picks(*index, name)).map(|(_, name)| name).collect();
+    let picks =
+        |index: usize, name: &str| match ReplCommand::parse(name, KeymapLayer::Main, snapshot) {
+            ReplCommand::Pick(node) => node == NodeId::at(index),
+            ReplCommand::Act(Action::Pick(number), "") => usize::from(number) == index,
+            _ => false,
+        };
+    let names = snapshot
+        .view
+        .replicas
+        .iter()
+        .map(|replica| &*replica.name)
+        .enumerate();
+    let taken: Vec<&str> = names
+        .filter(|(index, name)| !picks(*index, name))
+        .map(|(_, name)| name)
+        .collect();
     let first = taken.first()?;
-    let are = if taken.len() == 1 { "is a key or a command" } else { "are keys or commands" };
-    Some(format!("{} {are} too: pick {first} picks the replica.", taken.join(", ")))
+    let are = if taken.len() == 1 {
+        "is a key or a command"
+    } else {
+        "are keys or commands"
+    };
+    Some(format!(
+        "{} {are} too: pick {first} picks the replica.",
+        taken.join(", ")
+    ))
 }
 
 /// Why an action has no use without a screen and a clock, or while a question is open.
 pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<String> {
     use Action::{
-        Close, Copy, Help, Inspect, NextEvidence, Palette, PreviousEvidence, Record, Redraw, Resume,
-        Screenshot, Suspend,
+        Close, Copy, Help, Inspect, NextEvidence, Palette, PreviousEvidence, Record, Redraw,
+        Resume, Screenshot, Suspend,
     };
     let entry = registry::entry(action)?;
     let name = entry.name;
@@ -148,16 +190,18 @@ pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<Stri
         (Close, _) | (_, ActionGroup::Question) if is_question(layer) => None,
         _ if is_question(layer) => Some(QUESTION_PENDING.into()),
         (Action::Explain | Action::Verdicts, _) => None,
-        (Action::PauseOrRun | Action::Slower | Action::Faster, _) => {
-            Some(format!("{name}: time stands still here; wait 3s, step or run until converged lets it pass"))
-        }
+        (Action::PauseOrRun | Action::Slower | Action::Faster, _) => Some(format!(
+            "{name}: time stands still here; wait 3s, step or run until converged lets it pass"
+        )),
         (_, ActionGroup::Question) => Some("no question waits".into()),
         (_, ActionGroup::Views | ActionGroup::Typing | ActionGroup::Remote)
         | (
-            Inspect | Close | Help | Palette | Redraw | Suspend | Screenshot | Record | Resume | Copy
-            | NextEvidence | PreviousEvidence,
+            Inspect | Close | Help | Palette | Redraw | Suspend | Screenshot | Record | Resume
+            | Copy | NextEvidence | PreviousEvidence,
             _,
-        ) => Some(format!("{name} is for the screen; help tells what can be said here")),
+        ) => Some(format!(
+            "{name} is for the screen; help tells what can be said here"
+        )),
         _ => None,
     }
 }
@@ -166,11 +210,24 @@ pub(super) fn print_help(say: LineOutput<'_>) {
     for (usage, doc) in COMMANDS {
         say(&format!("{usage}: {doc}"));
     }
-    say("Every other line is an action of the screen, by its key or its name, with its words behind it:");
+    say(
+        "Every other line is an action of the screen, by its key or its name, with its words behind it:",
+    );
     for group in ActionGroup::ALL {
-        let layer = if group == ActionGroup::Question { KeymapLayer::Question } else { KeymapLayer::Main };
-        for entry in registry::group(group).filter(|entry| why_unavailable(entry.action, layer).is_none()) {
-            say(&format!("{} or {}: {}", registry::keys_of(entry.action), entry.name, entry.doc));
+        let layer = if group == ActionGroup::Question {
+            KeymapLayer::Question
+        } else {
+            KeymapLayer::Main
+        };
+        for entry in
+            registry::group(group).filter(|entry| why_unavailable(entry.action, layer).is_none())
+        {
+            say(&format!(
+                "{} or {}: {}",
+                registry::keys_of(entry.action),
+                entry.name,
+                entry.doc
+            ));
         }
     }
 }

@@ -61,7 +61,11 @@ impl TableState {
 
     /// The number of rows that the filter shows.
     pub(crate) fn count(&self, source: &dyn RowSource) -> usize {
-        if self.is_filtered() { self.matching.len() } else { source.count() }
+        if self.is_filtered() {
+            self.matching.len()
+        } else {
+            source.count()
+        }
     }
 
     /// The index in the source of a row of the table.
@@ -77,7 +81,9 @@ impl TableState {
     /// The row of the selection in the table. If it is hidden, the next row.
     pub(super) fn selected_row(&self, source: &dyn RowSource) -> usize {
         let last = self.count(source).saturating_sub(1);
-        let Some(selected) = self.selected else { return last };
+        let Some(selected) = self.selected else {
+            return last;
+        };
         let row = if self.is_filtered() {
             self.matching.partition_point(|id| *id < selected)
         } else {
@@ -106,9 +112,14 @@ impl TableState {
     /// Moves the selection. In the last row it follows the newest operation.
     pub(crate) fn move_selection(&mut self, source: &dyn RowSource, by: isize) {
         let last = self.count(source).saturating_sub(1);
-        let to = self.selected_row(source).saturating_add_signed(by).min(last);
+        let to = self
+            .selected_row(source)
+            .saturating_add_signed(by)
+            .min(last);
         let is_complete = !self.is_filtered() || self.scanned >= source.count();
-        let index = self.source_index(source, to).filter(|_| to < last || !is_complete);
+        let index = self
+            .source_index(source, to)
+            .filter(|_| to < last || !is_complete);
         self.selected = index.map(|index| source.id(index));
     }
 
@@ -129,7 +140,10 @@ impl TableState {
         let margin = usize::from(rows > 4);
         let highest = at.saturating_sub(margin);
         let lowest = (at + margin + 1).saturating_sub(rows);
-        self.top = self.top.clamp(lowest.min(highest), highest).min(count.saturating_sub(rows));
+        self.top = self
+            .top
+            .clamp(lowest.min(highest), highest)
+            .min(count.saturating_sub(rows));
         self.top..count.min(self.top + rows)
     }
 }
@@ -150,19 +164,23 @@ fn index_of(source: &dyn RowSource, id: u64) -> usize {
 
 /// `filter` is in lower case. A named field must begin with its word. A word without a field may be anywhere in a cell.
 fn matches(filter: &str, row: &TableRow) -> bool {
-    filter.split_whitespace().all(|word| match word.split_once(':') {
-        Some(("client" | "process" | "by" | "who", word)) => row.client.to_lowercase().starts_with(word),
-        Some(("kind" | "op", word)) => row.kind.to_lowercase().starts_with(word),
-        Some(("outcome" | "result", word)) => row.outcome.starts_with(word),
-        Some(("key", word)) => {
-            let key = row.key.to_lowercase();
-            key == word || key.trim_matches('"').starts_with(word)
-        }
-        Some(_) | None => row.cells.iter().any(|cell| {
-            let text: String = cell.iter().map(|(text, _)| &**text).collect();
-            text.to_lowercase().contains(word)
-        }),
-    })
+    filter
+        .split_whitespace()
+        .all(|word| match word.split_once(':') {
+            Some(("client" | "process" | "by" | "who", word)) => {
+                row.client.to_lowercase().starts_with(word)
+            }
+            Some(("kind" | "op", word)) => row.kind.to_lowercase().starts_with(word),
+            Some(("outcome" | "result", word)) => row.outcome.starts_with(word),
+            Some(("key", word)) => {
+                let key = row.key.to_lowercase();
+                key == word || key.trim_matches('"').starts_with(word)
+            }
+            Some(_) | None => row.cells.iter().any(|cell| {
+                let text: String = cell.iter().map(|(text, _)| &**text).collect();
+                text.to_lowercase().contains(word)
+            }),
+        })
 }
 
 #[cfg(test)]
@@ -185,7 +203,10 @@ mod tests {
         }
         fn row(&self, place: usize) -> TableRow {
             TableRow {
-                cells: vec![vec![(self.0[place].to_string(), CellStyle::Plain(ColourRole::Text))]],
+                cells: vec![vec![(
+                    self.0[place].to_string(),
+                    CellStyle::Plain(ColourRole::Text),
+                )]],
                 ..TableRow::default()
             }
         }
@@ -215,7 +236,11 @@ mod tests {
         let later = Numbers((5..20).collect());
         assert_eq!(browser.selected(&later), Some(1), "6 is still chosen");
         let much_later = Numbers((10..20).collect());
-        assert_eq!(browser.selected(&much_later), Some(0), "the nearest that is left");
+        assert_eq!(
+            browser.selected(&much_later),
+            Some(0),
+            "the nearest that is left"
+        );
         browser.move_selection(&much_later, 100);
         assert!(browser.follows_newest());
         assert_eq!(browser.selected(&Numbers(Vec::new())), None);
@@ -231,9 +256,15 @@ mod tests {
         assert!(!browser.filter_more_rows(&all, 50));
         assert_eq!((browser.progress(&all), browser.count(&all)), (None, 19));
         browser.select(&all, 71);
-        assert_eq!((browser.is_filtered(), browser.selected(&all)), (true, Some(71)));
+        assert_eq!(
+            (browser.is_filtered(), browser.selected(&all)),
+            (true, Some(71))
+        );
         browser.select(&all, 50);
-        assert_eq!((browser.is_filtered(), browser.selected(&all)), (false, Some(50)));
+        assert_eq!(
+            (browser.is_filtered(), browser.selected(&all)),
+            (false, Some(50))
+        );
     }
 
     #[test]
@@ -247,7 +278,10 @@ mod tests {
                     let window = browser.window(&all, rows);
                     assert!(window.len() <= rows);
                     let at = browser.selected_row(&all);
-                    assert!(count == 0 || rows == 0 || window.contains(&at), "{at} in {window:?} of {count}");
+                    assert!(
+                        count == 0 || rows == 0 || window.contains(&at),
+                        "{at} in {window:?} of {count}"
+                    );
                 }
             }
         }
@@ -256,7 +290,12 @@ mod tests {
     fn row() -> TableRow {
         let plain = |text: &str| vec![(text.to_owned(), CellStyle::Plain(ColourRole::Text))];
         TableRow {
-            cells: vec![plain("8-9"), plain("bob"), plain("read Blue"), plain("STALE by 1")],
+            cells: vec![
+                plain("8-9"),
+                plain("bob"),
+                plain("read Blue"),
+                plain("STALE by 1"),
+            ],
             client: "bob".into(),
             key: "\"cart\"".into(),
             kind: "read".into(),
@@ -271,14 +310,25 @@ mod tests {
         let mut blank = TableState::default();
         blank.set_filter("  ");
         assert!(passes("") && !blank.is_filtered());
-        for typed in
-            ["blue", "stale", "BLUE Stale", "client:bob", "process:b kind:read key:cart", "outcome:ok"]
-        {
+        for typed in [
+            "blue",
+            "stale",
+            "BLUE Stale",
+            "client:bob",
+            "process:b kind:read key:cart",
+            "outcome:ok",
+        ] {
             assert!(passes(typed), "{typed}");
         }
-        for typed in
-            ["green", "blue green", "client:read", "kind:bob", "key:bob", "outcome:failed", "color:red"]
-        {
+        for typed in [
+            "green",
+            "blue green",
+            "client:read",
+            "kind:bob",
+            "key:bob",
+            "outcome:failed",
+            "color:red",
+        ] {
             assert!(!passes(typed), "{typed}");
         }
     }

@@ -12,8 +12,8 @@ use crate::{
     },
     lab::{Snapshot, TimePrecision},
     sentences::{
-        anomaly_text, answer_text, guarantee_abbreviation, outcome_text, request_text, standing_text,
-        write_outcome_text,
+        anomaly_text, answer_text, guarantee_abbreviation, outcome_text, request_text,
+        standing_text, write_outcome_text,
     },
     sim::OperationOutcome,
     terminal::paint::{
@@ -38,13 +38,27 @@ pub(crate) struct RunRows<'a> {
 impl<'a> RunRows<'a> {
     pub(crate) fn of(snapshot: &'a Snapshot) -> Self {
         let widest = |widths: &mut dyn Iterator<Item = usize>| cells(widths.max().unwrap_or(0));
-        let client = widest(&mut snapshot.view.clients.iter().map(|client| client.name.width()));
+        let client = widest(
+            &mut snapshot
+                .view
+                .clients
+                .iter()
+                .map(|client| client.name.width()),
+        );
         let keys = &snapshot.view.keys;
-        let key = if keys.len() > 1 { widest(&mut keys.iter().map(|key| key.width())).max(3) } else { 0 };
+        let key = if keys.len() > 1 {
+            widest(&mut keys.iter().map(|key| key.width())).max(3)
+        } else {
+            0
+        };
         let kept = &snapshot.operations.operations;
         let level = widest(&mut kept.iter().map(|one| one.level.to_string().len())).clamp(5, 12);
         let precision = snapshot.time_precision();
-        let time = cells(kept.last().map_or(0, |one| precision.format(one.invoked.at.at).len())).clamp(8, 14);
+        let time = cells(
+            kept.last()
+                .map_or(0, |one| precision.format(one.invoked.at.at).len()),
+        )
+        .clamp(8, 14);
         let columns = vec![
             TableColumn::new("asked", time, time, 0),
             TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
@@ -55,7 +69,12 @@ impl<'a> RunRows<'a> {
             TableColumn::new("verdict", 16, 34, 0),
         ];
         let wrongs = Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies());
-        Self { snapshot, wrongs, columns, precision }
+        Self {
+            snapshot,
+            wrongs,
+            columns,
+            precision,
+        }
     }
 
     pub(crate) fn operation(&self, index: usize) -> Option<&'a RunOperation> {
@@ -65,7 +84,12 @@ impl<'a> RunRows<'a> {
     /// The verdict in a few words, and how it looks.
     fn verdict(&self, operation: &RunOperation) -> (String, ColourRole, RowMark) {
         // A verdict would answer the question to the class.
-        if self.snapshot.has_question() && operation.answer.as_ref().is_some_and(OperationOutcome::is_ok) {
+        if self.snapshot.has_question()
+            && operation
+                .answer
+                .as_ref()
+                .is_some_and(OperationOutcome::is_ok)
+        {
             return ("OK".into(), Dim, RowMark::Nothing);
         }
         if self.wrongs.lost(operation.op) {
@@ -76,17 +100,34 @@ impl<'a> RunRows<'a> {
             };
             return (how.into(), Lost, RowMark::Violation);
         }
-        let broken: Vec<&str> = self.wrongs.broken(operation.op).map(guarantee_abbreviation).collect();
-        let broken = if broken.is_empty() { String::new() } else { format!("breaks {}", broken.join(" ")) };
+        let broken: Vec<&str> = self
+            .wrongs
+            .broken(operation.op)
+            .map(guarantee_abbreviation)
+            .collect();
+        let broken = if broken.is_empty() {
+            String::new()
+        } else {
+            format!("breaks {}", broken.join(" "))
+        };
         let outcome = operation.answer.as_ref();
         let label = outcome.map(|outcome| {
-            outcome_text(outcome, ("", operation.act.kind()), &self.snapshot.view.names).label
+            outcome_text(
+                outcome,
+                ("", operation.act.kind()),
+                &self.snapshot.view.names,
+            )
+            .label
         });
         let label = label.unwrap_or_default();
         match operation.standing() {
             Standing::Stale(staleness) => {
                 let returned = operation.returned.unwrap_or(operation.invoked).at.at;
-                let stale = format!("STALE -{} {}", staleness.versions, returned.since(staleness.since));
+                let stale = format!(
+                    "STALE -{} {}",
+                    staleness.versions,
+                    returned.since(staleness.since)
+                );
                 if broken.is_empty() {
                     (stale, Stale, RowMark::Stale)
                 } else {
@@ -97,7 +138,11 @@ impl<'a> RunRows<'a> {
             Standing::Fresh => ("fresh".into(), Fresh, RowMark::Nothing),
             Standing::Acknowledged => match self.snapshot.write_outcomes.get(&operation.op) {
                 Some(WriteOutcome::Overwritten) => ("overwritten".into(), Lost, RowMark::Nothing),
-                Some(outcome) => (outcome.name().into(), write_outcome_role(*outcome), RowMark::Nothing),
+                Some(outcome) => (
+                    outcome.name().into(),
+                    write_outcome_role(*outcome),
+                    RowMark::Nothing,
+                ),
                 None => ("acknowledged".into(), Dim, RowMark::Nothing),
             },
             Standing::Waiting => ("waiting".into(), ColourRole::Message, RowMark::Nothing),
@@ -118,19 +163,34 @@ impl RowSource for RunRows<'_> {
 
     fn row(&self, index: usize) -> TableRow {
         let plain = |text: String, role| -> TableCell { vec![(text, CellStyle::Plain(role))] };
-        let Some(operation) = self.operation(index) else { return TableRow::default() };
+        let Some(operation) = self.operation(index) else {
+            return TableRow::default();
+        };
         let (verdict, role, mark) = self.verdict(operation);
         let mut what = plain(format!("{} ", operation.act.verb()), Text);
         if let Some(OperationOutcome::Found(held)) = &operation.answer {
-            let nothing = if held.versions().is_empty() { "nothing" } else { "" };
+            let nothing = if held.versions().is_empty() {
+                "nothing"
+            } else {
+                ""
+            };
             what.push((format!("→ {nothing}"), CellStyle::Plain(Dim)));
             for (index, version) in held.versions().iter().take(4).enumerate() {
                 what.extend((index > 0).then(|| (" + ".into(), CellStyle::Plain(Text))));
                 what.push((truncated(&version.value), CellStyle::Value));
             }
         } else {
-            what.extend(operation.act.argument().map(|value| (truncated(&value), CellStyle::Value)));
-            what.extend(operation.write().map(|write| (format!(" {write}"), CellStyle::Plain(Dim))));
+            what.extend(
+                operation
+                    .act
+                    .argument()
+                    .map(|value| (truncated(&value), CellStyle::Value)),
+            );
+            what.extend(
+                operation
+                    .write()
+                    .map(|write| (format!(" {write}"), CellStyle::Plain(Dim))),
+            );
         }
         let outcome = match operation.outcome() {
             history::HistoryOutcome::Ok => "ok",
@@ -142,12 +202,18 @@ impl RowSource for RunRows<'_> {
         let (client, key) = (names.client(operation.client), names.key(operation.key));
         TableRow {
             cells: vec![
-                plain(format!("{:>8}", self.precision.format(operation.invoked.at.at)), Dim),
+                plain(
+                    format!("{:>8}", self.precision.format(operation.invoked.at.at)),
+                    Dim,
+                ),
                 plain(truncated(&client), Text),
                 plain(truncated(&key), Text),
                 what,
                 plain(operation.level.to_string(), Dim),
-                plain(format!("{}/{}", operation.answered.len(), operation.asked.len()), Dim),
+                plain(
+                    format!("{}/{}", operation.answered.len(), operation.asked.len()),
+                    Dim,
+                ),
                 plain(verdict, role),
             ],
             client: client.to_owned(),
@@ -163,13 +229,19 @@ impl RowSource for RunRows<'_> {
     }
 
     fn id(&self, index: usize) -> u64 {
-        self.operation(index).map_or(u64::MAX, |operation| u64::from(operation.op.0))
+        self.operation(index)
+            .map_or(u64::MAX, |operation| u64::from(operation.op.0))
     }
 
     fn faults(&self, from: u64, to: u64) -> Vec<FaultMark> {
         let inside = self.snapshot.operations.faults.iter();
         let inside = inside.filter(|fault| (from..=to).contains(&fault.at.at.at.0));
-        let mark = |fault: &Fault| Some(FaultMark { at: fault.at.at.at.0, role: fault_role(&fault.kind)? });
+        let mark = |fault: &Fault| {
+            Some(FaultMark {
+                at: fault.at.at.at.0,
+                role: fault_role(&fault.kind)?,
+            })
+        };
         inside.filter_map(mark).collect()
     }
 
@@ -188,7 +260,9 @@ fn fault_role(kind: &FaultKind) -> Option<ColourRole> {
         FaultKind::Partition { .. } => Some(ColourRole::Partition),
         FaultKind::Healed { .. } => Some(ColourRole::Converged),
         FaultKind::Node { fault, .. } => Some(outage_label::role(fault.info().status_after)),
-        FaultKind::Turned(command) => matches!(**command, Command::Skew { .. }).then_some(ColourRole::Advice),
+        FaultKind::Turned(command) => {
+            matches!(**command, Command::Skew { .. }).then_some(ColourRole::Advice)
+        }
     }
 }
 
@@ -209,7 +283,10 @@ impl RunRows<'_> {
             return vec![("no operation is chosen: w and r make some".into(), Dim)];
         };
         let names = &self.snapshot.view.names;
-        let mut lines = vec![(request_text(operation, names), Text), (answer_text(operation, names), Text)];
+        let mut lines = vec![
+            (request_text(operation, names), Text),
+            (answer_text(operation, names), Text),
+        ];
         let role = match operation.standing() {
             Standing::Stale(_) | Standing::Unknown => Stale,
             Standing::Fresh => Fresh,
@@ -217,10 +294,18 @@ impl RunRows<'_> {
         };
         lines.extend(standing_text(operation).map(|text| (text, role)));
         let outcome = self.snapshot.write_outcomes.get(&operation.op);
+        lines.extend(outcome.map(|outcome| {
+            (
+                write_outcome_text(*outcome).into(),
+                write_outcome_role(*outcome),
+            )
+        }));
         lines.extend(
-            outcome.map(|outcome| (write_outcome_text(*outcome).into(), write_outcome_role(*outcome))),
+            self.wrongs
+                .by(operation.op)
+                .iter()
+                .map(|anomaly| (anomaly_text(anomaly), Error)),
         );
-        lines.extend(self.wrongs.by(operation.op).iter().map(|anomaly| (anomaly_text(anomaly), Error)));
         lines
     }
 }

@@ -33,8 +33,18 @@ pub(crate) struct TableColumn {
 }
 
 impl TableColumn {
-    pub(crate) fn new(title: &'static str, min_width: u16, max_width: u16, drop_priority: u8) -> Self {
-        Self { title, min_width, max_width, drop_priority }
+    pub(crate) fn new(
+        title: &'static str,
+        min_width: u16,
+        max_width: u16,
+        drop_priority: u8,
+    ) -> Self {
+        Self {
+            title,
+            min_width,
+            max_width,
+            drop_priority,
+        }
     }
 }
 
@@ -91,7 +101,10 @@ pub(crate) struct FaultMark {
 
 /// Formats at most [`MAX_CHARS`] characters and stops there. Control characters are escaped.
 pub(crate) fn truncated(thing: &dyn fmt::Display) -> String {
-    let mut brief = TruncatingWriter { text: String::new(), letters: 0 };
+    let mut brief = TruncatingWriter {
+        text: String::new(),
+        letters: 0,
+    };
     if write!(brief, "{thing}").is_err() {
         brief.text.push('…');
     }
@@ -146,7 +159,10 @@ mod tests {
             }
         }
         let text = truncated(&Endless);
-        assert!(text.starts_with("ab\\u{7}ab") && text.ends_with('…'), "{text}");
+        assert!(
+            text.starts_with("ab\\u{7}ab") && text.ends_with('…'),
+            "{text}"
+        );
         assert_eq!(text.matches('a').count(), 40);
     }
 

@@ -13,7 +13,9 @@ use crate::{
     protocol::primary::{ConnectionState, MemberRole},
     sentences::{LUCK_OFFER, guarantee_text},
     sim::{NodeStatus, RegionView, ReplicaView, UpstreamView},
-    terminal::paint::{Buffer, ColourRole, Line, Painter, Rect, Span, join, spans_width, wrap, wrap_words},
+    terminal::paint::{
+        Buffer, ColourRole, Line, Painter, Rect, Span, join, spans_width, wrap, wrap_words,
+    },
     tui::{
         cluster::{CardContext, summary_line},
         outage_label::{OutageLabel, describe_messages},
@@ -33,7 +35,10 @@ struct FieldWriter<'p, 'b> {
 
 impl FieldWriter<'_, '_> {
     fn name(&self, name: &str) -> Span<'static> {
-        self.paint.span(format!(" {name:<0$}", usize::from(FIELD_NAME_WIDTH) - 1), ColourRole::Dim)
+        self.paint.span(
+            format!(" {name:<0$}", usize::from(FIELD_NAME_WIDTH) - 1),
+            ColourRole::Dim,
+        )
     }
 
     fn add(&mut self, name: &str, text: &str) {
@@ -42,22 +47,37 @@ impl FieldWriter<'_, '_> {
 
     fn add_coloured(&mut self, name: &str, text: &str, role: ColourRole) {
         let text = wrap(text, self.width.saturating_sub(FIELD_NAME_WIDTH + 1));
-        self.lines.extend(self.paint.hanging_lines(&self.name(name), text, role));
+        self.lines
+            .extend(self.paint.hanging_lines(&self.name(name), text, role));
     }
 }
 
-fn inspector_lines(paint: &Painter<'_>, width: u16, ui: &Ui, snapshot: &Snapshot) -> Vec<Line<'static>> {
+fn inspector_lines(
+    paint: &Painter<'_>,
+    width: u16,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) -> Vec<Line<'static>> {
     let node = ui.selection.replica;
     let view = snapshot.replica(node);
-    let mut fields = FieldWriter { paint, width, lines: Vec::new() };
-    let status = OutageLabel::of_replica(view)
-        .map_or_else(|| "up".into(), |away| format!("{}; {}", away.large, describe_messages(view).1));
+    let mut fields = FieldWriter {
+        paint,
+        width,
+        lines: Vec::new(),
+    };
+    let status = OutageLabel::of_replica(view).map_or_else(
+        || "up".into(),
+        |away| format!("{}; {}", away.large, describe_messages(view).1),
+    );
     fields.add("replica", &format!("{} ({status})", view.name));
     add_contents(&mut fields, node, snapshot);
     add_freshness(&mut fields, node, snapshot);
     fields.add("clock", &describe_skew(view.skew));
     match SqlStatus::of(node, snapshot) {
-        Some(sql) => sql.fields().iter().for_each(|(name, text)| fields.add(name, text)),
+        Some(sql) => sql
+            .fields()
+            .iter()
+            .for_each(|(name, text)| fields.add(name, text)),
         None => add_member(&mut fields, view, snapshot),
     }
     add_beliefs(&mut fields, node, snapshot);
@@ -66,15 +86,23 @@ fn inspector_lines(paint: &Painter<'_>, width: u16, ui: &Ui, snapshot: &Snapshot
     add_session(&mut fields, ui, snapshot);
     let side = snapshot.view.sides.iter().find(|side| side.contains(&node));
     if let Some(side) = side.filter(|_| snapshot.view.sides.len() > 1) {
-        fields.add("reaches", &join(side.iter().map(|node| snapshot.replica_name(*node)), " "));
+        fields.add(
+            "reaches",
+            &join(side.iter().map(|node| snapshot.replica_name(*node)), " "),
+        );
     }
     let mut lines = fields.lines;
     lines.push(Line::default());
-    let events = snapshot.events.iter().filter(|event| event.text.contains(&*view.name));
+    let events = snapshot
+        .events
+        .iter()
+        .filter(|event| event.text.contains(&*view.name));
     let room = width.saturating_sub(10);
     for event in events.take(8) {
-        let time =
-            paint.span(format!(" {:>8} ", snapshot.time_precision().format(event.at.at)), ColourRole::Dim);
+        let time = paint.span(
+            format!(" {:>8} ", snapshot.time_precision().format(event.at.at)),
+            ColourRole::Dim,
+        );
         let text = wrap_words(&event.text, (room, room), 4, paint.glyphs.ellipsis);
         lines.extend(paint.hanging_lines(&time, text, ColourRole::Dim));
     }
@@ -89,13 +117,21 @@ fn add_contents(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snaps
     let held = &snapshot.replica(node).held[snapshot.focus.index()];
     let paint = fields.paint;
     for version in held.all_versions() {
-        let name = if held.all_versions().len() > 1 { "sibling" } else { "value" };
+        let name = if held.all_versions().len() > 1 {
+            "sibling"
+        } else {
+            "value"
+        };
         let mut spans = vec![fields.name(name)];
         spans.extend(paint.value(&version.value.to_string()));
         let dot = &version.dot;
         let origin = match dot.counter {
             0 => format!("  {}, the initial value", version.id),
-            counter => format!("  {}, dot {}·{counter}", version.id, snapshot.actor_name(dot.node)),
+            counter => format!(
+                "  {}, dot {}·{counter}",
+                version.id,
+                snapshot.actor_name(dot.node)
+            ),
         };
         if spans_width(&spans) + origin.width() <= usize::from(fields.width) {
             spans.push(paint.span(origin, ColourRole::Text));
@@ -114,7 +150,10 @@ fn add_contents(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snaps
     let vector = snapshot.vector(node);
     let entry = |(actor, counter)| format!("{} {counter}", snapshot.actor_name(actor));
     let entries = join(vector.entries().map(entry), " │ ");
-    fields.lines.push(Line::from(vec![fields.name("vector"), Span::raw(format!("[{entries}]"))]));
+    fields.lines.push(Line::from(vec![
+        fields.name("vector"),
+        Span::raw(format!("[{entries}]")),
+    ]));
 }
 
 fn add_freshness(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snapshot) {
@@ -126,7 +165,11 @@ fn add_freshness(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snap
         }
         ReplicaFreshness::Stale(stale) => {
             let behind = snapshot.view.position.at.since(stale.since);
-            format!("STALE: {} behind for {behind}; misses {}", stale.versions, join(&stale.missing, " "))
+            format!(
+                "STALE: {} behind for {behind}; misses {}",
+                stale.versions,
+                join(&stale.missing, " ")
+            )
         }
     };
     fields.add("state", &text);
@@ -150,14 +193,22 @@ fn add_beliefs(fields: &mut FieldWriter<'_, '_>, node: NodeId, snapshot: &Snapsh
         };
         Some(format!("{} {text}", other.name))
     };
-    let beliefs = join(snapshot.view.replicas.iter().enumerate().filter_map(belief), "; ");
+    let beliefs = join(
+        snapshot.view.replicas.iter().enumerate().filter_map(belief),
+        "; ",
+    );
     if !beliefs.is_empty() {
         fields.add("believes", &beliefs);
     }
 }
 
 /// How long the replica keeps a tombstone.
-fn add_tombstone(fields: &mut FieldWriter<'_, '_>, node: NodeId, stamp: Timestamp, snapshot: &Snapshot) {
+fn add_tombstone(
+    fields: &mut FieldWriter<'_, '_>,
+    node: NodeId,
+    stamp: Timestamp,
+    snapshot: &Snapshot,
+) {
     let settings = &snapshot.view.settings;
     if !settings.protocol.has_no_leader() {
         return;
@@ -171,7 +222,13 @@ fn add_tombstone(fields: &mut FieldWriter<'_, '_>, node: NodeId, stamp: Timestam
     let now = i128::from(snapshot.view.position.at.0) + i128::from(snapshot.replica(node).skew);
     let left = i128::from(stamp.time) + i128::from(rules.gc_grace.0) - now;
     if let Ok(left @ 1..) = u64::try_from(left) {
-        fields.add("", &format!("deleted; remembered for {} more at least", SimDuration(left)));
+        fields.add(
+            "",
+            &format!(
+                "deleted; remembered for {} more at least",
+                SimDuration(left)
+            ),
+        );
     } else {
         let text = "deleted; its grace is over: it may be forgotten any time";
         fields.add_coloured("", text, ColourRole::Stale);
@@ -182,16 +239,27 @@ fn add_tombstone(fields: &mut FieldWriter<'_, '_>, node: NodeId, stamp: Timestam
 fn add_member(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView, snapshot: &Snapshot) {
     use MemberRole::{Primary, Replica};
     let Some(member) = &view.member else {
-        return view.role_label.iter().for_each(|label| fields.add("role", &label.name));
+        return view
+            .role_label
+            .iter()
+            .for_each(|label| fields.add("role", &label.name));
     };
-    let title = snapshot.view.settings.protocol.leader_role().unwrap_or("primary");
+    let title = snapshot
+        .view
+        .settings
+        .protocol
+        .leader_role()
+        .unwrap_or("primary");
     let role = match member.role {
         Primary if view.status == NodeStatus::Crashed => format!("was {title}"),
         Primary => title.to_owned(),
         Replica { of: Some(of) } => format!("replica of {}", snapshot.replica_name(of)),
         Replica { of: None } => "replica of nobody".to_owned(),
     };
-    fields.add("role", &format!("{role}, term {}, data set {}", member.term, member.replid));
+    fields.add(
+        "role",
+        &format!("{role}, term {}, data set {}", member.term, member.replid),
+    );
     let behind = match (member.role, member.behind) {
         (Primary, _) | (_, Some(0)) => String::new(),
         (Replica { of: None }, None) => ", nobody to compare with".into(),
@@ -216,28 +284,46 @@ fn add_member(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView, snapshot: &S
         add_region(fields, view, member.role, snapshot);
     }
     if let (count @ 1.., writes) = &member.rolled_back {
-        fields.add("undone", &format!("{count} rolled back: {}", join(writes, " ")));
+        fields.add(
+            "undone",
+            &format!("{count} rolled back: {}", join(writes, " ")),
+        );
     }
     if let Some(saved) = member.saved {
-        fields.add("on disk", &format!("up to offset {saved}: a crash loses what came after"));
+        fields.add(
+            "on disk",
+            &format!("up to offset {saved}: a crash loses what came after"),
+        );
     }
 }
 
 /// How its region takes writes. A leader also shows how far it has applied the logs of other regions.
-fn add_region(fields: &mut FieldWriter<'_, '_>, view: &RegionView, role: MemberRole, snapshot: &Snapshot) {
-    let Some(regions) = snapshot.view.settings.regions() else { return };
+fn add_region(
+    fields: &mut FieldWriter<'_, '_>,
+    view: &RegionView,
+    role: MemberRole,
+    snapshot: &Snapshot,
+) {
+    let Some(regions) = snapshot.view.settings.regions() else {
+        return;
+    };
     let takes = match regions.one_log {
         None => "takes writes and ships them to the others; the last writer wins".to_owned(),
         Some(log) if *view.name == *regions.names[log.write_region] => {
             "takes all writes; the others apply its log".to_owned()
         }
         Some(log) => {
-            format!("applies the log of {}, which takes all writes", regions.names[log.write_region])
+            format!(
+                "applies the log of {}, which takes all writes",
+                regions.names[log.write_region]
+            )
         }
     };
     fields.add("region", &format!("{}: {takes}", view.name));
     if role == MemberRole::Primary {
-        view.upstreams.iter().for_each(|upstream| fields.add("", &describe_upstream(upstream)));
+        view.upstreams
+            .iter()
+            .for_each(|upstream| fields.add("", &describe_upstream(upstream)));
     }
 }
 
@@ -264,7 +350,10 @@ fn add_hints(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView, snapshot: &Sn
     for (index, (target, writes)) in targets.iter().enumerate() {
         let name = if index == 0 { "hints" } else { "" };
         let (count, target) = (writes.len(), snapshot.replica_name(*target));
-        fields.add(name, &format!("{count} for {target}: {}", join(writes, " ")));
+        fields.add(
+            name,
+            &format!("{count} for {target}: {}", join(writes, " ")),
+        );
     }
 }
 
@@ -280,7 +369,9 @@ fn add_waiting_writes(fields: &mut FieldWriter<'_, '_>, view: &ReplicaView) {
 
 /// The selected client's verdicts, its session guarantees and its token.
 fn add_session(fields: &mut FieldWriter<'_, '_>, ui: &Ui, snapshot: &Snapshot) {
-    let Some(client) = snapshot.view.clients.get(ui.selection.client.index()) else { return };
+    let Some(client) = snapshot.view.clients.get(ui.selection.client.index()) else {
+        return;
+    };
     let policy = &client.policy;
     let checks = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
     if checks.iter().any(|badge| badge.checks > 0) {
@@ -290,15 +381,38 @@ fn add_session(fields: &mut FieldWriter<'_, '_>, ui: &Ui, snapshot: &Snapshot) {
     if policy.guarantees.is_empty() {
         return;
     }
-    let promised = join(policy.guarantees.iter().map(|guarantee| guarantee_text(*guarantee)), ", ");
-    fields.add("client", &format!("{} is promised {promised}, by {}", client.name, policy.mechanism.name()));
+    let promised = join(
+        policy
+            .guarantees
+            .iter()
+            .map(|guarantee| guarantee_text(*guarantee)),
+        ", ",
+    );
+    fields.add(
+        "client",
+        &format!(
+            "{} is promised {promised}, by {}",
+            client.name,
+            policy.mechanism.name()
+        ),
+    );
     if policy.mechanism == SessionMechanism::Token {
-        let entries = client.required_versions.iter().filter(|(_, writes)| !writes.is_empty());
+        let entries = client
+            .required_versions
+            .iter()
+            .filter(|(_, writes)| !writes.is_empty());
         let entry = |(key, writes): &(KeyId, Vec<WriteId>)| {
             format!("{} {}", snapshot.key_name(*key), join(writes, " "))
         };
         let token = join(entries.map(entry), ", ");
-        fields.add("token", if token.is_empty() { "empty: any replica may serve it" } else { &token });
+        fields.add(
+            "token",
+            if token.is_empty() {
+                "empty: any replica may serve it"
+            } else {
+                &token
+            },
+        );
     }
 }
 
@@ -313,7 +427,12 @@ pub(crate) fn draw_details(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, sna
     ui.frame.hidden_explanation_lines = lines.len() - shown;
     let first = ui.explanation.scroll.min(lines.len() - shown);
     paint.lines(area, &lines[first..first + shown]);
-    let position = format!("   lines {}-{} of {}: Down and Up scroll", first + 1, first + shown, lines.len());
+    let position = format!(
+        "   lines {}-{} of {}: Down and Up scroll",
+        first + 1,
+        first + shown,
+        lines.len()
+    );
     paint.text(area, area.height - 1, position, ColourRole::Advice);
 }
 
@@ -327,9 +446,20 @@ pub(crate) fn draw_details_panel(
     let explains = ui.side_panel == SidePanel::Explanation;
     let title = if explains { "why?" } else { "inspector" };
     let title = format!("{title} {}", snapshot.replica_name(ui.selection.replica));
-    let cures = if ui.offers_cures(snapshot) { "Enter: cures and prices, " } else { "" };
-    let luck = if explains && snapshot.explanation.is_about_anomaly { "%: when decided, " } else { "" };
-    paint.rule(rule, &ui.title_with_keys(&title, &format!("{cures}{luck}Esc closes")));
+    let cures = if ui.offers_cures(snapshot) {
+        "Enter: cures and prices, "
+    } else {
+        ""
+    };
+    let luck = if explains && snapshot.explanation.is_about_anomaly {
+        "%: when decided, "
+    } else {
+        ""
+    };
+    paint.rule(
+        rule,
+        &ui.title_with_keys(&title, &format!("{cures}{luck}Esc closes")),
+    );
     draw_details(paint, below, ui, snapshot);
 }
 
@@ -340,7 +470,8 @@ pub(crate) fn detail_lines(
     ui: &Ui,
     snapshot: &Snapshot,
 ) -> Vec<Line<'static>> {
-    let is_explained = ui.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty();
+    let is_explained =
+        ui.side_panel == SidePanel::Explanation && !snapshot.explanation.lines.is_empty();
     if !is_explained {
         return inspector_lines(paint, width, ui, snapshot);
     }
@@ -351,10 +482,14 @@ pub(crate) fn detail_lines(
         _ => ColourRole::Text,
     };
     let lines = snapshot.explanation.lines.iter().enumerate();
-    let mut lines: Vec<(String, ColourRole)> =
-        lines.map(|(index, text)| (text.clone(), role(index))).collect();
+    let mut lines: Vec<(String, ColourRole)> = lines
+        .map(|(index, text)| (text.clone(), role(index)))
+        .collect();
     if !snapshot.explanation.preventions.is_empty() {
-        lines.push(("Enter: what each cure costs, and both runs".into(), ColourRole::Advice));
+        lines.push((
+            "Enter: what each cure costs, and both runs".into(),
+            ColourRole::Advice,
+        ));
     }
     // In big mode the row is worth more to the large letters, and the title has the key.
     if snapshot.explanation.is_about_anomaly && !ui.is_big() {
@@ -373,7 +508,13 @@ pub(crate) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
     }
     let ctx = CardContext::selected(ui, snapshot);
     let line = lines_to_text(ui, |paint| vec![summary_line(paint, ctx, COPY_WIDTH)]);
-    (format!("the line of {}", snapshot.replica_name(ui.selection.replica)), line)
+    (
+        format!(
+            "the line of {}",
+            snapshot.replica_name(ui.selection.replica)
+        ),
+        line,
+    )
 }
 
 /// The text of the details panel.
@@ -387,6 +528,18 @@ pub(crate) fn selected_replica_details(ui: &Ui, snapshot: &Snapshot) -> (String,
 fn lines_to_text(ui: &Ui, lines: impl FnOnce(&Painter<'_>) -> Vec<Line<'static>>) -> String {
     let mut buffer = Buffer::empty(Rect::ZERO);
     let theme = ui.theme;
-    let paint = Painter { buffer: &mut buffer, theme: &theme, glyphs: ui.glyphs, shapes: &ui.shapes };
-    join(lines(&paint).iter().map(|line| line.to_string().trim().to_owned()), "\n").trim().to_owned()
+    let paint = Painter {
+        buffer: &mut buffer,
+        theme: &theme,
+        glyphs: ui.glyphs,
+        shapes: &ui.shapes,
+    };
+    join(
+        lines(&paint)
+            .iter()
+            .map(|line| line.to_string().trim().to_owned()),
+        "\n",
+    )
+    .trim()
+    .to_owned()
 }

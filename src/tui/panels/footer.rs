@@ -24,16 +24,25 @@ pub(crate) fn draw_status_line(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sna
             paint.span_line(format!("   {replay} (any key stops)"), ColourRole::Text)
         }
         (Some(status), _) => status_text(paint, status),
-        (None, Some(condition)) => {
-            paint.span_line(format!("   running until {condition} (space stops)"), ColourRole::Text)
-        }
+        (None, Some(condition)) => paint.span_line(
+            format!("   running until {condition} (space stops)"),
+            ColourRole::Text,
+        ),
         (None, None) => {
             let server = ui.options.server.as_ref();
-            let address = server.map_or_else(String::new, |server| format!("   {}", server.join_url(0)));
+            let address =
+                server.map_or_else(String::new, |server| format!("   {}", server.join_url(0)));
             let tally = tally_text(snapshot, "messages died");
             let is_long = address.width() + tally.width() > usize::from(area.width);
-            let tally = if is_long { tally_text(snapshot, "died") } else { tally };
-            Line::from(vec![paint.span(address, ColourRole::Text), paint.span(tally, ColourRole::Dim)])
+            let tally = if is_long {
+                tally_text(snapshot, "died")
+            } else {
+                tally
+            };
+            Line::from(vec![
+                paint.span(address, ColourRole::Text),
+                paint.span(tally, ColourRole::Dim),
+            ])
         }
     };
     paint.line(area, 0, &line);
@@ -41,35 +50,73 @@ pub(crate) fn draw_status_line(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sna
 
 /// A refusal has a mark.
 pub(crate) fn status_text(paint: &Painter<'_>, status: &StatusLine) -> Line<'static> {
-    let role = if matches!(status, StatusLine::Refused(_)) { ColourRole::Error } else { ColourRole::Text };
+    let role = if matches!(status, StatusLine::Refused(_)) {
+        ColourRole::Error
+    } else {
+        ColourRole::Text
+    };
     paint.span_line(format!(" {} {status}", paint.glyphs.mark(role)), role)
 }
 
 fn tally_text(snapshot: &Snapshot, died: &str) -> String {
-    let Tally { reads, stale_reads, writes, refused, timed_out, lost, partition, down, .. } = &snapshot.tally;
+    let Tally {
+        reads,
+        stale_reads,
+        writes,
+        refused,
+        timed_out,
+        lost,
+        partition,
+        down,
+        ..
+    } = &snapshot.tally;
     let failed = refused + timed_out;
-    let some = |count: u64, word: &str| if count > 0 { format!("  {word} {count}") } else { String::new() };
-    let (dropped, branches) =
-        (some(lost + partition + down, died), some(snapshot.run.branches().len() as u64, "branches"));
+    let some = |count: u64, word: &str| {
+        if count > 0 {
+            format!("  {word} {count}")
+        } else {
+            String::new()
+        }
+    };
+    let (dropped, branches) = (
+        some(lost + partition + down, died),
+        some(snapshot.run.branches().len() as u64, "branches"),
+    );
     // The number would help to answer a question.
-    let stale = if snapshot.has_question() { String::new() } else { format!(" ({stale_reads} stale)") };
+    let stale = if snapshot.has_question() {
+        String::new()
+    } else {
+        format!(" ({stale_reads} stale)")
+    };
     format!("   reads {reads}{stale}  writes {writes}  failed {failed}{dropped}{branches}")
 }
 
 /// The key for help, which lists all others, at the right end. Returns the free columns left of it.
 pub(crate) fn draw_help_hint(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) -> Option<u16> {
-    [Action::Help, Action::Close].into_iter().find_map(|action| draw_key_hint(paint, area, ui, action))
+    [Action::Help, Action::Close]
+        .into_iter()
+        .find_map(|action| draw_key_hint(paint, area, ui, action))
 }
 
 /// The oldest warning and the key that closes it, instead of all hints.
 pub(crate) fn draw_warning(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) {
-    let Some(problem) = ui.status.warnings.first() else { return };
+    let Some(problem) = ui.status.warnings.first() else {
+        return;
+    };
     let text = format!(" {} {problem}", paint.glyphs.mark(ColourRole::Error));
     paint.clear(area);
     ui.frame.hints.clear();
     let room = draw_key_hint(paint, area, ui, Action::Close).unwrap_or(area.width);
     let text = paint.clip(&text, usize::from(room.saturating_sub(1)));
-    paint.text(Rect { width: room, ..area }, 0, text, ColourRole::Error);
+    paint.text(
+        Rect {
+            width: room,
+            ..area
+        },
+        0,
+        text,
+        ColourRole::Error,
+    );
 }
 
 /// A key and its action, at the right end. Returns the free columns left of it; `None` if the action has no key now.
@@ -78,21 +125,42 @@ fn draw_key_hint(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, action: Actio
     let label = format!(" {} ", registry::entry(action)?.label);
     let hint = paint.mixed_line(&[(&key, ColourRole::HintKey), (&label, ColourRole::Dim)]);
     let x = paint.line_right(area, 0, &hint);
-    ui.frame.hints.push((Rect { x: area.x + x, width: area.width - x, ..area }, action));
+    ui.frame.hints.push((
+        Rect {
+            x: area.x + x,
+            width: area.width - x,
+            ..area
+        },
+        action,
+    ));
     Some(x)
 }
 
 /// As many keys as fit, the most useful first, and at the right end the key that lists all. Notes their positions for clicks.
-pub(crate) fn draw_key_hints(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
+pub(crate) fn draw_key_hints(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) {
     let room = draw_help_hint(paint, area, ui).map_or(area.width, |free| free.saturating_sub(2));
-    let (layer, help) = (ui.layer(), ui.frame.hints.first().map(|(_, action)| *action));
+    let (layer, help) = (
+        ui.layer(),
+        ui.frame.hints.first().map(|(_, action)| *action),
+    );
     let mut x: u16 = 1;
     for entry in registry::hints(layer).filter(|entry| Some(entry.action) != help) {
-        let Some(key) = registry::key_in(layer, entry.action) else { continue };
+        let Some(key) = registry::key_in(layer, entry.action) else {
+            continue;
+        };
         let resumes = entry.action == Action::PauseOrRun && !snapshot.is_running();
         let label = format!(" {}", if resumes { "run" } else { entry.label });
         let hint = paint.mixed_line(&[(&key, ColourRole::HintKey), (&label, ColourRole::Dim)]);
-        let place = Rect { x: area.x + x, width: cells(hint.width()), ..area };
+        let place = Rect {
+            x: area.x + x,
+            width: cells(hint.width()),
+            ..area
+        };
         if x.saturating_add(place.width) > room {
             break;
         }
@@ -114,7 +182,11 @@ pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
     let (mut rows, precision) = (RemainingArea(area), snapshot.time_precision());
     // These could answer the question to the class.
     let is_shown = |event: &&EventLine| {
-        !snapshot.has_question() || !matches!(event.category, EventCategory::Dropped | EventCategory::Anomaly)
+        !snapshot.has_question()
+            || !matches!(
+                event.category,
+                EventCategory::Dropped | EventCategory::Anomaly
+            )
     };
     for event in snapshot.events.iter().filter(is_shown).skip(ui.scroll) {
         if rows.0.height == 0 {
@@ -130,9 +202,15 @@ pub(crate) fn draw_events(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot
 const MAX_EVENT_ROWS: usize = 2;
 
 /// Draws an event at the top of `area`. Returns the number of rows that it took.
-fn draw_event(paint: &mut Painter<'_>, area: Rect, event: &EventLine, precision: TimePrecision) -> u16 {
+fn draw_event(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    event: &EventLine,
+    precision: TimePrecision,
+) -> u16 {
     use EventCategory::{
-        Acknowledged, Anomaly, Died, Dropped, Effort, Failed, HeldBack, Hinted, Knob, StaleRead, Stored,
+        Acknowledged, Anomaly, Died, Dropped, Effort, Failed, HeldBack, Hinted, Knob, StaleRead,
+        Stored,
     };
     let cause = event.cause.as_ref().map_or_else(Line::default, |cause| {
         let cause = paint.span(format!("[{cause}]"), ColourRole::HintKey);
@@ -151,18 +229,40 @@ fn draw_event(paint: &mut Painter<'_>, area: Rect, event: &EventLine, precision:
         _ => ColourRole::Text,
     };
     let lead = Line::from(vec![
-        paint.span(format!("{:>8} ", precision.format(event.at.at)), ColourRole::Dim),
+        paint.span(
+            format!("{:>8} ", precision.format(event.at.at)),
+            ColourRole::Dim,
+        ),
         Span::styled(format!("{glyph} "), style),
     ]);
-    paint.line(Rect { width: room, ..area }, 0, &lead);
+    paint.line(
+        Rect {
+            width: room,
+            ..area
+        },
+        0,
+        &lead,
+    );
     let indent = cells(lead.width());
     let rows = usize::from(area.height).min(MAX_EVENT_ROWS);
-    let columns = (room.saturating_sub(indent), area.width.saturating_sub(indent + 1));
+    let columns = (
+        room.saturating_sub(indent),
+        area.width.saturating_sub(indent + 1),
+    );
     let lines = wrap_words(&event.text, columns, rows, paint.glyphs.ellipsis);
     let taken = cells(lines.len()).max(1);
     for (row, (text, width)) in (0..).zip(lines.into_iter().zip([room, area.width])) {
         let indent = indent.min(width);
-        paint.text(Rect { x: area.x + indent, width: width - indent, ..area }, row, text, text_role);
+        paint.text(
+            Rect {
+                x: area.x + indent,
+                width: width - indent,
+                ..area
+            },
+            row,
+            text,
+            text_role,
+        );
     }
     taken
 }
@@ -174,12 +274,15 @@ pub(crate) fn event_glyph(
     value: Option<&str>,
 ) -> (&'static str, ColourRole) {
     use EventCategory::{
-        Acknowledged, Anomaly, Died, Dropped, Effort, Failed, Healed, HeldBack, Hinted, Knob, Partition,
-        Read, StaleRead, Stands, Stored, Write,
+        Acknowledged, Anomaly, Died, Dropped, Effort, Failed, Healed, HeldBack, Hinted, Knob,
+        Partition, Read, StaleRead, Stands, Stored, Write,
     };
     let role = match category {
         Write | Read | Stored | Hinted | Acknowledged => {
-            return (value.map_or(paint.glyphs.dot, |value| paint.shape(value)), ColourRole::Text);
+            return (
+                value.map_or(paint.glyphs.dot, |value| paint.shape(value)),
+                ColourRole::Text,
+            );
         }
         Anomaly => return (paint.glyphs.anomaly, ColourRole::Error),
         Effort | Knob => return (paint.glyphs.dot, ColourRole::Dim),

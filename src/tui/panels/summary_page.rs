@@ -18,13 +18,25 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
         (SummaryPage::Shown, Some(lesson)) => lesson,
         _ => return,
     };
-    let page = draw_empty_page(paint, area, &format!("{}: the end", snapshot.scenario.title));
+    let page = draw_empty_page(
+        paint,
+        area,
+        &format!("{}: the end", snapshot.scenario.title),
+    );
     let rule = wrap(&lesson.rule, page.width).into_iter();
-    let mut lines: Vec<Line<'_>> = rule.map(|line| paint.bold_span(line, ColourRole::Text).into()).collect();
-    let asked = ui.question.results.iter().filter(|result| result.has_guesses()).map(describe_question);
+    let mut lines: Vec<Line<'_>> = rule
+        .map(|line| paint.bold_span(line, ColourRole::Text).into())
+        .collect();
+    let asked = ui
+        .question
+        .results
+        .iter()
+        .filter(|result| result.has_guesses())
+        .map(describe_question);
     let asked = join(asked, ". ");
     let goal = snapshot.scenario.goal.as_ref();
-    let words = (!lesson.terms.is_empty()).then(|| format!("{} (? explains them)", lesson.terms.join(", ")));
+    let words = (!lesson.terms.is_empty())
+        .then(|| format!("{} (? explains them)", lesson.terms.join(", ")));
     let about = [
         ("but", lesson.beyond.clone()),
         ("words", words),
@@ -35,7 +47,11 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
     ];
     let paragraphs = about.into_iter().filter_map(|(head, text)| {
         let head = paint.span(format!("{head:<6}"), ColourRole::Dim);
-        Some(paint.hanging_lines(&head, wrap(&text?, page.width.saturating_sub(6)), ColourRole::Text))
+        Some(paint.hanging_lines(
+            &head,
+            wrap(&text?, page.width.saturating_sub(6)),
+            ColourRole::Text,
+        ))
     });
     let paragraphs: Vec<Vec<Line<'_>>> = paragraphs.collect();
     // Empty lines give way before any text does.
@@ -47,17 +63,35 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
         lines.extend(paragraph);
     }
     paint.lines(page, &lines);
-    let attempt = if goal.is_some() { "Enter: try it   " } else { "" };
+    let attempt = if goal.is_some() {
+        "Enter: try it   "
+    } else {
+        ""
+    };
     let next = format!("{}   {attempt}N: back   Esc: away", ui.next_lesson_label());
-    paint.text(page, page.height.saturating_sub(1), next, ColourRole::HintKey);
+    paint.text(
+        page,
+        page.height.saturating_sub(1),
+        next,
+        ColourRole::HintKey,
+    );
 }
 
 /// Clears the screen below its first row and draws the title. Returns the area for the text.
 fn draw_empty_page(paint: &mut Painter<'_>, area: Rect, title: &str) -> Rect {
-    let area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
+    let area = Rect {
+        y: area.y + 1,
+        height: area.height.saturating_sub(1),
+        ..area
+    };
     paint.clear(area);
     paint.rule(area, title);
-    Rect::new(area.x + 3, area.y + 2, area.width.saturating_sub(6), area.height.saturating_sub(3))
+    Rect::new(
+        area.x + 3,
+        area.y + 2,
+        area.width.saturating_sub(6),
+        area.height.saturating_sub(3),
+    )
 }
 
 /// Each rule in full if all of them fit, else its first sentence.
@@ -66,7 +100,9 @@ fn draw_course_page(paint: &mut Painter<'_>, area: Rect, rules: &[(String, Strin
     let width_of = |name: &str| name.chars().count() + 2;
     // A name that takes more than a sixth of the page indents only its own rule.
     let widths = rules.iter().map(|(name, _)| width_of(name));
-    let column = widths.filter(|width| *width <= usize::from(page.width / 6).max(MIN_NAME_WIDTH)).max();
+    let column = widths
+        .filter(|width| *width <= usize::from(page.width / 6).max(MIN_NAME_WIDTH))
+        .max();
     let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'_>> {
         let lines = |(name, rule): &(String, String)| {
             let name_width = width_of(name).max(column.unwrap_or(0));
@@ -81,14 +117,32 @@ fn draw_course_page(paint: &mut Painter<'_>, area: Rect, rules: &[(String, Strin
     if lines.len() > room {
         lines = lines_of(|rule| rule.split_inclusive(". ").next().unwrap_or(rule));
     }
-    let more = if lines.len() > room { "   a larger window shows more" } else { "" };
-    paint.lines(Rect { height: cells(room), ..page }, &lines);
-    paint.text(page, cells(room), format!("the end of the course   Esc: away{more}"), ColourRole::HintKey);
+    let more = if lines.len() > room {
+        "   a larger window shows more"
+    } else {
+        ""
+    };
+    paint.lines(
+        Rect {
+            height: cells(room),
+            ..page
+        },
+        &lines,
+    );
+    paint.text(
+        page,
+        cells(room),
+        format!("the end of the course   Esc: away{more}"),
+        ColourRole::HintKey,
+    );
 }
 
 /// The last sentence of a question, the answer, and the votes.
 fn describe_question(result: &QuestionResult) -> String {
-    let question = result.question.rsplit_once(". ").map_or(&*result.question, |(_, question)| question);
+    let question = result
+        .question
+        .rsplit_once(". ")
+        .map_or(&*result.question, |(_, question)| question);
     format!("{question} {}: {}", result.answer, result.describe())
 }
 

@@ -20,8 +20,13 @@ pub enum KeyChord {
 impl KeyChord {
     /// The index of a character in a range; `None` outside it, and for other chords.
     pub(super) fn offset_in_range(self, character: char) -> Option<u8> {
-        let Self::Range(first, last) = self else { return None };
-        (first..=last).position(|it| it == character)?.try_into().ok()
+        let Self::Range(first, last) = self else {
+            return None;
+        };
+        (first..=last)
+            .position(|it| it == character)?
+            .try_into()
+            .ok()
     }
 
     /// `None` if the press is another key. All but a range have the offset 0.
@@ -68,7 +73,10 @@ impl KeyPress {
         if event.kind == KeyEventKind::Release {
             return None;
         }
-        let mut press = Self { code: event.code, modifiers: event.modifiers };
+        let mut press = Self {
+            code: event.code,
+            modifiers: event.modifiers,
+        };
         let shifted = press.modifiers.contains(KeyModifiers::SHIFT);
         let controlled = press.modifiers.contains(KeyModifiers::CONTROL);
         match press.code {
@@ -127,7 +135,12 @@ impl KeymapLayer {
         match self {
             Self::Operations | Self::Remote => Some(Self::Main),
             Self::RemoteQuestion => Some(Self::Question),
-            Self::Main | Self::Prompt | Self::Choice | Self::Help | Self::Question | Self::History => None,
+            Self::Main
+            | Self::Prompt
+            | Self::Choice
+            | Self::Help
+            | Self::Question
+            | Self::History => None,
         }
     }
 }

@@ -5,7 +5,8 @@ use std::sync::LazyLock;
 
 use crate::{
     system::events::KeyCode::{
-        BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
+        BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right,
+        Tab, Up,
     },
     tui::views::View,
 };
@@ -281,8 +282,13 @@ actions! {
 }
 
 /// Every action, then the views that have a key.
-pub static TABLE: LazyLock<Vec<ActionEntry>> =
-    LazyLock::new(|| ACTIONS.iter().copied().chain(View::KEYS.iter().copied().map(view_entry)).collect());
+pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| {
+    ACTIONS
+        .iter()
+        .copied()
+        .chain(View::KEYS.iter().copied().map(view_entry))
+        .collect()
+});
 
 fn view_entry((view, name, doc, keys): crate::tui::views::ViewKeyBinding) -> ActionEntry {
     ActionEntry {

@@ -32,8 +32,14 @@ fn no_key_means_two_actions_in_one_layer() {
     let mut bound: BTreeMap<(KeymapLayer, String), &str> = BTreeMap::new();
     for entry in &*TABLE {
         for layer in KeymapLayer::ALL {
-            let here = entry.keys.iter().filter(|(layers, _)| layers.contains(&layer));
-            for key in here.flat_map(|(_, chords)| *chords).flat_map(|chord| spelled_out(*chord)) {
+            let here = entry
+                .keys
+                .iter()
+                .filter(|(layers, _)| layers.contains(&layer));
+            for key in here
+                .flat_map(|(_, chords)| *chords)
+                .flat_map(|chord| spelled_out(*chord))
+            {
                 let other = bound.insert((layer, key.clone()), entry.name);
                 assert_eq!(other, None, "{key} in {layer:?} also means {}", entry.name);
             }
@@ -53,16 +59,30 @@ fn no_two_actions_share_a_name() {
 /// Bindings in people's settings outlive a name.
 #[test]
 fn an_action_still_goes_by_the_name_it_once_had() {
-    assert_eq!((named("cut-link"), named("cut")), (named("partition-link"), None));
+    assert_eq!(
+        (named("cut-link"), named("cut")),
+        (named("partition-link"), None)
+    );
 }
 
 #[test]
 fn every_entry_can_be_named_shown_and_pressed() {
     for entry in &*TABLE {
-        let kebab = entry.name.chars().all(|letter| letter.is_ascii_lowercase() || letter == '-');
+        let kebab = entry
+            .name
+            .chars()
+            .all(|letter| letter.is_ascii_lowercase() || letter == '-');
         assert!(kebab, "{}", entry.name);
-        assert!(entry.doc.ends_with('.') && !entry.doc.contains('|'), "{}", entry.doc);
-        assert!(!entry.label.is_empty() && entry.label.chars().count() <= 15, "{}", entry.label);
+        assert!(
+            entry.doc.ends_with('.') && !entry.doc.contains('|'),
+            "{}",
+            entry.doc
+        );
+        assert!(
+            !entry.label.is_empty() && entry.label.chars().count() <= 15,
+            "{}",
+            entry.label
+        );
         assert!(
             !entry.keys.is_empty() && entry.keys.iter().all(|(_, chords)| !chords.is_empty()),
             "{}",
@@ -79,7 +99,11 @@ fn a_capital_is_the_same_with_and_without_shift() {
         press(KeyCode::Char('W'), KeyModifiers::SHIFT),
         press(KeyCode::Char('w'), KeyModifiers::SHIFT),
     ] {
-        assert_eq!(lookup(KeymapLayer::Main, event), Some(Action::WriteTyped), "{event:?}");
+        assert_eq!(
+            lookup(KeymapLayer::Main, event),
+            Some(Action::WriteTyped),
+            "{event:?}"
+        );
     }
     assert_eq!(character('w'), Some(Action::Write));
 }
@@ -89,8 +113,17 @@ fn modifiers_match_exactly() {
     assert_eq!(character('q'), Some(Action::Quit));
     assert_eq!(main(KeyCode::Char('q'), KeyModifiers::CONTROL), None);
     assert_eq!(main(KeyCode::Char('q'), KeyModifiers::ALT), None);
-    assert_eq!(main(KeyCode::Char('r'), KeyModifiers::CONTROL), Some(Action::Redo));
-    assert_eq!(main(KeyCode::Char('r'), KeyModifiers::CONTROL | KeyModifiers::ALT), None);
+    assert_eq!(
+        main(KeyCode::Char('r'), KeyModifiers::CONTROL),
+        Some(Action::Redo)
+    );
+    assert_eq!(
+        main(
+            KeyCode::Char('r'),
+            KeyModifiers::CONTROL | KeyModifiers::ALT
+        ),
+        None
+    );
     assert_eq!(main(KeyCode::Left, KeyModifiers::SHIFT), None);
 }
 
@@ -107,15 +140,30 @@ fn a_release_means_nothing_and_a_repeat_means_the_key() {
 #[test]
 fn plus_and_equals_both_raise_the_latency() {
     assert_eq!(character('='), Some(Action::MoreLatency));
-    assert_eq!(main(KeyCode::Char('+'), KeyModifiers::SHIFT), Some(Action::MoreLatency));
+    assert_eq!(
+        main(KeyCode::Char('+'), KeyModifiers::SHIFT),
+        Some(Action::MoreLatency)
+    );
 }
 
 #[test]
 fn shift_tab_has_two_spellings() {
-    assert_eq!(main(KeyCode::BackTab, KeyModifiers::SHIFT), Some(Action::PreviousView));
-    assert_eq!(main(KeyCode::BackTab, KeyModifiers::NONE), Some(Action::PreviousView));
-    assert_eq!(main(KeyCode::Tab, KeyModifiers::SHIFT), Some(Action::PreviousView));
-    assert_eq!(main(KeyCode::Tab, KeyModifiers::NONE), Some(Action::NextView));
+    assert_eq!(
+        main(KeyCode::BackTab, KeyModifiers::SHIFT),
+        Some(Action::PreviousView)
+    );
+    assert_eq!(
+        main(KeyCode::BackTab, KeyModifiers::NONE),
+        Some(Action::PreviousView)
+    );
+    assert_eq!(
+        main(KeyCode::Tab, KeyModifiers::SHIFT),
+        Some(Action::PreviousView)
+    );
+    assert_eq!(
+        main(KeyCode::Tab, KeyModifiers::NONE),
+        Some(Action::NextView)
+    );
 }
 
 #[test]
@@ -134,13 +182,24 @@ fn letters_are_text_where_text_is_typed() {
             assert_eq!(typed_char(event), Some(letter));
         }
     }
-    assert_eq!(typed_char(press(KeyCode::Char('u'), KeyModifiers::CONTROL)), None);
-    assert_eq!(typed_char(press(KeyCode::Char('é'), KeyModifiers::SHIFT)), Some('é'));
+    assert_eq!(
+        typed_char(press(KeyCode::Char('u'), KeyModifiers::CONTROL)),
+        None
+    );
+    assert_eq!(
+        typed_char(press(KeyCode::Char('é'), KeyModifiers::SHIFT)),
+        Some('é')
+    );
 }
 
 #[test]
 fn a_question_takes_its_answers_and_nothing_that_acts_on_the_cluster() {
-    let here = |letter| lookup(KeymapLayer::Question, press(KeyCode::Char(letter), KeyModifiers::NONE));
+    let here = |letter| {
+        lookup(
+            KeymapLayer::Question,
+            press(KeyCode::Char(letter), KeyModifiers::NONE),
+        )
+    };
     assert_eq!(here('a'), Some(Action::Answer(0)));
     assert_eq!(here('e'), Some(Action::Answer(4)));
     assert_eq!(here('q'), Some(Action::Quit));
@@ -153,7 +212,11 @@ fn a_question_takes_its_answers_and_nothing_that_acts_on_the_cluster() {
 #[test]
 fn every_layer_can_be_left() {
     for layer in KeymapLayer::ALL {
-        assert_eq!(lookup(layer, press(KeyCode::Esc, KeyModifiers::NONE)), Some(Action::Close), "{layer:?}");
+        assert_eq!(
+            lookup(layer, press(KeyCode::Esc, KeyModifiers::NONE)),
+            Some(Action::Close),
+            "{layer:?}"
+        );
         let quit = press(KeyCode::Char('c'), KeyModifiers::CONTROL);
         assert_eq!(lookup(layer, quit), Some(Action::Quit), "{layer:?}");
     }
@@ -172,24 +235,36 @@ fn keys_are_shown_as_people_write_them() {
     assert_eq!(shown(Action::Close), "Esc");
     assert_eq!(shown(Action::PageDown), "PageDown");
     assert_eq!(key_in(KeymapLayer::Main, Action::Quit), Some("q".into()));
-    assert_eq!(key_in(KeymapLayer::Prompt, Action::Quit), Some("Ctrl-C".into()));
+    assert_eq!(
+        key_in(KeymapLayer::Prompt, Action::Quit),
+        Some("Ctrl-C".into())
+    );
     assert_eq!(key_in(KeymapLayer::Prompt, Action::Write), None);
 }
 
 #[test]
 fn the_markdown_table_has_a_row_for_every_action_and_group() {
     let table = markdown_table();
-    assert_eq!(table.lines().count(), 2 + ActionGroup::ALL.len() + TABLE.len());
+    assert_eq!(
+        table.lines().count(),
+        2 + ActionGroup::ALL.len() + TABLE.len()
+    );
     assert!(table.contains(
         "| `w` | write | Write the next value at the selected replica, as the selected client. |\n"
     ));
     assert!(table.contains("| `?` `F1` | help |"));
-    assert!(table.lines().all(|line| line.matches('|').count() == 4), "{table}");
+    assert!(
+        table.lines().all(|line| line.matches('|').count() == 4),
+        "{table}"
+    );
 }
 
 #[test]
 fn the_first_hints_are_the_first_minute() {
-    let first: Vec<&str> = hints(KeymapLayer::Main).take(4).map(|entry| entry.name).collect();
+    let first: Vec<&str> = hints(KeymapLayer::Main)
+        .take(4)
+        .map(|entry| entry.name)
+        .collect();
     assert_eq!(first, ["write", "read", "isolate", "heal"]);
 }
 
@@ -197,6 +272,10 @@ fn the_first_hints_are_the_first_minute() {
 fn what_befalls_a_replica_names_the_key_that_does_it() {
     for fault in NodeFault::ALL {
         let action = named(fault.info().name).expect("an action");
-        assert_eq!(key_in(KeymapLayer::Main, action).as_deref(), Some(fault.info().key), "{fault:?}");
+        assert_eq!(
+            key_in(KeymapLayer::Main, action).as_deref(),
+            Some(fault.info().key),
+            "{fault:?}"
+        );
     }
 }

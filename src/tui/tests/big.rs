@@ -19,7 +19,8 @@ use super::{
 
 /// The rows of blocks that spell a text.
 fn spelled(text: &str, size: PixelSize) -> Vec<String> {
-    let mut buffer = ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 200, size.rows()));
+    let mut buffer =
+        ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 200, size.rows()));
     let theme = crate::terminal::theme::Theme::new(
         crate::terminal::theme::ThemeKind::Dark,
         crate::terminal::theme::ColourDepth::True,
@@ -37,7 +38,12 @@ fn spelled(text: &str, size: PixelSize) -> Vec<String> {
 
 /// How often a text stands on the screen in the smallest large letters, narrow or not.
 fn times(screen: &str, text: &str) -> usize {
-    PixelSize::with_narrow(&UNICODE).iter().rev().take(2).map(|size| times_in(*size, screen, text)).sum()
+    PixelSize::with_narrow(&UNICODE)
+        .iter()
+        .rev()
+        .take(2)
+        .map(|size| times_in(*size, screen, text))
+        .sum()
 }
 
 /// True if the text stands on the screen in large letters, over as many lines as it takes.
@@ -51,14 +57,29 @@ fn is_large(screen: &str, text: &str, width: u16) -> bool {
 fn times_in(size: PixelSize, screen: &str, text: &str) -> usize {
     let wanted = spelled(text, size);
     let rows: Vec<Vec<char>> = screen.lines().map(|row| row.chars().collect()).collect();
-    let width = wanted.iter().map(|row| row.chars().count()).max().unwrap_or(0);
+    let width = wanted
+        .iter()
+        .map(|row| row.chars().count())
+        .max()
+        .unwrap_or(0);
     let cut = |row: &[char], x: usize| -> String {
-        row.iter().skip(x).take(width).collect::<String>().trim_end().to_owned()
+        row.iter()
+            .skip(x)
+            .take(width)
+            .collect::<String>()
+            .trim_end()
+            .to_owned()
     };
     let mut count = 0;
     for three in rows.windows(wanted.len()) {
-        count +=
-            (0..200).filter(|x| three.iter().zip(&wanted).all(|(row, want)| cut(row, *x) == *want)).count();
+        count += (0..200)
+            .filter(|x| {
+                three
+                    .iter()
+                    .zip(&wanted)
+                    .all(|(row, want)| cut(row, *x) == *want)
+            })
+            .count();
     }
     count
 }
@@ -67,16 +88,38 @@ fn times_in(size: PixelSize, screen: &str, text: &str) -> usize {
 fn agreement_values_staleness_and_the_partition_stand_large_on_the_projector() {
     let mut stage = Stage::after(3, "b");
     let text = stage.text(80, 24);
-    assert_eq!((times(&text, "CONVERGED"), times(&text, "BLUE")), (1, 3), "{text}");
+    assert_eq!(
+        (times(&text, "CONVERGED"), times(&text, "BLUE")),
+        (1, 3),
+        "{text}"
+    );
     assert_eq!(times(&text, "STALE"), 0, "{text}");
     stage.keys("2pw1w|");
     let text = stage.text(80, 24);
-    assert_eq!((times(&text, "DIVERGED"), text.matches(" PARTITION ").count()), (1, 1), "{text}");
-    assert_eq!((times(&text, "CONFLICT"), times(&text, "STALE")), (2, 1), "both wrote, nyc lacks it\n{text}");
+    assert_eq!(
+        (
+            times(&text, "DIVERGED"),
+            text.matches(" PARTITION ").count()
+        ),
+        (1, 1),
+        "{text}"
+    );
+    assert_eq!(
+        (times(&text, "CONFLICT"), times(&text, "STALE")),
+        (2, 1),
+        "both wrote, nyc lacks it\n{text}"
+    );
     // Those who reach each other stand together, the partition between them and the others.
-    let row = |name: &str| text.lines().position(|row| row.contains(name)).expect("a row");
+    let row = |name: &str| {
+        text.lines()
+            .position(|row| row.contains(name))
+            .expect("a row")
+    };
     let partition = row(" PARTITION ");
-    assert!(row("1 ams").max(row("3 nyc")) < partition && partition < row("2 lon"), "{text}");
+    assert!(
+        row("1 ams").max(row("3 nyc")) < partition && partition < row("2 lon"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -85,11 +128,17 @@ fn clients_and_their_answers_are_shown_and_the_last_answer_is_large() {
         let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
         stage.keys("bw");
         let text = stage.text(width, height);
-        assert!(is_large(&text, "user123: OK, 1 of 3", width) && text.contains("friend"), "{text}");
+        assert!(
+            is_large(&text, "user123: OK, 1 of 3", width) && text.contains("friend"),
+            "{text}"
+        );
         stage.keys("3r");
         let text = stage.text(width, height);
         assert!(is_large(&text, "friend: blue, stale", width), "{text}");
-        assert!(text.contains("user123: OK") && text.contains("friend: blue"), "{text}");
+        assert!(
+            text.contains("user123: OK") && text.contains("friend: blue"),
+            "{text}"
+        );
     }
 }
 
@@ -103,7 +152,10 @@ fn a_message_travels_from_its_sender_to_its_receiver_or_to_the_partition() {
                 let text = stage.text(width, height);
                 let row = |word: &str| text.lines().position(|row| row.contains(word));
                 rows.push(row("▲w1▾").unwrap_or_else(|| panic!("no message\n{text}")));
-                assert!(row(" PARTITION ").is_none_or(|wall| rows.iter().all(|row| *row < wall)), "{text}");
+                assert!(
+                    row(" PARTITION ").is_none_or(|wall| rows.iter().all(|row| *row < wall)),
+                    "{text}"
+                );
                 stage.wait(600);
                 stage.frame();
             }
@@ -125,9 +177,21 @@ fn a_short_sentence_and_a_question_are_large_even_on_the_projector() {
         let said = stage.snapshot().script.said.clone().expect("a sentence");
         let text = stage.text(80, 24);
         let follows_answer = stage.snapshot().tally.reads > 0;
-        let large = if follows_answer { "friend: blue, stale" } else { said.text() };
-        assert!(is_large(&text, large, 80) || is_large(&text, said.text(), 80), "{text}");
-        assert!(["oslo", "lima", "tokyo"].iter().all(|name| text.contains(name)), "{text}");
+        let large = if follows_answer {
+            "friend: blue, stale"
+        } else {
+            said.text()
+        };
+        assert!(
+            is_large(&text, large, 80) || is_large(&text, said.text(), 80),
+            "{text}"
+        );
+        assert!(
+            ["oslo", "lima", "tokyo"]
+                .iter()
+                .all(|name| text.contains(name)),
+            "{text}"
+        );
     }
 }
 
@@ -142,7 +206,10 @@ fn every_sentence_and_question_of_every_lesson_is_large_on_a_large_screen() {
             let said = stage.snapshot().script.said.clone();
             let (text, words) = (stage.text(200, 55), said.as_ref().map(LessonPrompt::text));
             let words = words.expect("a sentence");
-            assert!(stage.ui.view != View::Cluster || is_large(&text, words, 200), "{name}: {words}\n{text}");
+            assert!(
+                stage.ui.view != View::Cluster || is_large(&text, words, 200),
+                "{name}: {words}\n{text}"
+            );
         }
     }
 }
@@ -150,21 +217,34 @@ fn every_sentence_and_question_of_every_lesson_is_large_on_a_large_screen() {
 #[test]
 fn the_name_of_a_participant_is_never_large_because_it_could_not_be_hidden() {
     let name = format!("{}ada", crate::classroom::participants::NAME_PREFIX);
-    assert!(PixelSize::with_narrow(&UNICODE).iter().all(|size| size.width(&name).is_none()));
+    assert!(
+        PixelSize::with_narrow(&UNICODE)
+            .iter()
+            .all(|size| size.width(&name).is_none())
+    );
 }
 
 #[test]
 fn whoever_is_down_or_frozen_says_so_large() {
     let mut stage = Stage::after(3, "bc2z|");
     let text = stage.text(80, 24);
-    assert_eq!((times(&text, "DOWN"), times(&text, "FROZEN")), (1, 1), "{text}");
+    assert_eq!(
+        (times(&text, "DOWN"), times(&text, "FROZEN")),
+        (1, 1),
+        "{text}"
+    );
 }
 
 #[test]
 fn there_is_one_hint_and_it_can_be_clicked() {
     let mut stage = Stage::after(3, "b");
     let text = stage.text(80, 24);
-    assert!(text.lines().last().is_some_and(|row| row.ends_with("? help")), "{text}");
+    assert!(
+        text.lines()
+            .last()
+            .is_some_and(|row| row.ends_with("? help")),
+        "{text}"
+    );
     assert_eq!(stage.ui.frame.hints.len(), 1);
 }
 
@@ -175,7 +255,10 @@ fn every_replica_can_be_clicked_and_keeps_its_number() {
     let cards = stage.ui.frame.cards.clone();
     assert_eq!(cards.len(), 3);
     assert!(cards.iter().all(|card| card.area() > 0), "{cards:?}");
-    assert!(cards[1].y > cards[2].y, "the one that is cut off stands below the partition: {cards:?}");
+    assert!(
+        cards[1].y > cards[2].y,
+        "the one that is cut off stands below the partition: {cards:?}"
+    );
 }
 
 #[test]
@@ -186,7 +269,10 @@ fn more_than_fit_are_drawn_large_as_far_as_they_go_and_it_says_so() {
     assert!(text.contains("64●▯"), "every replica is there\n{text}");
     stage.keys("9");
     let text = stage.text(80, 24);
-    assert!(text.contains("▸ 9 n9"), "the picked one is among the large\n{text}");
+    assert!(
+        text.contains("▸ 9 n9"),
+        "the picked one is among the large\n{text}"
+    );
 }
 
 #[test]
@@ -195,7 +281,10 @@ fn larger_terminals_have_larger_letters() {
     for (width, height) in [(120, 36), (200, 55)] {
         let text = stage.text(width, height);
         assert_eq!(times(&text, "BLUE"), 0, "not the small ones\n{text}");
-        let full = text.lines().filter(|row| row.matches('█').count() > 20).count();
+        let full = text
+            .lines()
+            .filter(|row| row.matches('█').count() > 20)
+            .count();
         assert!(full > 6, "{full} rows\n{text}");
     }
 }
@@ -226,7 +315,10 @@ fn other_views_and_questions_are_there_as_ever() {
         stage.keys(keys);
         stage.keys("ß");
         let text = stage.text(80, 24);
-        assert!(text.contains("PREDICT") && text.contains("ß does nothing here"), "{text}");
+        assert!(
+            text.contains("PREDICT") && text.contains("ß does nothing here"),
+            "{text}"
+        );
     }
 }
 
@@ -237,7 +329,10 @@ fn plain_letters_are_made_of_hashes() {
     stage.glyphs(&ASCII);
     for (width, height) in [(60, 18), (80, 24), (120, 36)] {
         let text = stage.text(width, height);
-        assert!(text.is_ascii() && text.matches('#').count() > 20, "{width}x{height}\n{text}");
+        assert!(
+            text.is_ascii() && text.matches('#').count() > 20,
+            "{width}x{height}\n{text}"
+        );
     }
 }
 

@@ -62,15 +62,28 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
     let mut told = String::new();
     let mut over = false;
     let beside = |keys, what| View::ALL.map(|view| (view, keys, what));
-    let besides = [("", "alone"), ("e", "with the story"), ("⏎", "with the inspector")];
-    let mut all: Vec<_> = besides.into_iter().flat_map(|(keys, what)| beside(keys, what)).collect();
-    all.extend([("#", "as a ring"), ("v", "in fog")].map(|(keys, what)| (View::Cluster, keys, what)));
+    let besides = [
+        ("", "alone"),
+        ("e", "with the story"),
+        ("⏎", "with the inspector"),
+    ];
+    let mut all: Vec<_> = besides
+        .into_iter()
+        .flat_map(|(keys, what)| beside(keys, what))
+        .collect();
+    all.extend(
+        [("#", "as a ring"), ("v", "in fog")].map(|(keys, what)| (View::Cluster, keys, what)),
+    );
     for (view, keys, what) in all.into_iter().step_by(every(8)) {
         for size in [(80, 24), (200, 55)] {
             let bytes = frames(keys, view, size);
             let average = bytes.iter().sum::<usize>() / bytes.len();
             let most = bytes.iter().max().copied().unwrap_or(0);
-            let _ = writeln!(told, "{} {what} at {size:?}: {average} bytes, {most} at most", view.name());
+            let _ = writeln!(
+                told,
+                "{} {what} at {size:?}: {average} bytes, {most} at most",
+                view.name()
+            );
             over |= average > 600 || most >= 9_000 || average == 0;
         }
     }
@@ -92,7 +105,12 @@ fn a_frame_writes_nothing_in_any_view_while_the_clock_stands() {
                 stage.frame();
                 stage.wait(50);
                 stage.frame();
-                assert_eq!(stage.show(), 0, "{} after {keys:?} at {width}x{height}", view.name());
+                assert_eq!(
+                    stage.show(),
+                    0,
+                    "{} after {keys:?} at {width}x{height}",
+                    view.name()
+                );
             }
         }
     }

@@ -43,14 +43,20 @@ fn question(stage: &Stage) -> Option<ClassQuestion> {
 #[test]
 fn phones_count_beside_the_hands_and_hear_what_came_out() {
     let mut stage = asked();
-    assert_eq!(question(&stage).map(|question| question.answer), Some(AnswerState::Open));
+    assert_eq!(
+        question(&stage).map(|question| question.answer),
+        Some(AnswerState::Open)
+    );
     assert!(stage.ui.class.vote("ada", 1));
     assert!(stage.text(80, 24).contains("1 of 2 phones have voted"));
     assert!(stage.ui.class.vote("ben", 0));
     stage.keys("b+");
     assert_eq!(stage.ui.votes(), [1, 2, 0, 0, 0]);
     stage.keys("⏎");
-    assert_eq!(question(&stage).map(|question| question.answer), Some(AnswerState::Known("blue".into())));
+    assert_eq!(
+        question(&stage).map(|question| question.answer),
+        Some(AnswerState::Known("blue".into()))
+    );
     assert!(stage.ui.class.state().revealed.is_some());
 }
 
@@ -74,25 +80,39 @@ fn a_question_that_is_put_aside_keeps_its_votes() {
         wait: None,
     };
     for command in [Command::Submit(read), Command::AddKey("shape".into())] {
-        stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(vec![command], CommandSource::Program))]);
-        assert_eq!(stage.ui.votes(), [0, 2, 0, 0, 0], "what others do meanwhile takes no question away");
+        stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
+            vec![command],
+            CommandSource::Program,
+        ))]);
+        assert_eq!(
+            stage.ui.votes(),
+            [0, 2, 0, 0, 0],
+            "what others do meanwhile takes no question away"
+        );
     }
     stage.keys("n");
     assert_eq!(stage.ui.votes(), [0, 2, 0, 0, 0]);
-    assert_eq!(question(&stage).map(|question| question.answer), Some(AnswerState::Known("blue".into())));
+    assert_eq!(
+        question(&stage).map(|question| question.answer),
+        Some(AnswerState::Known("blue".into()))
+    );
 }
 
 #[test]
 fn phones_hear_what_came_out_of_every_question_or_that_no_story_says_it() {
     let mut untold = 0;
-    for (name, _) in
-        builtin_presets().filter(|(name, _)| builtin_text(name).is_some_and(|text| text.contains("predict")))
+    for (name, _) in builtin_presets()
+        .filter(|(name, _)| builtin_text(name).is_some_and(|text| text.contains("predict")))
     {
         let mut stage = Stage::new(Scenario::find(name).expect("a preset"));
         let mut is_over = false;
         while !is_over {
             let before = question(&stage);
-            stage.keys(if matches!(stage.ui.overlay, Overlay::Question) { "⏎" } else { "n" });
+            stage.keys(if matches!(stage.ui.overlay, Overlay::Question) {
+                "⏎"
+            } else {
+                "n"
+            });
             while stage.snapshot().run_until.is_some() {
                 stage.wait(5_000);
             }
@@ -100,9 +120,17 @@ fn phones_hear_what_came_out_of_every_question_or_that_no_story_says_it() {
             is_over = stage.snapshot().script.next == stage.snapshot().script.steps;
             // The next one takes its place.
             let is_next = now.as_ref().map(|it| &it.text) != before.as_ref().map(|it| &it.text);
-            for told in is_next.then_some(before).flatten().into_iter().chain(now.filter(|_| is_over)) {
+            for told in is_next
+                .then_some(before)
+                .flatten()
+                .into_iter()
+                .chain(now.filter(|_| is_over))
+            {
                 assert!(
-                    matches!(told.answer, AnswerState::Known(_) | AnswerState::Unspecified),
+                    matches!(
+                        told.answer,
+                        AnswerState::Known(_) | AnswerState::Unspecified
+                    ),
                     "{name}: {told:?}"
                 );
                 untold += usize::from(told.answer == AnswerState::Unspecified);
@@ -115,9 +143,12 @@ fn phones_hear_what_came_out_of_every_question_or_that_no_story_says_it() {
 /// The view that a class joins by, where the machine has two addresses.
 fn open() -> Stage {
     let mut stage = Stage::after(3, "");
-    let addresses =
-        ["192.168.1.5:8080", "10.20.30.40:8080"].map(|address| address.parse().expect("an address"));
-    let codes = AccessCodes { join: "K7QM".into(), admin: "SECRET".into() };
+    let addresses = ["192.168.1.5:8080", "10.20.30.40:8080"]
+        .map(|address| address.parse().expect("an address"));
+    let codes = AccessCodes {
+        join: "K7QM".into(),
+        admin: "SECRET".into(),
+    };
     stage.ui.options.server = Some(Arc::new(ServerInfo {
         addresses: addresses.into(),
         codes: Some(codes),
@@ -128,7 +159,11 @@ fn open() -> Stage {
 }
 
 pub(super) fn states() -> Vec<State> {
-    stages![("join", joined()), ("join-closed", Stage::after(3, "J")), ("question-by-phone", asked())]
+    stages![
+        ("join", joined()),
+        ("join-closed", Stage::after(3, "J")),
+        ("question-by-phone", asked())
+    ]
 }
 
 /// The same, with some who have joined.
@@ -142,7 +177,11 @@ fn joined() -> Stage {
 
 /// How bright the halves of a cell are, on a terminal of that kind.
 fn halves(cell: &Cell, kind: ThemeKind) -> [u8; 2] {
-    let ground = if kind == ThemeKind::Light { [0, 255] } else { [255, 0] };
+    let ground = if kind == ThemeKind::Light {
+        [0, 255]
+    } else {
+        [255, 0]
+    };
     let bright = |colour: Color, own: u8| match colour {
         Color::Reset => own,
         Color::Black | Color::Indexed(16) | Color::Rgb(0, 0, 0) => 0,
@@ -163,20 +202,37 @@ fn halves(cell: &Cell, kind: ThemeKind) -> [u8; 2] {
 /// What a camera finds on the screen.
 fn scanned(buffer: &Buffer, kind: ThemeKind) -> Option<String> {
     const PIXELS: usize = 4;
-    let (width, height) = (usize::from(buffer.area.width), usize::from(buffer.area.height));
+    let (width, height) = (
+        usize::from(buffer.area.width),
+        usize::from(buffer.area.height),
+    );
     let mut seen =
         rqrr::PreparedImage::prepare_from_greyscale(width * PIXELS, 2 * height * PIXELS, |x, y| {
             let half = y / PIXELS;
             halves(&buffer.content[half / 2 * width + x / PIXELS], kind)[half % 2]
         });
-    seen.detect_grids().first()?.decode().ok().map(|(_, text)| text)
+    seen.detect_grids()
+        .first()?
+        .decode()
+        .ok()
+        .map(|(_, text)| text)
 }
 
 #[test]
 fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
     let mut stage = open();
-    for kind in [ThemeKind::Dark, ThemeKind::Light, ThemeKind::HighContrast, ThemeKind::Mono] {
-        for depth in [ColourDepth::None, ColourDepth::Sixteen, ColourDepth::Indexed, ColourDepth::True] {
+    for kind in [
+        ThemeKind::Dark,
+        ThemeKind::Light,
+        ThemeKind::HighContrast,
+        ThemeKind::Mono,
+    ] {
+        for depth in [
+            ColourDepth::None,
+            ColourDepth::Sixteen,
+            ColourDepth::Indexed,
+            ColourDepth::True,
+        ] {
             stage.theme(kind, depth);
             for glyphs in [&UNICODE, &ASCII] {
                 stage.glyphs(glyphs);
@@ -203,7 +259,10 @@ fn the_picture_of_the_gallery_is_what_the_program_draws() {
     if env::var_os("UPDATE_DOCS").is_some() {
         fs::write(&path, &drawn).expect("writable");
     }
-    assert!(fs::read_to_string(&path).unwrap_or_default() == drawn, "UPDATE_DOCS=1 cargo test --lib class");
+    assert!(
+        fs::read_to_string(&path).unwrap_or_default() == drawn,
+        "UPDATE_DOCS=1 cargo test --lib class"
+    );
 }
 
 #[test]
@@ -215,24 +274,50 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
     }
     // The newest stands first.
     stage.keys("jD");
-    let standing = |name| stage.ui.class.state().by_token(name).map(|person| person.status);
+    let standing = |name| {
+        stage
+            .ui
+            .class
+            .state()
+            .by_token(name)
+            .map(|person| person.status)
+    };
     assert_eq!(
         ["ada", "李雷", "cyn"].map(standing),
-        [ParticipantStatus::Here, ParticipantStatus::Removed, ParticipantStatus::Here].map(Some)
+        [
+            ParticipantStatus::Here,
+            ParticipantStatus::Removed,
+            ParticipantStatus::Here
+        ]
+        .map(Some)
     );
     assert_eq!(stage.status(), "", "nobody else notices");
     stage.ui.class.join(None, "雷", "another").expect("a place");
     let text = stage.text(80, 24);
-    assert!(text.contains("3 have joined") && text.contains("@ada") && text.contains("@雷"), "{text}");
+    assert!(
+        text.contains("3 have joined") && text.contains("@ada") && text.contains("@雷"),
+        "{text}"
+    );
     stage.keys("@");
     let text = stage.text(80, 24);
-    assert!(["3 have joined", "@1", "@3", "@4"].iter().all(|told| text.contains(told)), "{text}");
+    assert!(
+        ["3 have joined", "@1", "@3", "@4"]
+            .iter()
+            .all(|told| text.contains(told)),
+        "{text}"
+    );
     assert!(!text.contains("@ada") && !text.contains('雷'), "{text}");
     let join = Command::Join(ClientSpec::new("@ada", NodeId(1)));
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(vec![join], CommandSource::Program))]);
+    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
+        vec![join],
+        CommandSource::Program,
+    ))]);
     stage.keys("J");
     let text = stage.text(120, 36);
-    assert!(text.contains("@1 joined: at"), "no gap is as long as the name: {text}");
+    assert!(
+        text.contains("@1 joined: at"),
+        "no gap is as long as the name: {text}"
+    );
 }
 
 #[test]
@@ -240,11 +325,22 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
     let mut stage = open();
     for number in 0..6 {
         let address = Some([10, 0, 0, 7].into());
-        stage.ui.class.begin_session(address, &format!("secret{number}"), &stage.snapshot().view);
+        stage
+            .ui
+            .class
+            .begin_session(address, &format!("secret{number}"), &stage.snapshot().view);
     }
     let text = stage.text(120, 36);
-    assert!(["6 sessions", "10.0.0.7", "session6"].iter().all(|told| text.contains(told)), "{text}");
-    assert!(!text.contains("Nobody") && !text.contains("secret"), "{text}");
+    assert!(
+        ["6 sessions", "10.0.0.7", "session6"]
+            .iter()
+            .all(|told| text.contains(told)),
+        "{text}"
+    );
+    assert!(
+        !text.contains("Nobody") && !text.contains("secret"),
+        "{text}"
+    );
     stage.keys("D");
     let class = stage.ui.class.state();
     assert!(class.session("secret5").is_none() && class.session("secret4").is_some());
@@ -258,9 +354,15 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
     }
     stage.keys("@");
     let text = stage.text(120, 36);
-    assert!((1..=11).all(|number| text.contains(&format!("@{number}\n"))), "{text}");
+    assert!(
+        (1..=11).all(|number| text.contains(&format!("@{number}\n"))),
+        "{text}"
+    );
     let join = Command::Join(ClientSpec::new("@2", NodeId(1)));
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(vec![join], CommandSource::Program))]);
+    stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
+        vec![join],
+        CommandSource::Program,
+    ))]);
     stage.keys("J");
     let text = stage.text(120, 36);
     assert!(text.contains("@11 joined: at"), "{text}");
@@ -278,5 +380,8 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         CommandSource::Program,
     ))]);
     let text = stage.text(120, 36);
-    assert!(text.contains("═ @11: ") || text.contains("─ @11: "), "on its card: {text}");
+    assert!(
+        text.contains("═ @11: ") || text.contains("─ @11: "),
+        "on its card: {text}"
+    );
 }

@@ -23,7 +23,10 @@ fn comparison(keys: &str) -> Stage {
 fn a_key_compares_and_ends_it() {
     let mut stage = Stage::after(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
-    assert!(matches!(stage.ui.overlay, Overlay::Choice(ListKind::Compare, _)));
+    assert!(matches!(
+        stage.ui.overlay,
+        Overlay::Choice(ListKind::Compare, _)
+    ));
     stage.keys("read level all⏎");
     assert_eq!(stage.ui.view, View::Compare);
     assert!(stage.snapshot().comparison.is_some());
@@ -44,8 +47,14 @@ fn both_sides_say_which_setting_they_have() {
 fn one_reads_stale_where_the_other_does_not() {
     let mut stage = comparison("w|2r| |||||");
     let text = stage.text(80, 24);
-    let row = text.lines().find(|line| line.contains("stale reads")).unwrap_or_default();
-    assert!(row.contains("1 of 1 (100 %)") && row.contains("0 of 1 (0 %)"), "{text}");
+    let row = text
+        .lines()
+        .find(|line| line.contains("stale reads"))
+        .unwrap_or_default();
+    assert!(
+        row.contains("1 of 1 (100 %)") && row.contains("0 of 1 (0 %)"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -69,8 +78,16 @@ fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
     let mut stage = Stage::after(3, "");
     stage.act(KeymapLayer::Main, Action::Compare);
     stage.keys("latency⏎");
-    let comparison =
-        |stage: &Stage| stage.snapshot().comparison.as_ref().expect("beside").other.convergence.converged();
+    let comparison = |stage: &Stage| {
+        stage
+            .snapshot()
+            .comparison
+            .as_ref()
+            .expect("beside")
+            .other
+            .convergence
+            .converged()
+    };
     stage.keys("w|||");
     stage.keys("||||||");
     assert!(comparison(&stage));
@@ -81,8 +98,15 @@ fn an_abandoned_future_stands_beside_the_line() {
     let mut stage = Stage::after(3, "w|| ,,2w|B");
     stage.keys("beside⏎");
     assert_eq!(stage.ui.view, View::Compare);
-    let kind = stage.snapshot().comparison.as_ref().map(|comparison| comparison.kind.clone());
-    assert!(matches!(kind, Some(ComparisonKind::Branch { .. })), "{kind:?}");
+    let kind = stage
+        .snapshot()
+        .comparison
+        .as_ref()
+        .map(|comparison| comparison.kind.clone());
+    assert!(
+        matches!(kind, Some(ComparisonKind::Branch { .. })),
+        "{kind:?}"
+    );
     assert!(stage.text(120, 36).contains("branch, parted at"));
 }
 

@@ -41,11 +41,24 @@ pub(super) fn go_on(stage: &mut Stage, answer: &str) -> Option<String> {
         stage.wait(500);
     }
     let snapshot = stage.snapshot();
-    assert_eq!(snapshot.script.waits_for, None, "{}: the class waits too long", snapshot.scenario.title);
+    assert_eq!(
+        snapshot.script.waits_for, None,
+        "{}: the class waits too long",
+        snapshot.scenario.title
+    );
     if let Some((what, holds)) = &snapshot.script.claim_result {
-        assert!(holds, "{}: {what} is not so at {:?}", snapshot.scenario.title, snapshot.script.said);
+        assert!(
+            holds,
+            "{}: {what} is not so at {:?}",
+            snapshot.scenario.title, snapshot.script.said
+        );
     }
-    snapshot.script.said.as_ref().map(LessonPrompt::text).map(str::to_owned)
+    snapshot
+        .script
+        .said
+        .as_ref()
+        .map(LessonPrompt::text)
+        .map(str::to_owned)
 }
 
 #[test]
@@ -57,14 +70,31 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
             while stage.ui.summary_page == SummaryPage::Hidden {
                 let text = stage.text(80, 24);
                 let drawn = ["╭ 2 ", "╔ 2 ", "this run", "─ operations"];
-                assert!(drawn.iter().any(|card| text.contains(card)), "the picture stays\n{text}");
+                assert!(
+                    drawn.iter().any(|card| text.contains(card)),
+                    "the picture stays\n{text}"
+                );
                 go_on(&mut stage, answer);
                 presses += 1;
-                assert!(presses <= MOST_PRESSES, "{name} takes more than {MOST_PRESSES} presses");
+                assert!(
+                    presses <= MOST_PRESSES,
+                    "{name} takes more than {MOST_PRESSES} presses"
+                );
             }
-            let words = stage.snapshot().scenario.lesson.as_ref().expect("a lesson").rule.clone();
+            let words = stage
+                .snapshot()
+                .scenario
+                .lesson
+                .as_ref()
+                .expect("a lesson")
+                .rule
+                .clone();
             let first = words.split(' ').take(6).collect::<Vec<_>>().join(" ");
-            assert!(stage.text(80, 24).contains(&first), "{name}\n{}", stage.text(80, 24));
+            assert!(
+                stage.text(80, 24).contains(&first),
+                "{name}\n{}",
+                stage.text(80, 24)
+            );
         }
     }
 }
@@ -76,7 +106,10 @@ fn one_goes_back_through_a_lesson_and_forth_again() {
     for back in (0..3).rev() {
         stage.keys("N");
         let snapshot = stage.snapshot();
-        assert_eq!(snapshot.script.said.as_ref().map(LessonPrompt::text), first[back].as_deref());
+        assert_eq!(
+            snapshot.script.said.as_ref().map(LessonPrompt::text),
+            first[back].as_deref()
+        );
     }
 }
 
@@ -90,7 +123,11 @@ fn a_sentence_of_a_lesson_has_two_lines_and_a_claim_of_its_own() {
         for step in &scenario.script {
             if let StepAction::Say(text) = &step.action {
                 assert!(step.claim.is_some(), "{name}: nothing judges {text:?}");
-                assert!(text.len() <= 140, "{name}: too long by {}: {text:?}", text.len() - 140);
+                assert!(
+                    text.len() <= 140,
+                    "{name}: too long by {}: {text:?}",
+                    text.len() - 140
+                );
             }
         }
     }
@@ -108,25 +145,45 @@ fn attempt(name: &str) -> Stage {
 }
 
 fn progress(stage: &Stage) -> GoalProgress {
-    stage.snapshot().goal_attempt.as_ref().expect("an attempt").progress()
+    stage
+        .snapshot()
+        .goal_attempt
+        .as_ref()
+        .expect("an attempt")
+        .progress()
 }
 
 #[test]
 fn each_goal_is_reached_by_keys_with_as_many_actions_as_it_says() {
-    assert_eq!(REACHED.map(|(name, _)| name.to_owned()).to_vec(), lesson_names().collect::<Vec<_>>());
+    assert_eq!(
+        REACHED.map(|(name, _)| name.to_owned()).to_vec(),
+        lesson_names().collect::<Vec<_>>()
+    );
     let mut missed = Vec::new();
     for (name, keys) in REACHED {
         let mut stage = attempt(name);
         let scenario = lesson(name);
         let goal = scenario.goal.as_ref().expect("a goal");
-        assert_eq!(progress(&stage), GoalProgress::ActionsLeft(goal.actions), "{name}");
+        assert_eq!(
+            progress(&stage),
+            GoalProgress::ActionsLeft(goal.actions),
+            "{name}"
+        );
         let home = scenario.clients[goal.client.index()].node;
-        assert_eq!((stage.ui.selection.client, stage.ui.selection.replica), (goal.client, home), "{name}");
+        assert_eq!(
+            (stage.ui.selection.client, stage.ui.selection.replica),
+            (goal.client, home),
+            "{name}"
+        );
         stage.keys("n");
         assert!(stage.text(80, 24).contains("A hint: "), "{name}");
         stage.keys(keys);
         if progress(&stage) != GoalProgress::Reached(goal.actions) {
-            missed.push(format!("{name}: {:?}\n{}", progress(&stage), stage.text(80, 24)));
+            missed.push(format!(
+                "{name}: {:?}\n{}",
+                progress(&stage),
+                stage.text(80, 24)
+            ));
         }
     }
     assert!(missed.is_empty(), "{}", missed.join("\n"));
@@ -142,17 +199,27 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
         "Cleo wrote"
     );
     stage.keys("1w");
-    assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::NoActionLeft));
+    assert_eq!(
+        stage.snapshot().notification.message,
+        Some(StatusMessage::NoActionLeft)
+    );
     assert_eq!(stage.snapshot().commands, (2, 2));
     stage.keys("uu");
     assert_eq!(progress(&stage), GoalProgress::ActionsLeft(2));
     stage.keys("1w2r");
     assert_eq!(progress(&stage), GoalProgress::Reached(2));
     stage.keys("w");
-    assert_eq!(stage.snapshot().commands.0, 3, "after the goal the run is free");
+    assert_eq!(
+        stage.snapshot().commands.0,
+        3,
+        "after the goal the run is free"
+    );
 
     let mut stage = attempt("lesson-levels");
-    assert_eq!((stage.ui.selection.client, stage.ui.selection.replica), (ClientId(1), NodeId(2)));
+    assert_eq!(
+        (stage.ui.selection.client, stage.ui.selection.replica),
+        (ClientId(1), NodeId(2))
+    );
     stage.keys("opw");
     assert_eq!(progress(&stage), GoalProgress::NeedsTime);
 }
@@ -169,37 +236,67 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
             if !asked.has_question() {
                 continue;
             }
-            assert!(["STALE", "fresh", "LOST"].iter().all(|verdict| !text.contains(verdict)), "{text}");
+            assert!(
+                ["STALE", "fresh", "LOST"]
+                    .iter()
+                    .all(|verdict| !text.contains(verdict)),
+                "{text}"
+            );
             let result = stage.ui.question.results.last().expect("an answer");
             assert_eq!(result.step, asked.script.next, "{name}");
-            let is_covered = asked.hidden_replica().is_some() || *result.answer == *PredictionChoice::ERROR;
+            let is_covered =
+                asked.hidden_replica().is_some() || *result.answer == *PredictionChoice::ERROR;
             match &asked.scenario.script[asked.script.next].action {
-                StepAction::Request { returns: Some(_), .. } => assert!(is_covered, "{text}"),
+                StepAction::Request {
+                    returns: Some(_), ..
+                } => assert!(is_covered, "{text}"),
                 StepAction::Judge { choices, .. } => {
                     assert!(matches!(choices[0].1, Condition::History(_)), "{text}");
                 }
                 _ => {}
             }
-            let Some(LessonPrompt::Question { choices, .. }) = &asked.script.said else { unreachable!() };
-            letters[choices.iter().position(|choice| choice.text == result.answer).expect("a choice")] += 1;
-            let mut rest = asked.scenario.script[asked.script.next..stage.snapshot().script.next].iter();
-            let by_a_read =
-                rest.any(|step| matches!(step.action, StepAction::Request { returns: Some(_), .. }));
-            about_a_stale_read +=
-                usize::from(by_a_read && stage.snapshot().tally.stale_reads > asked.tally.stale_reads);
+            let Some(LessonPrompt::Question { choices, .. }) = &asked.script.said else {
+                unreachable!()
+            };
+            letters[choices
+                .iter()
+                .position(|choice| choice.text == result.answer)
+                .expect("a choice")] += 1;
+            let mut rest =
+                asked.scenario.script[asked.script.next..stage.snapshot().script.next].iter();
+            let by_a_read = rest.any(|step| {
+                matches!(
+                    step.action,
+                    StepAction::Request {
+                        returns: Some(_),
+                        ..
+                    }
+                )
+            });
+            about_a_stale_read += usize::from(
+                by_a_read && stage.snapshot().tally.stale_reads > asked.tally.stale_reads,
+            );
             questions += 1;
         }
     }
-    assert!(3 * about_a_stale_read <= questions, "{about_a_stale_read} of {questions}");
-    assert!(letters.iter().all(|right| 2 * right <= questions), "one letter is mostly right: {letters:?}");
+    assert!(
+        3 * about_a_stale_read <= questions,
+        "{about_a_stale_read} of {questions}"
+    );
+    assert!(
+        letters.iter().all(|right| 2 * right <= questions),
+        "one letter is mostly right: {letters:?}"
+    );
 }
 
 /// New readers found these beside sentences that they contradict.
 #[test]
 fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
-    for (name, over) in
-        [("lesson-sessions", ", stale"), ("lesson-monotonic", "0, stale"), ("lesson-redis", "tried again")]
-    {
+    for (name, over) in [
+        ("lesson-sessions", ", stale"),
+        ("lesson-monotonic", "0, stale"),
+        ("lesson-redis", "tried again"),
+    ] {
         let mut stage = Stage::new(lesson(name));
         while stage.snapshot().script.upcoming.is_some() {
             go_on(&mut stage, "a");
@@ -218,10 +315,17 @@ fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
         go_on(&mut stage, "a");
     }
     let small = stage.text(80, 24);
-    let large = stage.text(120, 36).split_whitespace().collect::<Vec<_>>().join(" ");
+    let large = stage
+        .text(120, 36)
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
     for name in &course {
         let rule = lesson(name).lesson.expect("a lesson").rule.clone();
-        assert!(small.contains(rule.split(". ").next().expect("a sentence")), "{name}\n{small}");
+        assert!(
+            small.contains(rule.split(". ").next().expect("a sentence")),
+            "{name}\n{small}"
+        );
         assert!(large.contains(&rule), "{name}\n{large}");
     }
     stage.keys("n");
@@ -237,7 +341,10 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
         go_on(&mut stage, "a");
     }
     let text = stage.text(80, 24);
-    assert!(!text.contains("STALE") && !text.contains("fresh"), "the picture gives nothing away\n{text}");
+    assert!(
+        !text.contains("STALE") && !text.contains("fresh"),
+        "the picture gives nothing away\n{text}"
+    );
     stage.keys("a+++b+v");
     assert_eq!(stage.ui.votes(), [0; 5], "a second vote");
     stage.keys("b++a+⏎|");
@@ -247,7 +354,10 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
     }
     stage.keys("c");
     assert_eq!(stage.refusal(), Some(&Refusal::VoteOver("crash")));
-    assert_eq!(stage.snapshot().view.replicas[0].status, crate::sim::NodeStatus::Up);
+    assert_eq!(
+        stage.snapshot().view.replicas[0].status,
+        crate::sim::NodeStatus::Up
+    );
     stage.keys("n|");
     assert!(!stage.text(80, 24).contains("were right"));
     stage.keys("NN");
@@ -263,5 +373,9 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
     let text = stage.text(80, 24);
     assert!(text.contains("asked"), "{text}");
     stage.keys("?⎋");
-    assert_eq!(stage.text(80, 24), text, "help leaves the page where it was");
+    assert_eq!(
+        stage.text(80, 24),
+        text,
+        "help leaves the page where it was"
+    );
 }

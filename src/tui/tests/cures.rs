@@ -15,7 +15,13 @@ fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
     let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
     stage.keys("w|2re⏎");
     for _ in 0..10_000 {
-        if let Some(ranking) = stage.snapshot().explanation.cures.clone().filter(|it| it.runs >= seeds) {
+        if let Some(ranking) = stage
+            .snapshot()
+            .explanation
+            .cures
+            .clone()
+            .filter(|it| it.runs >= seeds)
+        {
             return (stage, ranking);
         }
         stage.wait(20);
@@ -24,25 +30,46 @@ fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
 }
 
 #[test]
-fn the_commands_of_the_user_are_played_under_a_thousand_seeds_and_enter_shows_the_best_cure_beside_them() {
+fn the_commands_of_the_user_are_played_under_a_thousand_seeds_and_enter_shows_the_best_cure_beside_them()
+ {
     let (mut stage, ranking) = cures_of_a_stale_read(1_000);
-    let share = |index: usize| ranking.rows()[index].get(Figure::ANOMALIES[0]).map(|it| it.value);
-    assert_eq!((share(0), share(1), ranking.cures[0].effect), (Some(1.0), Some(0.0), CureEffect::Cures));
-    assert!(ranking.cures.iter().any(|cure| cure.effect == CureEffect::NoGain));
+    let share = |index: usize| {
+        ranking.rows()[index]
+            .get(Figure::ANOMALIES[0])
+            .map(|it| it.value)
+    };
+    assert_eq!(
+        (share(0), share(1), ranking.cures[0].effect),
+        (Some(1.0), Some(0.0), CureEffect::Cures)
+    );
+    assert!(
+        ranking
+            .cures
+            .iter()
+            .any(|cure| cure.effect == CureEffect::NoGain)
+    );
     for (width, height) in [(80, 24), (120, 36), (200, 55)] {
         let text = stage.text(width, height);
-        assert!(text.contains("100 %") && text.contains(&ranking.cures[0].change.set[0]), "{text}");
+        assert!(
+            text.contains("100 %") && text.contains(&ranking.cures[0].change.set[0]),
+            "{text}"
+        );
     }
     stage.keys("⏎");
     assert_eq!(stage.ui.view, View::Compare);
-    assert!(stage.text(200, 55).contains(&ranking.cures[0].change.description[..20]));
+    assert!(
+        stage
+            .text(200, 55)
+            .contains(&ranking.cures[0].change.description[..20])
+    );
 }
 
 #[test]
 fn the_list_can_be_filtered_and_drawn_at_any_size_and_in_ascii() {
     let (mut stage, _) = cures_of_a_stale_read(2);
-    for (width, height) in
-        (0..130).step_by(3).flat_map(|width| [0, 1, 5, 12, 17, 30].map(|height| (width, height)))
+    for (width, height) in (0..130)
+        .step_by(3)
+        .flat_map(|width| [0, 1, 5, 12, 17, 30].map(|height| (width, height)))
     {
         stage.buffer(width, height);
     }
@@ -50,5 +77,8 @@ fn the_list_can_be_filtered_and_drawn_at_any_size_and_in_ascii() {
     assert!(stage.text(200, 55).is_ascii());
     stage.keys("at ALL");
     let text = stage.text(120, 36);
-    assert!(text.contains("--set levels=all") && !text.contains("--set levels=quorum"), "{text}");
+    assert!(
+        text.contains("--set levels=all") && !text.contains("--set levels=quorum"),
+        "{text}"
+    );
 }

@@ -15,13 +15,19 @@ use super::stage::Stage;
 const SEEDS: std::ops::Range<u64> = 0..20;
 
 fn preset(name: &str, seed: u64) -> Scenario {
-    Scenario { seed: Seed(seed), ..Scenario::find(name).expect("built in") }
+    Scenario {
+        seed: Seed(seed),
+        ..Scenario::find(name).expect("built in")
+    }
 }
 
 #[test]
 fn a_story_begins_the_same_whatever_the_user_did_before() {
     let lessons = lesson_names().map(|name| preset(&name, 1));
-    for scenario in SEEDS.map(|seed| preset("favorite-color", seed)).chain(lessons) {
+    for scenario in SEEDS
+        .map(|seed| preset("favorite-color", seed))
+        .chain(lessons)
+    {
         let begin = |keys: &str| {
             let mut stage = Stage::new(scenario.clone());
             stage.keys(keys);
@@ -32,11 +38,21 @@ fn a_story_begins_the_same_whatever_the_user_did_before() {
         let untouched = begin("");
         for (keys, branches) in [("w", 1), ("w|2r", 1), ("2pw||c", 1), ("w|,", 1), ("|||", 0)] {
             let (story, name) = (begin(keys), &scenario.title);
-            assert_eq!(story.script.said, untouched.script.said, "{name} after {keys}");
-            assert_eq!(story.view.position, untouched.view.position, "{name} after {keys}");
+            assert_eq!(
+                story.script.said, untouched.script.said,
+                "{name} after {keys}"
+            );
+            assert_eq!(
+                story.view.position, untouched.view.position,
+                "{name} after {keys}"
+            );
             assert_eq!(story.events, untouched.events, "{name} after {keys}");
             assert!(!story.script.changed_by_user, "{name} after {keys}");
-            assert_eq!(story.run.branches().len(), branches, "{name} after {keys}: the user's run is kept");
+            assert_eq!(
+                story.run.branches().len(),
+                branches,
+                "{name} after {keys}: the user's run is kept"
+            );
         }
     }
 }
@@ -46,10 +62,15 @@ fn a_story_begins_anew_after_a_write_at_its_beginning_but_keeps_changed_settings
     let mut stage = Stage::new(preset("favorite-color", 1));
     stage.keys("nNNwn");
     assert!(stage.snapshot().convergence.converged());
-    assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::StoryRestarted));
+    assert_eq!(
+        stage.snapshot().notification.message,
+        Some(StatusMessage::StoryRestarted)
+    );
     let mut stage = Stage::new(preset("favorite-color", 1));
     stage.keys("=n");
-    assert!(stage.snapshot().view.latency_percent > 100 && stage.snapshot().run.branches().is_empty());
+    assert!(
+        stage.snapshot().view.latency_percent > 100 && stage.snapshot().run.branches().is_empty()
+    );
 }
 
 /// Ann writes, and Bob reads elsewhere at this level; then come these steps.
@@ -71,21 +92,40 @@ script:
 
 #[test]
 fn a_stale_read_of_a_script_stops_the_clock_once_unless_a_sentence_does() {
-    let silent = "  - write: {by: ann, key: x, value: newer}\n  - until: converged\n  - say: All agree.\n";
+    let silent =
+        "  - write: {by: ann, key: x, value: newer}\n  - until: converged\n  - say: All agree.\n";
     for (seed, level) in SEEDS.flat_map(|seed| [(seed, "one"), (seed, "quorum")]) {
         let mut stage = stale_story(level, silent, seed);
         stage.keys("n||");
         let stopped = stage.snapshot();
-        assert_eq!(stopped.notification.message, Some(StatusMessage::StaleRead), "{level}");
-        assert_eq!((stopped.is_running(), stopped.script.next), (false, 2), "{level}");
-        assert_eq!(stopped.events[0].category, EventCategory::StaleRead, "{level}");
+        assert_eq!(
+            stopped.notification.message,
+            Some(StatusMessage::StaleRead),
+            "{level}"
+        );
+        assert_eq!(
+            (stopped.is_running(), stopped.script.next),
+            (false, 2),
+            "{level}"
+        );
+        assert_eq!(
+            stopped.events[0].category,
+            EventCategory::StaleRead,
+            "{level}"
+        );
         stage.keys("n");
         stage.wait_for_script();
-        assert!(stage.snapshot().script.said.is_some(), "{level}: one press goes on");
+        assert!(
+            stage.snapshot().script.said.is_some(),
+            "{level}: one press goes on"
+        );
 
         let mut stage = stale_story(level, "  - say: Bob read the old value.\n", seed);
         stage.keys("n||");
-        assert!(stage.snapshot().script.said.is_some(), "{level}: the sentence needs no second press");
+        assert!(
+            stage.snapshot().script.said.is_some(),
+            "{level}: the sentence needs no second press"
+        );
     }
 }
 
@@ -95,7 +135,10 @@ fn the_clock_waits_at_the_key_that_was_written() {
     scenario.keys.push("size".into());
     let mut stage = Stage::for_newcomer(scenario);
     stage.keys("|Wbig key=size⏎||||||||");
-    assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::WaitsForRead));
+    assert_eq!(
+        stage.snapshot().notification.message,
+        Some(StatusMessage::WaitsForRead)
+    );
     stage.keys("2r");
     assert_eq!(stage.snapshot().tally.stale_reads, 1);
 }
@@ -108,7 +151,10 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
         for scenario in [preset("favorite-color", seed), fast] {
             let mut stage = Stage::for_newcomer(scenario.clone());
             stage.keys("|w||||||||");
-            assert_eq!(stage.snapshot().notification.message, Some(StatusMessage::WaitsForRead));
+            assert_eq!(
+                stage.snapshot().notification.message,
+                Some(StatusMessage::WaitsForRead)
+            );
             assert_eq!(follow_advice(&mut stage), "r");
             assert_eq!(stage.snapshot().tally.stale_reads, 1);
             stage.keys("g||||");
@@ -117,7 +163,10 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
             for keys in ["w||| ||||w||||", "wg||||", "w2r ||||", "ww||||"] {
                 let mut stage = Stage::for_newcomer(scenario.clone());
                 stage.keys(keys);
-                assert!(stage.snapshot().convergence.converged(), "{keys}: nothing else holds the clock");
+                assert!(
+                    stage.snapshot().convergence.converged(),
+                    "{keys}: nothing else holds the clock"
+                );
             }
         }
     }
@@ -126,7 +175,11 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
 /// Presses the keys of the advice. Returns the last one.
 fn follow_advice(stage: &mut Stage) -> String {
     let advice = coach::advice(&stage.ui, &stage.snapshot());
-    let keys = advice.split(':').next().expect("keys").replace(" then ", "");
+    let keys = advice
+        .split(':')
+        .next()
+        .expect("keys")
+        .replace(" then ", "");
     stage.keys(&keys);
     keys.trim_start_matches(char::is_numeric).to_owned()
 }
@@ -139,7 +192,15 @@ fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
         alone.clients.truncate(1);
         for scenario in [preset("favorite-color", seed), alone] {
             // After the last three, one client has written on both sides already.
-            for keys in ["p", "2p", "3p", "2pw|1", "2pw|1w", "3p1w|3iw", "2pw|1w|Pg||||||||||||||||||||"] {
+            for keys in [
+                "p",
+                "2p",
+                "3p",
+                "2pw|1",
+                "2pw|1w",
+                "3p1w|3iw",
+                "2pw|1w|Pg||||||||||||||||||||",
+            ] {
                 let mut stage = Stage::new(scenario.clone());
                 stage.keys("w||||");
                 stage.keys(keys);
@@ -172,7 +233,13 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         stage.wait(seed * 1_000);
         stage.keys("w|");
         let text = stage.text(80, 24);
-        let time = |row: &str| row.split_whitespace().next()?.strip_suffix('s')?.parse::<f64>().ok();
+        let time = |row: &str| {
+            row.split_whitespace()
+                .next()?
+                .strip_suffix('s')?
+                .parse::<f64>()
+                .ok()
+        };
         let times: Vec<f64> = text.lines().filter_map(time).collect();
         assert!(times.len() == 3 && times[0] > times[2], "{text}");
     }
@@ -195,7 +262,12 @@ fn two_values_on_the_screen_never_share_a_shape_and_a_held_value_keeps_its_own()
             held[replica] = Some((value.clone(), shape_of(&value)));
             let shapes: BTreeSet<char> = held.iter().flatten().map(|(_, shape)| *shape).collect();
             assert_eq!(shapes.len(), held.iter().flatten().count(), "{text}");
-            assert!(held.iter().flatten().all(|(value, shape)| shape_of(value) == *shape), "{text}");
+            assert!(
+                held.iter()
+                    .flatten()
+                    .all(|(value, shape)| shape_of(value) == *shape),
+                "{text}"
+            );
         }
     }
 }

@@ -16,9 +16,15 @@ fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
         assert!(text.contains("measured  │ predicted (PBS)"), "{text}");
         assert!(text.contains("any coordinator"), "{text}");
         // Every delay is two seconds: stale at two of three until then.
-        let line = text.lines().find(|line| line.contains("1 of 1")).expect("a stale read");
+        let line = text
+            .lines()
+            .find(|line| line.contains("1 of 1"))
+            .expect("a stale read");
         assert!(line.contains("│ 67 %") || line.contains("│ 66 %"), "{line}");
-        assert!(text.contains("0 %") && text.contains("messages have no size here"), "{text}");
+        assert!(
+            text.contains("0 %") && text.contains("messages have no size here"),
+            "{text}"
+        );
     }
 }
 
@@ -31,7 +37,11 @@ fn turning_a_level_turns_the_prediction() {
     let mut stage = Stage::after(3, "");
     assert!(missed(&stage).abs_diff(667) < 23);
     stage.keys("K");
-    assert!(stage.text(200, 55).contains("% stale right after a write"), "{}", stage.text(200, 55));
+    assert!(
+        stage.text(200, 55).contains("% stale right after a write"),
+        "{}",
+        stage.text(200, 55)
+    );
     stage.keys("ll");
     assert_eq!(missed(&stage), 0, "W = 3");
     assert!(stage.text(200, 55).contains("predicted 0 %"));
@@ -62,14 +72,23 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
     );
     // Tab goes through what is held somewhere.
     stage.keys("⇥⇥");
-    assert!(matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.text == "lon holds green"));
+    assert!(
+        matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.text == "lon holds green")
+    );
     stage.keys("⏎");
     assert!(stage.snapshot().is_running(), "{}", stage.status());
     stage.keys("||||");
     let snapshot = stage.snapshot();
     assert!(!snapshot.is_running());
-    assert_eq!(snapshot.view.position.at.0, 2_000_000_000, "where the write comes to lon");
-    assert!(stage.status().contains("lon holds green"), "{}", stage.status());
+    assert_eq!(
+        snapshot.view.position.at.0, 2_000_000_000,
+        "where the write comes to lon"
+    );
+    assert!(
+        stage.status().contains("lon holds green"),
+        "{}",
+        stage.status()
+    );
     for (typed, says) in [
         ("green", "for example: lon holds green"),
         ("oslo holds green", "no replica oslo"),
@@ -78,7 +97,10 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
     ] {
         let mut stage = Stage::after(3, "w2 gg");
         stage.keys("or another⏎");
-        stage.act(crate::tui::registry::KeymapLayer::Prompt, crate::tui::registry::Action::EraseAll);
+        stage.act(
+            crate::tui::registry::KeymapLayer::Prompt,
+            crate::tui::registry::Action::EraseAll,
+        );
         stage.keys(typed);
         stage.keys("⏎");
         assert!(stage.status().contains(says), "{typed}: {}", stage.status());

@@ -253,7 +253,14 @@ fn stage(preset: &str) -> Stage {
 }
 
 /// The keys of the README's moving picture, and for how many tenths of a second the film shows what each led to.
-const FIRST_MINUTE: [(&str, u16); 6] = [("", 8), ("w", 12), ("2", 6), ("r", 20), ("e", 45), ("g", 50)];
+const FIRST_MINUTE: [(&str, u16); 6] = [
+    ("", 8),
+    ("w", 12),
+    ("2", 6),
+    ("r", 20),
+    ("e", 45),
+    ("g", 50),
+];
 
 /// The favourite colour as somebody plays it; below the screen stand the keys, the last one lit up.
 fn first_minute() -> String {
@@ -269,7 +276,11 @@ fn first_minute() -> String {
             picture.set_string(1, height + 1, "you press", Style::new());
             for (place, (key, _)) in (1..).zip(&FIRST_MINUTE[1..=pressed]) {
                 let is_new = usize::from(place) == pressed && tenth < 10;
-                let style = if is_new { Modifier::BOLD | Modifier::REVERSED } else { Modifier::BOLD };
+                let style = if is_new {
+                    Modifier::BOLD | Modifier::REVERSED
+                } else {
+                    Modifier::BOLD
+                };
                 picture.set_string(8 + 4 * place, height + 1, format!(" {key} "), style);
             }
             film.add(Duration::from_millis(100 * tenths), &picture);
@@ -278,7 +289,10 @@ fn first_minute() -> String {
         }
     }
     film.set_still_frame(Duration::from_secs(4));
-    film.render(Duration::from_millis(100 * tenths), "laggard: a stale read, and why")
+    film.render(
+        Duration::from_millis(100 * tenths),
+        "laggard: a stale read, and why",
+    )
 }
 
 /// Both sides of a partition have confirmed another value.
@@ -288,7 +302,11 @@ fn split_brain() -> String {
     let snapshot = stage.snapshot();
     let size = Size::new(110, 30);
     let picture = render_for_export(&mut stage.ui, &snapshot, size, 1);
-    svg(&picture, ThemeKind::Dark, "laggard: both sides of a partition have sold the same seat")
+    svg(
+        &picture,
+        ThemeKind::Dark,
+        "laggard: both sides of a partition have sold the same seat",
+    )
 }
 
 fn check_drawn(file: &str, drawn: &str) {
@@ -297,7 +315,10 @@ fn check_drawn(file: &str, drawn: &str) {
         fs::write(&path, drawn).expect("writable");
     } else {
         let known = fs::read_to_string(&path).unwrap_or_default();
-        assert!(known == drawn, "{file} is old: UPDATE_DOCS=1 cargo test --lib gallery");
+        assert!(
+            known == drawn,
+            "{file} is old: UPDATE_DOCS=1 cargo test --lib gallery"
+        );
     }
 }
 

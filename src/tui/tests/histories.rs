@@ -46,8 +46,12 @@ pub(super) fn unjudged(text: &str, model: ObjectModel) -> Stage {
     let recording = histories::read(text.as_bytes(), None).expect("a history");
     let (format, skipped) = (recording.format, recording.skipped);
     let history = histories::build_history(recording, model, None).expect("known operations");
-    let book =
-        ImportedHistory { name: "some/history.edn".into(), format, skipped, history: Arc::new(history) };
+    let book = ImportedHistory {
+        name: "some/history.edn".into(),
+        format,
+        skipped,
+        history: Arc::new(history),
+    };
     let mut stage = Stage::new(Scenario::with_replicas(1));
     let reading = HistoryViewer::new(book, Budget::default());
     stage.ui = Ui::new(stage.ui.theme, stage.ui.glyphs).with_history(reading);
@@ -58,7 +62,9 @@ pub(super) fn unjudged(text: &str, model: ObjectModel) -> Stage {
 fn judge(stage: &mut Stage) {
     let (done, end) = mpsc::channel();
     let reading = stage.ui.history().expect("a history");
-    reading.judge(NonZeroUsize::MIN, move || done.send(()).expect("a test")).expect("a thread");
+    reading
+        .judge(NonZeroUsize::MIN, move || done.send(()).expect("a test"))
+        .expect("a thread");
     end.recv().expect("a verdict");
     stage.settle();
 }
@@ -77,18 +83,40 @@ fn bad() -> Stage {
 /// The line on which the chosen operation begins in its file.
 fn line(stage: &mut Stage) -> usize {
     let text = stage.text(80, 24);
-    let chosen = text.lines().find(|line| line.starts_with('▸')).expect("one is chosen");
-    let lines = chosen.split(' ').find(|word| word.starts_with(|c: char| c.is_ascii_digit()));
-    lines.and_then(|lines| lines.split('-').next()?.parse().ok()).expect("a number")
+    let chosen = text
+        .lines()
+        .find(|line| line.starts_with('▸'))
+        .expect("one is chosen");
+    let lines = chosen
+        .split(' ')
+        .find(|word| word.starts_with(|c: char| c.is_ascii_digit()));
+    lines
+        .and_then(|lines| lines.split('-').next()?.parse().ok())
+        .expect("a number")
 }
 
 #[test]
 fn the_first_violation_is_chosen_and_marked_by_glyph_and_word() {
     let text = bad().text(80, 24);
-    assert!(text.contains("✗ VIOLATED") && text.contains("✗ \"cart\" violated"), "{text}");
-    let row = |word: &str| text.lines().find(|line| line.contains(word)).unwrap_or_default().to_owned();
+    assert!(
+        text.contains("✗ VIOLATED") && text.contains("✗ \"cart\" violated"),
+        "{text}"
+    );
+    let row = |word: &str| {
+        text.lines()
+            .find(|line| line.contains(word))
+            .unwrap_or_default()
+            .to_owned()
+    };
     assert!(row("BREAKS HERE").starts_with("▸✗ 7-8"), "{text}");
-    assert_eq!((text.matches("⚑ ").count(), text.matches(" evidence\n").count()), (2, 2), "{text}");
+    assert_eq!(
+        (
+            text.matches("⚑ ").count(),
+            text.matches(" evidence\n").count()
+        ),
+        (2, 2),
+        "{text}"
+    );
     assert!(row("did nothing").contains("cas"), "{text}");
 }
 
@@ -104,19 +132,44 @@ fn goes(stage: &mut Stage, steps: &[(Action, usize)]) {
 fn brackets_go_through_the_violations_and_n_through_what_shows_one() {
     use Action::{NextAnomaly, NextEvidence, PreviousAnomaly, PreviousEvidence};
     let mut stage = bad();
-    goes(&mut stage, &[(NextAnomaly, 12), (NextAnomaly, 12), (PreviousAnomaly, 7), (PreviousAnomaly, 7)]);
-    goes(&mut stage, &[(PreviousEvidence, 4), (PreviousEvidence, 2), (PreviousEvidence, 2)]);
+    goes(
+        &mut stage,
+        &[
+            (NextAnomaly, 12),
+            (NextAnomaly, 12),
+            (PreviousAnomaly, 7),
+            (PreviousAnomaly, 7),
+        ],
+    );
+    goes(
+        &mut stage,
+        &[
+            (PreviousEvidence, 4),
+            (PreviousEvidence, 2),
+            (PreviousEvidence, 2),
+        ],
+    );
     // Back to where it breaks first.
     goes(&mut stage, &[(NextEvidence, 4), (NextAnomaly, 7)]);
 }
 
 #[test]
 fn where_nothing_is_violated_brackets_go_through_the_keys() {
-    let good =
-        "[0 :invoke :read [1 nil]][0 :ok :read [1 nil]]\n[0 :invoke :read [2 nil]][0 :ok :read [2 nil]]\n";
+    let good = "[0 :invoke :read [1 nil]][0 :ok :read [1 nil]]\n[0 :invoke :read [2 nil]][0 :ok :read [2 nil]]\n";
     let mut stage = judged(good, ObjectModel::Register, "");
-    goes(&mut stage, &[(Action::NextAnomaly, 2), (Action::NextAnomaly, 2), (Action::NextEvidence, 2)]);
-    assert!(stage.status().contains("no violation"), "{}", stage.status());
+    goes(
+        &mut stage,
+        &[
+            (Action::NextAnomaly, 2),
+            (Action::NextAnomaly, 2),
+            (Action::NextEvidence, 2),
+        ],
+    );
+    assert!(
+        stage.status().contains("no violation"),
+        "{}",
+        stage.status()
+    );
 }
 
 #[test]
@@ -131,21 +184,33 @@ fn enter_tells_all_that_is_known_of_an_operation() {
     stage.keys("⏎");
     told(
         &mut stage,
-        &["Process 2", "was told \"tea\" on line 8", "violation is complete", "(5-9, process 3)"],
+        &[
+            "Process 2",
+            "was told \"tea\" on line 8",
+            "violation is complete",
+            "(5-9, process 3)",
+        ],
     );
     stage.act(KeymapLayer::History, Action::ToLast);
     told(&mut stage, &["never returned", "A read without an answer"]);
     stage.keys("kkk");
     told(&mut stage, &["It failed", "(5-9, process 3)"]);
     stage.keys("⏎");
-    assert!(!stage.text(200, 55).contains("It failed"), "Enter closes what it opened");
+    assert!(
+        !stage.text(200, 55).contains("It failed"),
+        "Enter closes what it opened"
+    );
 }
 
 #[test]
 fn a_filter_is_heard_while_it_is_typed() {
     let mut stage = bad();
     stage.keys("/key:cart read");
-    assert!(stage.text(80, 24).contains("/key:cart read: 1 of 8"), "{}", stage.text(80, 24));
+    assert!(
+        stage.text(80, 24).contains("/key:cart read: 1 of 8"),
+        "{}",
+        stage.text(80, 24)
+    );
     stage.keys("⏎");
     let is_filtered = |stage: &Stage| stage.ui.views.operations.table.is_filtered();
     assert!(is_filtered(&stage));
@@ -153,7 +218,11 @@ fn a_filter_is_heard_while_it_is_typed() {
     goes(&mut stage, &[(Action::NextAnomaly, 12)]);
     assert!(!is_filtered(&stage));
     stage.keys("/process:9⏎");
-    assert!(stage.text(80, 24).contains("nothing matches"), "{}", stage.text(80, 24));
+    assert!(
+        stage.text(80, 24).contains("nothing matches"),
+        "{}",
+        stage.text(80, 24)
+    );
     stage.keys("⎋");
     assert!(!is_filtered(&stage));
     stage.keys("/hat⎋");
@@ -163,7 +232,11 @@ fn a_filter_is_heard_while_it_is_typed() {
 #[test]
 fn a_verdict_that_comes_late_takes_nobody_away_from_where_they_look() {
     let mut stage = unjudged(BAD, ObjectModel::CasRegister);
-    assert!(stage.text(80, 24).contains("JUDGING: 0 of 3"), "{}", stage.text(80, 24));
+    assert!(
+        stage.text(80, 24).contains("JUDGING: 0 of 3"),
+        "{}",
+        stage.text(80, 24)
+    );
     // Keys are gone through meanwhile.
     goes(&mut stage, &[(Action::NextAnomaly, 12)]);
     judge(&mut stage);
@@ -188,7 +261,12 @@ fn the_mouse_chooses_explains_and_scrolls() {
     stage.text(80, 24);
     let place = stage.ui.views.operations.rows[4].0;
     let mut mouse = |kind| {
-        let event = MouseEvent { kind, column: place.x + 3, row: place.y, modifiers: KeyModifiers::NONE };
+        let event = MouseEvent {
+            kind,
+            column: place.x + 3,
+            row: place.y,
+            modifiers: KeyModifiers::NONE,
+        };
         let effects = stage.ui.on_mouse(event, &stage.snapshot());
         stage.obey(effects);
         (line(&mut stage), stage.text(80, 24).contains("It failed"))
@@ -204,11 +282,21 @@ fn what_a_history_does_not_have_is_refused_with_a_word_for_it() {
     let mut stage = bad();
     for keys in ["w", "p", "⇥", " ", "K"] {
         stage.keys(keys);
-        assert!(matches!(stage.refusal(), Some(Refusal::NeedsRun(_))), "{keys}: {}", stage.status());
-        assert_eq!((stage.ui.layer(), line(&mut stage)), (KeymapLayer::History, 7));
+        assert!(
+            matches!(stage.refusal(), Some(Refusal::NeedsRun(_))),
+            "{keys}: {}",
+            stage.status()
+        );
+        assert_eq!(
+            (stage.ui.layer(), line(&mut stage)),
+            (KeymapLayer::History, 7)
+        );
     }
     stage.keys("?");
-    assert!(!stage.text(80, 24).contains("Write the next value"), "help is of what there is");
+    assert!(
+        !stage.text(80, 24).contains("Write the next value"),
+        "help is of what there is"
+    );
 }
 
 /// Texts that a terminal or a table could stumble over.
@@ -240,9 +328,16 @@ fn a_verdict_that_comes_between_a_snapshot_and_its_picture_waits_for_the_next_on
     let mut stage = unjudged(BAD, ObjectModel::CasRegister);
     let (done, end) = mpsc::channel();
     let viewer = stage.ui.history().expect("a history");
-    viewer.judge(NonZeroUsize::MIN, move || done.send(()).expect("a test")).expect("a thread");
+    viewer
+        .judge(NonZeroUsize::MIN, move || done.send(()).expect("a test"))
+        .expect("a thread");
     end.recv().expect("a verdict");
     assert!(viewer.history_verdict().is_none());
     stage.settle();
-    assert!(stage.ui.history().is_some_and(|viewer| viewer.history_verdict().is_some()));
+    assert!(
+        stage
+            .ui
+            .history()
+            .is_some_and(|viewer| viewer.history_verdict().is_some())
+    );
 }

@@ -28,13 +28,20 @@ fn held_in(scenario: Scenario) -> Stage {
 #[test]
 fn messages_to_different_replicas_look_different_in_the_list() {
     let mut scenario = favourite_colour(3);
-    for (replica, name) in scenario.replicas.iter_mut().zip(["redis1", "redis2", "redis3"]) {
+    for (replica, name) in scenario
+        .replicas
+        .iter_mut()
+        .zip(["redis1", "redis2", "redis3"])
+    {
         replica.name = name.into();
     }
     let mut stage = Stage::new(scenario);
     stage.keys("wd");
     let text = stage.text(80, 24);
-    assert!(text.contains("redis1→redis2 ") && text.contains("redis1→redis3 "), "{text}");
+    assert!(
+        text.contains("redis1→redis2 ") && text.contains("redis1→redis3 "),
+        "{text}"
+    );
 }
 
 #[test]
@@ -43,16 +50,25 @@ fn anti_entropy_brings_the_write_another_way() {
     stage.keys("||||||||||");
     assert_eq!(value(&stage, 1), "green");
     let messages = &stage.snapshot().view.messages;
-    assert!(messages.iter().any(|message| message.held_since().is_some()), "it is held all the same");
+    assert!(
+        messages
+            .iter()
+            .any(|message| message.held_since().is_some()),
+        "it is held all the same"
+    );
 }
 
 fn value(stage: &Stage, node: usize) -> String {
-    stage.snapshot().view.replicas[node].held[0].versions()[0].value.to_string()
+    stage.snapshot().view.replicas[node].held[0].versions()[0]
+        .value
+        .to_string()
 }
 
 fn hands(stage: &mut Stage, message: MessageId, fault: MessageFault) {
-    let request =
-        LaboratoryRequest::Execute(vec![Command::Message { id: message, fault }], CommandSource::Program);
+    let request = LaboratoryRequest::Execute(
+        vec![Command::Message { id: message, fault }],
+        CommandSource::Program,
+    );
     stage.obey(vec![Effect::Request(request)]);
 }
 
@@ -62,7 +78,10 @@ fn it_does_not_come_however_long_one_waits_and_the_screen_says_why() {
     for _ in 0..20 {
         stage.keys("|");
     }
-    assert_eq!((value(&stage, 1).as_str(), value(&stage, 2).as_str()), ("blue", "green"));
+    assert_eq!(
+        (value(&stage, 1).as_str(), value(&stage, 2).as_str()),
+        ("blue", "green")
+    );
     stage.keys("2 e");
     let text = stage.text(80, 24);
     assert!(text.contains("the user holds the copy"), "{text}");
@@ -80,7 +99,11 @@ fn what_comes_next_is_said_only_of_what_moves() {
     let text = stage.text(80, 24);
     assert!(text.contains("next: w1 → lon, held by hand"), "{text}");
     stage.keys("g");
-    assert!(stage.status().contains("deliver the message"), "{}", stage.status());
+    assert!(
+        stage.status().contains("deliver the message"),
+        "{}",
+        stage.status()
+    );
 }
 
 #[test]
@@ -101,7 +124,14 @@ fn let_go_it_arrives_and_all_agree() {
 #[test]
 fn held_twice_is_refused_and_a_copy_comes_while_the_original_stays() {
     let mut stage = held();
-    let message = stage.snapshot().view.messages.iter().find(|m| m.held_since().is_some()).expect("held").id;
+    let message = stage
+        .snapshot()
+        .view
+        .messages
+        .iter()
+        .find(|m| m.held_since().is_some())
+        .expect("held")
+        .id;
     hands(&mut stage, message, MessageFault::Hold);
     let text = stage.text(80, 24);
     assert!(text.contains("that message is on hold already"), "{text}");
@@ -117,7 +147,9 @@ fn its_line_ends_where_it_was_taken_and_undo_lets_it_go_on() {
     let text = stage.text(80, 24);
     assert!(text.contains('‖'), "{text}");
     let at = |text: &str| {
-        let row = text.lines().find(|line| line.contains('‖') && !line.contains("laggard"));
+        let row = text
+            .lines()
+            .find(|line| line.contains('‖') && !line.contains("laggard"));
         row.and_then(|line| line.chars().position(|c| c == '‖'))
     };
     stage.keys("||");
@@ -131,7 +163,11 @@ fn its_line_ends_where_it_was_taken_and_undo_lets_it_go_on() {
 fn the_advice_is_to_let_it_go() {
     let mut stage = held();
     stage.keys("||||||");
-    assert!(stage.text(80, 24).contains("d: deliver the message that you hold"));
+    assert!(
+        stage
+            .text(80, 24)
+            .contains("d: deliver the message that you hold")
+    );
 }
 
 #[test]

@@ -30,7 +30,8 @@ use table::{Effect, Opens, Row, Scene, endings::ENDINGS, has_line, keys_of, stro
 
 fn open(opens: Opens) -> Stage {
     let preset = |text: &str| {
-        let mut stage = Stage::new(Scenario::from_text("a preset", text.as_bytes()).expect("a preset"));
+        let mut stage =
+            Stage::new(Scenario::from_text("a preset", text.as_bytes()).expect("a preset"));
         stage.ui.preset = Some("preset.yaml".into());
         stage
     };
@@ -109,7 +110,12 @@ fn play(name: &str, scene: &Scene) {
     for row in scene.rows {
         match *row {
             Row::Lead(keys, effect) => see(&mut stage, &format!("{name}: {keys:?}"), keys, effect),
-            Row::Press { layer, action, chord, effect } => {
+            Row::Press {
+                layer,
+                action,
+                chord,
+                effect,
+            } => {
                 let what = format!("{name}: {action} ({chord} in {layer:?})");
                 let keys = keys_of(chord);
                 let (code, _) = strokes(&keys).next().expect("a key");
@@ -124,15 +130,27 @@ fn play(name: &str, scene: &Scene) {
 #[test]
 fn every_layer_can_be_left() {
     for ending in &ENDINGS {
-        for (chord, asks) in ending.quits.iter().map(|chord| (*chord, true)).chain([("Ctrl-Z", false)]) {
+        for (chord, asks) in ending
+            .quits
+            .iter()
+            .map(|chord| (*chord, true))
+            .chain([("Ctrl-Z", false)])
+        {
             let mut stage = open(ending.opens);
             strokes(ending.keys).for_each(|(code, _)| stage.press(event(code)));
             assert_eq!(stage.ui.layer(), ending.layer);
-            assert!(stage.text(80, 24).contains(ending.up), "{}", stage.text(80, 24));
+            assert!(
+                stage.text(80, 24).contains(ending.up),
+                "{}",
+                stage.text(80, 24)
+            );
             strokes(&keys_of(chord)).for_each(|(code, _)| stage.press(event(code)));
             let last = stage.effects.pop();
-            let left =
-                if asks { matches!(last, Some(Asked::Quit)) } else { matches!(last, Some(Asked::Suspend)) };
+            let left = if asks {
+                matches!(last, Some(Asked::Quit))
+            } else {
+                matches!(last, Some(Asked::Suspend))
+            };
             assert!(left, "{chord} in {:?}: {last:?}", ending.layer);
         }
     }
@@ -141,7 +159,11 @@ fn every_layer_can_be_left() {
 fn value(stage: &Stage, index: usize) -> String {
     let snapshot = stage.snapshot();
     let held = &snapshot.view.replicas[index].held[snapshot.focus.index()];
-    held.versions().iter().map(|version| version.value.to_string()).collect::<Vec<_>>().join("+")
+    held.versions()
+        .iter()
+        .map(|version| version.value.to_string())
+        .collect::<Vec<_>>()
+        .join("+")
 }
 
 #[test]
@@ -150,11 +172,19 @@ fn a_partition_is_drawn_up_by_hand_and_may_stop_one_way_only() {
     let mut stage = Stage::after(3, "Glon: other⏎");
     stage.act(KeymapLayer::Choice, Action::EraseAll);
     stage.keys("⏎");
-    assert!(stage.snapshot().view.sides.contains(&vec![NodeId(2)]), "{:?}", stage.snapshot().view.sides);
+    assert!(
+        stage.snapshot().view.sides.contains(&vec![NodeId(2)]),
+        "{:?}",
+        stage.snapshot().view.sides
+    );
     stage.keys("Gheal⏎");
     assert_eq!(stage.snapshot().view.partitions.len(), 0);
     stage.keys("1Gone way⏎");
-    assert_eq!(stage.snapshot().view.partitions.len(), 2, "two links, one way each");
+    assert_eq!(
+        stage.snapshot().view.partitions.len(),
+        2,
+        "two links, one way each"
+    );
 }
 
 #[test]
@@ -167,7 +197,11 @@ fn a_message_is_dropped_or_delivered_by_hand_and_that_can_be_undone() {
     stage.wait(10);
     assert_eq!((&*value(&stage, 1), &*value(&stage, 2)), ("blue", "green"));
     stage.keys("u||");
-    assert_eq!(value(&stage, 2), "green", "undone, it comes in its own time");
+    assert_eq!(
+        value(&stage, 2),
+        "green",
+        "undone, it comes in its own time"
+    );
 }
 
 #[test]
@@ -185,11 +219,18 @@ fn a_repair_by_hand_brings_what_a_replica_missed() {
 fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
     let mut stage = Stage::new(crowded());
     stage.keys("iI⏎");
-    assert_eq!(stage.snapshot().view.clients[1].policy.guarantees, [SessionGuarantee::ReadYourWrites]);
+    assert_eq!(
+        stage.snapshot().view.clients[1].policy.guarantees,
+        [SessionGuarantee::ReadYourWrites]
+    );
     stage.act(KeymapLayer::Choice, Action::ToLast);
     stage.keys("⏎⎋w");
     assert_eq!(stage.ui.selection.replica.index(), 0);
-    assert_eq!(value(&stage, 3), "green", "written beside bob, not at the picked replica");
+    assert_eq!(
+        value(&stage, 3),
+        "green",
+        "written beside bob, not at the picked replica"
+    );
 }
 
 #[test]
@@ -197,7 +238,10 @@ fn a_marked_moment_is_gone_back_to_and_its_mark_taken_away() {
     let mut stage = Stage::after(3, "w|| m");
     let marked = stage.snapshot().view.position;
     stage.keys(" ||| mB⏎");
-    assert_eq!((stage.snapshot().view.position, stage.ui.layer()), (marked, KeymapLayer::Main));
+    assert_eq!(
+        (stage.snapshot().view.position, stage.ui.layer()),
+        (marked, KeymapLayer::Main)
+    );
     stage.keys("m");
     assert_eq!(stage.ui.marks.len(), 1);
 }
@@ -210,15 +254,25 @@ fn y_copies_what_is_chosen() {
         ("w|⏎y", "all about ams", "green"),
         ("w|⇥⇥y", "the topmost event", "green"),
         ("w|⇥⇥⇥y", "the chosen operation", "green"),
-        ("?Partition the link\u{19}", "the chosen line", "Partition the link"),
+        (
+            "?Partition the link\u{19}",
+            "the chosen line",
+            "Partition the link",
+        ),
     ] {
         let mut stage = Stage::after(3, keys.trim_end_matches('\u{19}'));
         if keys.ends_with('\u{19}') {
             stage.press(event(KeyCode::Char('\u{19}')));
         }
         match stage.effects.pop() {
-            Some(Asked::Copy { what: said, text: copied }) => {
-                assert!(said == what && copied.contains(text), "{keys:?}: {said}: {copied}");
+            Some(Asked::Copy {
+                what: said,
+                text: copied,
+            }) => {
+                assert!(
+                    said == what && copied.contains(text),
+                    "{keys:?}: {said}: {copied}"
+                );
             }
             other => panic!("{keys:?} copies, not {other:?}: {}", stage.status()),
         }
@@ -227,8 +281,14 @@ fn y_copies_what_is_chosen() {
 
 #[test]
 fn a_key_that_does_nothing_here_says_why() {
-    let is = |name: &str, status| Refusal::Unavailable { name: name.into(), status };
-    let is_not = |name: &str, needed| Refusal::NotInStatus { name: name.into(), needed };
+    let is = |name: &str, status| Refusal::Unavailable {
+        name: name.into(),
+        status,
+    };
+    let is_not = |name: &str, needed| Refusal::NotInStatus {
+        name: name.into(),
+        needed,
+    };
     for (keys, why) in [
         ("P", Refusal::NoPartition),
         ("C", is_not("ams", NodeStatus::Crashed)),
@@ -238,7 +298,13 @@ fn a_key_that_does_nothing_here_says_why() {
         ("F", Refusal::NoPrimary),
         ("cf", is("ams", NodeStatus::Crashed)),
         ("zf", is("ams", NodeStatus::Frozen)),
-        ("9", Refusal::NoSuchReplica { count: 3, number: 9 }),
+        (
+            "9",
+            Refusal::NoSuchReplica {
+                count: 3,
+                number: 9,
+            },
+        ),
         ("B", Refusal::NoBranches),
         ("mmB", Refusal::NoBranches),
         ("X2", Refusal::LinkNotPartitioned("ams–lon".into())),
@@ -290,6 +356,10 @@ fn every_rule_of_a_session_goes_round_and_its_list_shows_it() {
             assert!(!seen.contains(&now), "{seen:?} then {now}");
             seen.push(now);
         }
-        assert!(seen.len() > 1, "row {row} does nothing: {seen:?} {}", stage.status());
+        assert!(
+            seen.len() > 1,
+            "row {row} does nothing: {seen:?} {}",
+            stage.status()
+        );
     }
 }

@@ -11,12 +11,20 @@ use crate::{
 fn first_lane(stage: &mut Stage) -> String {
     let text = stage.text(80, 24);
     let bar = stage.ui.frame.timebar.expect("a bar").area;
-    text.lines().nth(usize::from(bar.y) + 1).expect("a row").to_owned()
+    text.lines()
+        .nth(usize::from(bar.y) + 1)
+        .expect("a row")
+        .to_owned()
 }
 
 fn with_curve(mut stage: Stage) -> Stage {
     while matches!(
-        stage.snapshot().luck_curve.as_ref().expect("a curve").finding(),
+        stage
+            .snapshot()
+            .luck_curve
+            .as_ref()
+            .expect("a curve")
+            .finding(),
         LuckFinding::Trying { .. }
     ) {
         stage.frame();
@@ -29,10 +37,18 @@ fn a_lane_reaches_back_to_the_beginning_follows_an_undo_and_can_be_removed() {
     let mut stage = Stage::after(3, "|w||| *⏎");
     let lane = first_lane(&mut stage);
     let parts: Vec<&str> = lane.split_whitespace().collect();
-    assert!(parts.len() == 2 && parts[0].starts_with('█') && parts[1].ends_with('█'), "{lane}");
+    assert!(
+        parts.len() == 2 && parts[0].starts_with('█') && parts[1].ends_with('█'),
+        "{lane}"
+    );
     assert!(stage.ui.frame.cards[0].height > 1, "the cards stay");
     stage.keys("u");
-    assert!(first_lane(&mut stage).trim().chars().all(|cell| cell == '█'));
+    assert!(
+        first_lane(&mut stage)
+            .trim()
+            .chars()
+            .all(|cell| cell == '█')
+    );
     stage.keys("*⏎");
     assert_eq!(stage.snapshot().condition_lane, None);
 }
@@ -42,7 +58,11 @@ fn an_instant_is_visible_and_a_key_may_be_younger_than_the_run() {
     let mut stage = Stage::after(3, "|w|2r*stale read⏎");
     assert_eq!(first_lane(&mut stage).trim(), "▄");
     stage.keys("Wtea key=drink⏎ | *typed⏎tea key=drink⏎");
-    assert!(first_lane(&mut stage).trim().starts_with("▄█"), "{}", stage.text(80, 24));
+    assert!(
+        first_lane(&mut stage).trim().starts_with("▄█"),
+        "{}",
+        stage.text(80, 24)
+    );
 }
 
 #[test]
@@ -68,7 +88,10 @@ fn both_lanes_are_drawn_at_any_size_in_big_mode_and_in_ascii() {
     for keys in ["", "e", "b", "⇥"] {
         stage.keys(keys);
         for (width, height) in [(40, 28), (60, 18), (61, 19), (80, 24), (110, 34), (200, 55)] {
-            assert!(stage.text(width, height).contains("100%"), "{keys} {width}x{height}");
+            assert!(
+                stage.text(width, height).contains("100%"),
+                "{keys} {width}x{height}"
+            );
         }
     }
     stage.glyphs(&ASCII);

@@ -24,9 +24,16 @@ fn the_ring_marks_the_preference_list_of_the_shown_key() {
     let (holding, others) = list.split_at(3);
     for (width, height) in SIZES {
         let text = stage.text(width, height);
-        let line = format!("preference list of user123: {}; then {}", holding.join(", "), others.join(", "));
+        let line = format!(
+            "preference list of user123: {}; then {}",
+            holding.join(", "),
+            others.join(", ")
+        );
         assert!(text.contains(&line), "{line}\n{text}");
-        assert!(text.contains("pref 1") && text.contains("pref 3") && !text.contains("pref 4"), "{text}");
+        assert!(
+            text.contains("pref 1") && text.contains("pref 3") && !text.contains("pref 4"),
+            "{text}"
+        );
         assert!(text.matches("holds no copy").count() >= 3, "{text}");
     }
 }
@@ -38,15 +45,27 @@ fn a_click_picks_a_replica_in_every_layout() {
             let mut stage = Stage::new(crowded());
             stage.keys(keys);
             stage.text(width, height);
-            assert_eq!((stage.ui.options.layout, stage.ui.frame.cards.len()), (layout, 5));
+            assert_eq!(
+                (stage.ui.options.layout, stage.ui.frame.cards.len()),
+                (layout, 5)
+            );
             for (index, card) in stage.ui.frame.cards.clone().into_iter().enumerate() {
                 let (column, row) = (card.x + 1, card.y + card.height / 2);
                 let kind = MouseEventKind::Down(MouseButton::Left);
-                let mouse = MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE };
+                let mouse = MouseEvent {
+                    kind,
+                    column,
+                    row,
+                    modifiers: KeyModifiers::NONE,
+                };
                 let snapshot = stage.snapshot();
                 let effects = stage.ui.on_mouse(mouse, &snapshot);
                 stage.obey(effects);
-                assert_eq!(stage.ui.selection.replica, NodeId::at(index), "{layout:?} at {width}x{height}");
+                assert_eq!(
+                    stage.ui.selection.replica,
+                    NodeId::at(index),
+                    "{layout:?} at {width}x{height}"
+                );
             }
         }
     }
@@ -99,7 +118,10 @@ fn the_partition_and_what_dies_at_it_are_seen_in_every_layout() {
         stage.keys(keys);
         for (width, height) in SIZES {
             let text = stage.text(width, height);
-            assert!(text.contains(partition) && text.contains('✕'), "{keys} at {width}x{height}\n{text}");
+            assert!(
+                text.contains(partition) && text.contains('✕'),
+                "{keys} at {width}x{height}\n{text}"
+            );
         }
         stage.glyphs(&ASCII);
         // Names are people's own.

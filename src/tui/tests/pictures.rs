@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use crate::{
     action::{
-        FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites, PrimaryPolicy,
-        Protocol, TombstoneRules,
+        FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
+        PrimaryPolicy, Protocol, TombstoneRules,
     },
     base::{NodeId, SimDuration},
     check::history::ObjectModel,
@@ -33,7 +33,10 @@ pub(super) fn crowded() -> Scenario {
     scenario.replicas[3].name = "tokyo-千代田区-rack-17".into();
     scenario.replicas[1].skew = 2_000_000_000;
     scenario.settings.conflicts = ConflictResolution::Siblings;
-    scenario.clients = vec![ClientSpec::new("alice", NodeId(0)), ClientSpec::new("bob", NodeId(3))];
+    scenario.clients = vec![
+        ClientSpec::new("alice", NodeId(0)),
+        ClientSpec::new("bob", NodeId(3)),
+    ];
     scenario
 }
 
@@ -41,8 +44,15 @@ pub(super) fn crowded() -> Scenario {
 pub(super) fn hinting() -> Scenario {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
-    let rules = HintRules { replay_every: SimDuration::secs(3), ..HintRules::default() };
-    scenario.settings.leaderless_mut().expect("leaderless").hints = Some(rules);
+    let rules = HintRules {
+        replay_every: SimDuration::secs(3),
+        ..HintRules::default()
+    };
+    scenario
+        .settings
+        .leaderless_mut()
+        .expect("leaderless")
+        .hints = Some(rules);
     scenario
 }
 
@@ -52,13 +62,18 @@ pub(crate) fn monitored() -> Scenario {
     let places = (0..3).map(NodeId::at).collect();
     let mut policy = PrimaryPolicy::of(3);
     policy.writes_elsewhere = NonPrimaryWrites::Refuse;
-    policy.failover =
-        FailoverMode::Monitors(MonitorRules { down_after: SimDuration::secs(3), quorum: 2, nodes: places });
+    policy.failover = FailoverMode::Monitors(MonitorRules {
+        down_after: SimDuration::secs(3),
+        quorum: 2,
+        nodes: places,
+    });
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     scenario.settings.anti_entropy = None;
-    scenario.network =
-        Network::new(3, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(200))));
+    scenario.network = Network::new(
+        3,
+        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(200))),
+    );
     scenario
 }
 
@@ -66,11 +81,18 @@ pub(crate) fn monitored() -> Scenario {
 pub(crate) fn opinionated() -> Scenario {
     let mut scenario = hinting();
     let policy = scenario.settings.leaderless_mut().expect("leaderless");
-    policy.failure_detector =
-        Some(FailureDetectorRules { timeout: SimDuration::secs(4), gossip_every: SimDuration::secs(1) });
-    policy.tombstones = Some(TombstoneRules { gc_grace: SimDuration::secs(60), ..TombstoneRules::default() });
-    scenario.network =
-        Network::new(3, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(200))));
+    policy.failure_detector = Some(FailureDetectorRules {
+        timeout: SimDuration::secs(4),
+        gossip_every: SimDuration::secs(1),
+    });
+    policy.tombstones = Some(TombstoneRules {
+        gc_grace: SimDuration::secs(60),
+        ..TombstoneRules::default()
+    });
+    scenario.network = Network::new(
+        3,
+        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(200))),
+    );
     scenario
 }
 
@@ -85,7 +107,10 @@ pub(crate) fn lesson() -> Scenario {
         line: 1,
         text: String::new(),
     };
-    let choice = |letter, text: &str| PredictionChoice { letter, text: text.into() };
+    let choice = |letter, text: &str| PredictionChoice {
+        letter,
+        text: text.into(),
+    };
     scenario.script = vec![
         step(StepAction::Say(
             "Two customers edit one cart while the Atlantic link is down. Each side keeps answering: that is \
@@ -115,7 +140,10 @@ pub(super) fn states() -> Vec<State> {
         ("lost", Stage::after(3, "2pw1w|||Pg||||||||||")),
         ("past", Stage::after(3, "w|2r,")),
         ("down-and-frozen", Stage::after(6, "wc2z|5x6")),
-        ("siblings", with(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")),
+        (
+            "siblings",
+            with(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
+        ),
         ("ring", Stage::after(5, "#2pw|")),
         ("zones", with(crowded(), "##5pw|")),
         ("tiles", Stage::after(64, "w||5")),
@@ -142,7 +170,10 @@ pub(super) fn states() -> Vec<State> {
         ("question", with(lesson(), "nnb++++a++b")),
         ("compare", Stage::after(3, "Vread level all⏎w|2r| ||")),
         ("compare-branch", Stage::after(3, "w|| ,,2w|Bbeside⏎")),
-        ("compare-split", with(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")),
+        (
+            "compare-split",
+            with(crowded(), "Vwrite level all⏎2pw4W千代田区の値⏎|||")
+        ),
         ("fog", Stage::after(6, "2pw||1w3c|||1v·")),
         ("fog-of-a-client", Stage::after(6, "2pw||1w3c|2r||1vv")),
         ("verdicts", Stage::after(3, "w|2rE")),
@@ -173,8 +204,22 @@ fn of_histories() -> Vec<State> {
         ("history-keys", bad("E")),
         ("history-help", bad("?")),
         ("history-judging", unjudged(BAD, ObjectModel::CasRegister)),
-        ("history-holds", judged("[0 :invoke :read nil]\n[0 :ok :read nil]\n", ObjectModel::Register, "")),
-        ("history-unknown", judged("[0 :invoke :write 1]\n[0 :ok :write 1]\n", ObjectModel::Register, "")),
+        (
+            "history-holds",
+            judged(
+                "[0 :invoke :read nil]\n[0 :ok :read nil]\n",
+                ObjectModel::Register,
+                ""
+            )
+        ),
+        (
+            "history-unknown",
+            judged(
+                "[0 :invoke :write 1]\n[0 :ok :write 1]\n",
+                ObjectModel::Register,
+                ""
+            )
+        ),
     ]
 }
 
@@ -185,7 +230,10 @@ pub(super) fn arrangements(stage: &Stage) -> Vec<(View, ClusterLayout)> {
     }
     let grid = View::ALL.map(|view| (view, ClusterLayout::Grid));
     grid.into_iter()
-        .chain([(View::Cluster, ClusterLayout::Ring), (View::Cluster, ClusterLayout::Zones)])
+        .chain([
+            (View::Cluster, ClusterLayout::Ring),
+            (View::Cluster, ClusterLayout::Zones),
+        ])
         .collect()
 }
 
@@ -226,14 +274,35 @@ fn the_screen_looks_right() {
             if *width >= 120 {
                 stage.frame();
             }
-            insta::assert_snapshot!(format!("{name}-{width}x{height}"), stage.picture(*width, *height));
+            insta::assert_snapshot!(
+                format!("{name}-{width}x{height}"),
+                stage.picture(*width, *height)
+            );
         }
         seen.insert(shown(&stage));
     }
-    let views = View::ALL.into_iter().filter(|view| *view != View::Cluster).map(View::name);
-    let clusters =
-        ["grid of 3", "ring of 5", "zones of 5", "grid of 64", "grid of 1000", "fog", "fog of a client"];
-    let lists = ["Messages", "Verdicts", "Palette", "Branch", "PartitionSides", "Session", "MessageFault"];
+    let views = View::ALL
+        .into_iter()
+        .filter(|view| *view != View::Cluster)
+        .map(View::name);
+    let clusters = [
+        "grid of 3",
+        "ring of 5",
+        "zones of 5",
+        "grid of 64",
+        "grid of 1000",
+        "fog",
+        "fog of a client",
+    ];
+    let lists = [
+        "Messages",
+        "Verdicts",
+        "Palette",
+        "Branch",
+        "PartitionSides",
+        "Session",
+        "MessageFault",
+    ];
     let others = ["RunUntil", "Compare", "Help", "a line", "a question"];
     for what in views.chain(clusters).chain(lists).chain(others) {
         assert!(seen.contains(what), "no picture of {what}");
@@ -243,9 +312,11 @@ fn the_screen_looks_right() {
 #[test]
 fn wide_characters_do_not_break_frames() {
     use unicode_width::UnicodeWidthStr;
-    for keys in
-        ["4W千代田区の値千代田区の値⏎|", "4W千代田区の値千代田区の値⏎|x", "4W千代田区の値千代田区の値⏎|?"]
-    {
+    for keys in [
+        "4W千代田区の値千代田区の値⏎|",
+        "4W千代田区の値千代田区の値⏎|x",
+        "4W千代田区の値千代田区の値⏎|?",
+    ] {
         let mut stage = Stage::new(crowded());
         stage.keys(keys);
         for (width, height) in [(60, 18), (61, 20), (80, 24), (81, 25), (120, 36), (121, 37)] {
@@ -254,7 +325,10 @@ fn wide_characters_do_not_break_frames() {
                 for x in 0..width - 1 {
                     let wide = buffer[(x, y)].symbol().width() > 1;
                     let next = buffer[(x + 1, y)].symbol();
-                    assert!(!wide || next == " " || next.is_empty(), "{next:?} is hidden at {x},{y}");
+                    assert!(
+                        !wide || next == " " || next.is_empty(),
+                        "{next:?} is hidden at {x},{y}"
+                    );
                 }
             }
         }

@@ -31,7 +31,13 @@ fn the_palette_switches_the_remote_and_the_head_says_so() {
     let mut stage = Stage::after(3, "");
     chosen(&mut stage, "presenter's remote: on");
     assert_eq!(stage.ui.layer(), KeymapLayer::Remote);
-    assert!(stage.text(80, 24).lines().next().is_some_and(|head| head.contains("REMOTE")));
+    assert!(
+        stage
+            .text(80, 24)
+            .lines()
+            .next()
+            .is_some_and(|head| head.contains("REMOTE"))
+    );
     chosen(&mut stage, "presenter's remote: off");
     assert_eq!(stage.ui.layer(), KeymapLayer::Main);
     assert!(!stage.text(80, 24).contains("REMOTE"));
@@ -42,7 +48,11 @@ fn forward_alone_tells_the_first_minute() {
     let mut stage = with_remote(Stage::after(3, ""));
     let forward = |stage: &mut Stage| stage.code(KeyCode::PageDown);
     forward(&mut stage);
-    assert_eq!(stage.snapshot().tally.writes + stage.snapshot().view.open.len() as u64, 1, "it writes");
+    assert_eq!(
+        stage.snapshot().tally.writes + stage.snapshot().view.open.len() as u64,
+        1,
+        "it writes"
+    );
     stage.wait(500);
     for _ in 0..40 {
         forward(&mut stage);
@@ -52,7 +62,11 @@ fn forward_alone_tells_the_first_minute() {
         }
     }
     let snapshot = stage.snapshot();
-    assert!(!snapshot.view.partitions.is_empty(), "it comes to the partition: {}", stage.status());
+    assert!(
+        !snapshot.view.partitions.is_empty(),
+        "it comes to the partition: {}",
+        stage.status()
+    );
     assert!(snapshot.convergence.groups.len() < 3);
 }
 
@@ -60,7 +74,10 @@ fn forward_alone_tells_the_first_minute() {
 fn forward_goes_through_a_story_and_answers_its_question() {
     let mut stage = with_remote(Stage::new(lesson()));
     stage.code(KeyCode::PageDown);
-    assert!(matches!(stage.snapshot().script.said, Some(LessonPrompt::Text(_))));
+    assert!(matches!(
+        stage.snapshot().script.said,
+        Some(LessonPrompt::Text(_))
+    ));
     stage.code(KeyCode::PageDown);
     assert_eq!(stage.ui.layer(), KeymapLayer::RemoteQuestion);
     stage.keys("b");
@@ -117,21 +134,43 @@ fn its_dot_and_b_pause_and_all_other_keys_are_as_ever() {
     assert_eq!(stage.ui.selection.replica.index(), 1);
     assert!(!stage.snapshot().run.log().is_empty());
     stage.keys("W.b⏎");
-    assert!(stage.snapshot().events.iter().any(|event| event.text.contains(".b")), "a line is typed as ever");
+    assert!(
+        stage
+            .snapshot()
+            .events
+            .iter()
+            .any(|event| event.text.contains(".b")),
+        "a line is typed as ever"
+    );
 }
 
 #[test]
 fn no_hint_names_a_key_that_the_remote_has_taken() {
-    assert_eq!(registry::key_in(KeymapLayer::Remote, Action::StepForward), None);
+    assert_eq!(
+        registry::key_in(KeymapLayer::Remote, Action::StepForward),
+        None
+    );
     assert_eq!(registry::key_in(KeymapLayer::Remote, Action::Big), None);
-    assert_eq!(registry::key_in(KeymapLayer::Remote, Action::Write).as_deref(), Some("w"));
+    assert_eq!(
+        registry::key_in(KeymapLayer::Remote, Action::Write).as_deref(),
+        Some("w")
+    );
     for layer in KeymapLayer::ALL {
         for entry in &*registry::TABLE {
-            let Some(key) = registry::key_in(layer, entry.action) else { continue };
+            let Some(key) = registry::key_in(layer, entry.action) else {
+                continue;
+            };
             let event = super::stage::key_event(layer, entry.action);
-            if registry::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action)) {
+            if registry::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action))
+            {
                 // Its first key is taken: the hint names another.
-                assert_ne!(Some(key), registry::keys_of(entry.action).split(' ').next().map(str::to_owned));
+                assert_ne!(
+                    Some(key),
+                    registry::keys_of(entry.action)
+                        .split(' ')
+                        .next()
+                        .map(str::to_owned)
+                );
             }
         }
     }
@@ -143,7 +182,13 @@ fn the_palette_sets_how_much_moves() {
     for motion in [Motion::Off, Motion::Reduced, Motion::Full] {
         chosen(&mut stage, &format!("motion {}", motion.name()));
         assert_eq!(stage.ui.options.motion, motion);
-        assert!(stage.status().starts_with(&format!("motion {}", motion.name())), "{}", stage.status());
+        assert!(
+            stage
+                .status()
+                .starts_with(&format!("motion {}", motion.name())),
+            "{}",
+            stage.status()
+        );
     }
 }
 
@@ -151,7 +196,11 @@ fn the_palette_sets_how_much_moves() {
 fn the_palette_takes_the_mouse_and_gives_it_back() {
     let mut stage = Stage::after(3, "");
     for mouse in [MouseCapture::Off, MouseCapture::On] {
-        let word = if mouse == MouseCapture::On { "mouse on" } else { "mouse off" };
+        let word = if mouse == MouseCapture::On {
+            "mouse on"
+        } else {
+            "mouse off"
+        };
         chosen(&mut stage, word);
         assert_eq!(stage.ui.options.mouse, mouse);
         assert!(matches!(stage.effects.pop(), Some(Effect::Mouse(switched)) if switched == mouse));

@@ -23,12 +23,20 @@ fn typed(stage: &Stage) -> String {
 }
 
 fn mouse(kind: MouseEventKind, column: u16, row: u16) -> MouseEvent {
-    MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE }
+    MouseEvent {
+        kind,
+        column,
+        row,
+        modifiers: KeyModifiers::NONE,
+    }
 }
 
 fn click(stage: &mut Stage, column: u16, row: u16) {
     let snapshot = stage.snapshot();
-    let effects = stage.ui.on_mouse(mouse(MouseEventKind::Down(MouseButton::Left), column, row), &snapshot);
+    let effects = stage.ui.on_mouse(
+        mouse(MouseEventKind::Down(MouseButton::Left), column, row),
+        &snapshot,
+    );
     stage.obey(effects);
 }
 
@@ -69,7 +77,9 @@ fn pasted_control_characters_and_new_lines_are_left_out() {
     assert_eq!(typed(&stage), "gr[31meen|9");
     stage.keys("⎋?");
     stage.ui.type_text("part\r\n", &snapshot);
-    let Overlay::Choice(ListKind::Help, list) = &stage.ui.overlay else { panic!("help is up") };
+    let Overlay::Choice(ListKind::Help, list) = &stage.ui.overlay else {
+        panic!("help is up")
+    };
     assert_eq!(list.filter, "part");
 }
 
@@ -80,7 +90,10 @@ fn a_line_that_cannot_be_meant_says_what_to_try_and_stays() {
         ("Wgreen level=seven⏎", "levels are one, two"),
         ("Wgreen level=9⏎", "needs 9 replicas; N is 3"),
         ("Wgreen by=eve⏎", "no client eve; there are you"),
-        ("Wgreen at=mars⏎", "no replica mars; there are ams, lon, nyc"),
+        (
+            "Wgreen at=mars⏎",
+            "no replica mars; there are ams, lon, nyc",
+        ),
         ("Rkey=nothing⏎", "no key nothing yet; W writes one"),
         ("Rgreen⏎", "not green"),
         ("Tsoon⏎", "for example +2s"),
@@ -91,9 +104,17 @@ fn a_line_that_cannot_be_meant_says_what_to_try_and_stays() {
         ("L5% link=ams⏎", "link=ams-nyc"),
     ] {
         let mut stage = Stage::after(3, keys);
-        assert!(stage.status().contains(says), "{keys:?} says: {}", stage.status());
+        assert!(
+            stage.status().contains(says),
+            "{keys:?} says: {}",
+            stage.status()
+        );
         assert_eq!(stage.ui.layer(), KeymapLayer::Prompt, "{keys:?}");
-        assert!(stage.text(100, 24).contains(says), "{keys:?} hides: {}", stage.status());
+        assert!(
+            stage.text(100, 24).contains(says),
+            "{keys:?} hides: {}",
+            stage.status()
+        );
     }
 }
 
@@ -102,16 +123,29 @@ fn a_long_line_scrolls_with_its_cursor() {
     let mut stage = Stage::after(3, "W");
     stage.keys(&"千代".repeat(60));
     stage.keys("END");
-    assert!(stage.text(80, 24).lines().nth(22).is_some_and(|line| line.ends_with("END")));
+    assert!(
+        stage
+            .text(80, 24)
+            .lines()
+            .nth(22)
+            .is_some_and(|line| line.ends_with("END"))
+    );
 }
 
 #[test]
 fn help_is_searched_by_typing_and_runs_what_is_chosen() {
     let mut stage = Stage::after(3, "?freeze the selected⏎");
     assert_eq!(stage.ui.layer(), KeymapLayer::Main);
-    assert_eq!(stage.snapshot().view.replicas[0].status, crate::sim::NodeStatus::Frozen);
+    assert_eq!(
+        stage.snapshot().view.replicas[0].status,
+        crate::sim::NodeStatus::Frozen
+    );
     stage.keys("?no such thing⏎");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Help, "nothing to run keeps the list");
+    assert_eq!(
+        stage.ui.layer(),
+        KeymapLayer::Help,
+        "nothing to run keeps the list"
+    );
     assert_eq!(stage.refusal(), Some(&Refusal::NoMatch));
 }
 
@@ -119,7 +153,10 @@ fn help_is_searched_by_typing_and_runs_what_is_chosen() {
 fn a_list_of_more_than_nine_replicas_takes_numbers_of_two_digits() {
     let stage = Stage::after(12, "x12⏎");
     let partition = stage.snapshot().view.partitions[0].shape.clone();
-    assert_eq!(partition, crate::net::PartitionShape::Link(crate::base::NodeId(0), crate::base::NodeId(11)));
+    assert_eq!(
+        partition,
+        crate::net::PartitionShape::Link(crate::base::NodeId(0), crate::base::NodeId(11))
+    );
 }
 
 #[test]
@@ -129,16 +166,36 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
     let card = stage.ui.frame.cards[2];
     click(&mut stage, card.x + 3, card.y + 1);
     assert_eq!(stage.ui.selection.replica.index(), 2);
-    let (place, action) =
-        stage.ui.frame.hints.iter().find(|(_, action)| *action == Action::Isolate).copied().expect("p");
+    let (place, action) = stage
+        .ui
+        .frame
+        .hints
+        .iter()
+        .find(|(_, action)| *action == Action::Isolate)
+        .copied()
+        .expect("p");
     click(&mut stage, place.x, place.y);
-    assert_eq!((action, stage.snapshot().view.partitions.len()), (Action::Isolate, 1));
+    assert_eq!(
+        (action, stage.snapshot().view.partitions.len()),
+        (Action::Isolate, 1)
+    );
     let snapshot = stage.snapshot();
-    stage.ui.on_mouse(mouse(MouseEventKind::ScrollDown, 5, 5), &snapshot);
-    assert!(stage.text(80, 24).contains("newer above"), "{}", stage.text(80, 24));
+    stage
+        .ui
+        .on_mouse(mouse(MouseEventKind::ScrollDown, 5, 5), &snapshot);
+    assert!(
+        stage.text(80, 24).contains("newer above"),
+        "{}",
+        stage.text(80, 24)
+    );
     stage.keys("⎋");
     assert_eq!(stage.ui.scroll, 0);
-    assert!(stage.ui.on_mouse(mouse(MouseEventKind::Moved, card.x, card.y), &snapshot).is_empty());
+    assert!(
+        stage
+            .ui
+            .on_mouse(mouse(MouseEventKind::Moved, card.x, card.y), &snapshot)
+            .is_empty()
+    );
 }
 
 #[test]
@@ -161,7 +218,11 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
     let text = stage.text(80, 24);
     assert!(text.contains(" 2") && text.contains("[a]"), "{text}");
     stage.keys("?⎋");
-    assert_eq!(stage.ui.layer(), KeymapLayer::Question, "help over a question goes back to it");
+    assert_eq!(
+        stage.ui.layer(),
+        KeymapLayer::Question,
+        "help over a question goes back to it"
+    );
     stage.keys("⏎");
     assert_eq!(stage.ui.layer(), KeymapLayer::Main);
     assert_eq!(stage.status(), "the class said: a 1, b 2");
@@ -174,7 +235,11 @@ fn escape_leads_back_to_the_cluster() {
         let mut stage = Stage::new(favourite_colour(3));
         stage.keys(keys);
         stage.keys("⎋⎋⎋");
-        assert_eq!((stage.ui.layer(), stage.ui.view), (KeymapLayer::Main, View::Cluster), "{keys:?}");
+        assert_eq!(
+            (stage.ui.layer(), stage.ui.view),
+            (KeymapLayer::Main, View::Cluster),
+            "{keys:?}"
+        );
     }
 }
 
@@ -182,7 +247,15 @@ fn escape_leads_back_to_the_cluster() {
 fn the_list_of_session_rules_shows_all_of_them_on_the_projector() {
     let mut stage = Stage::after(3, "I");
     let text = stage.text(80, 24);
-    for rule in ["read your writes", "writes follow reads", "by ", "otherwise", "route", "place", "w and r"] {
+    for rule in [
+        "read your writes",
+        "writes follow reads",
+        "by ",
+        "otherwise",
+        "route",
+        "place",
+        "w and r",
+    ] {
         assert!(text.contains(rule), "{rule}\n{text}");
     }
 }
@@ -196,9 +269,16 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
             other => panic!("a list is up, not {other:?}"),
         };
         let (before, scroll, snapshot) = (bar(&stage), stage.ui.scroll, stage.snapshot());
-        assert!(stage.ui.on_mouse(mouse(MouseEventKind::ScrollDown, 40, 10), &snapshot).is_empty());
+        assert!(
+            stage
+                .ui
+                .on_mouse(mouse(MouseEventKind::ScrollDown, 40, 10), &snapshot)
+                .is_empty()
+        );
         assert!(bar(&stage) > before && stage.ui.scroll == scroll, "{keys}");
-        stage.ui.on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);
+        stage
+            .ui
+            .on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);
         assert_eq!(bar(&stage), before, "{keys}");
     }
 }

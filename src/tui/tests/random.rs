@@ -69,17 +69,28 @@ fn sentences_are_whole(stage: &Stage) -> Result<(), TestCaseError> {
     let snapshot = stage.snapshot();
     let area = Rect::new(0, 0, 80, 60);
     let mut buffer = Buffer::empty(area);
-    let mut paint =
-        Painter { buffer: &mut buffer, theme: &stage.ui.theme, glyphs: &UNICODE, shapes: &stage.ui.shapes };
+    let mut paint = Painter {
+        buffer: &mut buffer,
+        theme: &stage.ui.theme,
+        glyphs: &UNICODE,
+        shapes: &stage.ui.shapes,
+    };
     panels::draw_events(&mut paint, area, &stage.ui, &snapshot);
     let rows = rows(&buffer);
     let mut at = 0;
     for event in snapshot.events.iter().skip(stage.ui.scroll) {
-        let lead = format!("{:>8} ? ", snapshot.time_precision().format(event.at.at)).chars().count();
-        let Some(row) = rows.get(at).filter(|row| !row.is_empty()) else { break };
+        let lead = format!("{:>8} ? ", snapshot.time_precision().format(event.at.at))
+            .chars()
+            .count();
+        let Some(row) = rows.get(at).filter(|row| !row.is_empty()) else {
+            break;
+        };
         let mut shown: String = row.chars().skip(lead).collect();
         if let Some(cause) = &event.cause {
-            shown = shown.trim_end().trim_end_matches(&format!("[{cause}]")).to_owned();
+            shown = shown
+                .trim_end()
+                .trim_end_matches(&format!("[{cause}]"))
+                .to_owned();
         }
         at += 1;
         let goes_on = |row: &&String| !row.is_empty() && row.chars().take(lead).all(|c| c == ' ');
@@ -98,7 +109,11 @@ fn sentences_are_whole(stage: &Stage) -> Result<(), TestCaseError> {
         let long = odd || whole.iter().any(|word| word.width() > 30);
         let begins = whole.starts_with(&words) && (cut || whole.len() == words.len());
         // At the foot of the list one row is all that is left.
-        prop_assert!(begins || long || at >= rows.len(), "{shown:?} of {:?}", event.text);
+        prop_assert!(
+            begins || long || at >= rows.len(),
+            "{shown:?} of {:?}",
+            event.text
+        );
     }
     Ok(())
 }
@@ -118,7 +133,12 @@ fn perform(stage: &mut Stage, doing: &Doing) {
             stage.obey(effects);
         }
         Doing::Mouse(kind, column, row) => {
-            let event = MouseEvent { kind: *kind, column: *column, row: *row, modifiers: KeyModifiers::NONE };
+            let event = MouseEvent {
+                kind: *kind,
+                column: *column,
+                row: *row,
+                modifiers: KeyModifiers::NONE,
+            };
             let effects = stage.ui.on_mouse(event, &snapshot);
             stage.obey(effects);
         }

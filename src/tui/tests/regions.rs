@@ -22,7 +22,12 @@ fn advice(stage: &Stage) -> String {
 #[track_caller]
 fn advises(stage: &mut Stage, keys: &str, expected: &str) {
     stage.keys(keys);
-    assert!(advice(stage).contains(expected), "after {keys:?}: {}\n{}", advice(stage), stage.text(120, 36));
+    assert!(
+        advice(stage).contains(expected),
+        "after {keys:?}: {}\n{}",
+        advice(stage),
+        stage.text(120, 36)
+    );
 }
 
 #[test]
@@ -32,12 +37,21 @@ fn leaders_of_regions_are_called_leaders_and_never_primaries() {
         let second = if preset == "cosmos-levels" { 5 } else { 4 };
         for (width, height) in [(60, 18), (80, 24), (120, 36), (200, 55)] {
             let text = stage.text(width, height);
-            assert!(text.contains("leaders us1 eu1"), "{preset} at {width}x{height}\n{text}");
-            assert!(!text.to_lowercase().contains("primar"), "{preset} at {width}x{height}\n{text}");
+            assert!(
+                text.contains("leaders us1 eu1"),
+                "{preset} at {width}x{height}\n{text}"
+            );
+            assert!(
+                !text.to_lowercase().contains("primar"),
+                "{preset} at {width}x{height}\n{text}"
+            );
         }
         stage.keys("K");
         let text = stage.text(200, 55);
-        assert!(!text.to_lowercase().contains("primar"), "the knobs of {preset}\n{text}");
+        assert!(
+            !text.to_lowercase().contains("primar"),
+            "the knobs of {preset}\n{text}"
+        );
         stage.keys("K");
         stage.keys(&format!("w1p|||{second}⏎"));
         let text = stage.text(120, 36);
@@ -52,9 +66,17 @@ fn a_write_on_its_way_to_another_region_is_told_of_and_then_no_more() {
     let mut stage = stage("dynamodb-global");
     stage.keys("1w");
     stage.wait(50);
-    assert!(advice(&stage).contains("eu lacks a write"), "{}", advice(&stage));
+    assert!(
+        advice(&stage).contains("eu lacks a write"),
+        "{}",
+        advice(&stage)
+    );
     stage.keys("4r");
-    assert!(!advice(&stage).contains("eu lacks"), "just read: {}", advice(&stage));
+    assert!(
+        !advice(&stage).contains("eu lacks"),
+        "just read: {}",
+        advice(&stage)
+    );
     stage.keys("g||||||||||");
     assert!(!advice(&stage).contains("lacks"), "{}", advice(&stage));
 }
@@ -68,11 +90,14 @@ fn behind_a_partition_the_far_region_of_one_log_cannot_write_and_the_other_may_u
         shape: crate::net::PartitionShape::Groups(vec![(0..4).map(crate::base::NodeId).collect()]),
     };
     let cause = crate::lab::CommandSource::Key("G".into());
-    stage.obey(vec![crate::tui::ui::Effect::Request(crate::lab::LaboratoryRequest::Execute(
-        vec![partition],
-        cause,
-    ))]);
-    advises(&mut stage, "", "a write here goes to us, behind the partition");
+    stage.obey(vec![crate::tui::ui::Effect::Request(
+        crate::lab::LaboratoryRequest::Execute(vec![partition], cause),
+    )]);
+    advises(
+        &mut stage,
+        "",
+        "a write here goes to us, behind the partition",
+    );
     advises(&mut stage, "1", "until eu is as far behind as allowed");
     stage.keys("w|| 5e");
     let story = stage.snapshot().explanation.lines.join(" ");

@@ -26,10 +26,15 @@ use super::{
 /// Every size from the least that shows more than a line, then steps, then the edges of the tiers and of what a terminal
 /// may be.
 fn sizes(coarse: usize) -> impl Iterator<Item = (u16, u16)> {
-    let small =
-        (59..=85).step_by(coarse).flat_map(move |width| (17..=26).step_by(coarse).map(move |h| (width, h)));
-    let large = (91..=300).step_by(19 * coarse).flat_map(|width| [31, 57, 100].map(|h| (width, h)));
-    let edges = [60, 80, 109, 110, 179, 180, 200, 300].into_iter().step_by(coarse.min(2));
+    let small = (59..=85)
+        .step_by(coarse)
+        .flat_map(move |width| (17..=26).step_by(coarse).map(move |h| (width, h)));
+    let large = (91..=300)
+        .step_by(19 * coarse)
+        .flat_map(|width| [31, 57, 100].map(|h| (width, h)));
+    let edges = [60, 80, 109, 110, 179, 180, 200, 300]
+        .into_iter()
+        .step_by(coarse.min(2));
     let edges = edges.flat_map(|width| [18, 24, 33, 34, 50].map(|h| (width, h)));
     small.chain(large).chain(edges)
 }
@@ -37,7 +42,11 @@ fn sizes(coarse: usize) -> impl Iterator<Item = (u16, u16)> {
 /// Whatever is smaller, and every other size up to the largest, a few columns and rows apart.
 fn all_sizes() -> impl Iterator<Item = (u16, u16)> {
     let smaller = (0..62).flat_map(|width| (0..20).map(move |height| (width, height)));
-    smaller.chain((0..=300).step_by(12).flat_map(|width| (0..=100).step_by(10).map(move |h| (width, h))))
+    smaller.chain(
+        (0..=300)
+            .step_by(12)
+            .flat_map(|width| (0..=100).step_by(10).map(move |h| (width, h))),
+    )
 }
 
 /// Draws at every size; all that a click could find lies inside, and no cell tells the terminal anything but text.
@@ -46,31 +55,65 @@ fn sweep(name: &str, stage: &mut Stage, sizes: impl Iterator<Item = (u16, u16)>)
     for (width, height) in sizes.step_by(every(9)) {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
         let cursor = draw(&mut stage.ui, &snapshot, &mut buffer);
-        assert_eq!(buffer.content.len(), usize::from(width) * usize::from(height));
+        assert_eq!(
+            buffer.content.len(),
+            usize::from(width) * usize::from(height)
+        );
         let inside = |at: Position| at.x < width && at.y < height;
-        assert!(cursor.is_none_or(inside), "{name} at {width}x{height}: {cursor:?}");
+        assert!(
+            cursor.is_none_or(inside),
+            "{name} at {width}x{height}: {cursor:?}"
+        );
         let ui = &stage.ui;
         let hints = ui.frame.hints.iter().map(|(place, _)| *place);
-        let is_table = ui.frame.views.iter().any(|(_, view)| *view == View::Operations);
-        let rows = ui.views.operations.rows.iter().filter(|_| is_table).map(|(place, _)| *place);
+        let is_table = ui
+            .frame
+            .views
+            .iter()
+            .any(|(_, view)| *view == View::Operations);
+        let rows = ui
+            .views
+            .operations
+            .rows
+            .iter()
+            .filter(|_| is_table)
+            .map(|(place, _)| *place);
         let rest = ui
             .frame
             .timebar
             .map(|bar| bar.area)
             .into_iter()
             .chain(ui.frame.views.iter().map(|(place, _)| *place));
-        for place in ui.frame.cards.iter().copied().chain(hints).chain(rows).chain(rest) {
-            assert_eq!(buffer.area.union(place), buffer.area, "{name} at {width}x{height}: {place}");
+        for place in ui
+            .frame
+            .cards
+            .iter()
+            .copied()
+            .chain(hints)
+            .chain(rows)
+            .chain(rest)
+        {
+            assert_eq!(
+                buffer.area.union(place),
+                buffer.area,
+                "{name} at {width}x{height}: {place}"
+            );
         }
         for (index, cell) in buffer.content.iter().enumerate() {
             let symbol = cell.symbol();
-            assert!(!symbol.chars().any(char::is_control), "{name} at {width}x{height}: {symbol:?}");
+            assert!(
+                !symbol.chars().any(char::is_control),
+                "{name} at {width}x{height}: {symbol:?}"
+            );
             let last = width > 0 && index % usize::from(width) == usize::from(width) - 1;
             assert!(
                 !last || symbol.width() <= 1,
                 "{name} at {width}x{height}: {symbol:?} goes over the edge"
             );
-            let hidden = buffer.content.get(index + 1).filter(|_| !last && symbol.width() > 1);
+            let hidden = buffer
+                .content
+                .get(index + 1)
+                .filter(|_| !last && symbol.width() > 1);
             assert!(
                 hidden.is_none_or(|next| [" ", ""].contains(&next.symbol())),
                 "{name} at {width}x{height}: {symbol:?} hides what is beside it"
@@ -130,7 +173,10 @@ fn no_size_panics_and_nothing_is_drawn_outside() {
 
 #[test]
 fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
-    let mut stages = [Stage::after(6, "2pw3c|"), Stage::after(3, "Vread level all⏎w|2r")];
+    let mut stages = [
+        Stage::after(6, "2pw3c|"),
+        Stage::after(3, "Vread level all⏎w|2r"),
+    ];
     for stage in &mut stages {
         for (view, layout) in arrangements(stage) {
             (stage.ui.view, stage.ui.options.layout) = (view, layout);
@@ -167,7 +213,14 @@ fn a_picture_keeps_within_an_area_that_does_not_begin_at_the_corner() {
     let mut buffer = Buffer::empty(Rect::new(5, 3, 80, 24));
     buffer.set_style(buffer.area, Style::new());
     draw(&mut stage.ui, &snapshot, &mut buffer);
-    assert!(stage.ui.frame.cards.iter().all(|card| buffer.area.union(*card) == buffer.area));
+    assert!(
+        stage
+            .ui
+            .frame
+            .cards
+            .iter()
+            .all(|card| buffer.area.union(*card) == buffer.area)
+    );
 }
 
 #[test]

@@ -17,14 +17,21 @@ fn card(stage: &mut Stage, number: usize, (width, height): (u16, u16)) -> String
 #[track_caller]
 fn card_shows(stage: &mut Stage, number: usize, texts: &[&str]) {
     let card = card(stage, number, (80, 24));
-    assert!(texts.iter().all(|text| card.contains(text)), "{texts:?}\n{card}");
+    assert!(
+        texts.iter().all(|text| card.contains(text)),
+        "{texts:?}\n{card}"
+    );
 }
 
 #[track_caller]
 fn advises(stage: &mut Stage, keys: &str, expected: &str) {
     stage.keys(keys);
     let advice = coach::advice(&stage.ui, &stage.snapshot());
-    assert!(advice.starts_with(expected), "after {keys:?}: {advice}\n{}", stage.text(120, 36));
+    assert!(
+        advice.starts_with(expected),
+        "after {keys:?}: {advice}\n{}",
+        stage.text(120, 36)
+    );
 }
 
 #[test]
@@ -57,7 +64,11 @@ fn the_reported_lag_stays_wrong_for_the_first_minute_of_a_partition() {
 #[test]
 fn a_waiting_commit_stands_on_the_card_and_can_be_cancelled() {
     let mut stage = stage("postgres-standby-ahead");
-    advises(&mut stage, "2z1w|", "f: cancel the commit that waits at db1");
+    advises(
+        &mut stage,
+        "2z1w|",
+        "f: cancel the commit that waits at db1",
+    );
     card_shows(&mut stage, 1, &["PRIMARY 1 commit waits", "open"]);
     assert!(stage.text(200, 55).contains("synchronous: db2; 1 waits"));
     stage.keys("f⏎");
@@ -69,7 +80,10 @@ fn a_waiting_commit_stands_on_the_card_and_can_be_cancelled() {
 fn the_advice_leads_through_a_failover_by_hand() {
     let mut stage = stage("postgres-untold-standby");
     stage.keys("1F");
-    assert_eq!(stage.refusal(), Some(&Refusal::AlreadyPrimary("db1".into())));
+    assert_eq!(
+        stage.refusal(),
+        Some(&Refusal::AlreadyPrimary("db1".into()))
+    );
     advises(&mut stage, "2F|1w|3", "f: tell db3 to follow db2");
     card_shows(&mut stage, 3, &["follows db1"]);
     advises(&mut stage, "f⏎|", "f: give db3 the data of db2");
@@ -78,19 +92,31 @@ fn the_advice_leads_through_a_failover_by_hand() {
     card_shows(&mut stage, 3, &["DB DOWN"]);
     advises(&mut stage, "||", "1 then f: tell db1 to follow db2");
     stage.keys("1fcopy db2⏎|||");
-    assert!(stage.snapshot().convergence.converged(), "{}", stage.text(120, 36));
+    assert!(
+        stage.snapshot().convergence.converged(),
+        "{}",
+        stage.text(120, 36)
+    );
 }
 
 #[test]
 fn a_database_can_be_down_while_its_host_is_up() {
     let mut stage = stage("postgres-saved-profile");
-    advises(&mut stage, "fkill⏎", "f: see what you can do; the database on db1 is down");
+    advises(
+        &mut stage,
+        "fkill⏎",
+        "f: see what you can do; the database on db1 is down",
+    );
     card_shows(&mut stage, 1, &["DB DOWN", "was PRIMARY"]);
     advises(&mut stage, "|2", "F: promote it");
     stage.keys("1f⏎|");
     card_shows(&mut stage, 1, &["fresh"]);
     stage.keys("zf");
-    assert!(stage.status().contains("db1 is frozen"), "{}", stage.status());
+    assert!(
+        stage.status().contains("db1 is frozen"),
+        "{}",
+        stage.status()
+    );
 }
 
 #[test]
@@ -101,23 +127,38 @@ fn the_balancer_offers_a_standby_that_follows_nobody() {
     stage.wait(50_000);
     card_shows(&mut stage, 1, &["follows nobody"]);
     let text = stage.text(200, 55);
-    for field in ["standby, follows nobody", "does not reach etcd", "in the pool for reads"] {
+    for field in [
+        "standby, follows nobody",
+        "does not reach etcd",
+        "in the pool for reads",
+    ] {
         assert!(text.contains(field), "{field}\n{text}");
     }
 }
 
 #[test]
 fn each_database_has_only_its_own_knobs() {
-    let own =
-        [Knob::Apply, Knob::SynchronousCommit, Knob::StandbyNames, Knob::SemiSyncMode, Knob::MinReplicas];
+    let own = [
+        Knob::Apply,
+        Knob::SynchronousCommit,
+        Knob::StandbyNames,
+        Knob::SemiSyncMode,
+        Knob::MinReplicas,
+    ];
     for (preset, expected) in [
         ("postgres-price", &own[..3]),
         ("patroni-follows-nobody", &own[..2]),
         ("mariadb-zero-lag", &[Knob::Apply, Knob::SemiSyncMode]),
         ("redis-failover", &own[4..]),
     ] {
-        let listed = Knob::all_with_state(&stage(preset).snapshot()).into_iter().map(|(knob, _)| knob);
-        assert_eq!(listed.filter(|knob| own.contains(knob)).collect::<Vec<_>>(), expected, "{preset}");
+        let listed = Knob::all_with_state(&stage(preset).snapshot())
+            .into_iter()
+            .map(|(knob, _)| knob);
+        assert_eq!(
+            listed.filter(|knob| own.contains(knob)).collect::<Vec<_>>(),
+            expected,
+            "{preset}"
+        );
     }
 }
 
@@ -126,17 +167,28 @@ fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
     let scenario = Scenario::find("postgres-saved-profile").expect("built in");
     let (seed, mut said) = (scenario.seed, String::new());
     let mut repl = Repl::new(scenario.into(), seed);
-    for line in ["set apply db3 5s", "w", "wait 1s", "pick db3", "f pause apply", "status"] {
+    for line in [
+        "set apply db3 5s",
+        "w",
+        "wait 1s",
+        "pick db3",
+        "f pause apply",
+        "status",
+    ] {
         let _ = repl.execute(line, &mut |text| said += text);
     }
     let db3 = "received 1, applied 0; readers do not see w1; applying is paused";
-    assert!(said.contains("received 1, applied 1.") && said.contains(db3), "{said}");
+    assert!(
+        said.contains("received 1, applied 1.") && said.contains(db3),
+        "{said}"
+    );
     assert_eq!(said.matches("last commit 1s ago").count(), 1, "{said}");
 }
 
 #[test]
 fn no_screen_of_a_sql_database_has_the_words_of_redis() {
-    let is_sql = |name: &&str| Scenario::find(name).is_ok_and(|scenario| scenario.settings.sql().is_some());
+    let is_sql =
+        |name: &&str| Scenario::find(name).is_ok_and(|scenario| scenario.settings.sql().is_some());
     for preset in builtin_presets().map(|(name, _)| name).filter(is_sql) {
         let mut stage = stage(preset);
         for keys in ["w|", "2wr", "p1w|", "c|", "2F|", "PK", "KI", "⎋f"] {
@@ -151,7 +203,10 @@ fn no_screen_of_a_sql_database_has_the_words_of_redis() {
                 "both sides",
                 "no replica is primary",
             ] {
-                assert!(!text.contains(word), "{preset} after {keys}: {word}\n{text}");
+                assert!(
+                    !text.contains(word),
+                    "{preset} after {keys}: {word}\n{text}"
+                );
             }
             let advice = coach::advice(&stage.ui, &stage.snapshot());
             assert!(advice.chars().count() <= coach::MAX_WIDTH, "{advice}");

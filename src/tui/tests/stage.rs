@@ -47,8 +47,10 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
     scenario.title = "Favourite colour".into();
     scenario.keys = vec!["user123".into()];
     scenario.initial = vec![(KeyId(0), Value::text("blue"))];
-    scenario.network =
-        Network::new(replicas, LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(2_000))));
+    scenario.network = Network::new(
+        replicas,
+        LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(2_000))),
+    );
     scenario.settings.timeout = SimDuration::secs(30);
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every: SimDuration::secs(3),
@@ -75,11 +77,21 @@ impl Stage {
             .start_paused(true)
             .build()
             .expect("a runtime");
-        let start = LaboratoryOptions { seed: scenario.seed, first_stale_read, clock: ClockState::Running };
+        let start = LaboratoryOptions {
+            seed: scenario.seed,
+            first_stale_read,
+            clock: ClockState::Running,
+        };
         let (handle, _task) = runtime.block_on(async { spawn(Arc::new(scenario), start) });
         let ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::Indexed), &UNICODE);
         let screen = Screen::new(Size::new(80, 24));
-        let mut stage = Self { runtime, handle, ui, screen, effects: Vec::new() };
+        let mut stage = Self {
+            runtime,
+            handle,
+            ui,
+            screen,
+            effects: Vec::new(),
+        };
         stage.settle();
         stage
     }
@@ -110,7 +122,8 @@ impl Stage {
     }
 
     pub(crate) fn wait(&mut self, millis: u64) {
-        self.runtime.block_on(async { tokio::time::sleep(Duration::from_millis(millis)).await });
+        self.runtime
+            .block_on(async { tokio::time::sleep(Duration::from_millis(millis)).await });
         self.settle();
     }
 
@@ -123,14 +136,19 @@ impl Stage {
 
     /// What a picture in between is: the present instant.
     pub(crate) fn frame(&mut self) {
-        let _ = self.handle.requests.send(crate::lab::LaboratoryRequest::Frame);
+        let _ = self
+            .handle
+            .requests
+            .send(crate::lab::LaboratoryRequest::Frame);
         self.settle();
     }
 
     pub(crate) fn obey(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
-                Effect::Request(request) => self.handle.requests.send(request).expect("the actor lives"),
+                Effect::Request(request) => {
+                    self.handle.requests.send(request).expect("the actor lives");
+                }
                 other => self.effects.push(other),
             }
         }
@@ -164,12 +182,20 @@ impl Stage {
     /// Presses the first key of an action in a layer.
     pub(crate) fn act(&mut self, layer: KeymapLayer, action: Action) {
         let key = key_event(layer, action);
-        assert_eq!(self.ui.layer(), layer, "the layer that {action:?} is pressed in");
+        assert_eq!(
+            self.ui.layer(),
+            layer,
+            "the layer that {action:?} is pressed in"
+        );
         self.press(key);
     }
 
     pub(crate) fn status(&self) -> String {
-        self.ui.status.line.as_ref().map_or_else(String::new, ToString::to_string)
+        self.ui
+            .status
+            .line
+            .as_ref()
+            .map_or_else(String::new, ToString::to_string)
     }
 
     pub(crate) fn refusal(&self) -> Option<&Refusal> {
@@ -235,15 +261,21 @@ pub(crate) fn styled(buffer: &Buffer) -> String {
     let mut styles: Vec<Style> = Vec::new();
     let mut letters = Vec::new();
     for y in 0..buffer.area.height {
-        let row: String =
-            (0..buffer.area.width).map(|x| letter(&mut styles, buffer[(x, y)].style())).collect();
+        let row: String = (0..buffer.area.width)
+            .map(|x| letter(&mut styles, buffer[(x, y)].style()))
+            .collect();
         letters.push(row.trim_end_matches('.').to_owned());
     }
     let legend: Vec<String> = (b'a'..)
         .zip(&styles)
         .map(|(name, style)| format!("{} {}", char::from(name), words(*style)))
         .collect();
-    format!("{}\n\n{}\n\n{}", rows(buffer).join("\n"), letters.join("\n"), legend.join("\n"))
+    format!(
+        "{}\n\n{}\n\n{}",
+        rows(buffer).join("\n"),
+        letters.join("\n"),
+        legend.join("\n")
+    )
 }
 
 /// The text of each row, without what a wide character covers.
@@ -254,7 +286,8 @@ pub(crate) fn rows(buffer: &Buffer) -> Vec<String> {
         while x < buffer.area.width {
             let symbol = buffer[(x, y)].symbol();
             text.push_str(symbol);
-            x += u16::try_from(unicode_width::UnicodeWidthStr::width(symbol).max(1)).expect("a cell");
+            x += u16::try_from(unicode_width::UnicodeWidthStr::width(symbol).max(1))
+                .expect("a cell");
         }
         text.trim_end().to_owned()
     };
@@ -262,14 +295,20 @@ pub(crate) fn rows(buffer: &Buffer) -> Vec<String> {
 }
 
 fn letter(styles: &mut Vec<Style>, style: Style) -> char {
-    let style = Style { add_modifier: style.add_modifier, ..style };
+    let style = Style {
+        add_modifier: style.add_modifier,
+        ..style
+    };
     if is_plain(style) {
         return '.';
     }
-    let place = styles.iter().position(|known| *known == style).unwrap_or_else(|| {
-        styles.push(style);
-        styles.len() - 1
-    });
+    let place = styles
+        .iter()
+        .position(|known| *known == style)
+        .unwrap_or_else(|| {
+            styles.push(style);
+            styles.len() - 1
+        });
     char::from(b'a' + u8::try_from(place).expect("few styles"))
 }
 
@@ -283,7 +322,17 @@ fn words(style: Style) -> String {
         None | Some(Color::Reset) => "-".to_owned(),
         Some(colour) => colour.to_string(),
     };
-    let modifiers: Vec<String> =
-        style.add_modifier.iter_names().map(|(name, _): (&str, Modifier)| name.to_lowercase()).collect();
-    format!("{} on {} {}", colour(style.fg), colour(style.bg), modifiers.join(" ")).trim_end().to_owned()
+    let modifiers: Vec<String> = style
+        .add_modifier
+        .iter_names()
+        .map(|(name, _): (&str, Modifier)| name.to_lowercase())
+        .collect();
+    format!(
+        "{} on {} {}",
+        colour(style.fg),
+        colour(style.bg),
+        modifiers.join(" ")
+    )
+    .trim_end()
+    .to_owned()
 }

@@ -9,7 +9,11 @@ use super::stage::{Stage, favourite_colour};
 fn advice(stage: &Stage) -> String {
     let snapshot = stage.snapshot();
     let text = coach::advice(&stage.ui, &snapshot);
-    assert!(text.width() <= MAX_WIDTH, "{} columns: {text}", text.width());
+    assert!(
+        text.width() <= MAX_WIDTH,
+        "{} columns: {text}",
+        text.width()
+    );
     text
 }
 
@@ -19,7 +23,11 @@ fn walk(stage: &mut Stage, steps: &[(&str, &str)]) {
     for (keys, expected) in steps {
         stage.keys(keys);
         let text = advice(stage);
-        assert!(text.starts_with(expected), "after {keys:?}: {text}\n{}", stage.text(80, 24));
+        assert!(
+            text.starts_with(expected),
+            "after {keys:?}: {text}\n{}",
+            stage.text(80, 24)
+        );
     }
 }
 
@@ -61,24 +69,43 @@ fn a_lost_write_is_told_with_its_cause_within_eighty_columns() {
 
 #[test]
 fn while_the_clock_stands_and_something_is_on_its_way_the_advice_says_that_space_lets_time_run() {
-    for keys in ["w ", " w", " wp", " wx2", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P "] {
+    for keys in [
+        "w ", " w", " wp", " wx2", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
+    ] {
         let stage = Stage::after(3, keys);
         let snapshot = stage.snapshot();
         if !snapshot.is_running() && !snapshot.view.messages.is_empty() {
-            assert!(advice(&stage).contains("space"), "{keys:?}: {}", advice(&stage));
+            assert!(
+                advice(&stage).contains("space"),
+                "{keys:?}: {}",
+                advice(&stage)
+            );
         }
     }
 }
 
 #[test]
 fn the_advice_fits_eighty_columns_whatever_names_and_values_are() {
-    for keys in
-        ["", "w", "w2r", "wp", "wp 2", "p3w", "c", "z", "cw", "wx2", "2pw1wP", "w,", "2pw1w|||Pg||||||||||"]
-    {
+    for keys in [
+        "",
+        "w",
+        "w2r",
+        "wp",
+        "wp 2",
+        "p3w",
+        "c",
+        "z",
+        "cw",
+        "wx2",
+        "2pw1wP",
+        "w,",
+        "2pw1w|||Pg||||||||||",
+    ] {
         for count in [3, 12] {
             let mut scenario = favourite_colour(count);
             for (index, replica) in scenario.replicas.iter_mut().enumerate() {
-                replica.name = format!("{index}-a-very-long-name-of-a-replica-in-a-far-country").into();
+                replica.name =
+                    format!("{index}-a-very-long-name-of-a-replica-in-a-far-country").into();
             }
             let mut stage = Stage::new(scenario);
             stage.keys(keys);
@@ -106,7 +133,9 @@ fn with_one_replica_the_advice_never_asks_for_a_second() {
 fn what_a_key_did_is_said_only_once_the_actor_has_done_it() {
     let mut stage = Stage::new(favourite_colour(3));
     let snapshot = stage.snapshot();
-    let effects = stage.ui.on_action(crate::tui::registry::Action::Isolate, &snapshot);
+    let effects = stage
+        .ui
+        .on_action(crate::tui::registry::Action::Isolate, &snapshot);
     assert_eq!(stage.status(), "", "nothing is said yet");
     stage.obey(effects);
     assert!(stage.status().contains("isolated"), "{}", stage.status());
@@ -136,7 +165,11 @@ fn a_story_begun_is_gone_on_with() {
     assert!(advice(&stage).ends_with("(n: its story)"));
     walk(&mut stage, &[("n ", "n: go on with the story (1/2)")]);
     stage.keys("n||| ");
-    assert!(advice(&stage).starts_with("w:"), "the story is over: {}", advice(&stage));
+    assert!(
+        advice(&stage).starts_with("w:"),
+        "the story is over: {}",
+        advice(&stage)
+    );
 }
 
 #[test]
@@ -153,8 +186,16 @@ fn the_advice_knows_who_keeps_a_hint_and_for_whom() {
     let text = stage.text(80, 24);
     assert!(text.contains("hint 1→nyc"), "{text}");
     stage.keys("C||||||||||||||||");
-    assert!(stage.snapshot().convergence.converged(), "{}", stage.text(80, 24));
-    assert!(!stage.text(80, 24).contains("hint 1"), "{}", stage.text(80, 24));
+    assert!(
+        stage.snapshot().convergence.converged(),
+        "{}",
+        stage.text(80, 24)
+    );
+    assert!(
+        !stage.text(80, 24).contains("hint 1"),
+        "{}",
+        stage.text(80, 24)
+    );
     walk(&mut stage, &[("!", "C: restart nyc; it comes back empty")]);
 }
 
@@ -184,12 +225,19 @@ fn the_advice_follows_a_failover() {
             ("2", "1 then w:"),
             ("1p", "w:"),
             ("w||||||||||", "P:"),
-            ("P||||||||||||||||", ",: step back and see how green was lost"),
+            (
+                "P||||||||||||||||",
+                ",: step back and see how green was lost",
+            ),
         ],
     );
     let view = &stage.snapshot().view;
     let member = view.replicas[0].member.as_ref().expect("a member");
-    assert_ne!(member.role, crate::protocol::primary::MemberRole::Primary, "the old primary follows");
+    assert_ne!(
+        member.role,
+        crate::protocol::primary::MemberRole::Primary,
+        "the old primary follows"
+    );
 }
 
 #[test]
@@ -199,7 +247,14 @@ fn the_inspector_holds_an_opinion_against_the_truth() {
     let text = stage.text(120, 36);
     assert!(text.contains("nyc down, yet it is up"), "{text}");
     assert!(text.contains("deleted; remembered for"), "{text}");
-    assert!(stage.text(80, 24).contains("down? nyc"), "{}", stage.text(80, 24));
+    assert!(
+        stage.text(80, 24).contains("down? nyc"),
+        "{}",
+        stage.text(80, 24)
+    );
     stage.keys("⎋P");
-    walk(&mut stage, &[("", "Enter: ams believes nyc down, yet it is up")]);
+    walk(
+        &mut stage,
+        &[("", "Enter: ams believes nyc down, yet it is up")],
+    );
 }

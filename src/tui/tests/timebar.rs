@@ -21,13 +21,20 @@ use super::stage::{Stage, favourite_colour};
 fn bar(stage: &mut Stage, width: u16, height: u16) -> Option<String> {
     let text = stage.text(width, height);
     let place = stage.ui.frame.timebar?;
-    text.lines().nth(usize::from(place.area.y)).map(str::to_owned)
+    text.lines()
+        .nth(usize::from(place.area.y))
+        .map(str::to_owned)
 }
 
 fn click(stage: &mut Stage, column: u16) {
     let row = stage.ui.frame.timebar.expect("a bar").area.y;
     let kind = MouseEventKind::Down(MouseButton::Left);
-    let mouse = MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE };
+    let mouse = MouseEvent {
+        kind,
+        column,
+        row,
+        modifiers: KeyModifiers::NONE,
+    };
     let snapshot = stage.snapshot();
     let effects = stage.ui.on_mouse(mouse, &snapshot);
     stage.obey(effects);
@@ -40,30 +47,58 @@ fn the_projector_shows_the_bar_when_time_stands_and_keeps_its_cards_in_place() {
     let cards = stage.ui.frame.cards.clone();
     stage.keys(" ");
     let shown = bar(&mut stage, 80, 24).expect("the clock stands");
-    assert!(shown.starts_with(" 0 w") && shown.ends_with('s'), "{shown:?}");
+    assert!(
+        shown.starts_with(" 0 w") && shown.ends_with('s'),
+        "{shown:?}"
+    );
     assert_eq!(stage.ui.frame.cards, cards);
     assert_eq!(bar(&mut stage, 60, 18), None, "never on the smallest tier");
     stage.keys(" |");
-    assert!(bar(&mut stage, 200, 55).is_some(), "always where there is room");
+    assert!(
+        bar(&mut stage, 200, 55).is_some(),
+        "always where there is room"
+    );
 }
 
 #[test]
 fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_there() {
     let mut stage = Stage::after(3, "||w|2r |p||m ");
-    let wrong = stage.snapshot().run.known_anomalies().iter().next().expect("an anomaly").at.at;
+    let wrong = stage
+        .snapshot()
+        .run
+        .known_anomalies()
+        .iter()
+        .next()
+        .expect("an anomaly")
+        .at
+        .at;
     let shown = bar(&mut stage, 80, 24).expect("the clock stands");
-    assert!(shown.contains('w') && shown.contains('⚑') && shown.contains('p'), "{shown}");
+    assert!(
+        shown.contains('w') && shown.contains('⚑') && shown.contains('p'),
+        "{shown}"
+    );
     let scale = stage.ui.frame.timebar.expect("a bar");
     click(&mut stage, scale.column(wrong));
-    assert_eq!(stage.snapshot().view.position.at, wrong, "what stands in the column is gone to exactly");
+    assert_eq!(
+        stage.snapshot().view.position.at,
+        wrong,
+        "what stands in the column is gone to exactly"
+    );
     assert!(stage.snapshot().is_in_past());
     stage.keys("m1w");
     let head = stage.snapshot().end.at;
     assert_eq!((head, stage.snapshot().fork_points().len()), (wrong, 1));
     let shown = bar(&mut stage, 80, 24).expect("the clock stands");
-    assert!(!shown.contains('p'), "what was left behind is not on this line: {shown}");
+    assert!(
+        !shown.contains('p'),
+        "what was left behind is not on this line: {shown}"
+    );
     click(&mut stage, scale.area.right() - 1);
-    assert_eq!(stage.snapshot().view.position.at, head, "never beyond the head");
+    assert_eq!(
+        stage.snapshot().view.position.at,
+        head,
+        "never beyond the head"
+    );
 }
 
 #[test]
@@ -75,7 +110,14 @@ fn a_mark_on_another_line_is_gone_to_by_its_time_and_never_beyond_the_head() {
     stage.keys("Ba mark⏎");
     assert_eq!(stage.snapshot().view.position.at, marks[0]);
     stage.keys("Bnot come⏎");
-    assert!(matches!(stage.refusal(), Some(Refusal::MarkBeyondEnd { number: 2, .. })), "{}", stage.status());
+    assert!(
+        matches!(
+            stage.refusal(),
+            Some(Refusal::MarkBeyondEnd { number: 2, .. })
+        ),
+        "{}",
+        stage.status()
+    );
 }
 
 #[test]
@@ -84,19 +126,39 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
     // Two seconds to the others: green is there when the message is.
     let mut stage = Stage::after(3, "w");
     stage.keys("2ggnewest ack⏎|||");
-    assert_eq!(since(&stage), SimTime(SimDuration::secs(2).0), "{}", stage.status());
+    assert_eq!(
+        since(&stage),
+        SimTime(SimDuration::secs(2).0),
+        "{}",
+        stage.status()
+    );
     assert!(!stage.snapshot().is_running() && stage.snapshot().convergence.staleness[1].is_none());
-    assert!(stage.status().starts_with("reached: "), "{}", stage.status());
+    assert!(
+        stage.status().starts_with("reached: "),
+        "{}",
+        stage.status()
+    );
     // The partition kills what is sent against it.
     let stage = Stage::after(3, "wggmessage is dropped⏎p||||||||");
     let snapshot = stage.snapshot();
-    assert_eq!(snapshot.tally.partition + snapshot.tally.lost + snapshot.tally.down, 1, "{}", stage.status());
+    assert_eq!(
+        snapshot.tally.partition + snapshot.tally.lost + snapshot.tally.down,
+        1,
+        "{}",
+        stage.status()
+    );
     assert!(!snapshot.is_running());
     let mut stage = Stage::after(3, "wggsettled⏎||||||");
-    assert!(stage.status().starts_with("reached: settled"), "{}", stage.status());
+    assert!(
+        stage.status().starts_with("reached: settled"),
+        "{}",
+        stage.status()
+    );
     // Nobody is stale, and nothing is ahead that could fail.
     stage.keys(" wu");
-    stage.obey(vec![Effect::Request(LaboratoryRequest::RunTo(AwaitedEvent::Failed))]);
+    stage.obey(vec![Effect::Request(LaboratoryRequest::RunTo(
+        AwaitedEvent::Failed,
+    ))]);
     assert!(stage.status().starts_with("never: "), "{}", stage.status());
 }
 
@@ -120,7 +182,10 @@ fn what_goes_wrong_without_a_key_stands_on_the_bar_as_it_happens() {
             stage.keys(" ");
         }
         let snapshot = stage.snapshot();
-        assert_eq!(snapshot.run.known_anomalies().iter().count() as u64, snapshot.anomaly_counts().1);
+        assert_eq!(
+            snapshot.run.known_anomalies().iter().count() as u64,
+            snapshot.anomaly_counts().1
+        );
         counts.push(snapshot.run.known_anomalies().iter().count());
     }
     counts.dedup();
@@ -135,20 +200,38 @@ fn to_travel_ends_what_was_run_for() {
     stage.keys(",");
     assert!(stage.snapshot().run_until.is_none() && !stage.snapshot().is_running());
     stage.keys(" |||||");
-    assert!(stage.snapshot().convergence.converged() && stage.snapshot().is_running(), "{}", stage.status());
+    assert!(
+        stage.snapshot().convergence.converged() && stage.snapshot().is_running(),
+        "{}",
+        stage.status()
+    );
 }
 
 #[test]
 fn what_was_undone_is_no_longer_among_the_events() {
     let mut stage = Stage::after(3, "w|2p|");
     let told = |stage: &Stage, words: &str| {
-        stage.snapshot().events.iter().filter(|event| event.text.contains(words)).count()
+        stage
+            .snapshot()
+            .events
+            .iter()
+            .filter(|event| event.text.contains(words))
+            .count()
     };
     let partitions = told(&stage, "lon");
     stage.keys("u");
-    assert!(told(&stage, "lon") < partitions && told(&stage, "w1") > 0, "{:?}", stage.snapshot().events);
+    assert!(
+        told(&stage, "lon") < partitions && told(&stage, "w1") > 0,
+        "{:?}",
+        stage.snapshot().events
+    );
     stage.keys("u");
-    assert_eq!((told(&stage, "lon"), told(&stage, "w1")), (0, 0), "{:?}", stage.snapshot().events);
+    assert_eq!(
+        (told(&stage, "lon"), told(&stage, "w1")),
+        (0, 0),
+        "{:?}",
+        stage.snapshot().events
+    );
 }
 
 #[test]
@@ -157,16 +240,26 @@ fn after_another_command_what_was_undone_before_is_not_done_again() {
     stage.act(KeymapLayer::Main, Action::Redo);
     assert!(stage.status().contains("nothing"), "{}", stage.status());
     let snapshot = stage.snapshot();
-    assert_eq!((snapshot.tally.writes, snapshot.view.partitions.len()), (0, 1));
+    assert_eq!(
+        (snapshot.tally.writes, snapshot.view.partitions.len()),
+        (0, 1)
+    );
 }
 
 #[test]
 fn a_smaller_cluster_has_nobody_picked_whom_it_lacks() {
     let mut stage = Stage::after(6, "6");
     let seed = stage.snapshot().scenario.seed;
-    stage.obey(vec![Effect::Request(LaboratoryRequest::Load(Arc::new(favourite_colour(3)), seed))]);
+    stage.obey(vec![Effect::Request(LaboratoryRequest::Load(
+        Arc::new(favourite_colour(3)),
+        seed,
+    ))]);
     assert_eq!(stage.ui.selection.replica.index(), 2);
-    assert!(stage.text(80, 24).contains("╔ 3 nyc"), "{}", stage.text(80, 24));
+    assert!(
+        stage.text(80, 24).contains("╔ 3 nyc"),
+        "{}",
+        stage.text(80, 24)
+    );
 }
 
 #[test]

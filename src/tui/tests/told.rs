@@ -29,7 +29,11 @@ fn tell(stage: &mut Stage) {
 #[track_caller]
 fn tell_until(stage: &mut Stage, words: &str) {
     let said = |snapshot: &Snapshot| {
-        let said = snapshot.script.said.as_ref().map(|said| said.text().to_owned());
+        let said = snapshot
+            .script
+            .said
+            .as_ref()
+            .map(|said| said.text().to_owned());
         said.is_some_and(|said| said.contains(words))
     };
     while !said(&stage.snapshot()) {
@@ -44,7 +48,10 @@ fn shown(stage: &Stage) -> String {
     let snapshot = stage.snapshot();
     let client = &snapshot.view.clients[usize::from(stage.ui.selection.client.0)].name;
     let key = &snapshot.view.keys[snapshot.focus.index()];
-    format!("{key}, {client} at {}", snapshot.replica_name(stage.ui.selection.replica))
+    format!(
+        "{key}, {client} at {}",
+        snapshot.replica_name(stage.ui.selection.replica)
+    )
 }
 
 #[test]
@@ -55,7 +62,11 @@ fn what_a_step_speaks_of_is_what_the_screen_shows() {
     tell_until(&mut stage, "Who sits in 12A?");
     assert_eq!(shown(&stage), "seat12a, alice at ams", "who will read");
     tell_until(&mut stage, "The second act");
-    assert_eq!(shown(&stage), "seat12a, alice at ams", "a sentence tells of what was last");
+    assert_eq!(
+        shown(&stage),
+        "seat12a, alice at ams",
+        "a sentence tells of what was last"
+    );
     tell_until(&mut stage, "Bob's side finds two of three");
     assert_eq!(shown(&stage), "seat12b, bob at nyc");
     tell_until(&mut stage, "Who sits in 12B?");
@@ -67,7 +78,11 @@ fn who_looks_elsewhere_sees_it_until_the_story_speaks_of_something_again() {
     let mut stage = preset("split-brain");
     tell_until(&mut stage, "both hold a confirmed ticket");
     stage.keys("2a");
-    assert_eq!(shown(&stage), "seat12b, bob at lon", "nobody stands in London: Bob goes on");
+    assert_eq!(
+        shown(&stage),
+        "seat12b, bob at lon",
+        "nobody stands in London: Bob goes on"
+    );
     stage.wait(1_000);
     assert_eq!(shown(&stage), "seat12b, bob at lon");
     tell(&mut stage);
@@ -79,7 +94,13 @@ fn what_is_written_at_a_replica_is_written_by_who_stands_there() {
     let mut stage = preset("favorite-color");
     // As the README's first minute: write in Oslo, isolate it, write in Tokyo, heal.
     stage.keys("wp3w");
-    let writers: Vec<_> = stage.snapshot().operations.operations.iter().map(|it| it.client.0).collect();
+    let writers: Vec<_> = stage
+        .snapshot()
+        .operations
+        .operations
+        .iter()
+        .map(|it| it.client.0)
+        .collect();
     assert_eq!(writers, [0, 1], "{}", stage.text(80, 24));
     // Lima has nobody: the last one goes on. Whoever is chosen by hand stays until another replica is picked.
     stage.keys("2");
@@ -94,7 +115,11 @@ fn what_is_written_at_a_replica_is_written_by_who_stands_there() {
 fn card(stage: &mut Stage, name: &str) -> String {
     let buffer = stage.buffer(80, 24);
     let view = &stage.snapshot().view;
-    let place = view.replicas.iter().position(|replica| &*replica.name == name).expect("a replica");
+    let place = view
+        .replicas
+        .iter()
+        .position(|replica| &*replica.name == name)
+        .expect("a replica");
     text_of(&buffer, stage.ui.frame.cards[place])
 }
 
@@ -102,7 +127,11 @@ fn card(stage: &mut Stage, name: &str) -> String {
 fn assert_card(stage: &mut Stage, name: &str, words: &[&str]) {
     let card = card(stage, name);
     for words in words {
-        assert!(card.contains(words), "{words:?}\n{card}\n{}", stage.text(80, 24));
+        assert!(
+            card.contains(words),
+            "{words:?}\n{card}\n{}",
+            stage.text(80, 24)
+        );
     }
 }
 
@@ -125,8 +154,15 @@ fn a_card_tells_who_asked_there_and_what_came_back() {
 fn a_write_that_nobody_was_told_to_have_succeeded_does_not_look_accepted() {
     let mut stage = preset("split-brain");
     tell_until(&mut stage, "gives up");
-    assert_card(&mut stage, "nyc", &["bob: no answer", "w5 unconfirmed", "w5?"]);
-    assert!(!card(&mut stage, "ams").contains("unconfirmed"), "Alice has her ticket");
+    assert_card(
+        &mut stage,
+        "nyc",
+        &["bob: no answer", "w5 unconfirmed", "w5?"],
+    );
+    assert!(
+        !card(&mut stage, "ams").contains("unconfirmed"),
+        "Alice has her ticket"
+    );
 }
 
 #[test]
@@ -137,7 +173,11 @@ fn both_sides_that_wrote_are_in_conflict_on_cards_in_the_hero_and_in_the_log() {
         assert_card(&mut stage, name, &["IN CONFLICT"]);
     }
     let text = stage.text(80, 24);
-    assert!(text.lines().any(|line| line.contains("DIVERGED") && line.contains("IN CONFLICT")), "{text}");
+    assert!(
+        text.lines()
+            .any(|line| line.contains("DIVERGED") && line.contains("IN CONFLICT")),
+        "{text}"
+    );
     let logged = |event: &crate::lab::EventLine| event.text.ends_with("IN CONFLICT with w1");
     assert!(stage.snapshot().events.iter().any(logged), "{text}");
     while stage.snapshot().script.next < stage.snapshot().script.steps {
@@ -169,7 +209,11 @@ fn after_a_step_back_the_story_tells_what_belongs_there() {
     tell(&mut stage);
     let snapshot = stage.snapshot();
     assert_eq!((next(&stage), snapshot.view.position), (after, there));
-    assert!(stage.text(80, 24).contains("Oslo has stored green"), "{}", stage.text(80, 24));
+    assert!(
+        stage.text(80, 24).contains("Oslo has stored green"),
+        "{}",
+        stage.text(80, 24)
+    );
     assert!(snapshot.run.branches().is_empty(), "it is the same story");
     tell_until(&mut stage, "What color do they see?");
 }
@@ -188,16 +232,25 @@ fn a_sentence_that_is_not_so_here_is_told_as_the_story_s() {
             let script = &stage.snapshot().script;
             if let Some(LessonPrompt::Text(_)) = script.said {
                 let text = stage.text(120, 36);
-                let told =
-                    ["This run went another way.", "You changed this run."].map(|mark| text.contains(mark));
+                let told = ["This run went another way.", "You changed this run."]
+                    .map(|mark| text.contains(mark));
                 let fails = matches!(script.claim_result, Some((_, false)));
-                assert_eq!(told, [fails && !script.changed_by_user, script.changed_by_user], "{text}");
+                assert_eq!(
+                    told,
+                    [fails && !script.changed_by_user, script.changed_by_user],
+                    "{text}"
+                );
                 marks.push((fails, script.changed_by_user));
             }
         }
         marks
     };
-    assert!(story(&mut stage, "3r").iter().all(|marks| *marks == (false, false)), "a read changes nothing");
+    assert!(
+        story(&mut stage, "3r")
+            .iter()
+            .all(|marks| *marks == (false, false)),
+        "a read changes nothing"
+    );
     let mut stage = preset("favorite-color");
     tell(&mut stage);
     let marks = story(&mut stage, "3w");
@@ -211,7 +264,10 @@ fn undoing_what_the_story_did_takes_the_story_back() {
     tell_until(&mut stage, "Oslo has stored green");
     let after = next(&stage);
     stage.keys("u");
-    assert_eq!((next(&stage), stage.snapshot().run.log().len()), (after - 2, 0));
+    assert_eq!(
+        (next(&stage), stage.snapshot().run.log().len()),
+        (after - 2, 0)
+    );
     tell_until(&mut stage, "Oslo has stored green");
     assert_eq!((next(&stage), stage.snapshot().run.log().len()), (after, 1));
     // What people did themselves is no part of it.
@@ -231,7 +287,11 @@ fn cards_stay_where_they_are_when_a_story_begins_to_speak_and_ends() {
         let partition = |stage: &Stage| !stage.snapshot().view.partitions.is_empty();
         while next(&stage) < stage.snapshot().script.steps {
             tell(&mut stage);
-            assert!(partition(&stage) || cards(&mut stage) == before, "{name}\n{}", stage.text(80, 24));
+            assert!(
+                partition(&stage) || cards(&mut stage) == before,
+                "{name}\n{}",
+                stage.text(80, 24)
+            );
         }
     }
 }
@@ -246,7 +306,11 @@ fn two_messages_on_one_link_are_both_seen_and_one_between_cards_above_each_other
         let buffer = stage.buffer(80, 24);
         let (ams, nyc) = (stage.ui.frame.cards[0], stage.ui.frame.cards[2]);
         assert!(ams.x == nyc.x && nyc.y > ams.y, "one above the other");
-        let street = Rect { y: ams.bottom(), height: nyc.y - ams.bottom(), ..ams };
+        let street = Rect {
+            y: ams.bottom(),
+            height: nyc.y - ams.bottom(),
+            ..ams
+        };
         places.extend(text_of(&buffer, street).find("w1▾"));
     }
     assert!(places.len() > 4, "{places:?}\n{}", stage.text(80, 24));
@@ -264,11 +328,21 @@ fn the_user_chooses_the_key_without_the_actor_until_the_script_names_one() {
     let before = stage.snapshot();
     assert!(stage.ui.on_action(Action::NextKey, &before).is_empty());
     stage.settle();
-    assert!(Arc::ptr_eq(&before.run, &stage.snapshot().run), "the same copy of the run answers");
+    assert!(
+        Arc::ptr_eq(&before.run, &stage.snapshot().run),
+        "the same copy of the run answers"
+    );
     assert_eq!(shown(&stage), "seat12b, bob at nyc");
     assert_eq!(&*stage.ui.class.state().screen.key, "seat12b");
     stage.keys("e");
-    assert_eq!(stage.snapshot().explained, Some((stage.ui.selection.replica, stage.snapshot().focus)));
+    assert_eq!(
+        stage.snapshot().explained,
+        Some((stage.ui.selection.replica, stage.snapshot().focus))
+    );
     tell_until(&mut stage, "Who sits in 12A?");
-    assert_eq!(shown(&stage), "seat12a, alice at ams", "also if the script names the same key as before");
+    assert_eq!(
+        shown(&stage),
+        "seat12a, alice at ams",
+        "also if the script names the same key as before"
+    );
 }

@@ -17,13 +17,20 @@ fn look(name: &str, stage: &mut Stage) {
         let text = stage.text(width, height);
         let mut rows = text.lines();
         let header = rows.next().unwrap_or_default();
-        let whole = header.starts_with(" laggard ") && header.contains("  t=") && !header.contains("  …");
+        let whole =
+            header.starts_with(" laggard ") && header.contains("  t=") && !header.contains("  …");
         assert!(whole, "{name} at {width}x{height}\n{text}");
         // A question may lie over everything else on a small terminal.
         let agree = rows.any(|row| row.contains("≡ CONVERGED") || row.contains("≠ DIVERGED"));
-        assert!(agree || stage.ui.layer() != KeymapLayer::Main, "{name} at {width}x{height}\n{text}");
+        assert!(
+            agree || stage.ui.layer() != KeymapLayer::Main,
+            "{name} at {width}x{height}\n{text}"
+        );
         if stage.snapshot().view.settings.regions().is_some() {
-            assert!(!text.to_lowercase().contains("primar"), "{name} at {width}x{height}\n{text}");
+            assert!(
+                !text.to_lowercase().contains("primar"),
+                "{name} at {width}x{height}\n{text}"
+            );
         }
     }
 }
@@ -38,10 +45,22 @@ fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
         look(name, &mut stage);
         while stage.snapshot().script.next < steps {
             let next = stage.snapshot().script.next;
-            stage.keys(if stage.ui.layer() == KeymapLayer::Question { "⏎" } else { "n" });
+            stage.keys(if stage.ui.layer() == KeymapLayer::Question {
+                "⏎"
+            } else {
+                "n"
+            });
             stage.wait(1_500);
-            stuck = if stage.snapshot().script.next == next { stuck + 1 } else { 0 };
-            assert!(stuck < PATIENCE, "{name} does not get on at step {next}\n{}", stage.text(80, 24));
+            stuck = if stage.snapshot().script.next == next {
+                stuck + 1
+            } else {
+                0
+            };
+            assert!(
+                stuck < PATIENCE,
+                "{name} does not get on at step {next}\n{}",
+                stage.text(80, 24)
+            );
             // A stale read stops the clock.
             if stuck % 3 == 2 && !stage.snapshot().is_running() {
                 stage.keys(" ");

@@ -19,8 +19,15 @@ use super::{
 
 /// The text of a part of a picture.
 pub(super) fn text_of(buffer: &Buffer, area: Rect) -> String {
-    let row = |y| (area.x..area.right()).map(|x| buffer[(x, y)].symbol()).collect::<String>();
-    (area.y..area.bottom()).map(row).collect::<Vec<_>>().join("\n")
+    let row = |y| {
+        (area.x..area.right())
+            .map(|x| buffer[(x, y)].symbol())
+            .collect::<String>()
+    };
+    (area.y..area.bottom())
+        .map(row)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// The mark that a replica has to have.
@@ -42,8 +49,13 @@ fn role(snapshot: &Snapshot, index: usize) -> Option<ColourRole> {
 #[test]
 fn every_card_tile_and_cell_tells_whether_its_replica_is_fresh_stale_in_conflict_frozen_or_down() {
     let mut seen = [0; 5];
-    let all =
-        [ColourRole::Fresh, ColourRole::Stale, ColourRole::Diverged, ColourRole::Halted, ColourRole::Crashed];
+    let all = [
+        ColourRole::Fresh,
+        ColourRole::Stale,
+        ColourRole::Diverged,
+        ColourRole::Halted,
+        ColourRole::Crashed,
+    ];
     for (name, mut stage) in some(states(), 2) {
         let is_run = stage.ui.history().is_none();
         if !is_run || !matches!(stage.ui.overlay, Overlay::None) || stage.ui.fog != FogMode::Off {
@@ -63,7 +75,8 @@ fn every_card_tile_and_cell_tells_whether_its_replica_is_fresh_stale_in_conflict
                         continue;
                     }
                     for (place, role) in all.into_iter().enumerate() {
-                        let place_of = format!("{name}, {layout:?} at {width}x{height}, {index}:\n{text}");
+                        let place_of =
+                            format!("{name}, {layout:?} at {width}x{height}, {index}:\n{text}");
                         let shown = text.contains(stage.ui.glyphs.mark(role));
                         assert_eq!(shown, expected == Some(role), "{role:?} {place_of}");
                         seen[place] += usize::from(shown);
@@ -83,8 +96,15 @@ fn every_card_tile_and_cell_tells_whether_its_replica_is_fresh_stale_in_conflict
 /// `next: …`, as the cluster's rule has it on the projector.
 fn next(stage: &mut Stage) -> String {
     let text = stage.text(120, 36);
-    let at = text.find("next: ").unwrap_or_else(|| panic!("nothing is said of what comes next\n{text}"));
-    text[at..].split(['─', '╮']).next().unwrap_or_default().trim().to_owned()
+    let at = text
+        .find("next: ")
+        .unwrap_or_else(|| panic!("nothing is said of what comes next\n{text}"));
+    text[at..]
+        .split(['─', '╮'])
+        .next()
+        .unwrap_or_default()
+        .trim()
+        .to_owned()
 }
 
 #[test]
@@ -93,9 +113,20 @@ fn what_is_said_to_come_next_comes_next() {
     let mut stage = Stage::after(3, "w|2w");
     assert_eq!(next(&mut stage), "next: w1 → lon in 1s");
     stage.keys("|");
-    assert_eq!(stage.snapshot().view.position.at, SimTime(SimDuration::secs(2).0));
+    assert_eq!(
+        stage.snapshot().view.position.at,
+        SimTime(SimDuration::secs(2).0)
+    );
     stage.keys("|");
-    assert!(stage.snapshot().convergence.staleness.iter().all(Option::is_none), "w2 came a second later");
+    assert!(
+        stage
+            .snapshot()
+            .convergence
+            .staleness
+            .iter()
+            .all(Option::is_none),
+        "w2 came a second later"
+    );
 }
 
 #[test]
@@ -118,13 +149,24 @@ fn a_view_without_the_cluster_names_who_is_stale_down_and_frozen_and_the_partiti
     let mut stage = Stage::after(6, "2c3z4p1w|||⇥⇥");
     let text = stage.text(80, 24);
     let snapshot = stage.snapshot();
-    let behind = snapshot.convergence.staleness.iter().filter(|stale| stale.is_some()).count();
+    let behind = snapshot
+        .convergence
+        .staleness
+        .iter()
+        .filter(|stale| stale.is_some())
+        .count();
     assert!(behind > 0);
     for words in ["down lon", "frozen nyc", "partition n4"] {
         assert!(text.contains(words), "{words}\n{text}");
     }
-    let row = text.lines().find(|line| line.contains("frozen nyc")).unwrap_or_default();
-    assert!(row.contains(&format!("stale {behind}")) || row.contains("stale lon"), "{row}");
+    let row = text
+        .lines()
+        .find(|line| line.contains("frozen nyc"))
+        .unwrap_or_default();
+    assert!(
+        row.contains(&format!("stale {behind}")) || row.contains("stale lon"),
+        "{row}"
+    );
 }
 
 #[test]
@@ -137,23 +179,38 @@ fn no_message_is_drawn_beyond_the_partition_it_will_die_at() {
         for (width, height) in [(80, 24), (120, 36), (200, 55)] {
             let buffer = stage.buffer(width, height);
             let (ams, lon) = (stage.ui.frame.cards[0], stage.ui.frame.cards[1]);
-            let row = Rect { x: ams.right(), y: ams.y, width: lon.x - ams.right(), height: ams.height };
+            let row = Rect {
+                x: ams.right(),
+                y: ams.y,
+                width: lon.x - ams.right(),
+                height: ams.height,
+            };
             let street = text_of(&buffer, row);
             let mut drawn = false;
             for line in street.lines() {
-                let partition =
-                    line.find('▒').unwrap_or_else(|| panic!("no partition at {width}x{height}\n{street}"));
+                let partition = line
+                    .find('▒')
+                    .unwrap_or_else(|| panic!("no partition at {width}x{height}\n{street}"));
                 assert!(!line[partition..].contains("w1"), "{street}");
                 drawn |= line[..partition].contains("w1") || line[..partition].contains('▲');
             }
-            assert!(drawn, "at {width}x{height}, {}\n{street}", stage.snapshot().view.position.at);
+            assert!(
+                drawn,
+                "at {width}x{height}, {}\n{street}",
+                stage.snapshot().view.position.at
+            );
         }
     }
     stage.wait(150);
     stage.frame();
     let buffer = stage.buffer(120, 36);
     let (ams, lon) = (stage.ui.frame.cards[0], stage.ui.frame.cards[1]);
-    let street = Rect { x: ams.right(), y: ams.y, width: lon.x - ams.right(), height: ams.height };
+    let street = Rect {
+        x: ams.right(),
+        y: ams.y,
+        width: lon.x - ams.right(),
+        height: ams.height,
+    };
     assert!(text_of(&buffer, street).contains('✕'), "where it died");
 }
 
@@ -161,8 +218,15 @@ fn no_message_is_drawn_beyond_the_partition_it_will_die_at() {
 fn the_hero_counts_lost_writes_and_those_who_disagree() {
     let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||");
     assert_eq!(stage.snapshot().lost_writes(), [(KeyId(0), 1)]);
-    assert!(stage.text(80, 24).contains("1 write LOST"), "{}", stage.text(80, 24));
-    let scenario = Scenario { keys: vec!["cart".into(), "likes".into()], ..favourite_colour(3) };
+    assert!(
+        stage.text(80, 24).contains("1 write LOST"),
+        "{}",
+        stage.text(80, 24)
+    );
+    let scenario = Scenario {
+        keys: vec!["cart".into(), "likes".into()],
+        ..favourite_colour(3)
+    };
     let mut stage = Stage::new(scenario);
     stage.keys("2pw1w|||Pg||||||||||");
     let lost = |text: &str| text.contains("1 write LOST");
@@ -170,14 +234,24 @@ fn the_hero_counts_lost_writes_and_those_who_disagree() {
     stage.keys("a");
     let text = stage.text(80, 24);
     assert!(
-        !lost(&text) && text.contains("1 write of cart LOST") && text.contains("cart=green (w1) LOST"),
+        !lost(&text)
+            && text.contains("1 write of cart LOST")
+            && text.contains("cart=green (w1) LOST"),
         "{text}"
     );
     let mut stage = Stage::after(3, "2pw1w|||");
-    let sizes: Vec<usize> =
-        stage.snapshot().convergence.groups.iter().map(|(_, nodes)| nodes.len()).collect();
+    let sizes: Vec<usize> = stage
+        .snapshot()
+        .convergence
+        .groups
+        .iter()
+        .map(|(_, nodes)| nodes.len())
+        .collect();
     let text = stage.text(80, 24);
-    assert!(sizes.iter().all(|size| text.contains(&format!("×{size}"))) && sizes.len() == 2, "{text}");
+    assert!(
+        sizes.iter().all(|size| text.contains(&format!("×{size}"))) && sizes.len() == 2,
+        "{text}"
+    );
 }
 
 #[test]
@@ -186,7 +260,10 @@ fn a_frozen_replica_keeps_its_connection_and_one_that_is_down_has_none() {
     stage.keys("2z3c|||");
     let buffer = stage.buffer(200, 55);
     let [frozen, down] = [1, 2].map(|card| text_of(&buffer, stage.ui.frame.cards[card]));
-    assert!(frozen.contains("of ams, heard") && down.contains("of ams, no link"), "{frozen}\n{down}");
+    assert!(
+        frozen.contains("of ams, heard") && down.contains("of ams, no link"),
+        "{frozen}\n{down}"
+    );
 }
 
 #[test]
@@ -201,6 +278,9 @@ fn fog_shows_what_was_said_and_not_what_is() {
     assert_ne!(held(NodeId(0)), held(NodeId(1)), "they differ");
     let buffer = stage.buffer(80, 24);
     let text = text_of(&buffer, stage.ui.frame.cards[1]);
-    assert!(text.contains("green") || text.contains("never heard of"), "{text}");
+    assert!(
+        text.contains("green") || text.contains("never heard of"),
+        "{text}"
+    );
     assert!(!text.contains("red"), "{text}");
 }

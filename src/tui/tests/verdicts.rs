@@ -28,7 +28,11 @@ fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future()
     stage.keys("w");
     assert_eq!(stage.snapshot().anomaly_counts(), (0, 0));
     stage.keys("B⏎");
-    assert_eq!(stage.snapshot().anomaly_counts(), (broken, broken), "the old future has it still");
+    assert_eq!(
+        stage.snapshot().anomaly_counts(),
+        (broken, broken),
+        "the old future has it still"
+    );
 }
 
 #[test]
@@ -37,7 +41,11 @@ fn a_read_that_breaks_a_promise_says_so_in_words() {
     let snapshot = stage.snapshot();
     let read = &snapshot.events[0];
     assert_eq!(read.category, EventCategory::StaleRead);
-    assert!(read.text.contains("breaks read your writes"), "{}", read.text);
+    assert!(
+        read.text.contains("breaks read your writes"),
+        "{}",
+        read.text
+    );
     // Alone, the letters of the glyph set mark it.
     assert!(stage.text(200, 55).contains("breaks read your writes"));
 }
@@ -51,10 +59,19 @@ fn what_would_have_prevented_it_is_tried() {
     stage.keys("e");
     let snapshot = stage.snapshot();
     let told = snapshot.explanation.lines.join("\n");
-    let line =
-        |begins: &str| told.lines().find(|line| line.starts_with(begins)).unwrap_or_else(|| panic!("{told}"));
-    assert!(line("What would have prevented it").contains("reads and writes at QUORUM"), "{told}");
-    assert!(line("These would not have helped").contains("hybrid logical clocks"), "{told}");
+    let line = |begins: &str| {
+        told.lines()
+            .find(|line| line.starts_with(begins))
+            .unwrap_or_else(|| panic!("{told}"))
+    };
+    assert!(
+        line("What would have prevented it").contains("reads and writes at QUORUM"),
+        "{told}"
+    );
+    assert!(
+        line("These would not have helped").contains("hybrid logical clocks"),
+        "{told}"
+    );
     assert!(!told.contains("Trying"), "all is known: {told}");
 }
 
@@ -65,8 +82,14 @@ fn enter_on_what_would_have_prevented_it_shows_both_runs() {
     stage.keys("e⏎quorum⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("with reads and writes at QUORUM"), "{text}");
-    let reads = text.lines().find(|line| line.contains("stale reads")).unwrap_or_default();
-    assert!(reads.contains("1 of 1") && reads.contains("0 of "), "{text}");
+    let reads = text
+        .lines()
+        .find(|line| line.contains("stale reads"))
+        .unwrap_or_default();
+    assert!(
+        reads.contains("1 of 1") && reads.contains("0 of "),
+        "{text}"
+    );
 }
 
 #[test]
@@ -74,10 +97,16 @@ fn badges_say_what_held_what_broke_and_what_nobody_tested() {
     let mut stage = not_her_own();
     stage.keys("⏎");
     let text = stage.text(120, 36);
-    assert!(text.contains("RYW ✗ broken ×1") && text.contains("MW ?"), "{text}");
+    assert!(
+        text.contains("RYW ✗ broken ×1") && text.contains("MW ?"),
+        "{text}"
+    );
     stage.glyphs(&ASCII);
     let text = stage.text(120, 36);
-    assert!(text.contains("RYW x broken x1") && text.is_ascii(), "{text}");
+    assert!(
+        text.contains("RYW x broken x1") && text.is_ascii(),
+        "{text}"
+    );
     stage.keys("I");
     let text = stage.text(120, 36);
     assert!(text.contains("x broken 1x"), "{text}");
@@ -88,13 +117,28 @@ fn g_pressed_again_offers_what_to_run_until() {
     let mut stage = Stage::after(3, "pwg");
     assert!(stage.snapshot().run_until.is_none(), "it never comes");
     stage = Stage::after(3, "wgg");
-    assert!(matches!(stage.ui.overlay, Overlay::Choice(ListKind::RunUntil, _)));
+    assert!(matches!(
+        stage.ui.overlay,
+        Overlay::Choice(ListKind::RunUntil, _)
+    ));
     stage.keys("your writes⏎");
     assert!(stage.snapshot().breakpoint.is_some());
     stage.keys("2r|");
     let snapshot = stage.snapshot();
     assert!(!snapshot.is_running() && snapshot.breakpoint.is_none());
-    assert!(stage.status().contains("read your writes broken"), "{}", stage.status());
-    let last = snapshot.run.known_anomalies().iter().next_back().expect("one");
-    assert_eq!(last.at, snapshot.view.position, "the clock stands right after it");
+    assert!(
+        stage.status().contains("read your writes broken"),
+        "{}",
+        stage.status()
+    );
+    let last = snapshot
+        .run
+        .known_anomalies()
+        .iter()
+        .next_back()
+        .expect("one");
+    assert_eq!(
+        last.at, snapshot.view.position,
+        "the clock stands right after it"
+    );
 }

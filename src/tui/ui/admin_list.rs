@@ -15,40 +15,121 @@ const LONG_QUERY: SimDuration = SimDuration::secs(40);
 
 /// Task, label and effect: repairs first, then faults.
 const TASKS: [(Task, &str, &str); 21] = [
-    (Task::Cancel, "cancel", "the waiting commits end with OK, and their rows stay"),
+    (
+        Task::Cancel,
+        "cancel",
+        "the waiting commits end with OK, and their rows stay",
+    ),
     (Task::StartDatabase, "start", "the database tries to start"),
     (Task::StartPatroni, "start Patroni", "Patroni runs again"),
     (Task::HealEtcd, "heal etcd", "it reaches etcd again"),
-    (Task::ResumeApply, "resume apply", "it applies its log again"),
-    (Task::ResumeReceive, "connect", "it tries to connect to its primary now"),
-    (Task::Follow, "follow", "it keeps its data, and asks that primary for the log"),
-    (Task::Rewind, "rewind to", "pg_rewind drops the writes that this primary lacks"),
-    (Task::Copy, "copy", "a new copy of that primary replaces all its data"),
-    (Task::MoveAddress, "move address", "the primary's address moves here, and the others follow it"),
-    (Task::Terminate, "terminate", "the waiting commits end with an error, and their rows stay"),
-    (Task::PauseApply, "pause apply", "it receives the log, and applies nothing more"),
-    (Task::PauseReceive, "pause receive", "it receives nothing more"),
-    (Task::LongQuery, "long query", "a query of 40s begins, which may block applying"),
-    (Task::Vacuum, "vacuum", "it removes old rows, which a long query may need"),
-    (Task::VacuumTruncate, "truncate", "a VACUUM shortens the table, and locks it on the standbys"),
+    (
+        Task::ResumeApply,
+        "resume apply",
+        "it applies its log again",
+    ),
+    (
+        Task::ResumeReceive,
+        "connect",
+        "it tries to connect to its primary now",
+    ),
+    (
+        Task::Follow,
+        "follow",
+        "it keeps its data, and asks that primary for the log",
+    ),
+    (
+        Task::Rewind,
+        "rewind to",
+        "pg_rewind drops the writes that this primary lacks",
+    ),
+    (
+        Task::Copy,
+        "copy",
+        "a new copy of that primary replaces all its data",
+    ),
+    (
+        Task::MoveAddress,
+        "move address",
+        "the primary's address moves here, and the others follow it",
+    ),
+    (
+        Task::Terminate,
+        "terminate",
+        "the waiting commits end with an error, and their rows stay",
+    ),
+    (
+        Task::PauseApply,
+        "pause apply",
+        "it receives the log, and applies nothing more",
+    ),
+    (
+        Task::PauseReceive,
+        "pause receive",
+        "it receives nothing more",
+    ),
+    (
+        Task::LongQuery,
+        "long query",
+        "a query of 40s begins, which may block applying",
+    ),
+    (
+        Task::Vacuum,
+        "vacuum",
+        "it removes old rows, which a long query may need",
+    ),
+    (
+        Task::VacuumTruncate,
+        "truncate",
+        "a VACUUM shortens the table, and locks it on the standbys",
+    ),
     (Task::PurgeLogs, "purge logs", "it removes its binary logs"),
-    (Task::StopDatabase, "stop", "the database stops cleanly; the host goes on"),
-    (Task::KillDatabase, "kill", "the database dies; the host goes on"),
-    (Task::KillPatroni, "kill Patroni", "Patroni dies; the database goes on"),
+    (
+        Task::StopDatabase,
+        "stop",
+        "the database stops cleanly; the host goes on",
+    ),
+    (
+        Task::KillDatabase,
+        "kill",
+        "the database dies; the host goes on",
+    ),
+    (
+        Task::KillPatroni,
+        "kill Patroni",
+        "Patroni dies; the database goes on",
+    ),
     (Task::CutEtcd, "cut etcd", "it no longer reaches etcd"),
 ];
 
 /// Only orders that the simulation accepts now. A task that names a primary has an entry for each running one.
 pub(crate) fn admin_entries(node: NodeId, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let Some(server) = SqlStatus::of(node, snapshot) else { return Vec::new() };
+    let Some(server) = SqlStatus::of(node, snapshot) else {
+        return Vec::new();
+    };
     let leads = |other: &SqlStatus<'_>| other.is_running() && other.view.role != SqlRole::Standby;
-    let primaries: Vec<_> = SqlStatus::all(snapshot).filter(leads).map(|other| Some(other.node)).collect();
+    let primaries: Vec<_> = SqlStatus::all(snapshot)
+        .filter(leads)
+        .map(|other| Some(other.node))
+        .collect();
     let mut entries = Vec::new();
     for (task, label, effect) in TASKS {
-        for primary in if task.needs_primary() { &primaries[..] } else { &[None] } {
+        for primary in if task.needs_primary() {
+            &primaries[..]
+        } else {
+            &[None]
+        } {
             let duration = (task == Task::LongQuery).then_some(LONG_QUERY);
-            let order = AdminOrder { task, primary: *primary, duration };
-            let is_accepted = snapshot.run.simulation().check_call(&[Command::Admin(node, order)]).is_ok();
+            let order = AdminOrder {
+                task,
+                primary: *primary,
+                duration,
+            };
+            let is_accepted = snapshot
+                .run
+                .simulation()
+                .check_call(&[Command::Admin(node, order)])
+                .is_ok();
             if is_accepted && !is_done(order, server) {
                 let name = primary.map(|primary| snapshot.replica_name(primary));
                 let label = name.map_or_else(|| label.to_owned(), |name| format!("{label} {name}"));

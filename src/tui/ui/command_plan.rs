@@ -1,7 +1,9 @@
 //! What a key does to the cluster: commands, and a sentence that confirms them once the actor has executed them.
 
 use crate::{
-    action::{Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange},
+    action::{
+        Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange,
+    },
     base::NodeId,
     data::{CrdtUpdate, Value, ValueKind},
     lab::{Snapshot, next_value},
@@ -27,7 +29,10 @@ type PlanResult = Result<CommandPlan, Refusal>;
 
 impl CommandPlan {
     pub(crate) fn new(command: Command, confirmation: impl Into<String>) -> Self {
-        Self { commands: vec![command], confirmation: confirmation.into() }
+        Self {
+            commands: vec![command],
+            confirmation: confirmation.into(),
+        }
     }
 
     pub(crate) fn isolate(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
@@ -38,30 +43,52 @@ impl CommandPlan {
         if others.all(|other| snapshot.blocks(node, other) && snapshot.blocks(other, node)) {
             return Err(Refusal::AlreadyIsolated(name.into()));
         }
-        let command = Command::Partition { name: None, shape: PartitionShape::Isolate(node) };
-        Ok(Self::new(command, format!("{name} is isolated: messages die at the partition")))
+        let command = Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(node),
+        };
+        Ok(Self::new(
+            command,
+            format!("{name} is isolated: messages die at the partition"),
+        ))
     }
 
     pub(crate) fn heal(snapshot: &Snapshot) -> PlanResult {
         if snapshot.view.partitions.is_empty() {
             return Err(Refusal::NoPartition);
         }
-        Ok(Self::new(Command::Heal(HealTarget::All), "healed: every replica reaches every other"))
+        Ok(Self::new(
+            Command::Heal(HealTarget::All),
+            "healed: every replica reaches every other",
+        ))
     }
 
     /// Crashes, freezes, restarts … the selected replica.
-    pub(crate) fn node_fault(action: Action, selection: &Selection, snapshot: &Snapshot) -> PlanResult {
+    pub(crate) fn node_fault(
+        action: Action,
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> PlanResult {
         let fault = registry::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
         let fault = fault.ok_or("this key is no fault of a replica")?;
         let (info, name) = (fault.info(), selection.replica_name(snapshot));
         let status = snapshot.replica(selection.replica).status;
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
-                NodeStatus::Up => Refusal::Unavailable { name: name.into(), status },
-                needed => Refusal::NotInStatus { name: name.into(), needed },
+                NodeStatus::Up => Refusal::Unavailable {
+                    name: name.into(),
+                    status,
+                },
+                needed => Refusal::NotInStatus {
+                    name: name.into(),
+                    needed,
+                },
             });
         }
-        Ok(Self::new(Command::Fault(fault, selection.replica), format!("{name} {}", info.confirmation)))
+        Ok(Self::new(
+            Command::Fault(fault, selection.replica),
+            format!("{name} {}", info.confirmation),
+        ))
     }
 
     pub(crate) fn repair(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
@@ -76,7 +103,10 @@ impl CommandPlan {
     }
 
     /// Why the selected replica cannot become the primary.
-    pub(crate) fn check_promotion(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
+    pub(crate) fn check_promotion(
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> Result<(), Refusal> {
         let member = &snapshot.replica(selection.replica).member;
         let is_primary = match (SqlStatus::of(selection.replica, snapshot), member) {
             (Some(server), _) => server.is_running_as(SqlRole::Primary),
@@ -86,18 +116,26 @@ impl CommandPlan {
         };
         check_up(selection, snapshot)?;
         if is_primary {
-            return Err(Refusal::AlreadyPrimary(selection.replica_name(snapshot).into()));
+            return Err(Refusal::AlreadyPrimary(
+                selection.replica_name(snapshot).into(),
+            ));
         }
         Ok(())
     }
 
-    pub(crate) fn promote(method: PromotionMethod, selection: &Selection, snapshot: &Snapshot) -> Self {
+    pub(crate) fn promote(
+        method: PromotionMethod,
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> Self {
         let promise = match method {
             _ if let Some(policy) = snapshot.view.settings.sql() => match policy.patroni {
                 Some(_) => "is to become the primary: Patroni tries a switchover",
                 None => "becomes a primary; the others follow it only if you tell them (f)",
             },
-            PromotionMethod::Hand | PromotionMethod::Sentinel => "takes itself for the primary from now on",
+            PromotionMethod::Hand | PromotionMethod::Sentinel => {
+                "takes itself for the primary from now on"
+            }
             PromotionMethod::Failover => "becomes the primary once it has every write",
         };
         let text = format!("{} {promise}", selection.replica_name(snapshot));
@@ -105,13 +143,20 @@ impl CommandPlan {
     }
 
     pub(crate) fn latency(action: Action, snapshot: &Snapshot) -> PlanResult {
-        let direction = if action == Action::MoreLatency { KnobDirection::Up } else { KnobDirection::Down };
+        let direction = if action == Action::MoreLatency {
+            KnobDirection::Up
+        } else {
+            KnobDirection::Down
+        };
         let command = knob_command(Knob::Latency, direction, snapshot);
         let Some(Command::Set(SettingChange::LatencyPercent(next))) = command else {
             return Err(Refusal::LatencyLimit(ratio(snapshot.view.latency_percent)));
         };
         let text = format!("latency ×{}: for messages sent from now on", ratio(next));
-        Ok(Self::new(Command::Set(SettingChange::LatencyPercent(next)), text))
+        Ok(Self::new(
+            Command::Set(SettingChange::LatencyPercent(next)),
+            text,
+        ))
     }
 
     /// The next write level or read level.
@@ -119,7 +164,9 @@ impl CommandPlan {
         let mut settings = snapshot.view.settings.clone();
         let has_regions = settings.regions().is_some();
         match settings.protocol.leader_role() {
-            Some(_) if has_regions && action == Action::WriteLevel => return Err(Refusal::MajorityWrites),
+            Some(_) if has_regions && action == Action::WriteLevel => {
+                return Err(Refusal::MajorityWrites);
+            }
             Some(leader) if !has_regions => return Err(Refusal::NoLevels(leader)),
             _ => {}
         }
@@ -129,7 +176,9 @@ impl CommandPlan {
         };
         let command = knob_command(knob, KnobDirection::Cycle, snapshot);
         let command = command.ok_or(Refusal::SingleLevel(operation))?;
-        if let Command::Set(SettingChange::WriteLevel(next) | SettingChange::ReadLevel(next)) = &command {
+        if let Command::Set(SettingChange::WriteLevel(next) | SettingChange::ReadLevel(next)) =
+            &command
+        {
             *level = *next;
         }
         let mut text = format!("{operation} level {level}");
@@ -141,33 +190,63 @@ impl CommandPlan {
     }
 
     /// Partitions the link from `node` to another replica, or heals it.
-    pub(crate) fn link(action: Action, node: NodeId, other: NodeId, snapshot: &Snapshot) -> PlanResult {
-        let link = format!("{}–{}", snapshot.replica_name(node), snapshot.replica_name(other));
+    pub(crate) fn link(
+        action: Action,
+        node: NodeId,
+        other: NodeId,
+        snapshot: &Snapshot,
+    ) -> PlanResult {
+        let link = format!(
+            "{}–{}",
+            snapshot.replica_name(node),
+            snapshot.replica_name(other)
+        );
         if action == Action::PartitionLink {
-            let command = Command::Partition { name: None, shape: PartitionShape::Link(node, other) };
+            let command = Command::Partition {
+                name: None,
+                shape: PartitionShape::Link(node, other),
+            };
             let text = format!("the link {link} is partitioned: what it carries dies there");
             return Ok(Self::new(command, text));
         }
-        let of_link = [PartitionShape::Link(node, other), PartitionShape::Link(other, node)];
-        let partitions =
-            snapshot.view.partitions.iter().filter(|partition| of_link.contains(&partition.shape));
-        let commands: Vec<_> = partitions.map(|found| Command::Heal(HealTarget::One(found.id))).collect();
+        let of_link = [
+            PartitionShape::Link(node, other),
+            PartitionShape::Link(other, node),
+        ];
+        let partitions = snapshot
+            .view
+            .partitions
+            .iter()
+            .filter(|partition| of_link.contains(&partition.shape));
+        let commands: Vec<_> = partitions
+            .map(|found| Command::Heal(HealTarget::One(found.id)))
+            .collect();
         if commands.is_empty() {
             return Err(Refusal::LinkNotPartitioned(link));
         }
-        Ok(Self { commands, confirmation: format!("the link {link} is whole again") })
+        Ok(Self {
+            commands,
+            confirmation: format!("the link {link} is whole again"),
+        })
     }
 }
 
 pub(crate) fn check_several_replicas(snapshot: &Snapshot) -> Result<(), Refusal> {
-    if snapshot.view.replicas.len() < 2 { Err(Refusal::SingleReplica) } else { Ok(()) }
+    if snapshot.view.replicas.len() < 2 {
+        Err(Refusal::SingleReplica)
+    } else {
+        Ok(())
+    }
 }
 
 fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
     let replica = snapshot.replica(selection.replica);
     match replica.status {
         NodeStatus::Up => Ok(()),
-        status => Err(Refusal::Unavailable { name: replica.name.to_string(), status }),
+        status => Err(Refusal::Unavailable {
+            name: replica.name.to_string(),
+            status,
+        }),
     }
 }
 
@@ -181,7 +260,9 @@ pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
     let value = || next_value(snapshot, snapshot.focus);
     match snapshot.view.settings.kind(snapshot.focus) {
         ValueKind::Value | ValueKind::Register(_) => KeyOperation::write(value()),
-        ValueKind::GrowCounter | ValueKind::Counter => KeyOperation::Update(CrdtUpdate::Increment(1)),
+        ValueKind::GrowCounter | ValueKind::Counter => {
+            KeyOperation::Update(CrdtUpdate::Increment(1))
+        }
         ValueKind::Set => KeyOperation::Update(CrdtUpdate::Add(value())),
     }
 }
@@ -189,12 +270,18 @@ pub(crate) fn next_write(snapshot: &Snapshot) -> KeyOperation {
 /// What `D` does to the focused key: deletes it, counts down, or removes the last element that `node` holds.
 pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOperation, Refusal> {
     let update = match snapshot.view.settings.kind(snapshot.focus) {
-        ValueKind::Value | ValueKind::Register(_) => return Ok(KeyOperation::write(Value::Tombstone)),
+        ValueKind::Value | ValueKind::Register(_) => {
+            return Ok(KeyOperation::write(Value::Tombstone));
+        }
         ValueKind::GrowCounter => return Err(Refusal::GrowOnlyCounter),
         ValueKind::Counter => CrdtUpdate::Decrement(1),
         ValueKind::Set => {
             let held = &snapshot.replica(node).held[snapshot.focus.index()];
-            let last = held.versions().iter().flat_map(|version| version.value.elements()).next_back();
+            let last = held
+                .versions()
+                .iter()
+                .flat_map(|version| version.value.elements())
+                .next_back();
             CrdtUpdate::Remove(last.ok_or(Refusal::EmptySet)?.clone())
         }
     };

@@ -38,5 +38,8 @@ pub(crate) type ActionResult = Result<Vec<Effect>, Refusal>;
 /// Commands with the key that gave them.
 pub(crate) fn request_from_key(action: Action, commands: Vec<Command>) -> Vec<Effect> {
     let key = registry::main_key(action);
-    vec![Effect::Request(LaboratoryRequest::Execute(commands, CommandSource::Key(key.into())))]
+    vec![Effect::Request(LaboratoryRequest::Execute(
+        commands,
+        CommandSource::Key(key.into()),
+    ))]
 }

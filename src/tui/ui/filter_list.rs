@@ -16,8 +16,15 @@ pub(crate) struct FilterList {
 
 impl FilterList {
     pub(crate) fn new(entries: Vec<ListEntry>) -> Self {
-        let selected = entries.iter().position(|entry| !entry.is_heading()).unwrap_or(0);
-        Self { entries, filter: String::new(), selected }
+        let selected = entries
+            .iter()
+            .position(|entry| !entry.is_heading())
+            .unwrap_or(0);
+        Self {
+            entries,
+            filter: String::new(),
+            selected,
+        }
     }
 
     /// The entries that match, the best first. Headings are shown only without a filter.
@@ -31,23 +38,32 @@ impl FilterList {
 
     /// `Heading` also if no entry matches.
     pub(crate) fn selected_choice(&self) -> ListChoice {
-        self.filtered().get(self.selected).map_or(ListChoice::Heading, |entry| entry.choice.clone())
+        self.filtered()
+            .get(self.selected)
+            .map_or(ListChoice::Heading, |entry| entry.choice.clone())
     }
 
     /// Moves the selection and passes over headings.
     pub(crate) fn move_selection(&mut self, by: isize) {
         let shown = self.filtered();
-        let Some(last) = shown.len().checked_sub(1) else { return };
+        let Some(last) = shown.len().checked_sub(1) else {
+            return;
+        };
         let wanted = self.selected.saturating_add_signed(by).min(last);
         let is_entry = |index: &usize| !shown[*index].is_heading();
         let (before, after) = ((0..=wanted).rfind(is_entry), (wanted..=last).find(is_entry));
-        let found = if by < 0 { before.or(after) } else { after.or(before) };
+        let found = if by < 0 {
+            before.or(after)
+        } else {
+            after.or(before)
+        };
         self.selected = found.unwrap_or(self.selected);
     }
 
     pub(crate) fn type_text(&mut self, text: &str) {
         let room = MAX_FILTER_LENGTH.saturating_sub(self.filter.chars().count());
-        self.filter.extend(text.chars().filter(|c| !c.is_control()).take(room));
+        self.filter
+            .extend(text.chars().filter(|c| !c.is_control()).take(room));
         self.select_first();
     }
 

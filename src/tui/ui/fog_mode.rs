@@ -41,29 +41,41 @@ impl FogMode {
     pub(crate) fn next_hint(self, selection: &Selection, snapshot: &Snapshot) -> String {
         let key = registry::main_key(Action::Fog);
         match self.next(snapshot).observer(selection) {
-            Some(next) => format!("{key} shows what {} can know", observer_name(next, snapshot)),
+            Some(next) => format!(
+                "{key} shows what {} can know",
+                observer_name(next, snapshot)
+            ),
             None => format!("{key} lifts the fog"),
         }
     }
 
     /// Why an action does nothing in the fog: the observer cannot know what it would show.
-    pub(crate) fn hides(self, action: Action, selection: &Selection, snapshot: &Snapshot) -> Option<Refusal> {
+    pub(crate) fn hides(
+        self,
+        action: Action,
+        selection: &Selection,
+        snapshot: &Snapshot,
+    ) -> Option<Refusal> {
         let observer = self.observer(selection)?;
         let hidden = match action {
             Action::Messages => "messages on their way",
             Action::Verdicts => "verdicts",
-            Action::NextAnomaly | Action::PreviousAnomaly | Action::LuckCurve | Action::TurningPoint => {
-                "what went wrong"
-            }
+            Action::NextAnomaly
+            | Action::PreviousAnomaly
+            | Action::LuckCurve
+            | Action::TurningPoint => "what went wrong",
             Action::Track => "the timeline",
             Action::Filter => "the operations of others",
             _ => return None,
         };
-        observer.check_knowledge(&snapshot.run).is_ok().then(|| Refusal::HiddenByFog {
-            hidden,
-            observer: observer_name(observer, snapshot).into(),
-            next: self.next_hint(selection, snapshot),
-        })
+        observer
+            .check_knowledge(&snapshot.run)
+            .is_ok()
+            .then(|| Refusal::HiddenByFog {
+                hidden,
+                observer: observer_name(observer, snapshot).into(),
+                next: self.next_hint(selection, snapshot),
+            })
     }
 }
 

@@ -35,22 +35,43 @@ impl LastFrame {
     }
 
     pub(crate) fn view_at(&self, at: Position) -> Option<View> {
-        self.views.iter().find(|(area, _)| area.contains(at)).map(|(_, view)| *view)
+        self.views
+            .iter()
+            .find(|(area, _)| area.contains(at))
+            .map(|(_, view)| *view)
     }
 
     /// The replica, of `count`, that an arrow key leads to from replica `from`. On a ring and among zones it is the one with the
     /// nearest card in that direction; where there is none, Left and Right go round the replicas in their order.
-    pub(crate) fn neighbour(&self, from: usize, count: usize, arrow: Action, layout: ClusterLayout) -> usize {
+    pub(crate) fn neighbour(
+        &self,
+        from: usize,
+        count: usize,
+        arrow: Action,
+        layout: ClusterLayout,
+    ) -> usize {
         let columns = self.columns.max(1);
         let (in_grid, in_order) = match arrow {
-            Action::Left => (from.saturating_sub(1), Some((from + count.saturating_sub(1)) % count.max(1))),
+            Action::Left => (
+                from.saturating_sub(1),
+                Some((from + count.saturating_sub(1)) % count.max(1)),
+            ),
             Action::Right => (from + 1, Some((from + 1) % count.max(1))),
             Action::Up => (from.checked_sub(columns).unwrap_or(from), None),
-            _ => (if from + columns < count { from + columns } else { from }, None),
+            _ => (
+                if from + columns < count {
+                    from + columns
+                } else {
+                    from
+                },
+                None,
+            ),
         };
         let next = match layout {
             ClusterLayout::Ring => in_order.or_else(|| self.nearest_card(from, arrow)),
-            ClusterLayout::Zones if from < self.cards.len() => self.nearest_card(from, arrow).or(in_order),
+            ClusterLayout::Zones if from < self.cards.len() => {
+                self.nearest_card(from, arrow).or(in_order)
+            }
             ClusterLayout::Zones | ClusterLayout::Grid => None,
         };
         next.unwrap_or(in_grid.min(count.saturating_sub(1)))
@@ -74,6 +95,11 @@ impl LastFrame {
             };
             (ahead > 0).then_some((ahead + 2 * aside.abs(), index))
         };
-        self.cards.iter().enumerate().filter_map(distance).min().map(|(_, index)| index)
+        self.cards
+            .iter()
+            .enumerate()
+            .filter_map(distance)
+            .min()
+            .map(|(_, index)| index)
     }
 }

@@ -22,7 +22,11 @@ use super::{ClusterLayout, ListChoice, ListEntry, Motion, UiOptions};
 /// Every action that a layer can lead to, under the headings of their groups.
 pub(crate) fn action_entries(layer: KeymapLayer) -> Vec<ListEntry> {
     let entry = |entry: &ActionEntry| {
-        ListEntry::new(ListChoice::Action(entry.action), registry::keys_of(entry.action), entry.doc)
+        ListEntry::new(
+            ListChoice::Action(entry.action),
+            registry::keys_of(entry.action),
+            entry.doc,
+        )
     };
     let of_group = |group: ActionGroup| {
         let relevant = registry::group(group).filter(|entry| registry::is_relevant(entry, layer));
@@ -33,11 +37,16 @@ pub(crate) fn action_entries(layer: KeymapLayer) -> Vec<ListEntry> {
 
 /// The glossary. Terms that stand in a picture come first.
 pub(crate) fn glossary_entries(picture: &str) -> Vec<ListEntry> {
-    let entry = |term: &'static GlossaryTerm| ListEntry::new(ListChoice::Term(term), term.name, term.meaning);
+    let entry = |term: &'static GlossaryTerm| {
+        ListEntry::new(ListChoice::Term(term), term.name, term.meaning)
+    };
     let entries = |terms: Vec<&'static GlossaryTerm>| terms.into_iter().map(entry).collect();
     let (on_screen, others) = TERMS.iter().partition(|term| term.is_in(picture));
-    [with_heading("Words on the screen", entries(on_screen)), with_heading("Other words", entries(others))]
-        .concat()
+    [
+        with_heading("Words on the screen", entries(on_screen)),
+        with_heading("Other words", entries(others)),
+    ]
+    .concat()
 }
 
 /// No heading over nothing.
@@ -51,20 +60,37 @@ pub(crate) fn with_heading(heading: &str, mut entries: Vec<ListEntry>) -> Vec<Li
 /// The links from a replica to all others, for an action that partitions or restores one.
 pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) -> Vec<ListEntry> {
     let entry = |to: NodeId| {
-        ListEntry::new(ListChoice::Link(action, to), (to.index() + 1).to_string(), snapshot.replica_name(to))
+        ListEntry::new(
+            ListChoice::Link(action, to),
+            (to.index() + 1).to_string(),
+            snapshot.replica_name(to),
+        )
     };
-    snapshot.node_ids().filter(|to| *to != from).map(entry).collect()
+    snapshot
+        .node_ids()
+        .filter(|to| *to != from)
+        .map(entry)
+        .collect()
 }
 
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let entry = |(index, branch): (usize, &Branch)| {
         let commands = pluralize(branch.log.len() as u64, "command");
         let (fork, end) = (branch.fork_point.at, branch.end.at);
-        let last = branch.log.last().map_or("no command", |logged| logged.command.name());
+        let last = branch
+            .log
+            .last()
+            .map_or("no command", |logged| logged.command.name());
         let text = format!("parted at {fork}, went on to {end}: {commands}, the last a {last}");
         ListEntry::new(ListChoice::Branch(index), (index + 1).to_string(), text)
     };
-    snapshot.run.branches().iter().enumerate().map(entry).collect()
+    snapshot
+        .run
+        .branches()
+        .iter()
+        .enumerate()
+        .map(entry)
+        .collect()
 }
 
 /// The lessons of the course with what each one teaches to predict, then all other presets.
@@ -75,43 +101,81 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
         let entry = |text| ListEntry::new(ListChoice::Name(name.into()), lesson_name(name), text);
         if let Some(lesson) = lesson {
             let (minutes, predict) = (lesson.minutes, &lesson.predict);
-            course.push(entry(format!("{title}, {minutes} min. After it one can predict {predict}.")));
+            course.push(entry(format!(
+                "{title}, {minutes} min. After it one can predict {predict}."
+            )));
         } else {
             others.push(entry(title));
         }
     }
-    [with_heading("The course", course), with_heading("More to explore", others)].concat()
+    [
+        with_heading("The course", course),
+        with_heading("More to explore", others),
+    ]
+    .concat()
 }
 
 /// Everything that has a name: actions, views, layouts, themes, options and presets.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
-    let has_key =
-        |it: &&ActionEntry| it.is_bound_in(KeymapLayer::Main) && !matches!(it.action, Action::Pick(_));
-    let actions = ActionGroup::ALL.into_iter().flat_map(registry::group).filter(has_key).map(|entry| {
-        let key = registry::main_key(entry.action);
-        ListEntry::new(ListChoice::Action(entry.action), entry.name, format!("{key}  {}", entry.doc))
-    });
-    let named = |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));
+    let has_key = |it: &&ActionEntry| {
+        it.is_bound_in(KeymapLayer::Main) && !matches!(it.action, Action::Pick(_))
+    };
+    let actions = ActionGroup::ALL
+        .into_iter()
+        .flat_map(registry::group)
+        .filter(has_key)
+        .map(|entry| {
+            let key = registry::main_key(entry.action);
+            ListEntry::new(
+                ListChoice::Action(entry.action),
+                entry.name,
+                format!("{key}  {}", entry.doc),
+            )
+        });
+    let named =
+        |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));
     let mut entries: Vec<ListEntry> = actions.collect();
     entries.extend(View::ALL.map(|view| named(ListChoice::View(view), "view", view.name())));
     entries.extend(ClusterLayout::ALL.map(|it| named(ListChoice::Layout(it), "layout", it.name())));
     entries.extend(ThemeKind::ALL.map(|kind| named(ListChoice::Theme(kind), "theme", kind.name())));
     entries.extend(Motion::ALL.map(|motion| {
-        named(ListChoice::Motion(motion), "motion", &format!("{}: {}", motion.name(), motion.doc()))
+        named(
+            ListChoice::Motion(motion),
+            "motion",
+            &format!("{}: {}", motion.name(), motion.doc()),
+        )
     }));
     let remote = options.remote.next();
-    let text =
-        format!("presenter's remote: {} (PageDown forward, PageUp back, . and b pause)", remote.name());
+    let text = format!(
+        "presenter's remote: {} (PageDown forward, PageUp back, . and b pause)",
+        remote.name()
+    );
     entries.push(ListEntry::new(ListChoice::Remote(remote), "remote", text));
     let (mouse, text) = match options.mouse {
-        MouseCapture::On => (MouseCapture::Off, "off: leave it to the terminal's own selection"),
-        MouseCapture::Off => (MouseCapture::On, "on: clicks pick and press, the wheel scrolls"),
+        MouseCapture::On => (
+            MouseCapture::Off,
+            "off: leave it to the terminal's own selection",
+        ),
+        MouseCapture::Off => (
+            MouseCapture::On,
+            "on: clicks pick and press, the wheel scrolls",
+        ),
     };
     entries.push(named(ListChoice::Mouse(mouse), "mouse", text));
-    let cast = |it: AsciicastVersion| named(ListChoice::Cast(it), "recordings", &format!("as {}", it.name()));
+    let cast = |it: AsciicastVersion| {
+        named(
+            ListChoice::Cast(it),
+            "recordings",
+            &format!("as {}", it.name()),
+        )
+    };
     entries.extend(AsciicastVersion::ALL.map(cast));
     entries.extend(builtin_presets().map(|(name, title)| {
-        ListEntry::new(ListChoice::Name(name.into()), "open", format!("open {name}: {title}"))
+        ListEntry::new(
+            ListChoice::Name(name.into()),
+            "open",
+            format!("open {name}: {title}"),
+        )
     }));
     entries
 }

@@ -78,13 +78,24 @@ pub(crate) enum ListChoice {
 impl ListChoice {
     pub(crate) fn keeps_list_open(&self) -> bool {
         use ListChoice::{Heading, OtherSide, Refused, Session, Term, ToggleRouting};
-        matches!(self, Session(_) | ToggleRouting | OtherSide(_) | Refused(_) | Term(_) | Heading)
+        matches!(
+            self,
+            Session(_) | ToggleRouting | OtherSide(_) | Refused(_) | Term(_) | Heading
+        )
     }
 }
 
 impl ListEntry {
-    pub(crate) fn new(choice: ListChoice, label: impl Into<String>, text: impl Into<String>) -> Self {
-        Self { choice, label: label.into(), text: text.into() }
+    pub(crate) fn new(
+        choice: ListChoice,
+        label: impl Into<String>,
+        text: impl Into<String>,
+    ) -> Self {
+        Self {
+            choice,
+            label: label.into(),
+            text: text.into(),
+        }
     }
 
     pub(crate) fn heading(text: &str) -> Self {
@@ -107,7 +118,9 @@ impl ListEntry {
             ListChoice::Name(name) => {
                 let preset = PRESETS.iter().find(|preset| preset.name == name);
                 let by_title = || Some(preset?.match_rank(wanted)?.max(MatchRank::Phrase));
-                match_rank(wanted, name, "").or_else(by_title).or_else(|| match_rank(wanted, name, &text))
+                match_rank(wanted, name, "")
+                    .or_else(by_title)
+                    .or_else(|| match_rank(wanted, name, &text))
             }
             // `N3` and `ryw` are other spellings of terms.
             ListChoice::Term(term) if term.is_spelled(wanted) => Some(MatchRank::Name),

@@ -14,15 +14,27 @@ use super::{CommandPlan, ListChoice, ListEntry};
 pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
     messages.sort_by_key(|message| (message.arrives, message.id));
-    messages.into_iter().map(|message| message_entry(message, snapshot)).collect()
+    messages
+        .into_iter()
+        .map(|message| message_entry(message, snapshot))
+        .collect()
 }
 
 fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
-    let link = format!("{}→{}", snapshot.replica_name(message.from), snapshot.replica_name(message.to));
-    let write = message.carries.map_or_else(String::new, |write| format!(" {write}"));
+    let link = format!(
+        "{}→{}",
+        snapshot.replica_name(message.from),
+        snapshot.replica_name(message.to)
+    );
+    let write = message
+        .carries
+        .map_or_else(String::new, |write| format!(" {write}"));
     let due = match message.held_since() {
         Some(_) => "held by hand".to_owned(),
-        None => format!("due in {}", message.arrives.since(snapshot.view.position.at)),
+        None => format!(
+            "due in {}",
+            message.arrives.since(snapshot.view.position.at)
+        ),
     };
     let obstacle = match message.blocked_by {
         None | Some(BlockedBy::Held(_)) => "",
@@ -37,18 +49,41 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
 }
 
 pub(crate) fn message_fault_entries(id: MessageId, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let delay = SimDuration(snapshot.view.links.delay.unwrap_or(SimDuration::secs(1)).0.max(1_000_000));
+    let delay = SimDuration(
+        snapshot
+            .view
+            .links
+            .delay
+            .unwrap_or(SimDuration::secs(1))
+            .0
+            .max(1_000_000),
+    );
     let later = format!("it comes {delay} later");
     let entry = |(label, text, fault)| {
-        let plan = CommandPlan::new(Command::Message { id, fault }, "done; space lets time go on, u undoes");
+        let plan = CommandPlan::new(
+            Command::Message { id, fault },
+            "done; space lets time go on, u undoes",
+        );
         ListEntry::new(ListChoice::Plan(Action::Messages, plan), label, text)
     };
     [
-        ("deliver", "it arrives now, if no partition stands in its way", MessageFault::Deliver),
+        (
+            "deliver",
+            "it arrives now, if no partition stands in its way",
+            MessageFault::Deliver,
+        ),
         ("drop", "it is lost", MessageFault::Drop),
-        ("duplicate", "a copy arrives when it does", MessageFault::Duplicate),
+        (
+            "duplicate",
+            "a copy arrives when it does",
+            MessageFault::Duplicate,
+        ),
         ("delay", &later, MessageFault::Delay(delay)),
-        ("hold", "it stays where it is until you deliver, delay or drop it", MessageFault::Hold),
+        (
+            "hold",
+            "it stays where it is until you deliver, delay or drop it",
+            MessageFault::Hold,
+        ),
     ]
     .map(entry)
     .into()

@@ -40,26 +40,38 @@ impl PromptKind {
     /// Label, names that may stand before `=`, and usage.
     fn info(self) -> (&'static str, &'static [&'static str], &'static str) {
         match self {
-            Self::Write => {
-                ("write", &["key", "level", "by", "at"], "VALUE  key=K level=quorum by=CLIENT at=REPLICA")
-            }
-            Self::Read => ("read", &["key", "level", "by", "at"], "key=K level=quorum by=CLIENT at=REPLICA"),
+            Self::Write => (
+                "write",
+                &["key", "level", "by", "at"],
+                "VALUE  key=K level=quorum by=CLIENT at=REPLICA",
+            ),
+            Self::Read => (
+                "read",
+                &["key", "level", "by", "at"],
+                "key=K level=quorum by=CLIENT at=REPLICA",
+            ),
             Self::Clock => ("clock", &[], "how far ahead: +2s, -300ms, 0"),
             Self::Links => (
                 "links",
                 &["latency", "loss", "duplicate", "order", "link"],
                 "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
             ),
-            Self::Knob(knob) => {
-                (knob.name().trim_start(), &[], knob.parser().map_or("", |parser| parser.usage))
-            }
+            Self::Knob(knob) => (
+                knob.name().trim_start(),
+                &[],
+                knob.parser().map_or("", |parser| parser.usage),
+            ),
             Self::Filter => (
                 "filter",
                 &[],
                 "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it",
             ),
             Self::Until | Self::Track => (
-                if self == Self::Until { "run until" } else { "track" },
+                if self == Self::Until {
+                    "run until"
+                } else {
+                    "track"
+                },
                 &["key"],
                 "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K; Tab goes through known values",
             ),
@@ -81,11 +93,18 @@ impl PromptKind {
 
 impl Prompt {
     pub(crate) fn new(kind: PromptKind, text: String) -> Self {
-        Self { kind, cursor: text.chars().count(), text }
+        Self {
+            kind,
+            cursor: text.chars().count(),
+            text,
+        }
     }
 
     fn byte_offset(&self, index: usize) -> usize {
-        self.text.char_indices().nth(index).map_or(self.text.len(), |(at, _)| at)
+        self.text
+            .char_indices()
+            .nth(index)
+            .map_or(self.text.len(), |(at, _)| at)
     }
 
     pub(crate) fn insert(&mut self, text: &str) {
@@ -119,16 +138,29 @@ impl Prompt {
     /// on to the next word that fits.
     pub(crate) fn complete(&mut self, snapshot: &Snapshot) {
         let (before, word, _) = self.split_at_cursor();
-        let replicas = || snapshot.view.replicas.iter().map(|replica| replica.name.to_string());
+        let replicas = || {
+            snapshot
+                .view
+                .replicas
+                .iter()
+                .map(|replica| replica.name.to_string())
+        };
         let candidates: Vec<String> = match word.split_once('=') {
             Some(("at", _)) => replicas().map(|name| format!("at={name}")).collect(),
-            Some(("by", _)) => {
-                snapshot.view.active_clients().map(|(_, client)| format!("by={}", client.name)).collect()
-            }
-            Some(("key", _)) => snapshot.view.keys.iter().map(|key| format!("key={key}")).collect(),
-            Some(("level", _)) => {
-                ["one", "two", "three", "quorum", "all"].map(|level| format!("level={level}")).into()
-            }
+            Some(("by", _)) => snapshot
+                .view
+                .active_clients()
+                .map(|(_, client)| format!("by={}", client.name))
+                .collect(),
+            Some(("key", _)) => snapshot
+                .view
+                .keys
+                .iter()
+                .map(|key| format!("key={key}"))
+                .collect(),
+            Some(("level", _)) => ["one", "two", "three", "quorum", "all"]
+                .map(|level| format!("level={level}"))
+                .into(),
             Some(_) => Vec::new(),
             None if matches!(self.kind, PromptKind::Until | PromptKind::Track) => {
                 match before.split_whitespace().collect::<Vec<_>>().as_slice() {
@@ -138,8 +170,15 @@ impl Prompt {
                     [..] => vec!["key=".into()],
                 }
             }
-            None if self.kind == PromptKind::Filter => PromptKind::FIELDS.map(str::to_owned).to_vec(),
-            None => self.kind.settings().iter().map(|name| format!("{name}=")).collect(),
+            None if self.kind == PromptKind::Filter => {
+                PromptKind::FIELDS.map(str::to_owned).to_vec()
+            }
+            None => self
+                .kind
+                .settings()
+                .iter()
+                .map(|name| format!("{name}="))
+                .collect(),
         };
         self.complete_with(&candidates);
     }
@@ -153,12 +192,18 @@ impl Prompt {
 
     fn complete_with(&mut self, candidates: &[String]) {
         let (before, word, after) = self.split_at_cursor();
-        let longer = candidates.iter().find(|full| full.starts_with(word) && full.len() > word.len());
+        let longer = candidates
+            .iter()
+            .find(|full| full.starts_with(word) && full.len() > word.len());
         let at = candidates.iter().position(|full| full == word);
         let following = || at.map(|at| &candidates[(at + 1) % candidates.len()]);
         if let Some(full) = longer.or_else(following) {
             let cursor = before.chars().count() + full.chars().count();
-            *self = Self { kind: self.kind, text: format!("{before}{full}{after}"), cursor };
+            *self = Self {
+                kind: self.kind,
+                text: format!("{before}{full}{after}"),
+                cursor,
+            };
         }
     }
 }
@@ -166,6 +211,13 @@ impl Prompt {
 /// Every value of the focused key that a replica holds.
 fn known_values(snapshot: &Snapshot) -> Vec<String> {
     let key = snapshot.focus;
-    let held = snapshot.view.replicas.iter().flat_map(|replica| replica.held[key.index()].versions());
-    held.map(|version| version.value.to_string()).collect::<BTreeSet<_>>().into_iter().collect()
+    let held = snapshot
+        .view
+        .replicas
+        .iter()
+        .flat_map(|replica| replica.held[key.index()].versions());
+    held.map(|version| version.value.to_string())
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .collect()
 }

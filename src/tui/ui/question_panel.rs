@@ -67,12 +67,24 @@ pub(crate) struct QuestionResult {
 impl QuestionPanel {
     /// `step` is the step of the script after the question.
     pub(crate) fn open(&mut self, step: usize, script: &[ScriptStep]) {
-        let mut steps =
-            script.iter().skip(step).take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
+        let mut steps = script
+            .iter()
+            .skip(step)
+            .take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
         let is_judged = steps.any(|step| matches!(step.action, StepAction::Judge { .. }));
-        let choices = if is_judged { ChoiceKind::Statements } else { ChoiceKind::Values };
+        let choices = if is_judged {
+            ChoiceKind::Statements
+        } else {
+            ChoiceKind::Values
+        };
         let results = mem::take(&mut self.results);
-        *self = Self { phase: QuestionPhase::Open, step: Some(step), choices, results, ..Self::default() };
+        *self = Self {
+            phase: QuestionPhase::Open,
+            step: Some(step),
+            choices,
+            results,
+            ..Self::default()
+        };
     }
 
     pub(crate) fn is_open(&self) -> bool {
@@ -96,7 +108,11 @@ impl QuestionPanel {
         let hands = &mut self.hands[usize::from(self.marked.ok_or(Refusal::NoAnswerMarked)?)];
         match action {
             Action::Hands(digit) => {
-                let typed = if mem::replace(&mut self.typing, true) { *hands % 100 } else { 0 };
+                let typed = if mem::replace(&mut self.typing, true) {
+                    *hands % 100
+                } else {
+                    0
+                };
                 *hands = 10 * typed + u32::from(digit);
             }
             Action::MoreHands => *hands += 1,
@@ -118,9 +134,17 @@ impl QuestionPanel {
     /// Ends the vote; gives its result in words.
     pub(crate) fn lock(&mut self, choices: &[PredictionChoice], class: &ClassState) -> String {
         self.phase = QuestionPhase::Locked;
-        let voted = choices.iter().zip(self.votes(class)).filter(|(_, votes)| *votes > 0);
-        let voted: Vec<String> = voted.map(|(choice, votes)| format!("{} {votes}", choice.letter)).collect();
-        match self.marked.and_then(|marked| choices.get(usize::from(marked))) {
+        let voted = choices
+            .iter()
+            .zip(self.votes(class))
+            .filter(|(_, votes)| *votes > 0);
+        let voted: Vec<String> = voted
+            .map(|(choice, votes)| format!("{} {votes}", choice.letter))
+            .collect();
+        match self
+            .marked
+            .and_then(|marked| choices.get(usize::from(marked)))
+        {
             _ if !voted.is_empty() => format!("the class said: {}", voted.join(", ")),
             Some(choice) => format!("you said {}: {}", choice.letter, choice.text),
             None => "nobody guessed".into(),
@@ -129,13 +153,19 @@ impl QuestionPanel {
 
     /// Compares the votes with the answer that the run has given.
     pub(crate) fn record_result(&mut self, class: &ClassState) {
-        let (Some(step), Some(question)) = (self.step, &class.question) else { return };
+        let (Some(step), Some(question)) = (self.step, &class.question) else {
+            return;
+        };
         if self.phase == QuestionPhase::Locked {
             self.phase = QuestionPhase::Answered;
         }
-        let Some(right) = correct_choice(question) else { return };
+        let Some(right) = correct_choice(question) else {
+            return;
+        };
         let votes = self.first_votes.into_iter().chain([self.votes(class)]);
-        let votes = votes.map(|votes| (votes[right], votes.iter().sum())).filter(|(_, all)| *all > 0);
+        let votes = votes
+            .map(|votes| (votes[right], votes.iter().sum()))
+            .filter(|(_, all)| *all > 0);
         let result = QuestionResult {
             step,
             question: Arc::clone(&question.text),
@@ -153,14 +183,17 @@ impl QuestionPanel {
     pub(crate) fn dismiss(&mut self, action: Action, snapshot: &Snapshot) -> bool {
         let script = &snapshot.script;
         let group = registry::entry(action).map(|entry| entry.group);
-        let has_moved_on = || self.step.is_some_and(|step| script.next > step) && script.waits_for.is_none();
+        let has_moved_on =
+            || self.step.is_some_and(|step| script.next > step) && script.waits_for.is_none();
         let stays = match self.phase {
             QuestionPhase::Open | QuestionPhase::Closed => true,
             _ if action == Action::Close => false,
             QuestionPhase::Locked => {
                 !matches!(action, Action::TellBack | Action::Backward) && !has_moved_on()
             }
-            QuestionPhase::Answered => matches!(group, Some(ActionGroup::Program | ActionGroup::Move)),
+            QuestionPhase::Answered => {
+                matches!(group, Some(ActionGroup::Program | ActionGroup::Move))
+            }
         };
         if !stays {
             self.phase = QuestionPhase::Closed;
@@ -171,8 +204,10 @@ impl QuestionPanel {
     /// True if a key was meant as a vote that came too late: it must not do what it does without a question. `e` still
     /// explains.
     pub(crate) fn is_late_vote(&self, vote: Option<Action>, action: Action) -> bool {
-        matches!(vote, Some(Action::Answer(_) | Action::MoreHands | Action::FewerHands | Action::Hands(_)))
-            && matches!(self.phase, QuestionPhase::Locked | QuestionPhase::Answered)
+        matches!(
+            vote,
+            Some(Action::Answer(_) | Action::MoreHands | Action::FewerHands | Action::Hands(_))
+        ) && matches!(self.phase, QuestionPhase::Locked | QuestionPhase::Answered)
             && action != Action::Explain
     }
 }
@@ -187,7 +222,9 @@ impl QuestionResult {
         match (&self.votes[..], self.marked_correct) {
             ([(right, all), later @ ..], _) => {
                 let first = format!("{right} of {all} were right");
-                later.iter().fold(first, |text, (right, _)| format!("{text}, then {right}"))
+                later
+                    .iter()
+                    .fold(first, |text, (right, _)| format!("{text}, then {right}"))
             }
             ([], Some(true)) => "as you said".into(),
             ([], Some(false)) => "you thought otherwise".into(),
@@ -198,6 +235,11 @@ impl QuestionResult {
 
 /// The index of the right answer, once the run has given it.
 pub(crate) fn correct_choice(question: &ClassQuestion) -> Option<usize> {
-    let AnswerState::Known(answer) = &question.answer else { return None };
-    question.choices.iter().position(|choice| choice.text == *answer)
+    let AnswerState::Known(answer) = &question.answer else {
+        return None;
+    };
+    question
+        .choices
+        .iter()
+        .position(|choice| choice.text == *answer)
 }

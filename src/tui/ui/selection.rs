@@ -55,19 +55,27 @@ impl Selection {
     pub(crate) fn next_client(&mut self, snapshot: &Snapshot) {
         let clients = &snapshot.view.clients;
         let mut others = (1..=clients.len()).map(|by| (self.client.index() + by) % clients.len());
-        self.client = others.find(|next| !clients[*next].has_left).map_or(self.client, ClientId::at);
+        self.client = others
+            .find(|next| !clients[*next].has_left)
+            .map_or(self.client, ClientId::at);
     }
 
     /// Replaces a replica or a client that is gone, and selects the client beside a newly selected replica.
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
-        self.replica = self.replica.min(NodeId::at(snapshot.view.replicas.len().saturating_sub(1)));
+        self.replica = self
+            .replica
+            .min(NodeId::at(snapshot.view.replicas.len().saturating_sub(1)));
         let present = || snapshot.view.active_clients();
         if present().all(|(client, _)| client != self.client) {
             self.client = present().next().map_or(ClientId(0), |(client, _)| client);
         }
         let has_moved = self.client_chosen_for.replace(self.replica) != Some(self.replica);
         if has_moved && !self.is_routed {
-            let here = || present().filter(|(_, client)| client.node == self.replica).map(|(id, _)| id);
+            let here = || {
+                present()
+                    .filter(|(_, client)| client.node == self.replica)
+                    .map(|(id, _)| id)
+            };
             if here().all(|client| client != self.client) {
                 self.client = here().next().unwrap_or(self.client);
             }

@@ -47,7 +47,10 @@ impl StatusArea {
 
     /// Shows a text as soon as the actor has executed the next command.
     pub(crate) fn show_when_done(&mut self, snapshot: &Snapshot, text: String) {
-        self.pending = Some(PendingStatus { text, commands: snapshot.commands });
+        self.pending = Some(PendingStatus {
+            text,
+            commands: snapshot.commands,
+        });
     }
 
     pub(crate) fn warn(&mut self, text: String) {
@@ -70,11 +73,18 @@ impl StatusArea {
             self.seen_notification = *number;
             self.line = message.as_ref().map(|message| {
                 let text = message.to_string();
-                if message.is_error() { StatusLine::Refused(text.into()) } else { StatusLine::Done(text) }
+                if message.is_error() {
+                    StatusLine::Refused(text.into())
+                } else {
+                    StatusLine::Done(text)
+                }
             });
             self.pending = self.pending.take().filter(|_| message.is_none());
         }
-        if let Some(done) = self.pending.take_if(|pending| pending.commands != snapshot.commands) {
+        if let Some(done) = self
+            .pending
+            .take_if(|pending| pending.commands != snapshot.commands)
+        {
             self.show(done.text);
         }
     }

@@ -30,12 +30,28 @@ pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<Li
     let is_fresh = Event(AwaitedEvent::Fresh(selection.replica, snapshot.focus));
     let holds = format!("{name}, or another replica, holds a value to be typed");
     let mut entries = vec![
-        entry(State(Condition::Converged { within: None }), "converged", "all replicas agree"),
-        entry(State(Condition::Settled), "settled", "nothing on its way changes data any more"),
-        entry(is_fresh, "fresh", format!("{name} has the newest acknowledged write")),
+        entry(
+            State(Condition::Converged { within: None }),
+            "converged",
+            "all replicas agree",
+        ),
+        entry(
+            State(Condition::Settled),
+            "settled",
+            "nothing on its way changes data any more",
+        ),
+        entry(
+            is_fresh,
+            "fresh",
+            format!("{name} has the newest acknowledged write"),
+        ),
         ListEntry::new(ListChoice::UntilTyped, "holds", holds),
     ];
-    let events = [AwaitedEvent::Acknowledged, AwaitedEvent::MessageDropped, AwaitedEvent::Failed];
+    let events = [
+        AwaitedEvent::Acknowledged,
+        AwaitedEvent::MessageDropped,
+        AwaitedEvent::Failed,
+    ];
     entries.extend(events.map(|event| entry(Event(event), "until", event.to_string())));
     entries.extend(anomaly_stop_entries());
     entries
@@ -45,17 +61,29 @@ pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<Li
 pub(crate) fn track_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = stop_entries(selection, snapshot);
     entries.retain(|entry| entry.choice != ListChoice::Until(None));
-    entries.iter_mut().filter(|entry| entry.label == "until").for_each(|entry| entry.label = "when".into());
+    entries
+        .iter_mut()
+        .filter(|entry| entry.label == "until")
+        .for_each(|entry| entry.label = "when".into());
     if snapshot.condition_lane.is_some() {
-        entries.insert(0, ListEntry::new(ListChoice::Until(None), "off", "remove the lane"));
+        entries.insert(
+            0,
+            ListEntry::new(ListChoice::Until(None), "off", "remove the lane"),
+        );
     }
     entries
 }
 
 pub(crate) fn anomaly_stop_entries() -> impl Iterator<Item = ListEntry> {
-    let kinds = AnomalyKind::ALL.into_iter().map(|kind| entry(Anomaly(Some(kind)), "until", kind.name()));
+    let kinds = AnomalyKind::ALL
+        .into_iter()
+        .map(|kind| entry(Anomaly(Some(kind)), "until", kind.name()));
     kinds.chain([
         entry(Anomaly(None), "until", "anything goes wrong"),
-        ListEntry::new(ListChoice::Until(None), "no stop", "let the clock run through every anomaly"),
+        ListEntry::new(
+            ListChoice::Until(None),
+            "no stop",
+            "let the clock run through every anomaly",
+        ),
     ])
 }

@@ -13,16 +13,31 @@ const MAX_ANOMALIES: usize = 40;
 
 pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut entries = vec![ListEntry::heading("Verdicts up to now")];
-    entries.extend(snapshot.verdicts.iter().map(|verdict| verdict_entry(verdict, glyphs, snapshot)));
+    entries.extend(
+        snapshot
+            .verdicts
+            .iter()
+            .map(|verdict| verdict_entry(verdict, glyphs, snapshot)),
+    );
     let anomalies = snapshot.run.known_anomalies();
     if anomalies.count() > 0 {
-        entries.push(ListEntry::heading("Anomalies of this line, the newest first"));
+        entries.push(ListEntry::heading(
+            "Anomalies of this line, the newest first",
+        ));
     }
     entries.extend(anomalies.iter().rev().take(MAX_ANOMALIES).map(|anomaly| {
-        let ahead = if anomaly.at.step > snapshot.view.position.step { " (ahead)" } else { "" };
+        let ahead = if anomaly.at.step > snapshot.view.position.step {
+            " (ahead)"
+        } else {
+            ""
+        };
         let evidence = join(anomaly.evidence.iter().rev().map(|it| &it.text), "; ");
         let text = format!("{}{ahead}: {evidence}", anomaly.kind.name());
-        ListEntry::new(ListChoice::Moment(anomaly.at, anomaly.node), anomaly.at.at.to_string(), text)
+        ListEntry::new(
+            ListChoice::Moment(anomaly.at, anomaly.node),
+            anomaly.at.at.to_string(),
+            text,
+        )
     }));
     entries.push(ListEntry::heading("Stop the clock as soon as it comes"));
     entries.extend(anomaly_stop_entries());
@@ -30,13 +45,22 @@ pub(crate) fn verdict_entries(glyphs: &Glyphs, snapshot: &Snapshot) -> Vec<ListE
 }
 
 fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot) -> ListEntry {
-    let PropertyVerdict { subject, verdict, first_anomaly, location, says } = judged;
+    let PropertyVerdict {
+        subject,
+        verdict,
+        first_anomaly,
+        location,
+        says,
+    } = judged;
     let (mark, word) = match verdict {
         Verdict::Holds => (glyphs.check_marks.0, "holds"),
         Verdict::Violated(_) => (glyphs.check_marks.1, "broken"),
         Verdict::Unknown(_) => ("?", "unknown"),
     };
-    let place = first_anomaly.as_ref().map(|anomaly| (anomaly.at, anomaly.node)).or(*location);
+    let place = first_anomaly
+        .as_ref()
+        .map(|anomaly| (anomaly.at, anomaly.node))
+        .or(*location);
     let evidence = match (first_anomaly, verdict) {
         (Some(anomaly), _) => anomaly.evidence.as_slice(),
         (None, Verdict::Violated(evidence)) if location.is_some() => evidence,
@@ -44,7 +68,10 @@ fn verdict_entry(judged: &PropertyVerdict, glyphs: &Glyphs, snapshot: &Snapshot)
     };
     let mut text = format!("{}: {says}", subject.name(&snapshot.view.keys));
     if !evidence.is_empty() {
-        text = format!("{text} | {}", join(evidence.iter().map(|it| &it.text), "; "));
+        text = format!(
+            "{text} | {}",
+            join(evidence.iter().map(|it| &it.text), "; ")
+        );
     }
     let nowhere = ListChoice::Refused(Refusal::NothingBroken);
     let choice = place.map_or(nowhere, |(at, node)| ListChoice::Moment(at, node));

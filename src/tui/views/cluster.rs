@@ -14,20 +14,32 @@ use crate::{
 
 use super::definition::ViewDefinition;
 
-pub(super) const VIEW: ViewDefinition = ViewDefinition { draw, ..ViewDefinition::DEFAULT };
+pub(super) const VIEW: ViewDefinition = ViewDefinition {
+    draw,
+    ..ViewDefinition::DEFAULT
+};
 
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let mut rows = RemainingArea(area);
     // The time bar, lost writes and a condition's lane take their rows from the events, so that the cards stay in place.
     let has_only_lane = timeline_lanes::height(paint.buffer.area, snapshot) == CONDITION_ROWS;
-    let lane = if has_only_lane && ui.side_panel == SidePanel::Closed { CONDITION_ROWS } else { 0 };
+    let lane = if has_only_lane && ui.side_panel == SidePanel::Closed {
+        CONDITION_ROWS
+    } else {
+        0
+    };
     let lines = if ui.side_panel == SidePanel::Closed {
-        (4 - u16::from(ui.frame.timebar.is_some()) - u16::from(!snapshot.losses.is_empty()) - lane).max(1)
+        (4 - u16::from(ui.frame.timebar.is_some()) - u16::from(!snapshot.losses.is_empty()) - lane)
+            .max(1)
     } else {
         let needed = panels::detail_lines(paint, area.width, ui, snapshot).len();
         cells(needed).clamp(4, area.height.saturating_sub(8).max(4))
     };
-    let lines = if area.height < 16 { lines.min(area.height / 3) } else { lines };
+    let lines = if area.height < 16 {
+        lines.min(area.height / 3)
+    } else {
+        lines
+    };
     let below = rows.take_bottom(lines);
     let rule = rows.take_bottom(1);
     if ui.side_panel == SidePanel::Closed {
@@ -47,7 +59,12 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
 }
 
 /// The cluster, and below it lost writes and partitions.
-pub(crate) fn cluster_with_partitions(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
+pub(crate) fn cluster_with_partitions(
+    paint: &mut Painter<'_>,
+    area: Rect,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) {
     let mut rows = RemainingArea(area);
     let partitions = rows.take_bottom(cells(snapshot.view.partitions.len()).min(2));
     let losses = rows.take_bottom(cells(snapshot.losses.len()).min(2));
@@ -72,10 +89,18 @@ fn draw_list(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapsh
     let height = usize::from(rows.0.height);
     let first = (ui.selection.replica.index() + 1).saturating_sub(height);
     for (row, index) in (0..rows.0.height).zip(first..count) {
-        let ctx = CardContext { ui, snapshot, node: NodeId::at(index) };
+        let ctx = CardContext {
+            ui,
+            snapshot,
+            node: NodeId::at(index),
+        };
         paint.line(rows.0, row, &cluster::summary_line(paint, ctx, area.width));
         // A click selects the replica. Those above the first line have no place.
         ui.frame.cards.resize(index, Rect::default());
-        ui.frame.cards.push(Rect { y: rows.0.y + row, height: 1, ..rows.0 });
+        ui.frame.cards.push(Rect {
+            y: rows.0.y + row,
+            height: 1,
+            ..rows.0
+        });
     }
 }

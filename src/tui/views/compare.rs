@@ -26,7 +26,10 @@ use crate::{
         knobs::{Knob, KnobState},
         panels,
         registry::Action,
-        ui::{Effect, ListChoice, ListEntry, ListKind, Overlay, Ui, View, branch_entries, with_heading},
+        ui::{
+            Effect, ListChoice, ListEntry, ListKind, Overlay, Ui, View, branch_entries,
+            with_heading,
+        },
     },
 };
 
@@ -64,13 +67,23 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     // The last note is about keys.
     notes.truncate(notes.len() - usize::from(ui.export.is_some()));
     let wanted = cells(statistics.len() + notes.len() + 1);
-    let mut below =
-        RemainingArea(rows.take_bottom(wanted.min(area.height.saturating_sub(MIN_CLUSTER_HEIGHT + 2))));
+    let mut below = RemainingArea(
+        rows.take_bottom(wanted.min(area.height.saturating_sub(MIN_CLUSTER_HEIGHT + 2))),
+    );
     let titles = titles(ui, snapshot, comparison);
     // Both sides have the same width, and so the same layout. The line between them is drawn first.
-    let left = Rect { width: area.width / 2, ..rows.0 };
-    let right = Rect { x: left.right(), ..left };
-    let (bar, border) = (paint.glyphs.frame.vertical_left, paint.style(ColourRole::Border));
+    let left = Rect {
+        width: area.width / 2,
+        ..rows.0
+    };
+    let right = Rect {
+        x: left.right(),
+        ..left
+    };
+    let (bar, border) = (
+        paint.glyphs.frame.vertical_left,
+        paint.style(ColourRole::Border),
+    );
     for y in left.top()..left.bottom() {
         paint.cell((left.right() - 1, y).into(), bar, border);
     }
@@ -78,9 +91,14 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let _ = draw_side(paint, right, (ui, &comparison.other), &titles.1);
     (ui.frame.columns, ui.frame.cards) = (layout.columns, layout.cards);
     paint.rule(below.take_top(1), "side by side, so far");
-    let notes: Vec<_> =
-        notes.iter().map(|note| paint.span_line(format!(" {note}"), ColourRole::Dim)).collect();
-    paint.lines(below.take_bottom(cells(notes.len()).min(below.0.height / 2)), &notes);
+    let notes: Vec<_> = notes
+        .iter()
+        .map(|note| paint.span_line(format!(" {note}"), ColourRole::Dim))
+        .collect();
+    paint.lines(
+        below.take_bottom(cells(notes.len()).min(below.0.height / 2)),
+        &notes,
+    );
     paint.lines(below.0, &statistics);
 }
 
@@ -88,24 +106,45 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
 fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> (String, String) {
     let other = &comparison.other;
     match (&comparison.kind, ui.views.compare) {
-        (ComparisonKind::Branch { fork_point, branch_end: end }, _) => {
+        (
+            ComparisonKind::Branch {
+                fork_point,
+                branch_end: end,
+            },
+            _,
+        ) => {
             let is_beyond = other.view.position.at > end.at;
-            let beyond =
-                if is_beyond { format!(", left at {}: runs on by itself", end.at) } else { String::new() };
-            ("this line".into(), format!("branch, parted at {}{beyond}", fork_point.at))
+            let beyond = if is_beyond {
+                format!(", left at {}: runs on by itself", end.at)
+            } else {
+                String::new()
+            };
+            (
+                "this line".into(),
+                format!("branch, parted at {}{beyond}", fork_point.at),
+            )
         }
-        (ComparisonKind::Changed { change: Some(change), .. }, _) => {
-            ("this run".into(), format!("with {change}"))
-        }
+        (
+            ComparisonKind::Changed {
+                change: Some(change),
+                ..
+            },
+            _,
+        ) => ("this run".into(), format!("with {change}")),
         (ComparisonKind::Changed { change: None, .. }, Some(knob)) => {
             let name = knob.name().trim_start();
             let setting = |snapshot: &Snapshot| match knob.state(snapshot) {
                 Ok(KnobState { value, .. }) => format!("{name} {value}"),
                 Err(_) => format!("no {name}"),
             };
-            (format!("this run: {}", setting(snapshot)), format!("beside it: {}", setting(other)))
+            (
+                format!("this run: {}", setting(snapshot)),
+                format!("beside it: {}", setting(other)),
+            )
         }
-        (ComparisonKind::Changed { change: None, .. }, None) => ("this run".into(), "beside it".into()),
+        (ComparisonKind::Changed { change: None, .. }, None) => {
+            ("this run".into(), "beside it".into())
+        }
     }
 }
 
@@ -118,8 +157,14 @@ fn draw_side(
 ) -> cluster::CardLayout {
     let mut rows = RemainingArea(area);
     // Without the column of the line between the sides.
-    let text_area = |area: Rect| Rect { width: area.width - area.width.min(1), ..area };
-    let title = paint.clip(&format!(" {title}"), usize::from(area.width.saturating_sub(1)));
+    let text_area = |area: Rect| Rect {
+        width: area.width - area.width.min(1),
+        ..area
+    };
+    let title = paint.clip(
+        &format!(" {title}"),
+        usize::from(area.width.saturating_sub(1)),
+    );
     paint.text(text_area(rows.take_top(1)), 0, title, ColourRole::Title);
     panels::draw_headline(paint, text_area(rows.take_top(1)), snapshot);
     if area.height >= MIN_HEIGHT_FOR_EVENTS {
@@ -138,7 +183,10 @@ fn statistics(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
     let (done, failed) = (tally.reads + tally.writes, tally.refused + tally.timed_out);
     let took = |read: bool| {
         let succeeded = snapshot.operations.operations.iter().filter(|operation| {
-            operation.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+            operation
+                .answer
+                .as_ref()
+                .is_some_and(OperationOutcome::is_ok)
                 && (operation.act.verb() == "read") == read
         });
         describe_quantiles(&sorted(
@@ -153,7 +201,15 @@ fn statistics(snapshot: &Snapshot) -> Vec<(&'static str, String)> {
         ("reads took", took(true)),
         ("writes took", took(false)),
         ("everywhere in", describe_quantiles(&times)),
-        ("lost writes", snapshot.lost_writes().iter().map(|(_, lost)| lost).sum::<u64>().to_string()),
+        (
+            "lost writes",
+            snapshot
+                .lost_writes()
+                .iter()
+                .map(|(_, lost)| lost)
+                .sum::<u64>()
+                .to_string(),
+        ),
         ("messages", tally.sent.to_string()),
     ]
 }
@@ -199,7 +255,10 @@ fn statistics_lines(paint: &Painter<'_>, width: u16, runs: [&Snapshot; 2]) -> Ve
         let here = paint.clip(here, width.saturating_sub(2));
         let gap = " ".repeat(width.saturating_sub(here.width()));
         Line::from(vec![
-            paint.span(format!(" {name:<width$}", width = usize::from(NAME_WIDTH) - 1), ColourRole::Dim),
+            paint.span(
+                format!(" {name:<width$}", width = usize::from(NAME_WIDTH) - 1),
+                ColourRole::Dim,
+            ),
             Span::styled(here, style),
             Span::raw(gap),
             Span::styled(paint.clip(there, width), style),
@@ -218,11 +277,22 @@ impl Ui {
                 Vec::new()
             }
             (None, _) => {
-                let preventions = snapshot.explanation.preventions.iter().cloned().map(change_entry);
-                let mut entries = with_heading("What would have prevented it", preventions.collect());
-                entries.push(ListEntry::heading("The same seed and commands, from the beginning, with"));
+                let preventions = snapshot
+                    .explanation
+                    .preventions
+                    .iter()
+                    .cloned()
+                    .map(change_entry);
+                let mut entries =
+                    with_heading("What would have prevented it", preventions.collect());
+                entries.push(ListEntry::heading(
+                    "The same seed and commands, from the beginning, with",
+                ));
                 entries.extend(cluster_wide_candidates(snapshot).chain(knob_candidates(snapshot)));
-                entries.extend(with_heading("An abandoned future", branch_candidates(snapshot).collect()));
+                entries.extend(with_heading(
+                    "An abandoned future",
+                    branch_candidates(snapshot).collect(),
+                ));
                 self.open_list(ListKind::Compare, entries)
             }
         }
@@ -236,13 +306,18 @@ impl Ui {
 
     /// More seeds may change the order. A selection that the user has moved stays with its cure.
     pub(crate) fn refresh_cures(&mut self, snapshot: &Snapshot) {
-        let Some(list) = self.overlay.list_of(ListKind::Cures) else { return };
+        let Some(list) = self.overlay.list_of(ListKind::Cures) else {
+            return;
+        };
         let first = list.filtered().iter().position(|entry| !entry.is_heading());
         let chosen = Some(list.selected_choice())
             .filter(|it| *it != ListChoice::Heading && first != Some(list.selected));
         list.entries = cure_entries(snapshot);
-        list.selected =
-            list.filtered().iter().position(|entry| Some(&entry.choice) == chosen.as_ref()).unwrap_or(0);
+        list.selected = list
+            .filtered()
+            .iter()
+            .position(|entry| Some(&entry.choice) == chosen.as_ref())
+            .unwrap_or(0);
         list.move_selection(0);
     }
 
@@ -262,13 +337,23 @@ impl Ui {
 
 fn change_entry(change: PresetChange) -> ListEntry {
     let text = change.description.clone();
-    ListEntry::new(ListChoice::Compare(CompareWith::Change(change), None), "with", text)
+    ListEntry::new(
+        ListChoice::Compare(CompareWith::Change(change), None),
+        "with",
+        text,
+    )
 }
 
 /// Until their prices are known: the changes that prevent the anomaly of this run.
 fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let Some(ranking) = &snapshot.explanation.cures else {
-        return snapshot.explanation.preventions.iter().cloned().map(change_entry).collect();
+        return snapshot
+            .explanation
+            .preventions
+            .iter()
+            .cloned()
+            .map(change_entry)
+            .collect();
     };
     let mut entries = Vec::new();
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
@@ -283,7 +368,11 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
     let entries = branch_entries(snapshot).into_iter().enumerate();
     entries.map(|(index, entry)| {
         let text = format!("branch {}: {}", entry.label, entry.text);
-        ListEntry::new(ListChoice::Compare(CompareWith::Branch(index), None), "beside", text)
+        ListEntry::new(
+            ListChoice::Compare(CompareWith::Branch(index), None),
+            "beside",
+            text,
+        )
     })
 }
 
@@ -291,47 +380,78 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
 fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
     let (scenario, settings) = (&snapshot.scenario, &snapshot.view.settings);
     let everybody = |route: &str, words: &str| PresetChange {
-        set: scenario.clients.iter().map(|client| format!("clients.{}.route={route}", client.name)).collect(),
+        set: scenario
+            .clients
+            .iter()
+            .map(|client| format!("clients.{}.route={route}", client.name))
+            .collect(),
         description: words.into(),
     };
     let levels = [("one", "ONE"), ("quorum", "QUORUM"), ("all", "ALL")];
     let levels = levels.map(|(level, name)| {
-        PresetChange::new(format!("levels={level}"), format!("reads and writes at {name}"))
+        PresetChange::new(
+            format!("levels={level}"),
+            format!("reads and writes at {name}"),
+        )
     });
     let routes = [
         everybody("sticky", "sticky sessions for everybody"),
-        everybody("round_robin", "requests sent to one replica after the other"),
+        everybody(
+            "round_robin",
+            "requests sent to one replica after the other",
+        ),
     ];
     let others = PresetChange::of_protocol(settings, scenario.replicas.len())
         .into_iter()
         .filter(|change| !change.set[0].starts_with("levels="));
-    let changes = levels.into_iter().chain(routes).chain(others).collect::<Vec<_>>();
+    let changes = levels
+        .into_iter()
+        .chain(routes)
+        .chain(others)
+        .collect::<Vec<_>>();
     let described = |scenario: &Scenario| format!("{:?}{:?}", scenario.settings, scenario.clients);
     let has_effect = move |change: &PresetChange| {
-        scenario.with_changes(&change.set).is_ok_and(|other| described(&other) != described(scenario))
+        scenario
+            .with_changes(&change.set)
+            .is_ok_and(|other| described(&other) != described(scenario))
     };
     changes.into_iter().filter(has_effect).map(change_entry)
 }
 
 /// Every other value of every knob.
 fn knob_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
-    Knob::all_with_state(snapshot).into_iter().flat_map(move |(knob, state)| {
-        let Ok(state) = state else { return Vec::new() };
-        let entry = |command: &Command| {
-            let Command::Set(setting) = command else { return None };
-            let value = partial_value(knob, setting, snapshot);
-            let value = value.unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
-            let choice = ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(knob));
-            Some(ListEntry::new(choice, knob.name().trim_start(), format!("{value}, not {}", state.value)))
-        };
-        state.alternatives.iter().filter_map(entry).collect::<Vec<_>>()
-    })
+    Knob::all_with_state(snapshot)
+        .into_iter()
+        .flat_map(move |(knob, state)| {
+            let Ok(state) = state else { return Vec::new() };
+            let entry = |command: &Command| {
+                let Command::Set(setting) = command else {
+                    return None;
+                };
+                let value = partial_value(knob, setting, snapshot);
+                let value = value.unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
+                let choice = ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(knob));
+                Some(ListEntry::new(
+                    choice,
+                    knob.name().trim_start(),
+                    format!("{value}, not {}", state.value),
+                ))
+            };
+            state
+                .alternatives
+                .iter()
+                .filter_map(entry)
+                .collect::<Vec<_>>()
+        })
 }
 
 /// The new value of a knob that changes only a part of a setting. The description of the whole setting would not show it.
 fn partial_value(knob: Knob, setting: &SettingChange, snapshot: &Snapshot) -> Option<String> {
     // The names of such knobs are indented.
-    let mut view = knob.name().starts_with(' ').then(|| ClusterView::clone(&snapshot.view))?;
+    let mut view = knob
+        .name()
+        .starts_with(' ')
+        .then(|| ClusterView::clone(&snapshot.view))?;
     match setting {
         SettingChange::AntiEntropy(next) => view.settings.anti_entropy = *next,
         SettingChange::Hints(_) => view.settings.protocol.apply_setting(setting),

@@ -20,9 +20,15 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
     },
     copy: |ui, snapshot| {
         let event = snapshot.events.get(ui.scroll)?;
-        let key = event.cause.as_ref().map_or_else(String::new, |cause| format!(" [{cause}]"));
+        let key = event
+            .cause
+            .as_ref()
+            .map_or_else(String::new, |cause| format!(" [{cause}]"));
         let time = snapshot.time_precision().format(event.at.at);
-        Some(("the topmost event".into(), format!("{time} {}{key}", event.text)))
+        Some((
+            "the topmost event".into(),
+            format!("{time} {}{key}", event.text),
+        ))
     },
     ..ViewDefinition::DEFAULT
 };

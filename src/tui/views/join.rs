@@ -38,7 +38,12 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
     dock: Dock::FullScreen,
     draw,
     on_action: act,
-    copy: |ui, _| Some(("the address".into(), ui.options.server.as_ref()?.join_url(ui.views.join.address))),
+    copy: |ui, _| {
+        Some((
+            "the address".into(),
+            ui.options.server.as_ref()?.join_url(ui.views.join.address),
+        ))
+    },
     ..ViewDefinition::DEFAULT
 };
 
@@ -60,9 +65,14 @@ fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> 
         // The class sees the projector, so the code goes to the clipboard.
         Action::Inspect => {
             let Some(codes) = &ui.options.server.as_ref()?.codes else {
-                return Some(ui.refuse_action("only this machine is answered, and it needs no code"));
+                return Some(
+                    ui.refuse_action("only this machine is answered, and it needs no code"),
+                );
             };
-            return Some(vec![Effect::Copy { what: "the admin code".into(), text: codes.admin.clone() }]);
+            return Some(vec![Effect::Copy {
+                what: "the admin code".into(),
+                text: codes.admin.clone(),
+            }]);
         }
         Action::Delete => {
             let Some(place) = class.places().nth(count.checked_sub(state.selected + 1)?) else {
@@ -90,7 +100,10 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
     let Some(served) = ui.options.server.clone() else {
         let preset = ui.preset.as_deref().unwrap_or("PRESET");
         let text = if IS_WEB_PAGE {
-            format!("Nobody can join: {}.", Refusal::NeedsNativeProgram("a class by phone"))
+            format!(
+                "Nobody can join: {}.",
+                Refusal::NeedsNativeProgram("a class by phone")
+            )
         } else {
             format!(
                 "Nobody can join yet. Begin like this, and phones find a QR code here: laggard --serve=lan {preset}"
@@ -99,10 +112,19 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
         return paint.paragraph(area, 0, 1, &text, ColourRole::Text);
     };
     let mut beside = RemainingArea(area);
-    if let Some(code) = fit_qr_code(paint, area, MIN_TEXT_WIDTH, &served.join_url(ui.views.join.address)) {
+    if let Some(code) = fit_qr_code(
+        paint,
+        area,
+        MIN_TEXT_WIDTH,
+        &served.join_url(ui.views.join.address),
+    ) {
         code.draw(paint);
         let taken = code.area.width + 2;
-        beside = RemainingArea(Rect { x: area.x + taken, width: area.width - taken, ..area });
+        beside = RemainingArea(Rect {
+            x: area.x + taken,
+            width: area.width - taken,
+            ..area
+        });
     }
     draw_address(paint, &mut beside, &served, ui);
     let keys = keys_text(ui, &served);
@@ -121,13 +143,20 @@ fn draw_wrapped(paint: &mut Painter<'_>, rows: &mut RemainingArea, text: &str, r
 /// The address and the code for phones without a camera, as large as possible.
 fn draw_address(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: &ServerInfo, ui: &Ui) {
     let address = served.addresses[ui.views.join.address % served.addresses.len()].clone();
-    let code = served.codes.as_ref().map(|codes| format!("CODE {}", codes.join));
+    let code = served
+        .codes
+        .as_ref()
+        .map(|codes| format!("CODE {}", codes.join));
     let room = rows.0.height.saturating_sub(MIN_ROWS_BELOW);
     let style = bold(paint.style(ColourRole::Text));
     let large = PixelSize::all(paint.glyphs).iter().find_map(|size| {
         // An address is split after a dot or before the port.
         let (host, port) = address.split_at(address.rfind(':')?);
-        let mut lines = size.wrap(host.split_inclusive(['.', ':']).chain([port]), "", rows.0.width)?;
+        let mut lines = size.wrap(
+            host.split_inclusive(['.', ':']).chain([port]),
+            "",
+            rows.0.width,
+        )?;
         lines.extend(code.clone());
         let fits = lines.iter().all(|line| size.fits(line, rows.0.width));
         let height = u16::try_from(lines.len()).ok()? * (size.rows() + 1) - 1;
@@ -149,21 +178,35 @@ fn keys_text(ui: &Ui, served: &ServerInfo) -> String {
     let addresses = served.addresses.len();
     let next = (addresses > 1).then(|| {
         let number = ui.views.join.address % addresses + 1;
-        format!("{}: next address ({number} of {addresses})", main_key(Action::Right))
+        format!(
+            "{}: next address ({number} of {addresses})",
+            main_key(Action::Right)
+        )
     });
     let people = (ui.class.state().places().count() > 0).then(|| {
-        let turns = if ui.class.state().names == NameVisibility::Hidden { "show" } else { "hide" };
+        let turns = if ui.class.state().names == NameVisibility::Hidden {
+            "show"
+        } else {
+            "hide"
+        };
         let (names, delete) = (main_key(Action::Names), main_key(Action::Delete));
         format!("{names}: {turns} names   {delete}: take out the chosen one")
     });
-    [next, people].into_iter().flatten().collect::<Vec<_>>().join("   ")
+    [next, people]
+        .into_iter()
+        .flatten()
+        .collect::<Vec<_>>()
+        .join("   ")
 }
 
 /// "3 have joined, 2 sessions are open". There is at least one place.
 fn places_text(class: &ClassState) -> String {
     let count = |kind| class.places().filter(|place| place.kind == kind).count();
     let (participants, sessions) = (count(PlaceKind::Participant), count(PlaceKind::Session));
-    let joined = format!("{participants} {} joined", if participants == 1 { "has" } else { "have" });
+    let joined = format!(
+        "{participants} {} joined",
+        if participants == 1 { "has" } else { "have" }
+    );
     let verb = if sessions == 1 { "is" } else { "are" };
     let open = format!("{} {verb} open", pluralize(sessions as u64, "session"));
     match (participants, sessions) {
@@ -176,12 +219,19 @@ fn places_text(class: &ClassState) -> String {
 /// The address with the most places, if it has more than a few: a router, or a program that takes them.
 fn crowd_text(class: &ClassState) -> Option<String> {
     let counts = count_by_address(class.places()).into_iter();
-    let (count, address) = counts.filter_map(|(address, count)| Some((count, address?))).max()?;
+    let (count, address) = counts
+        .filter_map(|(address, count)| Some((count, address?)))
+        .max()?;
     (count > FEW_PLACES).then(|| format!("{count} of them come from {address}"))
 }
 
 /// The number of participants and sessions, and their names, the newest first. If there are none, hints.
-fn draw_participants(paint: &mut Painter<'_>, rows: &mut RemainingArea, ui: &Ui, snapshot: &Snapshot) {
+fn draw_participants(
+    paint: &mut Painter<'_>,
+    rows: &mut RemainingArea,
+    ui: &Ui,
+    snapshot: &Snapshot,
+) {
     let class = ui.class.state();
     if class.is_full(&snapshot.view) {
         let text = format!("All {MAX_CLIENTS} places for clients are taken.");
@@ -189,10 +239,16 @@ fn draw_participants(paint: &mut Painter<'_>, rows: &mut RemainingArea, ui: &Ui,
     }
     let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
     names.reverse();
-    if ui.options.server.as_ref().is_some_and(|served| served.codes.is_none()) {
+    if ui
+        .options
+        .server
+        .as_ref()
+        .is_some_and(|served| served.codes.is_none())
+    {
         let preset = ui.preset.as_deref().unwrap_or("PRESET");
-        let text =
-            format!("Only this machine opens that. For phones begin with laggard --serve=lan {preset}");
+        let text = format!(
+            "Only this machine opens that. For phones begin with laggard --serve=lan {preset}"
+        );
         draw_wrapped(paint, rows, &text, ColourRole::Stale);
     } else if names.is_empty() {
         draw_wrapped(paint, rows, "Nobody has joined yet.", ColourRole::Title);
@@ -214,9 +270,19 @@ fn draw_participants(paint: &mut Painter<'_>, rows: &mut RemainingArea, ui: &Ui,
     let first = ui.views.join.selected / (shown * columns) * (shown * columns);
     for row in first..names.len().min(first + shown) {
         let mut spans = Vec::new();
-        for (index, name) in names.iter().enumerate().skip(row).step_by(shown).take(columns) {
+        for (index, name) in names
+            .iter()
+            .enumerate()
+            .skip(row)
+            .step_by(shown)
+            .take(columns)
+        {
             let is_selected = index == ui.views.join.selected;
-            let role = if is_selected { ColourRole::Selected } else { ColourRole::Text };
+            let role = if is_selected {
+                ColourRole::Selected
+            } else {
+                ColourRole::Text
+            };
             spans.push(Span::raw(paint.glyphs.mark(role)));
             spans.push(paint.span(*name, role));
             spans.push(Span::raw(" ".repeat(widest - 1 - name.width())));

@@ -54,28 +54,62 @@ fn title(width: u16, ui: &Ui) -> String {
         return "knobs".into();
     }
     let key = registry::main_key(Action::Knobs);
-    let long = format!("knobs (up and down choose, left and right turn, Enter types, {key} closes)");
+    let long =
+        format!("knobs (up and down choose, left and right turn, Enter types, {key} closes)");
     let short = format!("knobs ({key} closes)");
-    if long.width() + 4 <= usize::from(width) { long } else { short }
+    if long.width() + 4 <= usize::from(width) {
+        long
+    } else {
+        short
+    }
 }
 
 /// Draws the table, scrolled to the selected knob.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     let shown = Knob::all_with_state(snapshot);
-    let selected = shown.iter().position(|(knob, _)| *knob == ui.views.knobs).unwrap_or(0);
+    let selected = shown
+        .iter()
+        .position(|(knob, _)| *knob == ui.views.knobs)
+        .unwrap_or(0);
     let detail_height = if area.height > 6 { 3 } else { 0 };
     let height = area.height - detail_height;
-    let first = (selected + 2).min(shown.len()).saturating_sub(usize::from(height));
+    let first = (selected + 2)
+        .min(shown.len())
+        .saturating_sub(usize::from(height));
     for (row, (index, (knob, state))) in (0..height).zip(shown.iter().enumerate().skip(first)) {
-        let role = if index == selected { ColourRole::Selected } else { ColourRole::Text };
-        paint.line(area, row, &knob_line(paint, area.width.into(), (*knob, state), role));
+        let role = if index == selected {
+            ColourRole::Selected
+        } else {
+            ColourRole::Text
+        };
+        paint.line(
+            area,
+            row,
+            &knob_line(paint, area.width.into(), (*knob, state), role),
+        );
     }
     let hidden = shown.len().saturating_sub(first + usize::from(height));
-    let below = Rect { y: area.y + height, height: detail_height, ..area };
-    let more = if hidden > 0 { format!(", down: {hidden} more knobs") } else { String::new() };
-    let Some((knob, state)) = shown.get(selected) else { return };
+    let below = Rect {
+        y: area.y + height,
+        height: detail_height,
+        ..area
+    };
+    let more = if hidden > 0 {
+        format!(", down: {hidden} more knobs")
+    } else {
+        String::new()
+    };
+    let Some((knob, state)) = shown.get(selected) else {
+        return;
+    };
     let title = format!("{}{more}", knob.name().trim_start());
-    paint.rule(Rect { height: detail_height.min(1), ..below }, &title);
+    paint.rule(
+        Rect {
+            height: detail_height.min(1),
+            ..below
+        },
+        &title,
+    );
     let (meaning, role) = match state {
         Ok(state) => (&*state.meaning, ColourRole::Advice),
         Err(why) => (*why, ColourRole::Dim),
@@ -90,7 +124,10 @@ fn knob_line(
     role: ColourRole,
 ) -> Line<'static> {
     let mark = paint.glyphs.mark(role);
-    let mut spans = vec![Span::raw(format!(" {mark} ")), paint.span(format!("{:<NAME$}", knob.name()), role)];
+    let mut spans = vec![
+        Span::raw(format!(" {mark} ")),
+        paint.span(format!("{:<NAME$}", knob.name()), role),
+    ];
     match state {
         Ok(state) => {
             spans.extend(value(paint, state));
@@ -107,13 +144,25 @@ fn knob_line(
 /// The value, with an arrow for each direction in which it can be turned.
 fn value(paint: &Painter<'_>, state: &KnobState) -> [Span<'static>; 4] {
     let [left, right, ..] = paint.glyphs.arrows;
-    let arrow = |turn, glyph: &'static str| if state.command_for(turn).is_some() { glyph } else { " " };
+    let arrow = |turn, glyph: &'static str| {
+        if state.command_for(turn).is_some() {
+            glyph
+        } else {
+            " "
+        }
+    };
     let text = paint.clip(&state.value, VALUE);
     let pad = " ".repeat(VALUE - text.width());
     [
-        paint.span(format!(" {} ", arrow(KnobDirection::Down, left)), ColourRole::HintKey),
+        paint.span(
+            format!(" {} ", arrow(KnobDirection::Down, left)),
+            ColourRole::HintKey,
+        ),
         paint.bold_span(text, ColourRole::Text),
-        paint.span(format!(" {}", arrow(KnobDirection::Up, right)), ColourRole::HintKey),
+        paint.span(
+            format!(" {}", arrow(KnobDirection::Up, right)),
+            ColourRole::HintKey,
+        ),
         Span::raw(format!("{pad} ")),
     ]
 }
@@ -122,16 +171,27 @@ impl Ui {
     pub(crate) fn toggle_knobs(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let selected = &mut self.views.knobs;
         if selected.state(snapshot).is_err() {
-            *selected = Knob::all_with_state(snapshot).first().map_or(*selected, |(first, _)| *first);
+            *selected = Knob::all_with_state(snapshot)
+                .first()
+                .map_or(*selected, |(first, _)| *first);
         }
-        self.view = if self.view == View::Knobs { View::Cluster } else { View::Knobs };
+        self.view = if self.view == View::Knobs {
+            View::Cluster
+        } else {
+            View::Knobs
+        };
         Vec::new()
     }
 
     fn select_knob(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
         let (shown, selected) = (Knob::all_with_state(snapshot), &mut self.views.knobs);
-        let at = shown.iter().position(|(knob, _)| knob == selected).unwrap_or(0);
-        *selected = shown.get(at.saturating_add_signed(by)).map_or(*selected, |(knob, _)| *knob);
+        let at = shown
+            .iter()
+            .position(|(knob, _)| knob == selected)
+            .unwrap_or(0);
+        *selected = shown
+            .get(at.saturating_add_signed(by))
+            .map_or(*selected, |(knob, _)| *knob);
         Vec::new()
     }
 
@@ -151,7 +211,9 @@ impl Ui {
             Err(why) => format!("{name}: {why}"),
             Ok(state) => match state.command_for(turn) {
                 Some(command) => return request_from_key(Action::Knobs, vec![command.clone()]),
-                None if state.is_fixed() => format!("{name}: only a preset sets it, before the run begins"),
+                None if state.is_fixed() => {
+                    format!("{name}: only a preset sets it, before the run begins")
+                }
                 None => format!("{name} {}: it goes no further that way", state.value),
             },
         };

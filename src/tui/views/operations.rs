@@ -22,13 +22,19 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
     on_action: Ui::on_table_action,
     on_click: Ui::click_operation,
     on_scroll: |ui, by, snapshot| {
-        let OperationsViewState { table, imported, .. } = &mut ui.views.operations;
+        let OperationsViewState {
+            table, imported, ..
+        } = &mut ui.views.operations;
         table.move_selection(OperationRows::of(imported.as_ref(), snapshot).rows(), by);
     },
     copy: |ui, snapshot| {
         let state = &ui.views.operations;
         let index = state.selected(snapshot)?;
-        let lines = state.shown(snapshot).describe(Some(index)).into_iter().map(|(line, _)| line);
+        let lines = state
+            .shown(snapshot)
+            .describe(Some(index))
+            .into_iter()
+            .map(|(line, _)| line);
         Some(("the chosen operation".into(), join(lines, "\n")))
     },
 };
@@ -46,15 +52,24 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
         let (shown, typed) = (state.shown(snapshot), table.filter_text());
         let found = table.count(shown.rows());
         return match table.progress(shown.rows()) {
-            Some(percent) => format!("operations /{typed}: {found} so far, {percent}% looked through"),
+            Some(percent) => {
+                format!("operations /{typed}: {found} so far, {percent}% looked through")
+            }
             None => format!("operations /{typed}: {found} of {count} (Esc: all)"),
         };
     }
-    let older = if forgotten > 0 { format!(", {forgotten} older forgotten") } else { String::new() };
+    let older = if forgotten > 0 {
+        format!(", {forgotten} older forgotten")
+    } else {
+        String::new()
+    };
     let (place, follows) = if table.follows_newest() {
         (String::new(), "")
     } else {
-        (format!("{} of ", state.selected(snapshot).map_or(0, |at| at + 1)), "; End: newest")
+        (
+            format!("{} of ", state.selected(snapshot).map_or(0, |at| at + 1)),
+            "; End: newest",
+        )
     };
     let keys = format!("Enter explains, / filters{follows}");
     ui.title_with_keys(&format!("operations: {place}{count}{older}"), &keys)
@@ -63,15 +78,24 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
 /// Returns the positions of the rows.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -> RowAreas {
     let searches = ui.views.operations.is_searching();
-    let OperationsViewState { table, is_explaining, imported, .. } = &mut ui.views.operations;
+    let OperationsViewState {
+        table,
+        is_explaining,
+        imported,
+        ..
+    } = &mut ui.views.operations;
     let shown = OperationRows::of(imported.as_ref(), snapshot);
     let mut rest = RemainingArea(area);
     if *is_explaining {
         let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(shown.rows())));
-        let max = (area.height * 3 / 5).max(2).min(area.height.saturating_sub(3));
+        let max = (area.height * 3 / 5)
+            .max(2)
+            .min(area.height.saturating_sub(3));
         let mut below = RemainingArea(rest.take_bottom(cells(lines.len() + 1).min(max)));
         let title = match shown {
-            OperationRows::Run(_) => "the chosen operation (Enter again: go there, e: why, Esc closes)",
+            OperationRows::Run(_) => {
+                "the chosen operation (Enter again: go there, e: why, Esc closes)"
+            }
             OperationRows::Imported(_) => "the chosen operation (Esc closes)",
         };
         paint.rule(below.take_top(1), title);
@@ -96,8 +120,17 @@ impl Ui {
     }
 
     /// Handles an action of the table; `None` for other actions.
-    pub(crate) fn on_table_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, is_explaining, imported, .. } = &mut self.views.operations;
+    pub(crate) fn on_table_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
+        let OperationsViewState {
+            table,
+            is_explaining,
+            imported,
+            ..
+        } = &mut self.views.operations;
         let shown = OperationRows::of(imported.as_ref(), snapshot);
         let rows = shown.rows();
         match action {
@@ -120,7 +153,12 @@ impl Ui {
 
     /// Handles an action that only an imported history has.
     fn handle_history_action(&mut self, action: Action) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, is_explaining, imported, .. } = &mut self.views.operations;
+        let OperationsViewState {
+            table,
+            is_explaining,
+            imported,
+            ..
+        } = &mut self.views.operations;
         let imported = imported.as_mut()?;
         let here = table.selected(&imported.rows);
         let jump = match action {
@@ -145,7 +183,9 @@ impl Ui {
 
     /// Selects a key of an imported history.
     pub(crate) fn go_to_key(&mut self, object: usize) -> Vec<Effect> {
-        let OperationsViewState { table, imported, .. } = &mut self.views.operations;
+        let OperationsViewState {
+            table, imported, ..
+        } = &mut self.views.operations;
         if let Some(imported) = imported
             && let Some(row) = imported.find_key(object)
         {
@@ -157,8 +197,12 @@ impl Ui {
     /// Goes to the end of the selected operation.
     fn go_to_operation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let (table, rows) = (&mut self.views.operations.table, RunRows::of(snapshot));
-        let selected = table.selected(&rows).and_then(|index| Some((index, rows.operation(index)?)));
-        let Some((index, operation)) = selected else { return self.refuse_action("no operation is chosen") };
+        let selected = table
+            .selected(&rows)
+            .and_then(|index| Some((index, rows.operation(index)?)));
+        let Some((index, operation)) = selected else {
+            return self.refuse_action("no operation is chosen");
+        };
         // Later operations vanish when the run goes back. This one stays selected.
         table.select(&rows, index);
         if let Some(node) = operation.coordinator.or(operation.contacts.last().copied()) {
@@ -181,12 +225,22 @@ impl Ui {
     }
 
     pub(crate) fn is_filtering(&self) -> bool {
-        matches!(&self.overlay, Overlay::Prompt(Prompt { kind: PromptKind::Filter, .. }))
+        matches!(
+            &self.overlay,
+            Overlay::Prompt(Prompt {
+                kind: PromptKind::Filter,
+                ..
+            })
+        )
     }
 
     /// Applies the filter while the user types it.
     pub(crate) fn filter_as_typed(&mut self) {
-        if let Overlay::Prompt(Prompt { kind: PromptKind::Filter, text, .. }) = &self.overlay
+        if let Overlay::Prompt(Prompt {
+            kind: PromptKind::Filter,
+            text,
+            ..
+        }) = &self.overlay
             && text != self.views.operations.table.filter_text()
         {
             self.views.operations.table.set_filter(text);
@@ -195,18 +249,28 @@ impl Ui {
 
     /// Filters the next batch of rows. The operations of a run change, so the filter starts again with the first.
     pub(crate) fn refilter(&mut self, snapshot: &Snapshot) {
-        let OperationsViewState { table, imported, .. } = &mut self.views.operations;
+        let OperationsViewState {
+            table, imported, ..
+        } = &mut self.views.operations;
         if self.view == View::Operations && table.is_filtered() {
             if imported.is_none() {
                 table.restart_filter();
             }
-            table.filter_more_rows(OperationRows::of(imported.as_ref(), snapshot).rows(), FILTER_BATCH);
+            table.filter_more_rows(
+                OperationRows::of(imported.as_ref(), snapshot).rows(),
+                FILTER_BATCH,
+            );
         }
     }
 
     /// Shows the verdict on a history when it is known. Selects the first violation, unless the user has moved the selection.
     pub(crate) fn apply_verdict(&mut self) {
-        let OperationsViewState { table, imported: Some(imported), .. } = &mut self.views.operations else {
+        let OperationsViewState {
+            table,
+            imported: Some(imported),
+            ..
+        } = &mut self.views.operations
+        else {
             return;
         };
         if !imported.mark_rows() {
@@ -221,9 +285,21 @@ impl Ui {
     }
 
     /// A click selects a row. A click on the selected row explains it.
-    pub(crate) fn click_operation(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, rows, imported, .. } = &mut self.views.operations;
-        let index = rows.iter().find(|(row, _)| row.contains(at)).map(|(_, index)| *index)?;
+    pub(crate) fn click_operation(
+        &mut self,
+        at: Position,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
+        let OperationsViewState {
+            table,
+            rows,
+            imported,
+            ..
+        } = &mut self.views.operations;
+        let index = rows
+            .iter()
+            .find(|(row, _)| row.contains(at))
+            .map(|(_, index)| *index)?;
         let shown = OperationRows::of(imported.as_ref(), snapshot);
         if table.selected(shown.rows()) == Some(index) {
             return self.on_table_action(Action::Inspect, snapshot);

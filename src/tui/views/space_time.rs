@@ -48,7 +48,11 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
 /// The heading. It depends on the drawn layout.
 fn title(ui: &Ui, snapshot: &Snapshot) -> String {
     let has_lines = ui.frame.lanes.as_ref().is_none_or(LaneLayout::has_lines);
-    let hint = if has_lines { "" } else { "; no room for lines: arrows mark what came from above or below" };
+    let hint = if has_lines {
+        ""
+    } else {
+        "; no room for lines: arrows mark what came from above or below"
+    };
     format!("space-time, {} across{hint}", time_span(ui, snapshot))
 }
 
@@ -58,23 +62,46 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Op
     let clients = chart.calls.iter().map(|call| call.client).collect();
     // Room for lines between the lanes matters more than a legend below them.
     let with_footer = |footer: u16| {
-        let body = Rect { height: area.height.saturating_sub(footer), ..area };
+        let body = Rect {
+            height: area.height.saturating_sub(footer),
+            ..area
+        };
         let selected = (ui.selection.replica, ui.selection.client, snapshot);
-        Some((footer, LaneLayout::new(body, selected, chart, &clients, MAX_GAP)?))
+        Some((
+            footer,
+            LaneLayout::new(body, selected, chart, &clients, MAX_GAP)?,
+        ))
     };
     let roomy = with_footer(3).filter(|(_, layout)| area.height >= 9 && layout.has_lines());
     let bare = || with_footer(1).filter(|(_, layout)| area.height < 9 || layout.has_lines());
-    let (footer, layout) = roomy.or_else(bare).or_else(|| with_footer(3)).or_else(|| with_footer(1))?;
+    let (footer, layout) = roomy
+        .or_else(bare)
+        .or_else(|| with_footer(3))
+        .or_else(|| with_footer(1))?;
     let event = chart.last_event(ui.selection.replica, snapshot.view.position);
     let highlighted = event.filter(|_| ui.views.space_time.shows_cone);
     let cone = highlighted.map(|event| CausalCone::of(chart, event.node, event.order));
-    let ctx = DiagramContext { chart, snapshot, ui, layout: &layout, cone: cone.as_ref() };
+    let ctx = DiagramContext {
+        chart,
+        snapshot,
+        ui,
+        layout: &layout,
+        cone: cone.as_ref(),
+    };
     lanes::draw(paint, &ctx);
     lines::draw(paint, &ctx);
     lanes::draw_events(paint, &ctx);
     lanes::draw_playhead(paint, &ctx, layout.lane_rows());
     let row = area.height - footer;
-    lanes::draw_axis(paint, Rect { y: area.y + row, height: 1, ..area }, &ctx);
+    lanes::draw_axis(
+        paint,
+        Rect {
+            y: area.y + row,
+            height: 1,
+            ..area
+        },
+        &ctx,
+    );
     if footer > 1 {
         paint.line(area, row + 1, &selected_event_line(paint, &ctx));
         paint.line(area, row + 2, &legend(paint, &ctx));
@@ -84,43 +111,75 @@ fn draw(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) -> Op
 
 /// The last event at the selected replica.
 fn selected_event_line(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
-    let Some(event) = ctx.chart.last_event(ctx.ui.selection.replica, ctx.snapshot.view.position) else {
+    let Some(event) = ctx
+        .chart
+        .last_event(ctx.ui.selection.replica, ctx.snapshot.view.position)
+    else {
         let name = ctx.snapshot.replica_name(ctx.ui.selection.replica);
         let text = format!(" {name}: nothing has happened there in this stretch");
         return paint.span_line(text, ColourRole::Dim);
     };
-    let cause = event.cause.as_ref().map(|cause| paint.span(format!(" [{cause}]"), ColourRole::HintKey));
+    let cause = event
+        .cause
+        .as_ref()
+        .map(|cause| paint.span(format!(" [{cause}]"), ColourRole::HintKey));
     let time = paint.span(format!(" {} ", event.at.at), ColourRole::Dim);
-    [time, paint.span(&*event.text, ColourRole::Text)].into_iter().chain(cause).collect()
+    [time, paint.span(&*event.text, ColourRole::Text)]
+        .into_iter()
+        .chain(cause)
+        .collect()
 }
 
 fn legend(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
     let entry = |glyph: &str, role: ColourRole, text: &str| {
-        [paint.span(format!(" {glyph}"), role), paint.span(format!(" {text} "), ColourRole::Dim)]
+        [
+            paint.span(format!(" {glyph}"), role),
+            paint.span(format!(" {text} "), ColourRole::Dim),
+        ]
     };
     if let Some(cone) = ctx.cone {
         let count = |relation| {
             let events = ctx.chart.events.iter();
-            events.filter(|event| cone.event_relation(event.node, event.order) == relation).count()
+            events
+                .filter(|event| cone.event_relation(event.node, event.order) == relation)
+                .count()
         };
         let entries = [
-            (ColourRole::Title, "may have caused it", CausalRelation::Past),
+            (
+                ColourRole::Title,
+                "may have caused it",
+                CausalRelation::Past,
+            ),
             (ColourRole::Text, "it may cause", CausalRelation::Future),
             (ColourRole::Dim, "concurrent", CausalRelation::Concurrent),
         ];
-        let entries =
-            paint.glyphs.causal.into_iter().zip(entries).flat_map(|(glyph, (role, text, relation))| {
-                entry(&glyph.repeat(2), role, &format!("{text}: {}", count(relation)))
-            });
+        let entries = paint.glyphs.causal.into_iter().zip(entries).flat_map(
+            |(glyph, (role, text, relation))| {
+                entry(
+                    &glyph.repeat(2),
+                    role,
+                    &format!("{text}: {}", count(relation)),
+                )
+            },
+        );
         return entries.collect();
     }
     let marks = [(ColourRole::Stale, "stale"), (ColourRole::Lost, "lost")];
-    let marks = marks.into_iter().flat_map(|(role, text)| entry(paint.glyphs.mark(role), role, text));
-    let keys = [("arrows", "scrub"), ("{ }", "zoom"), ("Enter", "cause and effect")];
-    let keys = keys.into_iter().filter(|_| ctx.ui.export.is_none()).flat_map(|(key, action)| {
-        let key = paint.span(format!("  {key}"), ColourRole::HintKey);
-        [key, paint.span(format!(" {action}"), ColourRole::Dim)]
-    });
+    let marks = marks
+        .into_iter()
+        .flat_map(|(role, text)| entry(paint.glyphs.mark(role), role, text));
+    let keys = [
+        ("arrows", "scrub"),
+        ("{ }", "zoom"),
+        ("Enter", "cause and effect"),
+    ];
+    let keys = keys
+        .into_iter()
+        .filter(|_| ctx.ui.export.is_none())
+        .flat_map(|(key, action)| {
+            let key = paint.span(format!("  {key}"), ColourRole::HintKey);
+            [key, paint.span(format!(" {action}"), ColourRole::Dim)]
+        });
     marks.chain(keys).collect()
 }
 
@@ -128,16 +187,23 @@ impl Ui {
     /// Left and right move by one column, up and down to the next lane. `None` for other actions.
     pub(crate) fn scrub(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
         let (now, lane) = (snapshot.view.position.at, self.selection.replica.index());
-        Some(match (action, self.frame.lanes.as_ref().map(LaneLayout::time_per_column)) {
-            (Action::Left | Action::Right | Action::Up | Action::Down, None) => {
-                self.refuse_action("there is no room here for a space-time diagram")
-            }
-            (Action::Left, Some(step)) => vec![seek(SimTime(now.0.saturating_sub(step.0)))],
-            (Action::Right, Some(step)) => self.go_to(now + step, snapshot),
-            (Action::Up, _) => self.select_replica(lane.saturating_sub(1)),
-            (Action::Down, _) => self.select_replica((lane + 1).min(snapshot.view.replicas.len() - 1)),
-            _ => return None,
-        })
+        Some(
+            match (
+                action,
+                self.frame.lanes.as_ref().map(LaneLayout::time_per_column),
+            ) {
+                (Action::Left | Action::Right | Action::Up | Action::Down, None) => {
+                    self.refuse_action("there is no room here for a space-time diagram")
+                }
+                (Action::Left, Some(step)) => vec![seek(SimTime(now.0.saturating_sub(step.0)))],
+                (Action::Right, Some(step)) => self.go_to(now + step, snapshot),
+                (Action::Up, _) => self.select_replica(lane.saturating_sub(1)),
+                (Action::Down, _) => {
+                    self.select_replica((lane + 1).min(snapshot.view.replicas.len() - 1))
+                }
+                _ => return None,
+            },
+        )
     }
 
     /// Goes to a time of the run so far.
@@ -146,17 +212,34 @@ impl Ui {
             return self.refuse_action("this is the latest moment; space lets time go on");
         }
         let is_end = time >= snapshot.end.at;
-        vec![if is_end { Effect::Request(LaboratoryRequest::ToEnd) } else { seek(time) }]
+        vec![if is_end {
+            Effect::Request(LaboratoryRequest::ToEnd)
+        } else {
+            seek(time)
+        }]
     }
 
     /// Goes to the time and the replica that were clicked.
-    pub(crate) fn click_diagram(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
-        let layout = self.frame.lanes.as_ref().filter(|layout| layout.area.contains(at))?;
+    pub(crate) fn click_diagram(
+        &mut self,
+        at: Position,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
+        let layout = self
+            .frame
+            .lanes
+            .as_ref()
+            .filter(|layout| layout.area.contains(at))?;
         let (time, node) = (layout.time_at(at), layout.node_at(at));
         if let Some(node) = node {
             self.select_replica(node.index());
         }
-        Some(time.filter(|time| *time <= snapshot.end.at).map(seek).into_iter().collect())
+        Some(
+            time.filter(|time| *time <= snapshot.end.at)
+                .map(seek)
+                .into_iter()
+                .collect(),
+        )
     }
 
     pub(crate) fn zoom(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
@@ -166,7 +249,10 @@ impl Ui {
             return self.refuse_action("no further");
         }
         self.views.space_time.zoom = zoom;
-        self.done(format!("{} of time across the space-time view", time_span(self, snapshot)))
+        self.done(format!(
+            "{} of time across the space-time view",
+            time_span(self, snapshot)
+        ))
     }
 }
 

@@ -38,8 +38,12 @@ macro_rules! each_view {
 pub(super) use each_view;
 
 /// A view with its name, its description, and its keys in each layer.
-pub(crate) type ViewKeyBinding =
-    (View, &'static str, &'static str, &'static [(&'static [KeymapLayer], &'static [KeyChord])]);
+pub(crate) type ViewKeyBinding = (
+    View,
+    &'static str,
+    &'static str,
+    &'static [(&'static [KeymapLayer], &'static [KeyChord])],
+);
 
 macro_rules! names {
     ($(#[doc = $doc:literal] $view:ident $module:ident $name:literal $(keeps $state:ident)? $(key $key:literal)?,)*) => {

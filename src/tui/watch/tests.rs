@@ -24,7 +24,8 @@ struct WatchedScreen {
 impl WatchedScreen {
     /// Stands at this sentence of [`STORY`].
     fn at(sentence: usize, test: &str) -> Self {
-        let path = std::env::temp_dir().join(format!("laggard-watch-{test}-{}.yaml", std::process::id()));
+        let path =
+            std::env::temp_dir().join(format!("laggard-watch-{test}-{}.yaml", std::process::id()));
         fs::write(&path, STORY).expect("a file");
         let name = path.display().to_string();
         let start = LaboratoryOptions {
@@ -32,11 +33,17 @@ impl WatchedScreen {
             first_stale_read: StaleReadAction::Ignore,
             clock: ClockState::Stopped,
         };
-        let mut laboratory = Laboratory::new(Arc::new(find_preset(&name).expect("a preset")), start);
+        let mut laboratory =
+            Laboratory::new(Arc::new(find_preset(&name).expect("a preset")), start);
         (0..sentence).for_each(|_| drop(laboratory.handle(LaboratoryRequest::NextSentence)));
         let ui = Ui::default().with_preset(&name);
-        let mut screen =
-            Self { path, watcher: PresetWatcher::new(vec![name], None), ui, laboratory, reloads: 0 };
+        let mut screen = Self {
+            path,
+            watcher: PresetWatcher::new(vec![name], None),
+            ui,
+            laboratory,
+            reloads: 0,
+        };
         screen.poll(3);
         screen
     }
@@ -67,7 +74,11 @@ impl WatchedScreen {
     fn picture(&mut self, width: u16, height: u16) -> String {
         let (snapshot, mut buffer) = (self.follow(), Buffer::empty(Rect::new(0, 0, width, height)));
         draw(&mut self.ui, &snapshot, &mut buffer);
-        buffer.content.iter().map(ratatui::buffer::Cell::symbol).collect()
+        buffer
+            .content
+            .iter()
+            .map(ratatui::buffer::Cell::symbol)
+            .collect()
     }
 
     fn has_mistake(&self) -> bool {
@@ -89,7 +100,11 @@ fn a_file_that_is_written_slowly_counts_once_it_is_whole() {
     screen.poll(PATIENT_POLLS);
     for length in 0..STORY.len() {
         screen.save(&text[..length], PATIENT_POLLS);
-        assert_eq!((screen.reloads, &screen.ui.watch_notice), (0, &None), "after {length} bytes");
+        assert_eq!(
+            (screen.reloads, &screen.ui.watch_notice),
+            (0, &None),
+            "after {length} bytes"
+        );
     }
     screen.save(&text, 2);
     assert!(screen.picture(80, 24).contains("Second."));
@@ -115,7 +130,10 @@ fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
     for big in [Toggle::Off, Toggle::On] {
         screen.ui.options.big = big;
         for (width, height) in [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)] {
-            assert!(screen.picture(width, height).contains("`sey`"), "{width}x{height}");
+            assert!(
+                screen.picture(width, height).contains("`sey`"),
+                "{width}x{height}"
+            );
         }
     }
     screen.ui.on_action(Action::Close, &snapshot);
@@ -127,9 +145,16 @@ fn a_mistake_stays_until_the_file_is_good_and_fits_every_screen() {
 #[test]
 fn an_open_question_gets_its_new_words_and_problems_can_be_closed() {
     let mut screen = WatchedScreen::at(3, "question");
-    screen.save(&STORY.replace("Three?", "Third?").replace("say: Two.", "restart: a"), 2);
+    screen.save(
+        &STORY
+            .replace("Three?", "Third?")
+            .replace("say: Two.", "restart: a"),
+        2,
+    );
     assert!(screen.picture(80, 24).contains("Third?"));
-    assert!(matches!(&screen.ui.watch_notice, Some(WatchNotice::Problems(problems)) if problems.len() == 1));
+    assert!(
+        matches!(&screen.ui.watch_notice, Some(WatchNotice::Problems(problems)) if problems.len() == 1)
+    );
     let snapshot = screen.follow();
     screen.ui.on_action(Action::Close, &snapshot);
     screen.poll(2 * PATIENT_POLLS);

@@ -35,23 +35,43 @@ fn members(dice: &mut Dice<'_>, regions: usize) -> Scenario {
     if regions > 1 {
         let group = |region: usize| {
             let members: Vec<NodeId> = (0..each).map(|i| NodeId::at(region * each + i)).collect();
-            ReplicaSet { initial_primary: members[0], members }
+            ReplicaSet {
+                initial_primary: members[0],
+                members,
+            }
         };
         policy.groups = (0..regions).map(group).collect();
-        let names = (0..regions).map(|region| format!("r{region}").into()).collect();
-        policy.regions = Some(RegionPolicy { names, one_log: None });
+        let names = (0..regions)
+            .map(|region| format!("r{region}").into())
+            .collect();
+        policy.regions = Some(RegionPolicy {
+            names,
+            one_log: None,
+        });
         scenario.settings.conflicts = ConflictResolution::LastWriteWins;
     }
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
-    scenario.clients = (0..count).map(|i| ClientSpec::new(&format!("c{i}"), NodeId::at(i))).collect();
+    scenario.clients = (0..count)
+        .map(|i| ClientSpec::new(&format!("c{i}"), NodeId::at(i)))
+        .collect();
     let delay = match dice.below(3) {
         0 => LatencyDistribution::Fixed(SimDuration::millis(40)),
-        1 => LatencyDistribution::Exponential { mean: SimDuration::millis(60) },
-        _ => LatencyDistribution::Uniform { min: SimDuration::millis(1), max: SimDuration::millis(700) },
+        1 => LatencyDistribution::Exponential {
+            mean: SimDuration::millis(60),
+        },
+        _ => LatencyDistribution::Uniform {
+            min: SimDuration::millis(1),
+            max: SimDuration::millis(700),
+        },
     };
-    scenario.network.change(LinkSelector::All, &LinkChange::Delay(delay));
+    scenario
+        .network
+        .change(LinkSelector::All, &LinkChange::Delay(delay));
     if dice.below(4) == 3 {
-        scenario.network.change(LinkSelector::All, &LinkChange::Loss(Probability::percent(30)));
+        scenario.network.change(
+            LinkSelector::All,
+            &LinkChange::Loss(Probability::percent(30)),
+        );
     }
     scenario
 }
@@ -63,14 +83,20 @@ fn any_deed(dice: &mut Dice<'_>, simulation: &Simulation) -> Command {
     let other = NodeId::at((node.index() + 1 + dice.below(count - 1)) % count);
     let partition = |shape| Command::Partition { name: None, shape };
     match dice.below(12) {
-        0..=4 => partition(PartitionShape::OneWay { from: node, to: other }),
+        0..=4 => partition(PartitionShape::OneWay {
+            from: node,
+            to: other,
+        }),
         5 => partition(PartitionShape::Link(node, other)),
         6 => Command::Heal(HealTarget::All),
         7 => Command::Fault(NodeFault::Crash, node),
         8 => Command::Fault(NodeFault::Restart, node),
         _ => {
             let primaries: Vec<NodeId> = simulation.primaries().collect();
-            let at = primaries.get(dice.below(primaries.len())).copied().unwrap_or(node);
+            let at = primaries
+                .get(dice.below(primaries.len()))
+                .copied()
+                .unwrap_or(node);
             let act = KeyOperation::Write {
                 value: Value::Number(i64::from(other.0)),
                 context: CausalContext::Last,
@@ -115,9 +141,16 @@ fn try_to_refute(regions: usize, cases: u32, name: u64) -> (u32, u32) {
             if simulation.settled() && !simulation.converged() {
                 let mut future = simulation.clone();
                 facts.clear();
-                future.advance_to(simulation.position().at + SimDuration(TIMEOUT.0 * 1_000), &mut facts);
+                future.advance_to(
+                    simulation.position().at + SimDuration(TIMEOUT.0 * 1_000),
+                    &mut facts,
+                );
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
-                prop_assert!(changed.is_none(), "settled at {:?}, but {changed:?}", simulation.position());
+                prop_assert!(
+                    changed.is_none(),
+                    "settled at {:?}, but {changed:?}",
+                    simulation.position()
+                );
                 counted.0 += 1;
                 break;
             }
@@ -133,7 +166,10 @@ fn try_to_refute(regions: usize, cases: u32, name: u64) -> (u32, u32) {
 #[test]
 fn a_settled_replica_set_stays_as_it_is_for_a_thousand_elections() {
     let seen = try_to_refute(1, 250, 7_900);
-    assert!(seen.0 > 20 && seen.1 > 5, "settled and apart, not settled: {seen:?}");
+    assert!(
+        seen.0 > 20 && seen.1 > 5,
+        "settled and apart, not settled: {seen:?}"
+    );
 }
 
 #[test]

@@ -5,8 +5,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard::{
     action::{
-        Command, ConsistencyLevel, CoordinatorRule, Durability, HealTarget, HintHolder, HintRules, NodeFault,
-        Quorum, ReadRepair, ReadTargets, TombstoneRules, WritePropagation,
+        Command, ConsistencyLevel, CoordinatorRule, Durability, HealTarget, HintHolder, HintRules,
+        NodeFault, Quorum, ReadRepair, ReadTargets, TombstoneRules, WritePropagation,
     },
     base::{KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId},
     data::{ConflictResolution, ValueKind, Version},
@@ -31,8 +31,12 @@ use super::{
 /// Direct replication with nothing on that repairs, nobody who goes down, and N unchanged.
 fn bare(mut plan: Plan) -> Plan {
     without_knobs_of_repair(&mut plan);
-    plan.moves
-        .retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Crash | NodeFault::Destroy, _))));
+    plan.moves.retain(|step| {
+        !matches!(
+            step,
+            Move::Give(Command::Fault(NodeFault::Crash | NodeFault::Destroy, _))
+        )
+    });
     plan.scenario.settings.propagation = WritePropagation::Direct;
     plan.scenario.settings.anti_entropy = None;
     plan.scenario.settings.truncate_at = None;
@@ -44,7 +48,9 @@ fn bare(mut plan: Plan) -> Plan {
 
 /// One vector for all siblings depends on the order in which they come; all others come out alike.
 fn policies_of_no_order() -> impl Iterator<Item = (u64, (ConflictResolution, ValueKind))> {
-    (0..).zip(POLICIES).filter(|(_, (conflicts, _))| *conflicts != ConflictResolution::VectorSiblings)
+    (0..)
+        .zip(POLICIES)
+        .filter(|(_, (conflicts, _))| *conflicts != ConflictResolution::VectorSiblings)
 }
 
 /// Whoever coordinated a write sends it again until all have it: enough, as long as it does not go down.
@@ -55,7 +61,11 @@ fn retransmission_alone_converges_where_no_coordinator_goes_down() {
             let mut plan = under(policy, bare(plan));
             rules(&mut plan.scenario).retransmit = Some(SimDuration::millis(500));
             let mut simulation = run(&plan, |_, _| ());
-            run_on(&mut simulation, &quiet(&plan.scenario, Probability::percent(20)), |_, _| ());
+            run_on(
+                &mut simulation,
+                &quiet(&plan.scenario, Probability::percent(20)),
+                |_, _| (),
+            );
             comes_to_agree(&mut simulation, 120)
         });
     }
@@ -75,7 +85,11 @@ fn hints_alone_converge_where_no_coordinator_goes_down() {
             let mut plan = under(policy, bare(plan));
             rules(&mut plan.scenario).hints = Some(HINTS);
             let mut simulation = run(&plan, |_, _| ());
-            run_on(&mut simulation, &quiet(&plan.scenario, Probability::percent(20)), |_, _| ());
+            run_on(
+                &mut simulation,
+                &quiet(&plan.scenario, Probability::percent(20)),
+                |_, _| (),
+            );
             comes_to_agree(&mut simulation, 120)
         });
     }
@@ -89,11 +103,19 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
     for (index, policy) in policies_of_no_order() {
         for_plans(50, 7_740 + index, 60, |mut plan| {
             let moves = std::mem::take(&mut plan.moves);
-            let mut plan = under(policy, Plan { moves, ..bare(plan) });
+            let mut plan = under(
+                policy,
+                Plan {
+                    moves,
+                    ..bare(plan)
+                },
+            );
             without_knobs_of_repair(&mut plan);
-            plan.moves.retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _))));
+            plan.moves
+                .retain(|step| !matches!(step, Move::Give(Command::Fault(NodeFault::Destroy, _))));
             let rules = rules(&mut plan.scenario);
-            let holder = [HintHolder::Coordinator, HintHolder::Next][usize::from(plan.seed.0 % 2 == 1)];
+            let holder =
+                [HintHolder::Coordinator, HintHolder::Next][usize::from(plan.seed.0 % 2 == 1)];
             rules.hints = Some(HintRules { holder, ..HINTS });
             rules.durability = Durability::Journal;
             (rules.quorum, rules.asks, rules.coordinator) =
@@ -102,15 +124,29 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
             let mut hinted: Vec<(NodeId, KeyId, WriteId)> = Vec::new();
             let mut fresh: Vec<(SimTime, NodeId, WriteId)> = Vec::new();
             let mut note = |fact: &laggard::sim::Fact| match &fact.kind {
-                EventKind::Accepted { version, .. } => drop(versions.insert(version.id, Arc::clone(version))),
-                EventKind::HintStored { holder, target, key, write, .. } => {
+                EventKind::Accepted { version, .. } => {
+                    drop(versions.insert(version.id, Arc::clone(version)));
+                }
+                EventKind::HintStored {
+                    holder,
+                    target,
+                    key,
+                    write,
+                    ..
+                } => {
                     hinted.push((*target, *key, *write));
                     fresh.push((fact.at.at, *holder, *write));
                 }
-                EventKind::NodeFault { node, fault: NodeFault::Crash, count } if *count > 0 => {
+                EventKind::NodeFault {
+                    node,
+                    fault: NodeFault::Crash,
+                    count,
+                } if *count > 0 => {
                     let gone = |write: &WriteId| {
                         let young = |at: &SimTime| fact.at.at.since(*at) <= HINTS.replay_every;
-                        fresh.iter().any(|(at, holder, it)| holder == node && it == write && young(at))
+                        fresh
+                            .iter()
+                            .any(|(at, holder, it)| holder == node && it == write && young(at))
                     };
                     hinted.retain(|(.., write)| !gone(write));
                 }
@@ -119,15 +155,25 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
             let mut simulation = run(&plan, |_, new| new.iter().for_each(&mut note));
             let mut moves = quiet(&plan.scenario, Probability::percent(20));
             moves.push(Move::Advance(SimDuration::secs(60)));
-            run_on(&mut simulation, &moves, |_, new| new.iter().for_each(&mut note));
-            prop_assert!(!versions.values().any(|version| simulation.is_hinted(version)));
+            run_on(&mut simulation, &moves, |_, new| {
+                new.iter().for_each(&mut note);
+            });
+            prop_assert!(
+                !versions
+                    .values()
+                    .any(|version| simulation.is_hinted(version))
+            );
             for (target, key, write) in hinted {
-                let Some(version) = versions.get(&write) else { continue };
+                let Some(version) = versions.get(&write) else {
+                    continue;
+                };
                 kept.set(kept.get() + 1);
                 let held = simulation.held(target, key);
                 let conflicts = simulation.settings().conflict_resolution(key);
                 // What it must come after may not have been kept as a hint: then it came, and waits.
-                let came = simulation.held_back(target).any(|waiting| waiting.write == write);
+                let came = simulation
+                    .held_back(target)
+                    .any(|waiting| waiting.write == write);
                 prop_assert!(
                     came || held.reflects(version, conflicts),
                     "{write} of {key} was kept for {target}"
@@ -147,7 +193,11 @@ fn never_agrees(scenario: Scenario, moves: &[Move]) {
     play(&mut timeline, moves);
     play(&mut timeline, &last);
     make(&mut timeline, &Move::Advance(SimDuration::secs(30)));
-    assert!(matches!(&helps(&timeline)[..], [Command::Repair(_)]), "{:?}", helps(&timeline));
+    assert!(
+        matches!(&helps(&timeline)[..], [Command::Repair(_)]),
+        "{:?}",
+        helps(&timeline)
+    );
     assert!(timeline.simulation().settled() && !all_hold_the_same(timeline.simulation()));
     make(&mut timeline, &Move::Advance(SimDuration::secs(3_600)));
     assert!(!all_hold_the_same(timeline.simulation()), "never");
@@ -167,7 +217,10 @@ fn where_a_hint_is_gone_or_never_was_the_promise_of_hints_ends() {
     let moves = [crash(2), written(), millis(3_000), destroyed];
     never_agrees(with_hints(HINTS), &moves);
     // It had been down for longer than the window when the write came.
-    let short = HintRules { window: SimDuration::secs(10), ..HINTS };
+    let short = HintRules {
+        window: SimDuration::secs(10),
+        ..HINTS
+    };
     let moves = [crash(2), millis(11_000), written(), millis(3_000)];
     never_agrees(with_hints(short), &moves);
     // Nobody knew that it could not be reached, and the coordinator went down before its patience was over.
@@ -175,8 +228,10 @@ fn where_a_hint_is_gone_or_never_was_the_promise_of_hints_ends() {
     never_agrees(with_hints(HINTS), &moves);
     // Kept for longer than tombstones are: thrown away, lest it bring back what was deleted.
     let mut scenario = with_hints(HINTS);
-    rules(&mut scenario).tombstones =
-        Some(TombstoneRules { gc_grace: SimDuration::secs(20), compact_every: SimDuration::secs(5) });
+    rules(&mut scenario).tombstones = Some(TombstoneRules {
+        gc_grace: SimDuration::secs(20),
+        compact_every: SimDuration::secs(5),
+    });
     let moves = [crash(2), written(), millis(30_000)];
     never_agrees(scenario, &moves);
 }
@@ -187,11 +242,27 @@ fn the_same_schedules_converge_where_the_premise_holds() {
     for moves in [
         vec![crash(2), written(), millis(3_000), crash(0), restart(0)],
         vec![crash(2), millis(9_000), written(), millis(3_000)],
-        vec![isolate(2), written(), millis(3_500), crash(0), millis(3_000)],
+        vec![
+            isolate(2),
+            written(),
+            millis(3_500),
+            crash(0),
+            millis(3_000),
+        ],
     ] {
-        let scenario = with_hints(HintRules { window: SimDuration::secs(10), ..HINTS });
+        let scenario = with_hints(HintRules {
+            window: SimDuration::secs(10),
+            ..HINTS
+        });
         let last = quiet(&scenario, Probability::NEVER);
-        let mut simulation = run(&Plan { scenario, seed: Seed(5), moves }, |_, _| ());
+        let mut simulation = run(
+            &Plan {
+                scenario,
+                seed: Seed(5),
+                moves,
+            },
+            |_, _| (),
+        );
         run_on(&mut simulation, &last, |_, _| ());
         comes_to_agree(&mut simulation, 30).expect("hints are enough");
     }
@@ -205,10 +276,21 @@ fn where_the_coordinator_crashes_the_promise_of_retransmission_ends() {
     let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
     let moves = [isolate(2), written(), millis(3_200), crash(0), millis(500)];
     never_agrees(scenario.clone(), &moves);
-    let moves =
-        [isolate(2), written(), millis(3_000), Move::Give(Command::Fault(NodeFault::Freeze, NodeId(0)))];
+    let moves = [
+        isolate(2),
+        written(),
+        millis(3_000),
+        Move::Give(Command::Fault(NodeFault::Freeze, NodeId(0))),
+    ];
     let last = quiet(&scenario, Probability::NEVER);
-    let mut simulation = run(&Plan { scenario, seed: Seed(5), moves: moves.into() }, |_, _| ());
+    let mut simulation = run(
+        &Plan {
+            scenario,
+            seed: Seed(5),
+            moves: moves.into(),
+        },
+        |_, _| (),
+    );
     run_on(&mut simulation, &last, |_, _| ());
     comes_to_agree(&mut simulation, 30).expect("a frozen process forgets nothing");
 }
@@ -220,7 +302,9 @@ fn what_waits_is_told_with_what_it_waits_for() {
         let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(5));
         play(&mut timeline, moves);
         make(&mut timeline, &millis(5_000));
-        let [hand] = &helps(&timeline)[..] else { panic!("{:?}", helps(&timeline)) };
+        let [hand] = &helps(&timeline)[..] else {
+            panic!("{:?}", helps(&timeline))
+        };
         // A repair may go round what one could undo.
         let repairs = matches!(hand, Command::Repair(_));
         assert!(
@@ -236,19 +320,51 @@ fn what_waits_is_told_with_what_it_waits_for() {
     let (partition, heal) = (vec![isolate(2), written()], Command::Heal(HealTarget::All));
     let hints = with_hints(HINTS);
     told(&hints, &partition, heal.clone());
-    told(&hints, &[crash(2), written()], Command::Fault(NodeFault::Restart, NodeId(2)));
-    let holder = [isolate(2), written(), millis(3_500), crash(0), millis(500), Move::Give(heal.clone())];
-    told(&hints, &holder, Command::Fault(NodeFault::Restart, NodeId(0)));
-    let link = LinkSelector::OneWay { from: NodeId(0), to: NodeId(2) };
-    let lossy = |loss| Command::SetLink { scope: link, change: LinkChange::Loss(loss) };
-    told(&hints, &[Move::Give(lossy(Probability::ALWAYS)), written()], lossy(Probability::NEVER));
+    told(
+        &hints,
+        &[crash(2), written()],
+        Command::Fault(NodeFault::Restart, NodeId(2)),
+    );
+    let holder = [
+        isolate(2),
+        written(),
+        millis(3_500),
+        crash(0),
+        millis(500),
+        Move::Give(heal.clone()),
+    ];
+    told(
+        &hints,
+        &holder,
+        Command::Fault(NodeFault::Restart, NodeId(0)),
+    );
+    let link = LinkSelector::OneWay {
+        from: NodeId(0),
+        to: NodeId(2),
+    };
+    let lossy = |loss| Command::SetLink {
+        scope: link,
+        change: LinkChange::Loss(loss),
+    };
+    told(
+        &hints,
+        &[Move::Give(lossy(Probability::ALWAYS)), written()],
+        lossy(Probability::NEVER),
+    );
 
     let mut again = Scenario::with_replicas(3);
     rules(&mut again).retransmit = Some(SimDuration::millis(500));
     told(&again, &partition, heal.clone());
     // Nothing repairs, and nothing need: what was sent waits where it came to.
-    let frozen = [Move::Give(Command::Fault(NodeFault::Freeze, NodeId(2))), written()];
-    told(&Scenario::with_replicas(3), &frozen, Command::Fault(NodeFault::Thaw, NodeId(2)));
+    let frozen = [
+        Move::Give(Command::Fault(NodeFault::Freeze, NodeId(2))),
+        written(),
+    ];
+    told(
+        &Scenario::with_replicas(3),
+        &frozen,
+        Command::Fault(NodeFault::Thaw, NodeId(2)),
+    );
     // A partition between others is no reason.
     let mut lossy_gossip = Scenario::with_replicas(3);
     lossy_gossip.settings.anti_entropy = Some(laggard::action::AntiEntropy {
@@ -257,10 +373,16 @@ fn what_waits_is_told_with_what_it_waits_for() {
         fan_out: 1,
         digest: laggard::action::DigestKind::Full,
     });
-    let all = |loss| Command::SetLink { scope: LinkSelector::All, change: LinkChange::Loss(loss) };
+    let all = |loss| Command::SetLink {
+        scope: LinkSelector::All,
+        change: LinkChange::Loss(loss),
+    };
     let link = PartitionShape::Link(NodeId(0), NodeId(1));
     let partition_elsewhere = [
-        Move::Give(Command::Partition { name: None, shape: link }),
+        Move::Give(Command::Partition {
+            name: None,
+            shape: link,
+        }),
         Move::Give(all(Probability::ALWAYS)),
         written(),
     ];
@@ -272,12 +394,27 @@ fn what_waits_is_told_with_what_it_waits_for() {
 fn where_only_reads_repair_it_is_never_by_itself() {
     let mut scenario = Scenario::with_replicas(3);
     rules(&mut scenario).read_repair = ReadRepair::Async;
-    let moves = [isolate(2), Move::Give(write(0, "jam", ConsistencyLevel::One)), millis(3_000)];
+    let moves = [
+        isolate(2),
+        Move::Give(write(0, "jam", ConsistencyLevel::One)),
+        millis(3_000),
+    ];
     never_agrees(scenario.clone(), &moves);
     let last = quiet(&scenario, Probability::NEVER);
-    let mut simulation = run(&Plan { scenario, seed: Seed(5), moves: moves.into() }, |_, _| ());
+    let mut simulation = run(
+        &Plan {
+            scenario,
+            seed: Seed(5),
+            moves: moves.into(),
+        },
+        |_, _| (),
+    );
     run_on(&mut simulation, &last, |_, _| ());
-    run_on(&mut simulation, &[Move::Give(crate::schedule::read(0, ConsistencyLevel::All))], |_, _| ());
+    run_on(
+        &mut simulation,
+        &[Move::Give(crate::schedule::read(0, ConsistencyLevel::All))],
+        |_, _| (),
+    );
     comes_to_agree(&mut simulation, 10).expect("read repair");
 }
 
@@ -287,16 +424,30 @@ fn a_clean_shutdown_loses_nothing() {
     let stops = std::cell::Cell::new(0);
     for_plans(300, 7_830, 40, |mut plan| {
         for step in &mut plan.moves {
-            if let Move::Give(Command::Fault(fault @ (NodeFault::Crash | NodeFault::Destroy), _)) = step {
+            if let Move::Give(Command::Fault(fault @ (NodeFault::Crash | NodeFault::Destroy), _)) =
+                step
+            {
                 *fault = NodeFault::Stop;
             }
         }
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
         play(&mut timeline, &plan.moves);
         for fact in timeline.journal().facts() {
-            let lost = matches!(fact.kind, EventKind::Discarded { why: DiscardReason::Crashed, .. });
+            let lost = matches!(
+                fact.kind,
+                EventKind::Discarded {
+                    why: DiscardReason::Crashed,
+                    ..
+                }
+            );
             prop_assert!(!lost, "{:?}", fact);
-            let stopped = matches!(fact.kind, EventKind::NodeFault { fault: NodeFault::Stop, .. });
+            let stopped = matches!(
+                fact.kind,
+                EventKind::NodeFault {
+                    fault: NodeFault::Stop,
+                    ..
+                }
+            );
             stops.set(stops.get() + u32::from(stopped));
         }
         Ok(())

@@ -5,8 +5,8 @@ use std::cell::Cell;
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel, DigestKind,
-        FailureDetectorRules, HealTarget, HintRules, KeyOperation, TombstoneRules,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
+        DigestKind, FailureDetectorRules, HealTarget, HintRules, KeyOperation, TombstoneRules,
     },
     base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::Value,
@@ -24,7 +24,12 @@ use crate::{
 fn with_push_gossip(every: SimDuration) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     let (style, digest) = (AntiEntropyMode::Push, DigestKind::Full);
-    scenario.settings.anti_entropy = Some(AntiEntropy { every, style, fan_out: 1, digest });
+    scenario.settings.anti_entropy = Some(AntiEntropy {
+        every,
+        style,
+        fan_out: 1,
+        digest,
+    });
     scenario
 }
 
@@ -34,7 +39,11 @@ fn after(scenario: Scenario, moves: Vec<Move>) -> Simulation {
 
 /// Replica 2 has missed a write, and is still isolated.
 fn missed_write() -> Vec<Move> {
-    vec![isolate(2), Move::Give(write(0, "jam", ConsistencyLevel::One)), millis(6_000)]
+    vec![
+        isolate(2),
+        Move::Give(write(0, "jam", ConsistencyLevel::One)),
+        millis(6_000),
+    ]
 }
 
 /// A clone remembers no earlier answer.
@@ -42,7 +51,8 @@ fn missed_write() -> Vec<Move> {
 fn earlier_questions_do_not_change_the_answer() {
     for_plans(60, 7_950, 25, |mut plan| {
         plan.scenario.workload = None;
-        let answers = |simulation: &Simulation| (simulation.settled(), simulation.status_may_change());
+        let answers =
+            |simulation: &Simulation| (simulation.settled(), simulation.status_may_change());
         let mut differs_at = None;
         run(&plan, |simulation, _| {
             let position = simulation.position();
@@ -67,12 +77,18 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
             return Ok(());
         }
         let may_change = simulation.status_may_change();
-        seen.set((seen.get().0 + u32::from(may_change), seen.get().1 + u32::from(!may_change)));
+        seen.set((
+            seen.get().0 + u32::from(may_change),
+            seen.get().1 + u32::from(!may_change),
+        ));
         let mut has_changed = false;
         run_on(&mut simulation, &[millis(300_000)], |_, facts| {
             has_changed |= facts.iter().any(|fact| {
                 use EventKind::{HintDelivered, HintExpired, HintStored};
-                matches!(fact.kind, HintStored { .. } | HintDelivered { .. } | HintExpired { .. })
+                matches!(
+                    fact.kind,
+                    HintStored { .. } | HintDelivered { .. } | HintExpired { .. }
+                )
             });
         });
         prop_assert!(may_change || !has_changed);
@@ -85,11 +101,21 @@ fn hints_stay_as_they_are_once_no_status_may_change() {
 fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
     for (percent, is_settled) in [(99, false), (100, true)] {
         let change = LinkChange::Loss(Probability::percent(percent));
-        let lossy = [Command::SetLink { scope: LinkSelector::All, change }, Command::Heal(HealTarget::All)];
+        let lossy = [
+            Command::SetLink {
+                scope: LinkSelector::All,
+                change,
+            },
+            Command::Heal(HealTarget::All),
+        ];
         let mut moves = missed_write();
         moves.extend(lossy.map(Move::Give));
         let simulation = after(with_push_gossip(SimDuration::secs(3_600)), moves);
-        assert_eq!((simulation.converged(), simulation.settled()), (false, is_settled), "{percent} % loss");
+        assert_eq!(
+            (simulation.converged(), simulation.settled()),
+            (false, is_settled),
+            "{percent} % loss"
+        );
     }
 }
 
@@ -98,12 +124,21 @@ fn gossip_gets_through_some_day_unless_all_messages_are_lost() {
 fn a_copy_that_runs_out_of_steps_does_not_say_settled() {
     let mut scenario = Scenario::with_replicas(3);
     let rules = scenario.settings.leaderless_mut().expect("leaderless");
-    rules.hints = Some(HintRules { replay_every: SimDuration::secs(3_600), ..HintRules::default() });
-    rules.failure_detector =
-        Some(FailureDetectorRules { timeout: SimDuration::secs(10), gossip_every: SimDuration::millis(100) });
+    rules.hints = Some(HintRules {
+        replay_every: SimDuration::secs(3_600),
+        ..HintRules::default()
+    });
+    rules.failure_detector = Some(FailureDetectorRules {
+        timeout: SimDuration::secs(10),
+        gossip_every: SimDuration::millis(100),
+    });
     let mut simulation = after(scenario, missed_write());
     assert!(simulation.settled(), "the partition stands");
-    run_on(&mut simulation, &[Move::Give(Command::Heal(HealTarget::All))], |_, _| ());
+    run_on(
+        &mut simulation,
+        &[Move::Give(Command::Heal(HealTarget::All))],
+        |_, _| (),
+    );
     assert!(!simulation.settled());
     run_on(&mut simulation, &[millis(7_300_000)], |_, _| ());
     assert!(simulation.converged() && simulation.settled());
@@ -115,7 +150,10 @@ fn a_hint_that_expires_in_ten_days_is_foreseen() {
         let mut scenario = Scenario::with_replicas(3);
         let rules = scenario.settings.leaderless_mut().expect("leaderless");
         (rules.hints, rules.tombstones) = (Some(HintRules::default()), tombstones);
-        let simulation = after(scenario, missed_write().into_iter().chain([millis(60_000)]).collect());
+        let simulation = after(
+            scenario,
+            missed_write().into_iter().chain([millis(60_000)]).collect(),
+        );
         assert_eq!(simulation.status_may_change(), tombstones.is_some());
     }
 }
@@ -126,9 +164,16 @@ fn a_value_that_resurrects_in_ten_days_is_foreseen() {
     for tombstones in [None, Some(TombstoneRules::default())] {
         let mut scenario = with_push_gossip(SimDuration::secs(1));
         scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        scenario.settings.leaderless_mut().expect("leaderless").tombstones = tombstones;
+        scenario
+            .settings
+            .leaderless_mut()
+            .expect("leaderless")
+            .tombstones = tombstones;
         let cut = |from| {
-            let shape = PartitionShape::OneWay { from: NodeId(from), to: NodeId(2) };
+            let shape = PartitionShape::OneWay {
+                from: NodeId(from),
+                to: NodeId(2),
+            };
             Move::Give(Command::Partition { name: None, shape })
         };
         let delete = Command::Submit(ClientOperation {
@@ -143,7 +188,10 @@ fn a_value_that_resurrects_in_ten_days_is_foreseen() {
             level: None,
             wait: None,
         });
-        let simulation = after(scenario, vec![cut(0), cut(1), Move::Give(delete), millis(10_000)]);
+        let simulation = after(
+            scenario,
+            vec![cut(0), cut(1), Move::Give(delete), millis(10_000)],
+        );
         assert_eq!(simulation.settled(), tombstones.is_none());
     }
 }

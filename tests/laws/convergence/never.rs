@@ -5,8 +5,9 @@ use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, Durability, FailoverMode, HealTarget, KeyOperation,
-        MonitorRules, NodeFault, PrimaryPolicy, Protocol, SettingChange, TombstoneRules, WritePropagation,
+        CausalContext, ClientOperation, Command, Durability, FailoverMode, HealTarget,
+        KeyOperation, MonitorRules, NodeFault, PrimaryPolicy, Protocol, SettingChange,
+        TombstoneRules, WritePropagation,
     },
     base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::{ConflictResolution, Value},
@@ -56,17 +57,28 @@ pub(super) fn helps(timeline: &Timeline) -> Vec<Command> {
 /// What is said to help, if it is true that nothing comes by itself and that this helps.
 fn is_true(timeline: &Timeline, span: SimDuration) -> Result<String, TestCaseError> {
     let simulation = timeline.simulation();
-    prop_assert!(!agree(simulation, &[], span), "they came to agree by themselves");
+    prop_assert!(
+        !agree(simulation, &[], span),
+        "they came to agree by themselves"
+    );
     let remedy = Diagnosis::for_convergence(timeline).finish().repair;
     match &remedy {
         Some(RepairPlan::Commands(hands, after)) => {
             prop_assert!(agree(simulation, hands, *after), "{:?}", remedy);
-            let name =
-                |hand: &Command| format!("{hand:?}").split(['(', ' ']).next().unwrap_or_default().to_owned();
+            let name = |hand: &Command| {
+                format!("{hand:?}")
+                    .split(['(', ' '])
+                    .next()
+                    .unwrap_or_default()
+                    .to_owned()
+            };
             Ok(hands.iter().map(name).collect::<Vec<_>>().join(" "))
         }
         Some(RepairPlan::Nothing) => {
-            prop_assert!(!agree(simulation, &everything(simulation), span), "something helps");
+            prop_assert!(
+                !agree(simulation, &everything(simulation), span),
+                "something helps"
+            );
             Ok("nothing".into())
         }
         _ => Err(TestCaseError::fail(format!("{remedy:?}"))),
@@ -90,7 +102,10 @@ fn along(
                 continue;
             }
             if why_never(&CONVERGED, &timeline).is_some() {
-                *told.borrow_mut().entry(is_true(&timeline, span)?).or_default() += 1;
+                *told
+                    .borrow_mut()
+                    .entry(is_true(&timeline, span)?)
+                    .or_default() += 1;
             }
         }
     }
@@ -110,11 +125,19 @@ fn never_is_said_of_leaderless_replicas_only_where_it_is_true_and_what_is_said_t
         plan.scenario.workload = None;
         plan.scenario.settings.propagation = WritePropagation::Direct;
         plan.scenario.settings.anti_entropy = None;
-        plan.moves.retain(|step| !matches!(step, Move::Give(Command::Set(SettingChange::AntiEntropy(_)))));
+        plan.moves.retain(|step| {
+            !matches!(
+                step,
+                Move::Give(Command::Set(SettingChange::AntiEntropy(_)))
+            )
+        });
         along(&durable(plan), 8, SimDuration::secs(120), &told)
     });
     let told = told.into_inner();
-    assert!(told.len() >= 8 && told.values().sum::<u32>() > 150, "{told:#?}");
+    assert!(
+        told.len() >= 8 && told.values().sum::<u32>() > 150,
+        "{told:#?}"
+    );
 }
 
 fn set_of(dice: &mut Dice<'_>, failover: fn(usize) -> FailoverMode) -> Scenario {
@@ -127,23 +150,33 @@ fn set_of(dice: &mut Dice<'_>, failover: fn(usize) -> FailoverMode) -> Scenario 
         policy.priorities[count - 1] = 0;
     }
     if matches!(policy.failover, FailoverMode::Manual) && dice.below(3) == 2 {
-        policy.durability = Durability::Snapshot { every: SimDuration::secs(20) };
+        policy.durability = Durability::Snapshot {
+            every: SimDuration::secs(20),
+        };
     }
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
     let delay = any_delay(dice);
-    scenario.network.change(LinkSelector::All, &LinkChange::Delay(delay));
+    scenario
+        .network
+        .change(LinkSelector::All, &LinkChange::Delay(delay));
     scenario
 }
 
 #[test]
 fn never_is_said_of_replica_sets_only_where_it_is_true_and_what_is_said_to_help_helps() {
     let manual: fn(usize) -> FailoverMode = |_| FailoverMode::Manual;
-    let members: fn(usize) -> FailoverMode = |_| FailoverMode::Members { timeout: SimDuration::secs(2) };
+    let members: fn(usize) -> FailoverMode = |_| FailoverMode::Members {
+        timeout: SimDuration::secs(2),
+    };
     let monitors: fn(usize) -> FailoverMode = |count| {
         let quorum = u16::try_from(count / 2 + 1).expect("few");
         let places = (0..count).map(NodeId::at).collect();
-        FailoverMode::Monitors(MonitorRules { down_after: SimDuration::secs(3), quorum, nodes: places })
+        FailoverMode::Monitors(MonitorRules {
+            down_after: SimDuration::secs(3),
+            quorum,
+            nodes: places,
+        })
     };
     for (index, failover, sentences) in [(0, manual, 3), (1, monitors, 2), (2, members, 3)] {
         let told = RefCell::default();
@@ -155,7 +188,10 @@ fn never_is_said_of_replica_sets_only_where_it_is_true_and_what_is_said_to_help_
             |plan| along(&plan, 16, SimDuration::secs(600), &told),
         );
         let told = told.into_inner();
-        assert!(told.len() >= sentences && told.values().sum::<u32>() > 15, "{told:#?}");
+        assert!(
+            told.len() >= sentences && told.values().sum::<u32>() > 15,
+            "{told:#?}"
+        );
     }
 }
 
@@ -174,8 +210,10 @@ fn a_replica_set_without_a_primary_says_what_would_make_one() {
         make(&mut timeline, &millis(30_000));
         helps(&timeline)
     };
-    let partition =
-        |from, to| Command::Partition { name: None, shape: PartitionShape::Link(NodeId(from), NodeId(to)) };
+    let partition = |from, to| Command::Partition {
+        name: None,
+        shape: PartitionShape::Link(NodeId(from), NodeId(to)),
+    };
     let jam = write(0, "jam", laggard::action::ConsistencyLevel::One);
     let manual = PrimaryPolicy::of(3);
     let orphaned = [
@@ -184,15 +222,25 @@ fn a_replica_set_without_a_primary_says_what_would_make_one() {
         Command::Fault(NodeFault::Crash, NodeId(0)),
         Command::Fault(NodeFault::Restart, NodeId(2)),
     ];
-    let elected =
-        PrimaryPolicy { failover: FailoverMode::Members { timeout: SimDuration::secs(2) }, ..manual.clone() };
-    assert_eq!(told(manual.clone(), &orphaned), [Command::Fault(NodeFault::Restart, NodeId(0))],);
+    let elected = PrimaryPolicy {
+        failover: FailoverMode::Members {
+            timeout: SimDuration::secs(2),
+        },
+        ..manual.clone()
+    };
+    assert_eq!(
+        told(manual.clone(), &orphaned),
+        [Command::Fault(NodeFault::Restart, NodeId(0))],
+    );
     let alone = [
         Command::Fault(NodeFault::Crash, NodeId(2)),
         jam.clone(),
         Command::Fault(NodeFault::Crash, NodeId(1)),
     ];
-    assert_eq!(told(elected.clone(), &alone), [Command::Fault(NodeFault::Restart, NodeId(2))],);
+    assert_eq!(
+        told(elected.clone(), &alone),
+        [Command::Fault(NodeFault::Restart, NodeId(2))],
+    );
     let split: Vec<Command> = vec![partition(0, 2), jam, partition(0, 1), partition(1, 2)];
     assert_eq!(told(elected, &split), [Command::Heal(HealTarget::All)],);
     assert_eq!(told(manual, &split), [Command::Heal(HealTarget::All)]);
@@ -203,10 +251,16 @@ fn a_replica_set_without_a_primary_says_what_would_make_one() {
 fn what_is_forgotten_in_good_order_is_waited_for() {
     let mut scenario = Scenario::with_replicas(3);
     let rules = scenario.settings.leaderless_mut().expect("leaderless");
-    rules.tombstones =
-        Some(TombstoneRules { gc_grace: SimDuration::secs(10), compact_every: SimDuration::secs(1) });
+    rules.tombstones = Some(TombstoneRules {
+        gc_grace: SimDuration::secs(10),
+        compact_every: SimDuration::secs(1),
+    });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
-    let act = KeyOperation::Write { value: Value::Tombstone, context: CausalContext::Last, stamp: None };
+    let act = KeyOperation::Write {
+        value: Value::Tombstone,
+        context: CausalContext::Last,
+        stamp: None,
+    };
     let delete = ClientOperation {
         client: ClientId(0),
         node: Some(NodeId(2)),
@@ -226,8 +280,14 @@ fn what_is_forgotten_in_good_order_is_waited_for() {
     for step in &moves {
         make(&mut timeline, step);
     }
-    assert_eq!(helps(&timeline), [Command::Fault(NodeFault::Restart, NodeId(2))]);
-    make(&mut timeline, &Move::Give(Command::Fault(NodeFault::Restart, NodeId(2))));
+    assert_eq!(
+        helps(&timeline),
+        [Command::Fault(NodeFault::Restart, NodeId(2))]
+    );
+    make(
+        &mut timeline,
+        &Move::Give(Command::Fault(NodeFault::Restart, NodeId(2))),
+    );
     make(&mut timeline, &millis(12_000));
     assert!(timeline.simulation().converged(), "all have nothing");
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault, OperationKind,
-        SettingChange, WorkloadSwitch,
+        CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
+        OperationKind, SettingChange, WorkloadSwitch,
     },
     base::{KeyId, NodeId, PartitionId, Probability, SimDuration},
     data::{CrdtUpdate, Timestamp, Value},
@@ -72,16 +72,23 @@ pub(crate) fn command_of_kind(kind: usize, dice: &mut Dice<'_>, scenario: &Scena
     match kind {
         0 => Command::Submit(any_ask(dice, scenario)),
         1 => Command::AddKey(format!("k{}", dice.below(8)).into()),
-        2 => {
-            Command::Partition { name: any_partition_name(dice), shape: any_partition_shape(dice, scenario) }
-        }
+        2 => Command::Partition {
+            name: any_partition_name(dice),
+            shape: any_partition_shape(dice, scenario),
+        },
         3 => Command::Heal(any_mend(dice)),
         4 => Command::Fault(NodeFault::Crash, node(dice, scenario)),
         5 => Command::Fault(NodeFault::Restart, node(dice, scenario)),
         6 => Command::Fault(NodeFault::Freeze, node(dice, scenario)),
         7 => Command::Fault(NodeFault::Thaw, node(dice, scenario)),
-        8 => Command::Skew { node: node(dice, scenario), offset: dice.signed(60_000) * 1_000_000 },
-        9 => Command::SetLink { scope: any_scope(dice, scenario), change: any_link_change(dice) },
+        8 => Command::Skew {
+            node: node(dice, scenario),
+            offset: dice.signed(60_000) * 1_000_000,
+        },
+        9 => Command::SetLink {
+            scope: any_scope(dice, scenario),
+            change: any_link_change(dice),
+        },
         10 => Command::Set(any_setting(dice, scenario)),
         11 => Command::Workload(dice.pick(&[WorkloadSwitch::Start, WorkloadSwitch::Stop])),
         12 => Command::Fault(NodeFault::Destroy, node(dice, scenario)),
@@ -100,15 +107,18 @@ fn any_ask(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientOperation {
         _ => KeyOperation::Write {
             value: any_value(dice),
             context: dice.pick(&[CausalContext::Last, CausalContext::None]),
-            stamp: dice.one_in(8).then(|| Timestamp::at(dice.signed(3_000) * 1_000_000)),
+            stamp: dice
+                .one_in(8)
+                .then(|| Timestamp::at(dice.signed(3_000) * 1_000_000)),
         },
     };
     let ask = ask_for(dice, scenario, act);
     let kind = scenario.settings.kind(ask.key);
     match &ask.action {
-        KeyOperation::Write { .. } if kind.is_crdt() => {
-            ClientOperation { action: KeyOperation::Update(any_update(dice)), ..ask }
-        }
+        KeyOperation::Write { .. } if kind.is_crdt() => ClientOperation {
+            action: KeyOperation::Update(any_update(dice)),
+            ..ask
+        },
         KeyOperation::Read | KeyOperation::Write { .. } | KeyOperation::Update(_) => ask,
     }
 }
@@ -119,9 +129,13 @@ fn ask_for(dice: &mut Dice<'_>, scenario: &Scenario, act: KeyOperation) -> Clien
         client: any_client_id(dice, scenario),
         node: dice.one_in(2).then(|| node(dice, scenario)),
         // One beyond those of the scenario: named on the way, or refused.
-        key: KeyId(u32::from(dice.small(u16::try_from(scenario.keys.len()).expect("few") + 1))),
+        key: KeyId(u32::from(
+            dice.small(u16::try_from(scenario.keys.len()).expect("few") + 1),
+        )),
         action: act,
-        level: dice.one_in(3).then(|| any_level(dice, &scenario.settings, operation)),
+        level: dice
+            .one_in(3)
+            .then(|| any_level(dice, &scenario.settings, operation)),
         wait: None,
     }
 }
@@ -161,7 +175,8 @@ fn any_update(dice: &mut Dice<'_>) -> CrdtUpdate {
 }
 
 fn any_partition_name(dice: &mut Dice<'_>) -> Option<Arc<str>> {
-    dice.one_in(2).then(|| format!("partition {}", dice.below(2)).into())
+    dice.one_in(2)
+        .then(|| format!("partition {}", dice.below(2)).into())
 }
 
 fn any_partition_shape(dice: &mut Dice<'_>, scenario: &Scenario) -> PartitionShape {
@@ -284,6 +299,9 @@ fn every_kind_of_command_is_generated() {
     let scenario = Scenario::with_replicas(4);
     for kind in 0..COMMAND_KINDS {
         let draws = [1; 14];
-        assert_eq!(command_kind(&command_of_kind(kind, &mut Dice::new(&draws), &scenario)), kind);
+        assert_eq!(
+            command_kind(&command_of_kind(kind, &mut Dice::new(&draws), &scenario)),
+            kind
+        );
     }
 }

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use laggard::{
     action::{
-        AntiEntropy, AntiEntropyMode, ClientChange, ClusterSettings, ConsistencyLevel, CoordinatorRule,
-        DigestKind, Durability, FailureDetectorRules, GuaranteeFallback, HintHolder, HintRules, LateRequests,
-        LeaderlessPolicy, OperationKind, Protocol, Quorum, ReadRepair, ReadTargets, ReplicationFactor,
-        RoutingPolicy, SessionGuarantee, SessionMechanism, SpeculationDelay, TombstoneRules,
-        WritePropagation,
+        AntiEntropy, AntiEntropyMode, ClientChange, ClusterSettings, ConsistencyLevel,
+        CoordinatorRule, DigestKind, Durability, FailureDetectorRules, GuaranteeFallback,
+        HintHolder, HintRules, LateRequests, LeaderlessPolicy, OperationKind, Protocol, Quorum,
+        ReadRepair, ReadTargets, ReplicationFactor, RoutingPolicy, SessionGuarantee,
+        SessionMechanism, SpeculationDelay, TombstoneRules, WritePropagation,
     },
     base::{ClientId, KeyId, Probability, SimDuration, SimTime, ZoneId},
     data::{ClockKind, ConflictResolution, Value, ValueKind},
@@ -54,9 +54,15 @@ pub(super) fn any_level(
         | ConsistencyLevel::EachQuorum
         | ConsistencyLevel::Exactly(_) => {}
         ConsistencyLevel::Fresh(_) => unreachable!("for regions, which have laws of their own"),
-        ConsistencyLevel::Majority => unreachable!("as `Quorum` here; under a primary see `majority_reads`"),
+        ConsistencyLevel::Majority => {
+            unreachable!("as `Quorum` here; under a primary see `majority_reads`")
+        }
     }
-    if settings.check_level(level, operation).is_ok() { level } else { ConsistencyLevel::One }
+    if settings.check_level(level, operation).is_ok() {
+        level
+    } else {
+        ConsistencyLevel::One
+    }
 }
 
 /// N, of the same form as it is.
@@ -66,7 +72,11 @@ pub(super) fn any_copies(dice: &mut Dice<'_>, scenario: &Scenario) -> Replicatio
         return ReplicationFactor::InAll(1 + dice.small(u16::try_from(count).expect("few")));
     }
     let topology = scenario.topology();
-    let members = |zone| topology.members(ZoneId(u16::try_from(zone).expect("few"))).len();
+    let members = |zone| {
+        topology
+            .members(ZoneId(u16::try_from(zone).expect("few")))
+            .len()
+    };
     let mut zones: Vec<u16> = (0..topology.zones().len())
         .map(|zone| u16::try_from(dice.below(members(zone) + 1)).expect("few"))
         .collect();
@@ -87,22 +97,44 @@ fn delay_of_kind(kind: usize, dice: &mut Dice<'_>) -> LatencyDistribution {
         0 => LatencyDistribution::Fixed(millis(100)),
         1 => {
             let min = millis(50);
-            LatencyDistribution::Uniform { min, max: SimDuration(min.0 + millis(100).0) }
+            LatencyDistribution::Uniform {
+                min,
+                max: SimDuration(min.0 + millis(100).0),
+            }
         }
         2 => LatencyDistribution::Exponential { mean: millis(60) },
-        3 => LatencyDistribution::Normal { mean: millis(60), deviation: millis(60) },
-        4 => LatencyDistribution::Lognormal { median: millis(40), sigma: 0.7 },
-        5 => LatencyDistribution::Pareto { scale: millis(20), shape: 1.5 },
+        3 => LatencyDistribution::Normal {
+            mean: millis(60),
+            deviation: millis(60),
+        },
+        4 => LatencyDistribution::Lognormal {
+            median: millis(40),
+            sigma: 0.7,
+        },
+        5 => LatencyDistribution::Pareto {
+            scale: millis(20),
+            shape: 1.5,
+        },
         6 => LatencyDistribution::Mixture(
             [
-                (Probability::percent(80), LatencyDistribution::Fixed(millis(20))),
-                (Probability::percent(20), LatencyDistribution::Fixed(millis(400))),
+                (
+                    Probability::percent(80),
+                    LatencyDistribution::Fixed(millis(20)),
+                ),
+                (
+                    Probability::percent(20),
+                    LatencyDistribution::Fixed(millis(400)),
+                ),
             ]
             .into(),
         ),
         7 => LatencyDistribution::Empirical([millis(10), millis(50), millis(300)].into()),
         _ => LatencyDistribution::Quantiles(
-            [(Probability::NEVER, SimDuration::ZERO), (Probability::ALWAYS, millis(200))].into(),
+            [
+                (Probability::NEVER, SimDuration::ZERO),
+                (Probability::ALWAYS, millis(200)),
+            ]
+            .into(),
         ),
     }
 }
@@ -122,11 +154,19 @@ fn delay_kind(delay: &LatencyDistribution) -> usize {
 }
 
 fn some_loss(dice: &mut Dice<'_>) -> Probability {
-    if dice.one_in(2) { Probability::percent(u32::from(dice.small(60))) } else { Probability::NEVER }
+    if dice.one_in(2) {
+        Probability::percent(u32::from(dice.small(60)))
+    } else {
+        Probability::NEVER
+    }
 }
 
 fn any_style(dice: &mut Dice<'_>) -> AntiEntropyMode {
-    let style = dice.pick(&[AntiEntropyMode::PushPull, AntiEntropyMode::Push, AntiEntropyMode::Pull]);
+    let style = dice.pick(&[
+        AntiEntropyMode::PushPull,
+        AntiEntropyMode::Push,
+        AntiEntropyMode::Pull,
+    ]);
     match style {
         AntiEntropyMode::Push | AntiEntropyMode::Pull | AntiEntropyMode::PushPull => style,
     }
@@ -158,7 +198,11 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
         let change = any_link_change(dice);
         scenario.network.change(scope, &change);
     }
-    let copies = if dice.one_in(2) { 1 + dice.below(count) } else { count };
+    let copies = if dice.one_in(2) {
+        1 + dice.below(count)
+    } else {
+        count
+    };
     let copies = u16::try_from(copies).expect("few");
     scenario.settings.copies = copies;
     if dice.one_in(3) {
@@ -172,16 +216,27 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
     scenario.settings.write_level = any_level(dice, &scenario.settings, OperationKind::Write);
     scenario.settings.read_level = any_level(dice, &scenario.settings, OperationKind::Read);
     scenario.settings.timeout = SimDuration::millis(200 + dice.below_u64(3_000));
-    scenario.settings.conflicts =
-        dice.pick(&[ConflictResolution::LastWriteWins, ConflictResolution::Siblings]);
-    scenario.settings.propagation =
-        dice.pick(&[WritePropagation::Direct, WritePropagation::Direct, WritePropagation::Gossip]);
+    scenario.settings.conflicts = dice.pick(&[
+        ConflictResolution::LastWriteWins,
+        ConflictResolution::Siblings,
+    ]);
+    scenario.settings.propagation = dice.pick(&[
+        WritePropagation::Direct,
+        WritePropagation::Direct,
+        WritePropagation::Gossip,
+    ]);
     let gossips = scenario.settings.propagation == WritePropagation::Gossip || dice.one_in(2);
     scenario.settings.anti_entropy = gossips.then(|| some_anti_entropy(dice));
-    scenario.settings.clocks =
-        dice.pick(&[ClockKind::Physical, ClockKind::Physical, ClockKind::Hlc, ClockKind::Lamport]);
+    scenario.settings.clocks = dice.pick(&[
+        ClockKind::Physical,
+        ClockKind::Physical,
+        ClockKind::Hlc,
+        ClockKind::Lamport,
+    ]);
     scenario.settings.protocol = Protocol::Leaderless(some_rules(dice));
-    scenario.keys = (0..=dice.below(3)).map(|i| format!("k{i}").into()).collect();
+    scenario.keys = (0..=dice.below(3))
+        .map(|i| format!("k{i}").into())
+        .collect();
     if dice.one_in(2) {
         scenario.initial = vec![(KeyId(0), Value::text("first"))];
     }
@@ -191,7 +246,9 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
             replica.drift = i32::try_from(dice.signed(50_000)).expect("small");
         }
     }
-    scenario.clients = (0..=dice.below(3)).map(|i| any_client(dice, i, &scenario)).collect();
+    scenario.clients = (0..=dice.below(3))
+        .map(|i| any_client(dice, i, &scenario))
+        .collect();
     if dice.one_in(2) {
         scenario.workload = Some(any_workload(dice, scenario.keys.len()));
     }
@@ -208,7 +265,9 @@ pub(crate) fn any_scenario(dice: &mut Dice<'_>) -> Scenario {
 fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
     let hints = dice.one_in(3).then(|| some_hints(dice));
     let rules = LeaderlessPolicy {
-        retransmit: dice.one_in(4).then(|| SimDuration::millis(50 + dice.below_u64(2_000))),
+        retransmit: dice
+            .one_in(4)
+            .then(|| SimDuration::millis(50 + dice.below_u64(2_000))),
         hints,
         failure_detector: dice.one_in(4).then(|| {
             let gossip_every = SimDuration::millis(50 + dice.below_u64(500));
@@ -227,9 +286,17 @@ fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
             .then(|| SpeculationDelay::After(SimDuration::millis(1 + dice.below_u64(300)))),
         late: LateRequests::Take,
         read_repair: any_read_repair(dice),
-        coordinator: dice.pick(&[CoordinatorRule::Any, CoordinatorRule::Any, CoordinatorRule::Replica]),
+        coordinator: dice.pick(&[
+            CoordinatorRule::Any,
+            CoordinatorRule::Any,
+            CoordinatorRule::Replica,
+        ]),
         durability: Durability::Journal,
-        quorum: if hints.is_some() { dice.pick(&[Quorum::Strict, Quorum::Sloppy]) } else { Quorum::Strict },
+        quorum: if hints.is_some() {
+            dice.pick(&[Quorum::Strict, Quorum::Sloppy])
+        } else {
+            Quorum::Strict
+        },
     };
     // An exhaustive match, so that a new rule is generated above.
     match (rules.asks, rules.coordinator, rules.quorum) {
@@ -244,14 +311,23 @@ fn some_rules(dice: &mut Dice<'_>) -> LeaderlessPolicy {
 
 fn any_durability(dice: &mut Dice<'_>) -> Durability {
     let every = SimDuration::millis(50 + dice.below_u64(5_000));
-    let durability = dice.pick(&[Durability::Journal, Durability::Journal, Durability::Snapshot { every }]);
+    let durability = dice.pick(&[
+        Durability::Journal,
+        Durability::Journal,
+        Durability::Snapshot { every },
+    ]);
     match durability {
         Durability::Journal | Durability::Snapshot { .. } => durability,
     }
 }
 
 pub(super) fn any_read_repair(dice: &mut Dice<'_>) -> ReadRepair {
-    let repair = dice.pick(&[ReadRepair::Off, ReadRepair::Off, ReadRepair::Async, ReadRepair::Blocking]);
+    let repair = dice.pick(&[
+        ReadRepair::Off,
+        ReadRepair::Off,
+        ReadRepair::Async,
+        ReadRepair::Blocking,
+    ]);
     match repair {
         ReadRepair::Off | ReadRepair::Async | ReadRepair::Blocking => repair,
     }
@@ -272,9 +348,15 @@ pub(super) fn some_hints(dice: &mut Dice<'_>) -> HintRules {
 fn any_client(dice: &mut Dice<'_>, index: usize, scenario: &Scenario) -> ClientSpec {
     let settings = &scenario.settings;
     let mut client = ClientSpec::new(&format!("client {index}"), node(dice, scenario));
-    client.write_level = dice.one_in(4).then(|| any_level(dice, settings, OperationKind::Write));
-    client.read_level = dice.one_in(4).then(|| any_level(dice, settings, OperationKind::Read));
-    client.timeout = dice.one_in(4).then(|| SimDuration::millis(1 + dice.below_u64(900)));
+    client.write_level = dice
+        .one_in(4)
+        .then(|| any_level(dice, settings, OperationKind::Write));
+    client.read_level = dice
+        .one_in(4)
+        .then(|| any_level(dice, settings, OperationKind::Read));
+    client.timeout = dice
+        .one_in(4)
+        .then(|| SimDuration::millis(1 + dice.below_u64(900)));
     client.policy.guarantees = some_guarantees(dice, 4);
     if dice.one_in(3) {
         client.policy.mechanism = any_means(dice);
@@ -291,23 +373,36 @@ pub(crate) fn guest(dice: &mut Dice<'_>, scenario: &Scenario) -> ClientSpec {
     if !guest.policy.guarantees.is_empty() {
         guest.policy.when_unable = any_when_unable(dice);
     }
-    guest.timeout = dice.one_in(4).then(|| SimDuration::millis(1 + dice.below_u64(900)));
+    guest.timeout = dice
+        .one_in(4)
+        .then(|| SimDuration::millis(1 + dice.below_u64(900)));
     guest
 }
 
 fn some_guarantees(dice: &mut Dice<'_>, one_in: usize) -> Vec<SessionGuarantee> {
-    SessionGuarantee::ALL.into_iter().filter(|_| dice.one_in(one_in)).collect()
+    SessionGuarantee::ALL
+        .into_iter()
+        .filter(|_| dice.one_in(one_in))
+        .collect()
 }
 
 fn any_means(dice: &mut Dice<'_>) -> SessionMechanism {
-    let means = dice.pick(&[SessionMechanism::Token, SessionMechanism::Sticky, SessionMechanism::Quorum]);
+    let means = dice.pick(&[
+        SessionMechanism::Token,
+        SessionMechanism::Sticky,
+        SessionMechanism::Quorum,
+    ]);
     match means {
         SessionMechanism::Token | SessionMechanism::Sticky | SessionMechanism::Quorum => means,
     }
 }
 
 pub(crate) fn any_when_unable(dice: &mut Dice<'_>) -> GuaranteeFallback {
-    let when = dice.pick(&[GuaranteeFallback::Fail, GuaranteeFallback::Redirect, GuaranteeFallback::Wait]);
+    let when = dice.pick(&[
+        GuaranteeFallback::Fail,
+        GuaranteeFallback::Redirect,
+        GuaranteeFallback::Wait,
+    ]);
     match when {
         GuaranteeFallback::Fail | GuaranteeFallback::Redirect | GuaranteeFallback::Wait => when,
     }
@@ -332,9 +427,13 @@ fn any_workload(dice: &mut Dice<'_>, keys: usize) -> WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::millis(5 + dice.below_u64(200)),
         reads: Probability::percent(u32::from(dice.small(100))),
-        keys: (0..keys).map(|i| KeyId(u32::try_from(i).expect("few"))).collect(),
+        keys: (0..keys)
+            .map(|i| KeyId(u32::try_from(i).expect("few")))
+            .collect(),
         skew: if dice.one_in(2) { 1.0 } else { 0.0 },
-        stop_at: dice.one_in(2).then(|| SimTime(SimDuration::millis(dice.below_u64(5_000)).0)),
+        stop_at: dice
+            .one_in(2)
+            .then(|| SimTime(SimDuration::millis(dice.below_u64(5_000)).0)),
     }
 }
 
@@ -370,5 +469,7 @@ fn any_kinds(dice: &mut Dice<'_>, scenario: &Scenario) -> Arc<[ValueKind]> {
         assert_eq!(number, generated, "every kind is generated");
         kind
     };
-    (0..scenario.keys.len()).map(|key| if key == 0 { ValueKind::Value } else { kind() }).collect()
+    (0..scenario.keys.len())
+        .map(|key| if key == 0 { ValueKind::Value } else { kind() })
+        .collect()
 }

@@ -93,28 +93,43 @@ pub(super) fn is_held(simulation: &Simulation, version: &Version) -> bool {
 /// Whether some replica has it and waits for what it depends on before it shows it.
 pub(super) fn waits(simulation: &Simulation, version: &Version) -> bool {
     let mut nodes = (0..simulation.scenario().replicas.len()).map(NodeId::at);
-    nodes.any(|node| simulation.held_back(node).any(|waiting| waiting.write == version.id))
+    nodes.any(|node| {
+        simulation
+            .held_back(node)
+            .any(|waiting| waiting.write == version.id)
+    })
 }
 
 impl Write {
     /// Whether its client had had the answer of `other`, its own, when it asked for this one.
     pub(super) fn knows(&self, other: &Self) -> bool {
-        let (Some((_, began)), Some((_, _, done))) = (self.asked, other.acked) else { return false };
+        let (Some((_, began)), Some((_, _, done))) = (self.asked, other.acked) else {
+            return false;
+        };
         self.client == other.client && other.asked.is_some() && done < began
     }
 
     /// Whether it happened after `other`, as who stands beside the cluster sees it.
     pub(super) fn follows(&self, other: &Self) -> bool {
-        let (Some((began, _)), Some((_, done, _))) = (self.asked, other.acked) else { return false };
+        let (Some((began, _)), Some((_, done, _))) = (self.asked, other.acked) else {
+            return false;
+        };
         began > done || self.knows(other)
     }
 }
 
 impl Oracle {
     pub(super) fn new(start: &Simulation) -> Self {
-        let held = start.key_ids().flat_map(|key| start.node_ids().map(move |node| start.held(node, key)));
-        let initial = held.flat_map(KeyState::versions).map(|version| (version.key, Arc::clone(version)));
-        Self { initial: initial.collect(), ..Self::default() }
+        let held = start
+            .key_ids()
+            .flat_map(|key| start.node_ids().map(move |node| start.held(node, key)));
+        let initial = held
+            .flat_map(KeyState::versions)
+            .map(|version| (version.key, Arc::clone(version)));
+        Self {
+            initial: initial.collect(),
+            ..Self::default()
+        }
     }
 
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
@@ -130,22 +145,41 @@ impl Oracle {
                 self.answered.insert(*op);
             }
             match &fact.kind {
-                EventKind::Asked { op, client, key, action: act, .. } => {
+                EventKind::Asked {
+                    op,
+                    client,
+                    key,
+                    action: act,
+                    ..
+                } => {
                     self.asked.insert(*op, (*client, now, step));
                     if **act == KeyOperation::Read {
                         let acks = self.acks.get(key).copied().unwrap_or(0);
                         let (key, client, asked) = (*key, *client, step);
-                        self.reads.insert(*op, Read { key, client, asked, acks, answered: None });
+                        self.reads.insert(
+                            *op,
+                            Read {
+                                key,
+                                client,
+                                asked,
+                                acks,
+                                answered: None,
+                            },
+                        );
                     }
                 }
                 EventKind::Accepted { op, version, .. } => {
                     let (client, at, asked) = self.asked[op];
                     let waits = !self.answered.contains(op);
                     let adds_up = simulation.settings().is_crdt(version.key);
-                    for write in self.writes.iter_mut().filter(|w| w.version.key == version.key) {
+                    for write in self
+                        .writes
+                        .iter_mut()
+                        .filter(|w| w.version.key == version.key)
+                    {
                         // What was accepted and beaten in this very step is gone by now.
-                        let there =
-                            write.spread != Spread::Vanished && (write.step < step || write.beaten.is_none());
+                        let there = write.spread != Spread::Vanished
+                            && (write.step < step || write.beaten.is_none());
                         let own = waits
                             && !adds_up
                             && write.client == client
@@ -169,16 +203,26 @@ impl Oracle {
                         doubtful: false,
                     });
                 }
-                EventKind::Answered { outcome: OperationOutcome::Written(write), .. } => {
-                    let write =
-                        self.writes.iter_mut().find(|w| w.version.id == *write).expect("accepted before");
+                EventKind::Answered {
+                    outcome: OperationOutcome::Written(write),
+                    ..
+                } => {
+                    let write = self
+                        .writes
+                        .iter_mut()
+                        .find(|w| w.version.id == *write)
+                        .expect("accepted before");
                     let acks = self.acks.entry(write.version.key).or_default();
                     *acks += 1;
                     write.acked = Some((*acks, now, step));
                 }
-                EventKind::Answered { op, outcome: OperationOutcome::Found(held) } => {
+                EventKind::Answered {
+                    op,
+                    outcome: OperationOutcome::Found(held),
+                } => {
                     judged.push((*op, self.judge_read(*op, held, simulation)));
-                    self.reads.get_mut(op).expect("asked before").answered = Some((step, held.clone()));
+                    self.reads.get_mut(op).expect("asked before").answered =
+                        Some((step, held.clone()));
                 }
                 EventKind::Rejected { write, .. } => {
                     for written in self.writes.iter_mut().filter(|w| w.version.id == *write) {
@@ -186,20 +230,34 @@ impl Oracle {
                     }
                 }
                 EventKind::Purged { key, write, .. } => {
-                    let purged =
-                        self.writes.iter().find(|w| w.version.id == *write).expect("accepted before");
-                    let known = self.forgotten.entry(*key).or_insert_with(|| Arc::clone(&purged.version));
+                    let purged = self
+                        .writes
+                        .iter()
+                        .find(|w| w.version.id == *write)
+                        .expect("accepted before");
+                    let known = self
+                        .forgotten
+                        .entry(*key)
+                        .or_insert_with(|| Arc::clone(&purged.version));
                     if purged.version.last_write_order(known).is_gt() {
                         *known = Arc::clone(&purged.version);
                     }
                 }
-                EventKind::NodeFault { fault: NodeFault::Destroy, node, .. } => {
+                EventKind::NodeFault {
+                    fault: NodeFault::Destroy,
+                    node,
+                    ..
+                } => {
                     for write in &mut self.writes {
                         write.reflected.retain(|reflecting| reflecting != node);
                     }
                 }
                 EventKind::Discarded { node, key, .. } => {
-                    for write in self.writes.iter_mut().filter(|write| write.version.key == *key) {
+                    for write in self
+                        .writes
+                        .iter_mut()
+                        .filter(|write| write.version.key == *key)
+                    {
                         write.reflected.retain(|reflecting| reflecting != node);
                     }
                 }
@@ -211,12 +269,20 @@ impl Oracle {
     }
 
     pub(super) fn ask_every_replica(&mut self, simulation: &Simulation) {
-        for write in self.writes.iter_mut().filter(|write| write.spread == Spread::UnderWay) {
+        for write in self
+            .writes
+            .iter_mut()
+            .filter(|write| write.spread == Spread::UnderWay)
+        {
             let conflicts = simulation.settings().conflict_resolution(write.version.key);
             let mut missing = false;
             for node in simulation.owners(write.version.key) {
                 if !write.reflected.contains(&node) {
-                    if supersedes(simulation.held(node, write.version.key), &write.version, conflicts) {
+                    if supersedes(
+                        simulation.held(node, write.version.key),
+                        &write.version,
+                        conflicts,
+                    ) {
                         write.reflected.push(node);
                     } else {
                         missing = true;
@@ -225,10 +291,15 @@ impl Oracle {
             }
             if !missing {
                 write.spread = Spread::Everywhere;
-                self.times.push(simulation.position().at.since(write.accepted));
+                self.times
+                    .push(simulation.position().at.since(write.accepted));
             }
         }
-        for write in self.writes.iter_mut().filter(|write| write.spread == Spread::Everywhere) {
+        for write in self
+            .writes
+            .iter_mut()
+            .filter(|write| write.spread == Spread::Everywhere)
+        {
             if !is_held(simulation, &write.version) {
                 write.spread = Spread::Vanished;
                 write.doubtful = write.superseded == Some(simulation.position().step);
@@ -260,12 +331,17 @@ impl Oracle {
             .values()
             .filter(|r| r.key == key && r.client == client)
             .filter_map(|r| r.answered.as_ref().filter(|(step, _)| *step < asked))
-            .flat_map(|(_, seen)| seen.versions().iter().map(|v| supersedes(held, v, conflicts)))
+            .flat_map(|(_, seen)| {
+                seen.versions()
+                    .iter()
+                    .map(|v| supersedes(held, v, conflicts))
+            })
             .collect();
         let back = self.goes_back(client, (key, asked), held);
-        for (guarantee, mut kept) in
-            [(SessionGuarantee::ReadYourWrites, own), (SessionGuarantee::MonotonicReads, earlier)]
-        {
+        for (guarantee, mut kept) in [
+            (SessionGuarantee::ReadYourWrites, own),
+            (SessionGuarantee::MonotonicReads, earlier),
+        ] {
             if !kept.is_empty() && back == Some(guarantee) {
                 kept.push(false);
             }
@@ -286,35 +362,59 @@ impl Oracle {
         (key, asked): (KeyId, u64),
         held: &KeyState,
     ) -> Option<SessionGuarantee> {
-        let KeyState::One(found) = held else { return None };
+        let KeyState::One(found) = held else {
+            return None;
+        };
         let write_of = |id: WriteId| self.writes.iter().find(|write| write.version.id == id);
         let found = write_of(found.id)?;
         // What the client did with the key: whether it wrote, what, from when until when.
-        let wrote = self.writes.iter().filter(|w| w.client == client && w.version.key == key);
+        let wrote = self
+            .writes
+            .iter()
+            .filter(|w| w.client == client && w.version.key == key);
         let wrote = wrote.filter_map(|w| Some((true, w.version.id, w.asked?.1, w.acked?.2)));
-        let read = self.reads.values().filter(|r| r.client == client && r.key == key);
+        let read = self
+            .reads
+            .values()
+            .filter(|r| r.client == client && r.key == key);
         let read = read.filter_map(|r| match r.answered.as_ref()? {
             (step, KeyState::One(version)) => Some((false, version.id, r.asked, *step)),
             _ => None,
         });
         let steps: Vec<(bool, WriteId, u64, u64)> = wrote.chain(read).collect();
-        let is_past =
-            |id: WriteId| id == found.version.id || write_of(id).is_some_and(|later| later.knows(found));
-        let on_top =
-            |id: WriteId| write_of(id).is_some_and(|it| it.version.context.covers(found.version.dot));
+        let is_past = |id: WriteId| {
+            id == found.version.id || write_of(id).is_some_and(|later| later.knows(found))
+        };
+        let on_top = |id: WriteId| {
+            write_of(id).is_some_and(|it| it.version.context.covers(found.version.dot))
+        };
         let newer = steps.iter().filter(|(own, id, from, until)| {
-            let known = || steps.iter().any(|(_, other, _, done)| done < from && is_past(*other));
+            let known = || {
+                steps
+                    .iter()
+                    .any(|(_, other, _, done)| done < from && is_past(*other))
+            };
             *until < asked
                 && *id != found.version.id
                 && (is_past(*id) || if *own { known() } else { on_top(*id) })
         });
         let own = newer.map(|(own, ..)| *own).max()?;
-        Some(if own { SessionGuarantee::ReadYourWrites } else { SessionGuarantee::MonotonicReads })
+        Some(if own {
+            SessionGuarantee::ReadYourWrites
+        } else {
+            SessionGuarantee::MonotonicReads
+        })
     }
 
     pub(super) fn in_full(&self, key: KeyId, held: &KeyState) -> KeyState {
-        let forgotten = self.forgotten.get(&key).filter(|_| *held == KeyState::Empty);
-        forgotten.map_or_else(|| held.clone(), |tombstone| KeyState::One(Arc::clone(tombstone)))
+        let forgotten = self
+            .forgotten
+            .get(&key)
+            .filter(|_| *held == KeyState::Empty);
+        forgotten.map_or_else(
+            || held.clone(),
+            |tombstone| KeyState::One(Arc::clone(tombstone)),
+        )
     }
 
     /// SEMANTICS §1: how many steps of newer acknowledged writes, and since when. Who finds nothing finds what
@@ -329,7 +429,9 @@ impl Oracle {
         let held = &self.in_full(key, held);
         let conflicts = simulation.settings().conflict_resolution(key);
         let is_newer = |write: &Write, shown: &Version| {
-            let Some(other) = self.writes.iter().find(|w| w.version.id == shown.id) else { return true };
+            let Some(other) = self.writes.iter().find(|w| w.version.id == shown.id) else {
+                return true;
+            };
             let overlap = !write.follows(other) && !other.follows(write);
             let wins = match conflicts {
                 ConflictResolution::LastWriteWins => write.version.last_write_order(shown).is_gt(),
@@ -358,14 +460,21 @@ impl Oracle {
             .filter(|w| w.version.key == key)
             .filter(|w| w.acked.is_some_and(|(ack, _, _)| ack <= acks))
             .filter(|w| {
-                !held.versions().iter().any(|v| v.id == w.version.id || v.context.covers(w.version.dot))
+                !held
+                    .versions()
+                    .iter()
+                    .any(|v| v.id == w.version.id || v.context.covers(w.version.dot))
             })
             .filter(|w| !register || held.versions().iter().all(|shown| is_newer(w, shown)))
             .filter(|w| comes(w))
             .collect();
         newer.sort_by_key(|w| w.acked);
         let misses_initial = self.misses_initial(key, held, simulation);
-        let since = if misses_initial { SimTime::ZERO } else { newer.first()?.acked?.1 };
+        let since = if misses_initial {
+            SimTime::ZERO
+        } else {
+            newer.first()?.acked?.1
+        };
         // Writes concurrent with all of the step so far belong to it.
         let mut steps: Vec<Vec<&Write>> = Vec::new();
         for write in newer {
@@ -380,12 +489,24 @@ impl Oracle {
 
     /// The value at the beginning counts like a write that was acknowledged then, and that all others were made on top of.
     fn misses_initial(&self, key: KeyId, held: &KeyState, simulation: &Simulation) -> bool {
-        let Some(initial) = self.initial.get(&key) else { return false };
-        let has = |held: &KeyState| held.as_crdt().map_or(!held.is_empty(), |it| it.includes_initial_value());
-        let writes = self.writes.iter().map(|write| &write.version).filter(|version| version.key == key);
-        let travels =
-            |version: &Arc<Version>| simulation.may_still_spread(version) || simulation.is_hinted(version);
-        let is_kept = simulation.node_ids().any(|node| has(simulation.held(node, key)))
+        let Some(initial) = self.initial.get(&key) else {
+            return false;
+        };
+        let has = |held: &KeyState| {
+            held.as_crdt()
+                .map_or(!held.is_empty(), |it| it.includes_initial_value())
+        };
+        let writes = self
+            .writes
+            .iter()
+            .map(|write| &write.version)
+            .filter(|version| version.key == key);
+        let travels = |version: &Arc<Version>| {
+            simulation.may_still_spread(version) || simulation.is_hinted(version)
+        };
+        let is_kept = simulation
+            .node_ids()
+            .any(|node| has(simulation.held(node, key)))
             || !simulation.settings().is_crdt(key) && writes.chain([initial]).any(travels);
         !has(held) && is_kept
     }
@@ -397,11 +518,17 @@ impl Oracle {
             let gone = !is_held(simulation, version) && !waits(simulation, version);
             write.acked.is_some() && write.superseded.is_none() && gone
         };
-        self.writes.iter().filter(lost).map(|w| w.version.id).collect()
+        self.writes
+            .iter()
+            .filter(lost)
+            .map(|w| w.version.id)
+            .collect()
     }
 
     pub(super) fn doubtful(&self, write: WriteId) -> bool {
-        self.writes.iter().any(|w| w.version.id == write && w.doubtful)
+        self.writes
+            .iter()
+            .any(|w| w.version.id == write && w.doubtful)
     }
 
     /// Whether the ledger remembers all writes of the key, and nothing of it happened too much at once to tell.

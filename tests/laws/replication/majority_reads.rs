@@ -15,13 +15,24 @@ use super::{KEYS, Kind, Watched, for_sets, nodes};
 /// The version that a majority read would return at once, if any.
 fn majority_read(simulation: &Simulation, node: NodeId, key: KeyId) -> Option<Arc<Version>> {
     let (client, node, level) = (ClientId(0), Some(node), Some(ConsistencyLevel::Majority));
-    let read = ClientOperation { client, node, key, action: KeyOperation::Read, level, wait: None };
+    let read = ClientOperation {
+        client,
+        node,
+        key,
+        action: KeyOperation::Read,
+        level,
+        wait: None,
+    };
     let mut facts = Vec::new();
-    simulation.clone().apply(&Command::Submit(read), &mut facts).expect("a read");
+    simulation
+        .clone()
+        .apply(&Command::Submit(read), &mut facts)
+        .expect("a read");
     facts.into_iter().find_map(|fact| match fact.kind {
-        EventKind::Answered { outcome: OperationOutcome::Found(held), .. } => {
-            held.versions().first().cloned()
-        }
+        EventKind::Answered {
+            outcome: OperationOutcome::Found(held),
+            ..
+        } => held.versions().first().cloned(),
         _ => None,
     })
 }
@@ -37,15 +48,26 @@ fn no_election_rolls_back_what_a_majority_read_returned() {
         let keys = |node| (0..KEYS).map(move |key| (node, KeyId(key)));
         let places: Vec<_> = nodes(&watched.simulation).flat_map(keys).collect();
         let mut returned = Vec::new();
-        let faults = [MessageFault::Delay(SimDuration::secs(12)), MessageFault::Drop, MessageFault::Deliver];
+        let faults = [
+            MessageFault::Delay(SimDuration::secs(12)),
+            MessageFault::Drop,
+            MessageFault::Deliver,
+        ];
         for ((pause, command), fault) in plan.moves.iter().zip(faults.into_iter().cycle()) {
             watched.go_on(*pause);
             watched.give(command);
-            if let Some(id) = watched.simulation.messages().map(|message| message.id).min() {
+            if let Some(id) = watched
+                .simulation
+                .messages()
+                .map(|message| message.id)
+                .min()
+            {
                 watched.give(&Command::Message { id, fault });
             }
             returned.extend(
-                places.iter().filter_map(|(node, key)| majority_read(&watched.simulation, *node, *key)),
+                places
+                    .iter()
+                    .filter_map(|(node, key)| majority_read(&watched.simulation, *node, *key)),
             );
         }
         watched.calm_down();
@@ -55,7 +77,10 @@ fn no_election_rolls_back_what_a_majority_read_returned() {
         let primary = simulation.primaries().next().expect("a primary");
         for version in returned {
             let held = simulation.held(primary, version.key);
-            prop_assert!(held.reflects(&version, ConflictResolution::LogOrder), "{version:?} is gone");
+            prop_assert!(
+                held.reflects(&version, ConflictResolution::LogOrder),
+                "{version:?} is gone"
+            );
             let newest = majority_read(simulation, primary, version.key).map(|version| version.id);
             prop_assert_eq!(newest, held.newest(), "the commit point has caught up");
         }

@@ -19,13 +19,29 @@ pub(in super::super) struct CounterState<'a> {
 }
 
 impl<'a> CounterState<'a> {
-    pub(in super::super) fn new(numbers: &'a [i64], initial: i128, ops: &[EncodedOperation]) -> Self {
-        let only_grows = ops.iter().all(|op| op.action.amount(numbers).is_none_or(|amount| amount >= 0));
-        Self { numbers, initial, added: 0, only_grows, undo_stack: Vec::new() }
+    pub(in super::super) fn new(
+        numbers: &'a [i64],
+        initial: i128,
+        ops: &[EncodedOperation],
+    ) -> Self {
+        let only_grows = ops
+            .iter()
+            .all(|op| op.action.amount(numbers).is_none_or(|amount| amount >= 0));
+        Self {
+            numbers,
+            initial,
+            added: 0,
+            only_grows,
+            undo_stack: Vec::new(),
+        }
     }
 
     /// The least and the most that `read` can return, by the additions that began before its end.
-    pub(in super::super) fn bounds(&self, ops: &[EncodedOperation], read: usize) -> RangeInclusive<i128> {
+    pub(in super::super) fn bounds(
+        &self,
+        ops: &[EncodedOperation],
+        read: usize,
+    ) -> RangeInclusive<i128> {
         let (mut least, mut most) = (self.initial, self.initial);
         for op in ops.iter().filter(|op| !ops[read].precedes(op)) {
             let amount = i128::from(op.action.amount(self.numbers).unwrap_or(0));
@@ -39,7 +55,11 @@ impl<'a> CounterState<'a> {
     /// True if the operation is a read that returned a number outside its [`Self::bounds`].
     pub(in super::super) fn is_out_of_bounds(&self, ops: &[EncodedOperation], read: usize) -> bool {
         let value = ops[read].action.observed_value();
-        value.is_some_and(|value| !self.bounds(ops, read).contains(&self.numbers[value as usize].into()))
+        value.is_some_and(|value| {
+            !self
+                .bounds(ops, read)
+                .contains(&self.numbers[value as usize].into())
+        })
     }
 
     /// The amount that the counter lacks for a read of `value`.
@@ -54,7 +74,9 @@ impl StateMachine for CounterState<'_> {
     }
 
     fn apply(&mut self, action: EncodedAction) -> bool {
-        let Some(amount) = action.amount(self.numbers) else { return false };
+        let Some(amount) = action.amount(self.numbers) else {
+            return false;
+        };
         self.undo_stack.push(self.added);
         self.added += amount;
         true

@@ -10,7 +10,10 @@ pub(in super::super) struct RegisterState {
 
 impl RegisterState {
     pub(in super::super) fn new(initial: u32) -> Self {
-        Self { value: initial, undo_stack: Vec::new() }
+        Self {
+            value: initial,
+            undo_stack: Vec::new(),
+        }
     }
 }
 

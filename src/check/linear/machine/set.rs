@@ -30,12 +30,24 @@ fn hash_member(member: u32) -> u64 {
 }
 
 impl<'a> SetState<'a> {
-    pub(in super::super) fn new(reads: &'a [Vec<u32>], initial: &[u32], ops: &[EncodedOperation]) -> Self {
+    pub(in super::super) fn new(
+        reads: &'a [Vec<u32>],
+        initial: &[u32],
+        ops: &[EncodedOperation],
+    ) -> Self {
         let mut uncertain = Vec::new();
         let mut contested = 0;
-        let mut max_member = reads.iter().flatten().chain(initial).copied().max().unwrap_or(0);
+        let mut max_member = reads
+            .iter()
+            .flatten()
+            .chain(initial)
+            .copied()
+            .max()
+            .unwrap_or(0);
         for op in ops {
-            let (EncodedAction::Add(member) | EncodedAction::Remove(member)) = op.action else { continue };
+            let (EncodedAction::Add(member) | EncodedAction::Remove(member)) = op.action else {
+                continue;
+            };
             max_member = max_member.max(member);
             if Self::can_erase(op.action) || op.returned.is_none() {
                 uncertain.resize(uncertain.len().max(member as usize + 1), None);
@@ -46,7 +58,12 @@ impl<'a> SetState<'a> {
             }
         }
         uncertain.resize(max_member as usize + 1, None);
-        let sum_of = |read: &Vec<u32>| read.iter().copied().map(hash_member).fold(0, u64::wrapping_add);
+        let sum_of = |read: &Vec<u32>| {
+            read.iter()
+                .copied()
+                .map(hash_member)
+                .fold(0, u64::wrapping_add)
+        };
         let mut machine = Self {
             reads,
             sums: reads.iter().map(sum_of).collect(),
@@ -91,7 +108,9 @@ impl StateMachine for SetState<'_> {
     }
 
     fn apply(&mut self, action: EncodedAction) -> bool {
-        let (EncodedAction::Add(member) | EncodedAction::Remove(member)) = action else { return false };
+        let (EncodedAction::Add(member) | EncodedAction::Remove(member)) = action else {
+            return false;
+        };
         let is_added = action == EncodedAction::Add(member);
         let changed = (self.present[member as usize] != is_added).then_some(member);
         if let Some(member) = changed {
@@ -127,7 +146,9 @@ impl StateMachine for SetState<'_> {
     }
 
     fn helps(&self, action: EncodedAction, due: EncodedAction) -> bool {
-        let EncodedAction::Read(value) = due else { return false };
+        let EncodedAction::Read(value) = due else {
+            return false;
+        };
         let wanted = |member: u32| self.read(value).binary_search(&member).is_ok();
         match action {
             EncodedAction::Add(member) => !self.present[member as usize] && wanted(member),
@@ -139,8 +160,13 @@ impl StateMachine for SetState<'_> {
     /// Looks only at the last change: earlier ones were checked when they were applied.
     fn may_still_read(&mut self, value: u32) -> bool {
         let read = self.read(value);
-        let is_fitting = |member: &u32| !self.present[*member as usize] || read.binary_search(member).is_ok();
-        self.count <= read.len() && self.undo_stack.last().is_none_or(|last| last.iter().all(is_fitting))
+        let is_fitting =
+            |member: &u32| !self.present[*member as usize] || read.binary_search(member).is_ok();
+        self.count <= read.len()
+            && self
+                .undo_stack
+                .last()
+                .is_none_or(|last| last.iter().all(is_fitting))
     }
 
     fn can_erase(action: EncodedAction) -> bool {

@@ -15,7 +15,11 @@ struct PrefixRange {
     length: usize,
 }
 
-const JUNK: PrefixRange = PrefixRange { low: 0, high: 0, length: 0 };
+const JUNK: PrefixRange = PrefixRange {
+    low: 0,
+    high: 0,
+    length: 0,
+};
 
 #[derive(Debug)]
 pub(in super::super) struct TextState<'a> {
@@ -29,16 +33,32 @@ pub(in super::super) struct TextState<'a> {
 }
 
 impl<'a> TextState<'a> {
-    pub(in super::super) fn new(texts: &'a [String], initial: u32, ops: &[EncodedOperation]) -> Self {
-        let mut read: Vec<u32> = ops.iter().filter_map(|op| op.action.observed_value()).collect();
+    pub(in super::super) fn new(
+        texts: &'a [String],
+        initial: u32,
+        ops: &[EncodedOperation],
+    ) -> Self {
+        let mut read: Vec<u32> = ops
+            .iter()
+            .filter_map(|op| op.action.observed_value())
+            .collect();
         read.sort_unstable_by_key(|value| &texts[*value as usize]);
         read.dedup();
         let mut ranks = vec![None; texts.len()];
         for (rank, value) in read.iter().enumerate() {
             ranks[*value as usize] = Some(rank);
         }
-        let sorted = read.iter().map(|value| texts[*value as usize].as_bytes()).collect();
-        let mut machine = Self { texts, sorted, ranks, state: JUNK, undo_stack: Vec::new() };
+        let sorted = read
+            .iter()
+            .map(|value| texts[*value as usize].as_bytes())
+            .collect();
+        let mut machine = Self {
+            texts,
+            sorted,
+            ranks,
+            state: JUNK,
+            undo_stack: Vec::new(),
+        };
         machine.state = machine.put(initial);
         machine
     }
@@ -48,7 +68,11 @@ impl<'a> TextState<'a> {
     }
 
     fn put(&self, text: u32) -> PrefixRange {
-        let all = PrefixRange { low: 0, high: self.sorted.len(), length: 0 };
+        let all = PrefixRange {
+            low: 0,
+            high: self.sorted.len(),
+            length: 0,
+        };
         self.appended(all, text)
     }
 
@@ -66,7 +90,11 @@ impl<'a> TextState<'a> {
         if low == high {
             return JUNK;
         }
-        PrefixRange { low: state.low + low, high: state.low + high, length: state.length + tail.len() }
+        PrefixRange {
+            low: state.low + low,
+            high: state.low + high,
+            length: state.length + tail.len(),
+        }
     }
 
     fn is_prefix_of(&self, value: u32) -> bool {
@@ -110,18 +138,23 @@ impl StateMachine for TextState<'_> {
     }
 
     fn helps(&self, action: EncodedAction, due: EncodedAction) -> bool {
-        let EncodedAction::Read(value) = due else { return false };
+        let EncodedAction::Read(value) = due else {
+            return false;
+        };
         match action {
             EncodedAction::Write(put) => put == value,
             EncodedAction::Append(tail) => {
-                self.is_prefix_of(value) && self.text(value)[self.state.length..].starts_with(self.text(tail))
+                self.is_prefix_of(value)
+                    && self.text(value)[self.state.length..].starts_with(self.text(tail))
             }
             _ => false,
         }
     }
 
     fn may_reach(&self, due: EncodedAction, before: &[EncodedAction]) -> bool {
-        let EncodedAction::Read(value) = due else { return true };
+        let EncodedAction::Read(value) = due else {
+            return true;
+        };
         before.iter().any(|action| match action {
             EncodedAction::Write(put) => self.text(value).starts_with(self.text(*put)),
             _ => self.helps(*action, due),
@@ -141,6 +174,8 @@ impl StateMachine for TextState<'_> {
     }
 
     fn bytes(&self) -> usize {
-        self.undo_stack.capacity() * size_of::<PrefixRange>() + self.sorted.len() * 16 + self.ranks.len() * 16
+        self.undo_stack.capacity() * size_of::<PrefixRange>()
+            + self.sorted.len() * 16
+            + self.ranks.len() * 16
     }
 }

@@ -25,17 +25,39 @@ const CYCLE_STEPS: u64 = 2_000;
 
 /// Judges all objects of `history` at once. Returns them as one object, with the keys in the names of its operations, and
 /// the verdict on it.
-pub fn judge_together(history: &History, budget: Budget, threads: ThreadCount) -> (History, HistoryVerdict) {
+pub fn judge_together(
+    history: &History,
+    budget: Budget,
+    threads: ThreadCount,
+) -> (History, HistoryVerdict) {
     let (together, combined) = combine(history);
-    let quick = judge(history, Budget { steps: budget.steps.min(QUICK_STEPS), ..budget }, threads);
+    let quick = judge(
+        history,
+        Budget {
+            steps: budget.steps.min(QUICK_STEPS),
+            ..budget
+        },
+        threads,
+    );
     let mut steps = quick.steps;
-    let is_fine =
-        |verdict: &ObjectVerdict| matches!(verdict, ObjectVerdict::Holds | ObjectVerdict::NothingObserved);
-    let verdict = if quick.verdicts.iter().all(|verdict| *verdict == ObjectVerdict::NothingObserved) {
+    let is_fine = |verdict: &ObjectVerdict| {
+        matches!(
+            verdict,
+            ObjectVerdict::Holds | ObjectVerdict::NothingObserved
+        )
+    };
+    let verdict = if quick
+        .verdicts
+        .iter()
+        .all(|verdict| *verdict == ObjectVerdict::NothingObserved)
+    {
         ObjectVerdict::NothingObserved
     } else if quick.verdicts.iter().all(is_fine) {
         ObjectVerdict::Holds
-    } else if let Some(kept) = combined.find_in_witnesses(&quick, budget).or_else(|| combined.find_cycle()) {
+    } else if let Some(kept) = combined
+        .find_in_witnesses(&quick, budget)
+        .or_else(|| combined.find_cycle())
+    {
         combined.violated(kept, (history, &together), budget)
     } else {
         let all: Vec<u32> = (0..).take(combined.entries.len()).collect();
@@ -48,7 +70,15 @@ pub fn judge_together(history: &History, budget: Budget, threads: ThreadCount) -
         }
     };
     let consistency = ConsistencyCheck::Sequential;
-    (together, HistoryVerdict { consistency, verdicts: vec![verdict], steps, memory: quick.memory })
+    (
+        together,
+        HistoryVerdict {
+            consistency,
+            verdicts: vec![verdict],
+            steps,
+            memory: quick.memory,
+        },
+    )
 }
 
 /// Makes one object without a name of the history, and encodes its operations in the same order.
@@ -57,15 +87,29 @@ fn combine(history: &History) -> (History, CombinedHistory) {
     let mut all: Vec<(Operation, ObjectOperation)> = Vec::new();
     let mut kinds = Vec::new();
     for (number, object) in history.objects.iter().enumerate() {
-        let EncodedHistory { kind, ops } = EncodedHistory::new(object, history.model, &history.initial);
+        let EncodedHistory { kind, ops } =
+            EncodedHistory::new(object, history.model, &history.initial);
         kinds.push(kind);
         for (operation, op) in object.operations.iter().zip(ops) {
             let next = processes.len();
             let process = *processes.entry(&operation.process).or_insert(next);
             let name = &operation.function;
-            let function = object.key.as_ref().map_or_else(|| name.clone(), |key| format!("{name} {key}"));
-            let entry = ObjectOperation { object: number, process: Some(process), op };
-            all.push((Operation { function, ..operation.clone() }, entry));
+            let function = object
+                .key
+                .as_ref()
+                .map_or_else(|| name.clone(), |key| format!("{name} {key}"));
+            let entry = ObjectOperation {
+                object: number,
+                process: Some(process),
+                op,
+            };
+            all.push((
+                Operation {
+                    function,
+                    ..operation.clone()
+                },
+                entry,
+            ));
         }
     }
     all.sort_by_key(|(operation, _)| operation.invoked);
@@ -73,7 +117,10 @@ fn combine(history: &History) -> (History, CombinedHistory) {
     let together = History {
         model: history.model,
         initial: history.initial.clone(),
-        objects: vec![ObjectHistory { key: None, operations }],
+        objects: vec![ObjectHistory {
+            key: None,
+            operations,
+        }],
         uninformative: Vec::new(),
         counts: history.counts,
     };
@@ -87,43 +134,74 @@ impl CombinedHistory {
         for (place, entry) in (0..).zip(&self.entries) {
             places[entry.object].push(place);
         }
-        let witnesses = quick.verdicts.iter().zip(places).filter_map(|(verdict, places)| match verdict {
-            ObjectVerdict::Violated(Some(witness)) => {
-                Some(witness.operations.iter().map(|operation| places[*operation]).collect::<Vec<u32>>())
-            }
-            _ => None,
-        });
-        let budget = Budget { steps: TRY_STEPS, ..budget };
-        witnesses.into_iter().find(|kept| self.has_order(kept, budget).0 == OrderSearchResult::NoOrder)
+        let witnesses = quick
+            .verdicts
+            .iter()
+            .zip(places)
+            .filter_map(|(verdict, places)| match verdict {
+                ObjectVerdict::Violated(Some(witness)) => Some(
+                    witness
+                        .operations
+                        .iter()
+                        .map(|operation| places[*operation])
+                        .collect::<Vec<u32>>(),
+                ),
+                _ => None,
+            });
+        let budget = Budget {
+            steps: TRY_STEPS,
+            ..budget
+        };
+        witnesses
+            .into_iter()
+            .find(|kept| self.has_order(kept, budget).0 == OrderSearchResult::NoOrder)
     }
 
     /// Operations that have no order because what their reads force is a cycle. Maybe not the fewest.
     pub(in crate::check::linear) fn find_cycle(&self) -> Option<Vec<u32>> {
         let operations = register_operations(self);
         let is_violated = |calls: &RegisterHistory| {
-            decide(&calls.all, ConsistencyModel::Sequential, CYCLE_STEPS) == OrderSearchResult::NoOrder
+            decide(&calls.all, ConsistencyModel::Sequential, CYCLE_STEPS)
+                == OrderSearchResult::NoOrder
         };
-        let all: Vec<RegisterOperation> = operations.iter().map(|(operation, _)| *operation).collect();
-        (0_u32..).take(all.len()).step_by(WINDOW as usize / 2).find_map(|start| {
-            let window = start..start.saturating_add(WINDOW);
-            let calls = RegisterHistory::of(&all, |index| {
-                let (operation, is_informative) = operations[index as usize];
-                (is_informative && window.contains(&index)).then_some(operation)
-            });
-            is_violated(&calls).then(|| calls.evidence(is_violated))
-        })
+        let all: Vec<RegisterOperation> =
+            operations.iter().map(|(operation, _)| *operation).collect();
+        (0_u32..)
+            .take(all.len())
+            .step_by(WINDOW as usize / 2)
+            .find_map(|start| {
+                let window = start..start.saturating_add(WINDOW);
+                let calls = RegisterHistory::of(&all, |index| {
+                    let (operation, is_informative) = operations[index as usize];
+                    (is_informative && window.contains(&index)).then_some(operation)
+                });
+                is_violated(&calls).then(|| calls.evidence(is_violated))
+            })
     }
 
     /// Looks for an order when only the operations `kept` are known.
-    pub(in crate::check::linear) fn has_order(&self, kept: &[u32], budget: Budget) -> SearchOutcome {
+    pub(in crate::check::linear) fn has_order(
+        &self,
+        kept: &[u32],
+        budget: Budget,
+    ) -> SearchOutcome {
         let mut remembered = vec![false; self.entries.len()];
         for place in kept {
             remembered[*place as usize] = true;
         }
         let known = |(entry, remembered): (&ObjectOperation, bool)| {
-            if remembered { Some(*entry) } else { (!entry.op.action.is_read()).then(|| entry.forgotten()) }
+            if remembered {
+                Some(*entry)
+            } else {
+                (!entry.op.action.is_read()).then(|| entry.forgotten())
+            }
         };
-        let entries: Vec<ObjectOperation> = self.entries.iter().zip(remembered).filter_map(known).collect();
+        let entries: Vec<ObjectOperation> = self
+            .entries
+            .iter()
+            .zip(remembered)
+            .filter_map(known)
+            .collect();
         super::search::has_order(&self.kinds, &entries, budget)
     }
 
@@ -139,9 +217,16 @@ impl CombinedHistory {
             if left == 0 {
                 return None;
             }
-            let (found, steps) = self.has_order(kept, Budget { steps: TRY_STEPS.min(left), ..budget });
+            let (found, steps) = self.has_order(
+                kept,
+                Budget {
+                    steps: TRY_STEPS.min(left),
+                    ..budget
+                },
+            );
             left = left.saturating_sub(steps + kept.len() as u64);
-            (!matches!(found, OrderSearchResult::Exhausted(_))).then_some(found == OrderSearchResult::NoOrder)
+            (!matches!(found, OrderSearchResult::Exhausted(_)))
+                .then_some(found == OrderSearchResult::NoOrder)
         });
         let operations: Vec<usize> = kept.into_iter().map(|place| place as usize).collect();
         let object = &together.objects[0];
@@ -154,7 +239,8 @@ impl CombinedHistory {
             // Time plays no part where there is only one.
             [one] => {
                 let single = &history.objects[self.entries[*one].object];
-                let is_it = |operation: &Operation| operation.lines == object.operations[*one].lines;
+                let is_it =
+                    |operation: &Operation| operation.lines == object.operations[*one].lines;
                 let index = single.operations.iter().position(is_it).unwrap_or(0);
                 witness::explain_violation((history, single), &[index], index, budget)
             }
@@ -167,7 +253,12 @@ impl CombinedHistory {
                 ),
             ],
         };
-        ObjectVerdict::Violated(Some(Box::new(Witness { operations, culprit, minimality, explanation })))
+        ObjectVerdict::Violated(Some(Box::new(Witness {
+            operations,
+            culprit,
+            minimality,
+            explanation,
+        })))
     }
 }
 
@@ -177,10 +268,17 @@ fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bo
     let mut writers = std::collections::BTreeMap::new();
     for (place, ObjectOperation { object, op, .. }) in (0_u32..).zip(&combined.entries) {
         if let Some(value) = op.action.written_value() {
-            writers.entry((*object, value)).and_modify(|writer| *writer = None).or_insert(Some(place));
+            writers
+                .entry((*object, value))
+                .and_modify(|writer| *writer = None)
+                .or_insert(Some(place));
         }
     }
-    let call = |ObjectOperation { object, process, op }: &ObjectOperation| {
+    let call = |ObjectOperation {
+                    object,
+                    process,
+                    op,
+                }: &ObjectOperation| {
         let action = match (&combined.kinds[*object], op.action) {
             (ObjectEncoding::Register { .. }, EncodedAction::Write(_) | EncodedAction::Cas(..)) => {
                 Some(RegisterAction::Write)
@@ -188,7 +286,9 @@ fn register_operations(combined: &CombinedHistory) -> Vec<(RegisterOperation, bo
             (ObjectEncoding::Register { initial }, EncodedAction::Read(value)) => {
                 match writers.get(&(*object, value)) {
                     None if value == *initial => Some(RegisterAction::Read(None)),
-                    Some(Some(writer)) if value != *initial => Some(RegisterAction::Read(Some(*writer))),
+                    Some(Some(writer)) if value != *initial => {
+                        Some(RegisterAction::Read(Some(*writer)))
+                    }
                     _ => None,
                 }
             }

@@ -8,7 +8,9 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use crate::check::{
-    backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, SearchOutcome, search_order},
+    backtracking::{
+        ExhaustedResource, OrderPrefix, OrderSearchResult, SearchOutcome, search_order,
+    },
     linear::{
         Budget,
         initial::{InitialCandidate, initial_candidates},
@@ -31,7 +33,14 @@ pub(in crate::check::linear) struct ObjectOperation {
 impl ObjectOperation {
     /// The operation if nothing is known of its time.
     pub(super) fn forgotten(self) -> Self {
-        Self { process: None, op: EncodedOperation { returned: None, ..self.op }, ..self }
+        Self {
+            process: None,
+            op: EncodedOperation {
+                returned: None,
+                ..self.op
+            },
+            ..self
+        }
     }
 }
 
@@ -66,21 +75,40 @@ impl ProcessLanes {
         let mut optional = Vec::new();
         let mut returns: Vec<Vec<u64>> = Vec::new();
         let mut of_process: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-        for ObjectOperation { object, process, op } in entries {
-            let own = process.map_or_else(Vec::new, |process| of_process.entry(process).or_default().clone());
+        for ObjectOperation {
+            object,
+            process,
+            op,
+        } in entries
+        {
+            let own = process.map_or_else(Vec::new, |process| {
+                of_process.entry(process).or_default().clone()
+            });
             let over = |lane: usize| returns[lane].partition_point(|at| *at < op.invoked);
-            let free = own.iter().copied().find(|lane| over(*lane) == returns[*lane].len());
+            let free = own
+                .iter()
+                .copied()
+                .find(|lane| over(*lane) == returns[*lane].len());
             let lane = free.filter(|_| op.returned.is_some());
             let prerequisites = own.iter().map(|other| (*other, over(*other)));
-            let prerequisites =
-                prerequisites.filter(|(other, count)| Some(*other) != lane && *count > 0).collect();
-            let step = LaneStep { object: *object, action: op.action, invoked: op.invoked, prerequisites };
+            let prerequisites = prerequisites
+                .filter(|(other, count)| Some(*other) != lane && *count > 0)
+                .collect();
+            let step = LaneStep {
+                object: *object,
+                action: op.action,
+                invoked: op.invoked,
+                prerequisites,
+            };
             match (op.returned, process) {
                 (Some(returned), Some(process)) => {
                     let lane = lane.unwrap_or_else(|| {
                         required.push(Vec::new());
                         returns.push(Vec::new());
-                        of_process.entry(*process).or_default().push(required.len() - 1);
+                        of_process
+                            .entry(*process)
+                            .or_default()
+                            .push(required.len() - 1);
                         required.len() - 1
                     });
                     required[lane].push(step);
@@ -92,7 +120,10 @@ impl ProcessLanes {
         }
         let count = required.len();
         required.append(&mut optional);
-        Self { all: required, required: count }
+        Self {
+            all: required,
+            required: count,
+        }
     }
 }
 
@@ -124,7 +155,10 @@ pub(super) fn has_order(
     entries: &[ObjectOperation],
     budget: Budget,
 ) -> SearchOutcome {
-    if !kinds.iter().any(|kind| matches!(kind, ObjectEncoding::AnyInitial(_))) {
+    if !kinds
+        .iter()
+        .any(|kind| matches!(kind, ObjectEncoding::AnyInitial(_)))
+    {
         return search(kinds, entries, budget);
     }
     let mut of_object = vec![(Vec::new(), Vec::new()); kinds.len()];
@@ -147,19 +181,29 @@ pub(super) fn has_order(
         let (found, steps) = search(&known, entries, Budget { steps, ..budget });
         spent += steps + entries.len() as u64;
         let next = (0..kinds.len()).find(|object| chosen[*object] + 1 < candidates[*object].len());
-        let (OrderSearchResult::NoOrder, Some(next)) = (found, next) else { return (found, spent) };
+        let (OrderSearchResult::NoOrder, Some(next)) = (found, next) else {
+            return (found, spent);
+        };
         chosen[..next].fill(0);
         chosen[next] += 1;
     }
-    (OrderSearchResult::Exhausted(ExhaustedResource::Steps), spent)
+    (
+        OrderSearchResult::Exhausted(ExhaustedResource::Steps),
+        spent,
+    )
 }
 
-fn state_machine<'a>(kind: &'a ObjectEncoding, ops: &[EncodedOperation]) -> Box<dyn StateMachine + 'a> {
+fn state_machine<'a>(
+    kind: &'a ObjectEncoding,
+    ops: &[EncodedOperation],
+) -> Box<dyn StateMachine + 'a> {
     match kind {
         ObjectEncoding::Register { initial } => Box::new(RegisterState::new(*initial)),
         ObjectEncoding::Text { texts, initial } => Box::new(TextState::new(texts, *initial, ops)),
         ObjectEncoding::Set { reads, initial } => Box::new(SetState::new(reads, initial, ops)),
-        ObjectEncoding::Counter { numbers, initial } => Box::new(CounterState::new(numbers, *initial, ops)),
+        ObjectEncoding::Counter { numbers, initial } => {
+            Box::new(CounterState::new(numbers, *initial, ops))
+        }
         ObjectEncoding::AnyInitial(kind) => state_machine(kind, ops),
     }
 }
@@ -169,17 +213,30 @@ fn search(kinds: &[ObjectEncoding], entries: &[ObjectOperation], budget: Budget)
     for entry in entries {
         ops[entry.object].push(entry.op);
     }
-    let mut stays: Vec<_> =
-        kinds.iter().zip(&ops).map(|(kind, ops)| relevant(kind, ops).into_iter()).collect();
-    let entries: Vec<ObjectOperation> =
-        entries.iter().filter(|entry| stays[entry.object].next() == Some(true)).copied().collect();
+    let mut stays: Vec<_> = kinds
+        .iter()
+        .zip(&ops)
+        .map(|(kind, ops)| relevant(kind, ops).into_iter())
+        .collect();
+    let entries: Vec<ObjectOperation> = entries
+        .iter()
+        .filter(|entry| stays[entry.object].next() == Some(true))
+        .copied()
+        .collect();
     let lanes = ProcessLanes::new(&entries);
-    let objects = kinds.iter().zip(&ops).map(|(kind, ops)| state_machine(kind, ops));
+    let objects = kinds
+        .iter()
+        .zip(&ops)
+        .map(|(kind, ops)| state_machine(kind, ops));
     let mut prefix = SequentialPrefix {
         lanes: &lanes,
         taken: vec![0; lanes.all.len()],
         objects: objects.collect(),
-        left: kinds.iter().zip(&ops).map(|(kind, ops)| RemainingUses::new(kind, ops)).collect(),
+        left: kinds
+            .iter()
+            .zip(&ops)
+            .map(|(kind, ops)| RemainingUses::new(kind, ops))
+            .collect(),
         trail: Vec::new(),
         seen: VisitedStates::new(lanes.all.len() + kinds.len()),
         nothing_used: UsedOperationSets::new(),
@@ -200,10 +257,17 @@ fn search(kinds: &[ObjectEncoding], entries: &[ObjectOperation], budget: Budget)
 
 impl RemainingUses {
     fn new(kind: &ObjectEncoding, ops: &[EncodedOperation]) -> Self {
-        let ObjectEncoding::Register { initial } = kind else { return Self::default() };
-        let values = ops.iter().flat_map(|op| [op.action.observed_value(), op.action.written_value()]);
+        let ObjectEncoding::Register { initial } = kind else {
+            return Self::default();
+        };
+        let values = ops
+            .iter()
+            .flat_map(|op| [op.action.observed_value(), op.action.written_value()]);
         let count = values.flatten().fold(*initial, u32::max) as usize + 1;
-        Self { reads: vec![0; count], writes: vec![0; count] }
+        Self {
+            reads: vec![0; count],
+            writes: vec![0; count],
+        }
     }
 }
 
@@ -212,18 +276,32 @@ impl SequentialPrefix<'_> {
     fn count_uses(&mut self, lane: usize, step: &LaneStep, change: i32) {
         let RemainingUses { reads, writes } = &mut self.left[step.object];
         // A step that may be left out needs no value.
-        let observed = step.action.observed_value().filter(|_| lane < self.lanes.required);
+        let observed = step
+            .action
+            .observed_value()
+            .filter(|_| lane < self.lanes.required);
         let observed = observed.and_then(|value| reads.get_mut(value as usize));
-        let written = step.action.written_value().and_then(|value| writes.get_mut(value as usize));
-        observed.into_iter().chain(written).for_each(|count| *count += change);
+        let written = step
+            .action
+            .written_value()
+            .and_then(|value| writes.get_mut(value as usize));
+        observed
+            .into_iter()
+            .chain(written)
+            .for_each(|count| *count += change);
     }
 
     /// True if a step needs a value that is not there and that no step can write.
     fn is_value_missing(&self) -> bool {
-        self.left.iter().zip(&self.objects).any(|(RemainingUses { reads, writes }, object)| {
-            let mut values = (0..).zip(reads.iter().zip(writes));
-            values.any(|(value, (reads, writes))| *reads > 0 && *writes == 0 && !object.can_read(value))
-        })
+        self.left
+            .iter()
+            .zip(&self.objects)
+            .any(|(RemainingUses { reads, writes }, object)| {
+                let mut values = (0..).zip(reads.iter().zip(writes));
+                values.any(|(value, (reads, writes))| {
+                    *reads > 0 && *writes == 0 && !object.can_read(value)
+                })
+            })
     }
 
     /// The next step of a lane, whether or not its prerequisites are met.
@@ -232,14 +310,17 @@ impl SequentialPrefix<'_> {
     }
 
     fn is_ready(&self, step: &LaneStep) -> bool {
-        step.prerequisites.iter().all(|(lane, count)| self.taken[*lane] >= *count)
+        step.prerequisites
+            .iter()
+            .all(|(lane, count)| self.taken[*lane] >= *count)
     }
 
     /// The lanes that may go on with a change, the one that was invoked first last.
     fn ready_changes(&self) -> Vec<usize> {
         let next = |lane: usize| self.next_step(lane).filter(|step| self.is_ready(step));
-        let open: Vec<(usize, &LaneStep)> =
-            (0..self.lanes.all.len()).filter_map(|lane| Some((lane, next(lane)?))).collect();
+        let open: Vec<(usize, &LaneStep)> = (0..self.lanes.all.len())
+            .filter_map(|lane| Some((lane, next(lane)?)))
+            .collect();
         let is_seen = |step: &LaneStep| {
             let object = &self.objects[step.object];
             let sees = |(_, other): &(usize, &LaneStep)| {
@@ -249,7 +330,9 @@ impl SequentialPrefix<'_> {
         };
         let is_optional = |lane: usize| lane >= self.lanes.required;
         let mut changes: Vec<(usize, &LaneStep)> = open.clone();
-        changes.retain(|(lane, step)| !step.action.is_read() && (!is_optional(*lane) || is_seen(step)));
+        changes.retain(|(lane, step)| {
+            !step.action.is_read() && (!is_optional(*lane) || is_seen(step))
+        });
         // Changes of unknown outcome are tried last.
         changes.sort_by_key(|(lane, step)| Reverse((is_optional(*lane), step.invoked, *lane)));
         changes.into_iter().map(|(lane, _)| lane).collect()
@@ -263,9 +346,13 @@ impl OrderPrefix for SequentialPrefix<'_> {
         let mut idle = 0;
         while idle < self.lanes.required {
             match self.next_step(lane) {
-                Some(step @ LaneStep { object, action: EncodedAction::Read(value), .. })
-                    if self.objects[*object].can_read(*value) && self.is_ready(step) =>
-                {
+                Some(
+                    step @ LaneStep {
+                        object,
+                        action: EncodedAction::Read(value),
+                        ..
+                    },
+                ) if self.objects[*object].can_read(*value) && self.is_ready(step) => {
                     self.append(lane);
                     idle = 0;
                 }
@@ -280,8 +367,10 @@ impl OrderPrefix for SequentialPrefix<'_> {
 
     fn choices(&mut self, steps: &mut u64) -> Result<Vec<usize>, ExhaustedResource> {
         self.key.clear();
-        self.key.extend(self.taken.iter().map(|taken| *taken as u64));
-        self.key.extend(self.objects.iter_mut().map(|object| object.state()));
+        self.key
+            .extend(self.taken.iter().map(|taken| *taken as u64));
+        self.key
+            .extend(self.objects.iter_mut().map(|object| object.state()));
         // A key has two words beside its window.
         self.key.extend([0, 0]);
         let (_, is_new) = self.seen.insert(&self.key, 0, &self.nothing_used);
@@ -289,7 +378,11 @@ impl OrderPrefix for SequentialPrefix<'_> {
         if self.seen.bytes() > self.max_bytes {
             return Err(ExhaustedResource::Memory);
         }
-        Ok(if is_new { self.ready_changes() } else { Vec::new() })
+        Ok(if is_new {
+            self.ready_changes()
+        } else {
+            Vec::new()
+        })
     }
 
     fn append(&mut self, lane: usize) -> bool {
@@ -305,7 +398,8 @@ impl OrderPrefix for SequentialPrefix<'_> {
         // The value that a register had, if a read still needs it and no write can restore it.
         let RemainingUses { reads, writes } = &self.left[object];
         let replaced = usize::try_from(before).unwrap_or(0);
-        let is_needed = reads.get(replaced).is_some_and(|reads| *reads > 0) && writes[replaced] == 0;
+        let is_needed =
+            reads.get(replaced).is_some_and(|reads| *reads > 0) && writes[replaced] == 0;
         let is_lost = is_needed && self.objects[object].state() != before;
         if is_lost {
             self.undo();

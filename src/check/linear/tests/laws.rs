@@ -25,12 +25,27 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
         0 | 1 => (ObjectEncoding::Register { initial: 0 }, values),
         2 => (ObjectEncoding::Register { initial: 0 }, 100),
         3 => {
-            let texts = ["", "a", "b", "ab", "ba", "aab", "aba", "abb", "aa"].map(str::to_owned).to_vec();
+            let texts = ["", "a", "b", "ab", "ba", "aab", "aba", "abb", "aa"]
+                .map(str::to_owned)
+                .to_vec();
             (ObjectEncoding::Text { texts, initial: 0 }, 8)
         }
-        5 => (ObjectEncoding::Counter { numbers: vec![1, 2, -1, 0, 3], initial: 0 }, 5),
+        5 => (
+            ObjectEncoding::Counter {
+                numbers: vec![1, 2, -1, 0, 3],
+                initial: 0,
+            },
+            5,
+        ),
         _ => {
-            let reads = vec![vec![], vec![0], vec![1], vec![0, 1], vec![0, 2], vec![0, 1, 2]];
+            let reads = vec![
+                vec![],
+                vec![0],
+                vec![1],
+                vec![0, 1],
+                vec![0, 2],
+                vec![0, 1, 2],
+            ];
             let initial = if dice.below(4) == 0 { vec![0] } else { vec![] };
             (ObjectEncoding::Set { reads, initial }, 6)
         }
@@ -43,9 +58,9 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
         let roll = dice.below(6);
         let act = match (which, roll) {
             (0 | 3..=5, 0..3) | (1, 0..2) => EncodedAction::Read(dice.number(values)),
-            (2, 0..4) => {
-                EncodedAction::Read(written[dice.number(u32::try_from(written.len()).unwrap()) as usize])
-            }
+            (2, 0..4) => EncodedAction::Read(
+                written[dice.number(u32::try_from(written.len()).unwrap()) as usize],
+            ),
             (1, 2..4) => EncodedAction::Cas(dice.number(values), dice.number(values)),
             (0 | 1, _) => EncodedAction::Write(dice.number(values)),
             (2, _) => {
@@ -58,7 +73,11 @@ pub(super) fn history(dice: &mut Dice, which: u32) -> (ObjectEncoding, Vec<Encod
             (5, _) | (_, 3 | 4) => EncodedAction::Add(dice.number(3)),
             (_, _) => EncodedAction::Remove(dice.number(3)),
         };
-        EncodedOperation { action: act, invoked, returned }
+        EncodedOperation {
+            action: act,
+            invoked,
+            returned,
+        }
     });
     let ops = ops.collect();
     (kind, ops)
@@ -79,20 +98,34 @@ fn the_search_agrees_with_the_definition_on_thousands_of_small_histories() {
     each_small_history(|seed, kind, ops| {
         let expected = by_definition(kind, ops);
         let searched = found(kind, ops, CheckMethod::Search);
-        assert_eq!(searched == LinearizationResult::Order, expected, "history {seed}: {ops:?}");
+        assert_eq!(
+            searched == LinearizationResult::Order,
+            expected,
+            "history {seed}: {ops:?}"
+        );
         let best = found(kind, ops, CheckMethod::Best);
-        assert_eq!(best == LinearizationResult::Order, expected, "history {seed} by zones: {ops:?}");
-        let zoned = matches!(kind, ObjectEncoding::Register { initial } if zones::applies(*initial, ops));
+        assert_eq!(
+            best == LinearizationResult::Order,
+            expected,
+            "history {seed} by zones: {ops:?}"
+        );
+        let zoned =
+            matches!(kind, ObjectEncoding::Register { initial } if zones::applies(*initial, ops));
         counts[usize::from(zoned)][usize::from(expected)] += 1;
     });
-    assert!(counts.iter().flatten().all(|count| *count > 1_000), "{counts:?}");
+    assert!(
+        counts.iter().flatten().all(|count| *count > 1_000),
+        "{counts:?}"
+    );
 }
 
 #[test]
 fn the_first_contradiction_is_complete_at_the_return_that_is_named() {
     each_small_history(|seed, kind, ops| {
         for method in [CheckMethod::Search, CheckMethod::Best] {
-            let LinearizationResult::NoOrder { due } = found(kind, ops, method) else { continue };
+            let LinearizationResult::NoOrder { due } = found(kind, ops, method) else {
+                continue;
+            };
             let by = ops[due as usize].returned.expect("a return");
             let known_by = |last: bool| -> Vec<EncodedOperation> {
                 let told = |n: usize, at: u64| at < by || at == by && (last || n != due as usize);
@@ -105,10 +138,16 @@ fn the_first_contradiction_is_complete_at_the_return_that_is_named() {
                     })
                     .collect()
             };
-            assert!(!by_definition(kind, &known_by(true)), "history {seed}: {ops:?}");
+            assert!(
+                !by_definition(kind, &known_by(true)),
+                "history {seed}: {ops:?}"
+            );
             // At a tie, which of the returns is named is the search's choice: judge only those that stand alone.
             if ops.iter().filter(|op| op.returned == Some(by)).count() == 1 {
-                assert!(by_definition(kind, &known_by(false)), "history {seed}: {ops:?}");
+                assert!(
+                    by_definition(kind, &known_by(false)),
+                    "history {seed}: {ops:?}"
+                );
             }
         }
     });
@@ -118,12 +157,20 @@ fn the_first_contradiction_is_complete_at_the_return_that_is_named() {
 fn a_witness_has_no_order_and_nothing_of_it_can_be_spared() {
     let mut sizes = [0; 8];
     each_small_history(|seed, kind, ops| {
-        let LinearizationResult::NoOrder { due } = found(kind, ops, CheckMethod::Best) else { return };
-        let problem = EncodedHistory { kind: kind.clone(), ops: ops.to_vec() };
+        let LinearizationResult::NoOrder { due } = found(kind, ops, CheckMethod::Best) else {
+            return;
+        };
+        let problem = EncodedHistory {
+            kind: kind.clone(),
+            ops: ops.to_vec(),
+        };
         let (kept, smallest) = shrink(&problem, due, 1 << 28);
         assert_eq!(smallest, Minimality::Proved);
         sizes[kept.len()] += 1;
-        assert!(!by_definition(kind, &keep_only(ops, &kept)), "history {seed}: {kept:?} of {ops:?}");
+        assert!(
+            !by_definition(kind, &keep_only(ops, &kept)),
+            "history {seed}: {kept:?} of {ops:?}"
+        );
         for spared in &kept {
             let rest: Vec<u32> = kept.iter().copied().filter(|op| op != spared).collect();
             assert!(
@@ -138,8 +185,19 @@ fn a_witness_has_no_order_and_nothing_of_it_can_be_spared() {
 #[test]
 fn a_spent_budget_is_no_verdict() {
     each_small_history(|seed, kind, ops| {
-        let expected = if by_definition(kind, ops) { "an order" } else { "none" };
-        let decided = decide((kind, ops), Budget { steps: 3, memory: 1 << 20 }, CheckMethod::Search);
+        let expected = if by_definition(kind, ops) {
+            "an order"
+        } else {
+            "none"
+        };
+        let decided = decide(
+            (kind, ops),
+            Budget {
+                steps: 3,
+                memory: 1 << 20,
+            },
+            CheckMethod::Search,
+        );
         let told = match decided.result {
             LinearizationResult::Order => "an order",
             LinearizationResult::NoOrder { .. } => "none",

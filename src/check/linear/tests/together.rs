@@ -31,27 +31,47 @@ fn whole(seed: u64) -> CombinedHistory {
 /// process did after something else of its own, and explains every answer.
 fn by_definition(CombinedHistory { kinds, entries }: &CombinedHistory) -> bool {
     let kinds: Vec<Vec<ObjectEncoding>> = kinds.iter().map(with_every_initial).collect();
-    let unknown: Vec<usize> = (0..entries.len()).filter(|n| entries[*n].op.returned.is_none()).collect();
+    let unknown: Vec<usize> = (0..entries.len())
+        .filter(|n| entries[*n].op.returned.is_none())
+        .collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let happened: Vec<ObjectOperation> = (0..entries.len())
-            .filter(|n| unknown.iter().position(|u| u == n).is_none_or(|bit| chosen & 1 << bit != 0))
+            .filter(|n| {
+                unknown
+                    .iter()
+                    .position(|u| u == n)
+                    .is_none_or(|bit| chosen & 1 << bit != 0)
+            })
             .map(|n| entries[n])
             .filter(|entry| entry.op.returned.is_some() || !entry.op.action.is_read())
             .collect();
         let precedes = |a: &ObjectOperation, b: &ObjectOperation| {
-            a.process == b.process && a.op.returned.is_some_and(|returned| returned < b.op.invoked)
+            a.process == b.process
+                && a.op
+                    .returned
+                    .is_some_and(|returned| returned < b.op.invoked)
         };
         let mut order: Vec<usize> = (0..happened.len()).collect();
         permutations(&mut order, 0, &mut |order| {
             let keeps = (0..order.len()).all(|late| {
-                order[..late].iter().all(|early| !precedes(&happened[order[late]], &happened[*early]))
+                order[..late]
+                    .iter()
+                    .all(|early| !precedes(&happened[order[late]], &happened[*early]))
             });
             let explains = |object: usize, kind: &ObjectEncoding| {
-                let mut own =
-                    order.iter().map(|place| happened[*place]).filter(|entry| entry.object == object);
-                own.try_fold(first(kind), |held, entry| after(kind, &held, entry.op.action)).is_some()
+                let mut own = order
+                    .iter()
+                    .map(|place| happened[*place])
+                    .filter(|entry| entry.object == object);
+                own.try_fold(first(kind), |held, entry| {
+                    after(kind, &held, entry.op.action)
+                })
+                .is_some()
             };
-            keeps && (0..).zip(&kinds).all(|(object, kinds)| kinds.iter().any(|kind| explains(object, kind)))
+            keeps
+                && (0..)
+                    .zip(&kinds)
+                    .all(|(object, kinds)| kinds.iter().any(|kind| explains(object, kind)))
         })
     })
 }
@@ -64,13 +84,24 @@ fn all_objects_together_are_judged_as_the_definition_says() {
         let all: Vec<u32> = (0..).take(whole.entries.len()).collect();
         let expected = by_definition(&whole);
         let result = if expected { Order } else { NoOrder };
-        assert_eq!(whole.has_order(&all, Budget::default()).0, result, "history {seed}: {whole:?}");
+        assert_eq!(
+            whole.has_order(&all, Budget::default()).0,
+            result,
+            "history {seed}: {whole:?}"
+        );
         let circle = whole.find_cycle();
         counts[usize::from(expected)][usize::from(circle.is_some())] += 1;
         if let Some(kept) = circle {
             assert!(!expected, "history {seed}: {kept:?} of {whole:?}");
-            assert_eq!(whole.has_order(&kept, Budget::default()).0, NoOrder, "history {seed}: {kept:?}");
+            assert_eq!(
+                whole.has_order(&kept, Budget::default()).0,
+                NoOrder,
+                "history {seed}: {kept:?}"
+            );
         }
     }
-    assert!(counts[0][0] > 200 && counts[0][1] > 50 && counts[1][0] > 200, "{counts:?}");
+    assert!(
+        counts[0][0] > 200 && counts[0][1] > 50 && counts[1][0] > 200,
+        "{counts:?}"
+    );
 }

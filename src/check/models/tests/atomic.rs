@@ -5,18 +5,29 @@ use crate::check::models::{UnknownAtomicity, atomic, smallest_k};
 
 /// One key, real time: every order is tried.
 fn by_definition(calls: &[RegisterOperation], k: usize) -> bool {
-    fn go(calls: &[RegisterOperation], left: &mut Vec<usize>, last: &mut Vec<Option<u32>>, k: usize) -> bool {
+    fn go(
+        calls: &[RegisterOperation],
+        left: &mut Vec<usize>,
+        last: &mut Vec<Option<u32>>,
+        k: usize,
+    ) -> bool {
         if left.is_empty() {
             return true;
         }
         for place in 0..left.len() {
             let call = left[place];
-            if left.iter().any(|other| calls[*other].returned.is_some_and(|at| at < calls[call].invoked)) {
+            if left.iter().any(|other| {
+                calls[*other]
+                    .returned
+                    .is_some_and(|at| at < calls[call].invoked)
+            }) {
                 continue;
             }
             let wrote = match calls[call].action {
                 RegisterAction::Write => true,
-                RegisterAction::Read(source) if last[last.len().saturating_sub(k)..].contains(&source) => {
+                RegisterAction::Read(source)
+                    if last[last.len().saturating_sub(k)..].contains(&source) =>
+                {
                     false
                 }
                 RegisterAction::Read(_) => continue,
@@ -38,10 +49,17 @@ fn by_definition(calls: &[RegisterOperation], k: usize) -> bool {
         }
         false
     }
-    let unknown: Vec<usize> = (0..calls.len()).filter(|n| calls[*n].returned.is_none()).collect();
+    let unknown: Vec<usize> = (0..calls.len())
+        .filter(|n| calls[*n].returned.is_none())
+        .collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
         let mut happened: Vec<usize> = (0..calls.len())
-            .filter(|n| unknown.iter().position(|u| u == n).is_none_or(|bit| chosen & 1 << bit != 0))
+            .filter(|n| {
+                unknown
+                    .iter()
+                    .position(|u| u == n)
+                    .is_none_or(|bit| chosen & 1 << bit != 0)
+            })
             .collect();
         go(calls, &mut happened, &mut vec![None], k)
     })
@@ -84,13 +102,23 @@ fn k_agrees_with_its_definition_on_thousands_of_small_histories() {
         let calls = history(&mut Dice(seed));
         let judged = RegisterHistory::full(&calls).all;
         for k in 1..=3 {
-            let expected =
-                if by_definition(&calls, k) { OrderSearchResult::Order } else { OrderSearchResult::NoOrder };
-            assert_eq!(atomic(&judged, k, PLENTY), expected, "history {seed}, k = {k}: {calls:#?}");
+            let expected = if by_definition(&calls, k) {
+                OrderSearchResult::Order
+            } else {
+                OrderSearchResult::NoOrder
+            };
+            assert_eq!(
+                atomic(&judged, k, PLENTY),
+                expected,
+                "history {seed}, k = {k}: {calls:#?}"
+            );
         }
         smallest[smallest_k(&judged, 4, PLENTY).unwrap_or(0)] += 1;
     }
-    assert!(smallest[1..4].iter().all(|count| *count > 100), "{smallest:?}");
+    assert!(
+        smallest[1..4].iter().all(|count| *count > 100),
+        "{smallest:?}"
+    );
 }
 
 #[test]
@@ -109,7 +137,10 @@ fn what_rules_a_k_out_has_nothing_to_spare() {
                 };
                 by_definition(&RegisterHistory::of(&calls, rest).all, k)
             };
-            assert!(!without(None) && kept.iter().all(|spared| without(Some(*spared))), "history {seed}");
+            assert!(
+                !without(None) && kept.iter().all(|spared| without(Some(*spared))),
+                "history {seed}"
+            );
         }
     }
 }
@@ -139,13 +170,23 @@ fn a_read_two_writes_behind_needs_three() {
         let calls: Vec<RegisterOperation> = writes.iter().copied().chain([read(source)]).collect();
         assert_eq!(smallest_k(&calls, 4, PLENTY), Ok(k));
     }
-    let first = RegisterOperation { action: RegisterAction::Read(None), ..read(0) };
+    let first = RegisterOperation {
+        action: RegisterAction::Read(None),
+        ..read(0)
+    };
     let calls: Vec<RegisterOperation> = writes.iter().copied().chain([first]).collect();
     assert_eq!(smallest_k(&calls, 4, PLENTY), Ok(4));
     assert_eq!(smallest_k(&calls, 3, PLENTY), Err(UnknownAtomicity::Larger));
-    assert_eq!(smallest_k(&calls, 3, 1), Err(UnknownAtomicity::Exhausted { on: 3 }));
+    assert_eq!(
+        smallest_k(&calls, 3, 1),
+        Err(UnknownAtomicity::Exhausted { on: 3 })
+    );
     // Each read by itself needs two; both together three: neither order of the two writes serves both.
-    let both = |invoked| RegisterOperation { invoked, returned: Some(9), ..write(0) };
+    let both = |invoked| RegisterOperation {
+        invoked,
+        returned: Some(9),
+        ..write(0)
+    };
     let calls = [write(0), both(2), both(2), read(0), read(1), read(2)];
     assert_eq!(smallest_k(&calls, 4, PLENTY), Ok(3));
 }

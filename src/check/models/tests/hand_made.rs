@@ -16,7 +16,12 @@ fn calls(text: &str) -> Vec<RegisterOperation> {
             names.push((words[1].to_owned(), place));
             RegisterAction::Write
         } else {
-            RegisterAction::Read(names.iter().find(|(name, _)| name == words[1]).map(|(_, place)| *place))
+            RegisterAction::Read(
+                names
+                    .iter()
+                    .find(|(name, _)| name == words[1])
+                    .map(|(_, place)| *place),
+            )
         };
         calls.push(RegisterOperation {
             session: u32::from(session.as_bytes()[0] - b'a'),
@@ -35,7 +40,11 @@ fn calls(text: &str) -> Vec<RegisterOperation> {
 fn strongest(text: &str) -> &'static str {
     let calls = calls(text);
     for model in ConsistencyModel::ALL {
-        assert_eq!(found(&calls, model), by_definition(&calls, Kept::Model(model)), "{model:?} of {text}");
+        assert_eq!(
+            found(&calls, model),
+            by_definition(&calls, Kept::Model(model)),
+            "{model:?} of {text}"
+        );
     }
     if by_definition(&calls, Kept::RealTime) {
         "linearizable"
@@ -67,7 +76,10 @@ fn a_stale_read_of_another_session_is_sequential() {
 #[test]
 fn a_session_that_misses_its_own_write_has_nothing() {
     assert_eq!(strongest("a:w x1 0-1, a:r x0 2-3"), "none");
-    assert_eq!(strongest("a:w x1 0-1, b:w x2 0-1, a:r x2 2-3, a:r x1 4-5"), "none");
+    assert_eq!(
+        strongest("a:w x1 0-1, b:w x2 0-1, a:r x2 2-3, a:r x1 4-5"),
+        "none"
+    );
     assert_eq!(strongest("a:w x1 0-1, b:r x1 2-3, b:r x0 4-5"), "none");
 }
 
@@ -75,12 +87,18 @@ fn a_session_that_misses_its_own_write_has_nothing() {
 fn a_reply_without_its_post_breaks_causal_and_not_pram() {
     let reply = "a:w x1 0-1, b:r x1 2-3, b:w y1 4-5, c:r y1 6-7, c:r x0 8-9";
     assert_eq!(strongest(reply), "PRAM");
-    assert_eq!(strongest("a:w x1 0-1, b:r x1 2-3, b:w y1 4-5, c:r y1 6-7, c:r x1 8-9"), "linearizable");
+    assert_eq!(
+        strongest("a:w x1 0-1, b:r x1 2-3, b:w y1 4-5, c:r y1 6-7, c:r x1 8-9"),
+        "linearizable"
+    );
 }
 
 #[test]
 fn writes_of_one_session_that_are_seen_out_of_order_break_pram() {
-    assert_eq!(strongest("a:w x1 0-1, a:w y1 2-3, b:r y1 4-5, b:r x0 6-7"), "none");
+    assert_eq!(
+        strongest("a:w x1 0-1, a:w y1 2-3, b:r y1 4-5, b:r x0 6-7"),
+        "none"
+    );
 }
 
 #[test]
@@ -88,7 +106,8 @@ fn concurrent_writes_seen_in_different_orders_are_causal() {
     let differ = "a:w x1 0-9, b:w x2 0-9, c:r x1 10-11, c:r x2 12-13, d:r x2 10-11, d:r x1 12-13";
     assert_eq!(strongest(differ), "causal");
     // Once one was written by somebody who knew the other, that is an order.
-    let known = "a:w x1 0-1, b:r x1 2-3, b:w x2 4-5, c:r x1 6-7, c:r x2 8-9, d:r x2 6-7, d:r x1 8-9";
+    let known =
+        "a:w x1 0-1, b:r x1 2-3, b:w x2 4-5, c:r x1 6-7, c:r x2 8-9, d:r x2 6-7, d:r x1 8-9";
     assert_eq!(strongest(known), "PRAM");
 }
 
@@ -104,8 +123,14 @@ fn what_no_single_read_shows_the_causes_of_several_show() {
 
 #[test]
 fn an_unknown_outcome_may_have_come_at_any_time_or_never() {
-    assert_eq!(strongest("a:w x1 0-, b:r x0 2-3, b:r x1 4-5"), "linearizable");
-    assert_eq!(strongest("a:w x1 0-, b:r x0 2-3, a:r x0 4-5"), "linearizable");
+    assert_eq!(
+        strongest("a:w x1 0-, b:r x0 2-3, b:r x1 4-5"),
+        "linearizable"
+    );
+    assert_eq!(
+        strongest("a:w x1 0-, b:r x0 2-3, a:r x0 4-5"),
+        "linearizable"
+    );
     assert_eq!(strongest("a:w x1 0-, b:r x1 2-3, b:r x0 4-5"), "none");
     // Its session's later operations need not know of it.
     assert_eq!(
@@ -123,6 +148,12 @@ fn equal_endpoints_are_concurrent_even_within_a_session() {
 
 #[test]
 fn two_things_at_a_time_of_one_session_are_in_no_order() {
-    assert_eq!(strongest("a:w x1 0-9, a:r x0 1-2, a:r x1 3-4"), "linearizable");
-    assert_eq!(strongest("b:w x1 0-1, a:r x1 2-9, a:r x0 3-4"), "sequential");
+    assert_eq!(
+        strongest("a:w x1 0-9, a:r x0 1-2, a:r x1 3-4"),
+        "linearizable"
+    );
+    assert_eq!(
+        strongest("b:w x1 0-1, a:r x1 2-9, a:r x0 3-4"),
+        "sequential"
+    );
 }

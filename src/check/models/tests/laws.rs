@@ -14,7 +14,11 @@ fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
         let own = &mut free[session as usize];
         let invoked = *own + dice.below(3);
         let returned = (dice.below(6) != 0).then(|| invoked + dice.below(4));
-        *own = if overlapping { invoked + 1 } else { returned.unwrap_or(invoked) + 1 };
+        *own = if overlapping {
+            invoked + 1
+        } else {
+            returned.unwrap_or(invoked) + 1
+        };
         let writes: Vec<u32> = (0..)
             .zip(&calls)
             .filter(|(_, call)| call.is_write() && call.key == key)
@@ -24,10 +28,21 @@ fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
             0 | 1 => RegisterAction::Write,
             2 => RegisterAction::Read(None),
             _ => RegisterAction::Read(
-                writes.get(usize::try_from(dice.below(4)).unwrap_or(0)).or(writes.last()).copied(),
+                writes
+                    .get(usize::try_from(dice.below(4)).unwrap_or(0))
+                    .or(writes.last())
+                    .copied(),
             ),
         };
-        calls.push(RegisterOperation { session, key, action: did, invoked, returned, slack: 0, writer: 0 });
+        calls.push(RegisterOperation {
+            session,
+            key,
+            action: did,
+            invoked,
+            returned,
+            slack: 0,
+            writer: 0,
+        });
     }
     calls
 }
@@ -44,11 +59,18 @@ fn every_model_agrees_with_its_definition_on_thousands_of_small_histories() {
     each_small_history(|seed, calls| {
         for (place, model) in ConsistencyModel::ALL.into_iter().enumerate() {
             let expected = by_definition(calls, Kept::Model(model));
-            assert_eq!(found(calls, model), expected, "history {seed}, {model:?}: {calls:#?}");
+            assert_eq!(
+                found(calls, model),
+                expected,
+                "history {seed}, {model:?}: {calls:#?}"
+            );
             counts[place][usize::from(expected)] += 1;
         }
     });
-    assert!(counts.iter().flatten().all(|count| *count > 1_000), "{counts:?}");
+    assert!(
+        counts.iter().flatten().all(|count| *count > 1_000),
+        "{counts:?}"
+    );
 }
 
 #[test]
@@ -62,12 +84,18 @@ fn what_holds_of_a_stronger_model_holds_of_every_weaker_one() {
             by_definition(calls, Kept::RealTime),
         ];
         for (place, pair) in verdicts.windows(2).enumerate() {
-            assert!(pair[0] || !pair[1], "history {seed}: {verdicts:?} of {calls:#?}");
+            assert!(
+                pair[0] || !pair[1],
+                "history {seed}: {verdicts:?} of {calls:#?}"
+            );
             told_apart[place] += usize::from(pair[0] && !pair[1]);
         }
     });
     // What tells causal from PRAM needs more calls than chance strings together: it is made by hand.
-    assert!(told_apart[1..].iter().all(|count| *count > 10), "{told_apart:?}");
+    assert!(
+        told_apart[1..].iter().all(|count| *count > 10),
+        "{told_apart:?}"
+    );
 }
 
 #[test]
@@ -78,8 +106,9 @@ fn a_violation_is_shown_by_calls_of_which_none_can_be_spared() {
             if found(calls, model) {
                 continue;
             }
-            let violated =
-                |calls: &RegisterHistory| decide(&calls.all, model, PLENTY) == OrderSearchResult::NoOrder;
+            let violated = |calls: &RegisterHistory| {
+                decide(&calls.all, model, PLENTY) == OrderSearchResult::NoOrder
+            };
             let kept = RegisterHistory::full(calls).evidence(violated);
             sizes[kept.len()] += 1;
             let without = |spared: Option<u32>| {
@@ -88,10 +117,17 @@ fn a_violation_is_shown_by_calls_of_which_none_can_be_spared() {
                 };
                 RegisterHistory::of(calls, rest)
             };
-            let definition = |calls: &RegisterHistory| by_definition(&calls.all, Kept::Model(model));
-            assert!(!definition(&without(None)), "history {seed}: {kept:?} of {calls:#?}");
+            let definition =
+                |calls: &RegisterHistory| by_definition(&calls.all, Kept::Model(model));
+            assert!(
+                !definition(&without(None)),
+                "history {seed}: {kept:?} of {calls:#?}"
+            );
             for spared in &kept {
-                assert!(definition(&without(Some(*spared))), "history {seed}: {spared} of {kept:?}");
+                assert!(
+                    definition(&without(Some(*spared))),
+                    "history {seed}: {spared} of {kept:?}"
+                );
             }
         }
     });

@@ -69,7 +69,13 @@ pub enum ReadConsistency {
 }
 
 impl ReadConsistency {
-    pub const ALL: [Self; 5] = [Self::Strong, Self::Bounded, Self::Session, Self::Prefix, Self::Eventual];
+    pub const ALL: [Self; 5] = [
+        Self::Strong,
+        Self::Bounded,
+        Self::Session,
+        Self::Prefix,
+        Self::Eventual,
+    ];
 
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|level| level.name() == text)
@@ -95,7 +101,10 @@ impl Default for StalenessBound {
     /// Cosmos DB's defaults (`maxStalenessPrefix` 100, `maxIntervalInSeconds` 5). It requires at least
     /// 100,000 versions and 300 s of an account with several regions, which is more than a person can watch.
     fn default() -> Self {
-        Self { versions: 100, time: SimDuration::secs(5) }
+        Self {
+            versions: 100,
+            time: SimDuration::secs(5),
+        }
     }
 }
 
@@ -112,7 +121,8 @@ impl RegionPolicy {
 
     /// The level of a read that names none.
     pub fn default_level(&self) -> ReadConsistency {
-        self.one_log.map_or(ReadConsistency::Eventual, |log| log.level)
+        self.one_log
+            .map_or(ReadConsistency::Eventual, |log| log.level)
     }
 
     /// True if a read may ask for `level`. With one log these are the account's level and weaker ones,
@@ -137,21 +147,37 @@ mod tests {
     #[test]
     fn a_strong_read_meets_every_majority() {
         for members in 1..=9 {
-            assert!(ReadConsistency::Strong.replicas_to_read(members) + majority(members) > members);
+            assert!(
+                ReadConsistency::Strong.replicas_to_read(members) + majority(members) > members
+            );
         }
-        assert_eq!((ReadConsistency::Strong.replicas_to_read(4), majority(4)), (2, 3), "Cosmos DB");
+        assert_eq!(
+            (ReadConsistency::Strong.replicas_to_read(4), majority(4)),
+            (2, 3),
+            "Cosmos DB"
+        );
     }
 
     #[test]
     fn only_weaker_levels_may_be_asked_for() {
         let one_log = |level| {
-            let log = SingleWriteRegion { write_region: 0, level, bound: StalenessBound::default() };
-            RegionPolicy { names: vec!["us".into()], one_log: Some(log) }
+            let log = SingleWriteRegion {
+                write_region: 0,
+                level,
+                bound: StalenessBound::default(),
+            };
+            RegionPolicy {
+                names: vec!["us".into()],
+                one_log: Some(log),
+            }
         };
         assert!(one_log(ReadConsistency::Session).allows(ReadConsistency::Eventual));
         assert!(one_log(ReadConsistency::Session).allows(ReadConsistency::Session));
         assert!(!one_log(ReadConsistency::Session).allows(ReadConsistency::Bounded));
-        let tables = RegionPolicy { names: vec!["us".into()], one_log: None };
+        let tables = RegionPolicy {
+            names: vec!["us".into()],
+            one_log: None,
+        };
         assert!(tables.allows(ReadConsistency::Strong) && tables.allows(ReadConsistency::Eventual));
         assert!(!tables.allows(ReadConsistency::Session));
     }

@@ -7,8 +7,8 @@ use serde::Deserialize;
 
 use crate::{
     action::{
-        ClusterSettings, ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy, Protocol,
-        ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
+        ClusterSettings, ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy,
+        Protocol, ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
     },
     base::{NodeId, SimDuration},
     data::ValueKind,
@@ -71,21 +71,42 @@ impl ProtocolConfig for MultiRegionConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         if resolver.versions.is_some() {
             let versions = BorrowedPath::Root.key("cluster");
-            resolver.add_error(&versions.key("versions"), "regions do not tell siblings apart", "remove it");
+            resolver.add_error(
+                &versions.key("versions"),
+                "regions do not tell siblings apart",
+                "remove it",
+            );
         }
         let (names, groups) = self.regions_of(resolver, at);
         let one_log = self.one_log(resolver, &names, &groups, at);
         let regions = RegionPolicy { names, one_log };
-        let read = offered(&regions, resolver, self.read.unwrap_or(regions.default_level()), &at.key("read"));
+        let read = offered(
+            &regions,
+            resolver,
+            self.read.unwrap_or(regions.default_level()),
+            &at.key("read"),
+        );
         let usual = PrimaryPolicy::of(resolver.replicas.list().len());
-        let ack_every =
-            resolver.period(self.ack_every.unwrap_or(usual.ack_every), "a period", &at.key("ack_every"));
+        let ack_every = resolver.period(
+            self.ack_every.unwrap_or(usual.ack_every),
+            "a period",
+            &at.key("ack_every"),
+        );
         let failover = match self.election {
-            None => FailoverMode::Members { timeout: PrimaryPolicy::ELECTION_TIMEOUT },
+            None => FailoverMode::Members {
+                timeout: PrimaryPolicy::ELECTION_TIMEOUT,
+            },
             Some(election) => resolver.election(election, &at.key("election")),
         };
         let pre_vote = self.election.is_none_or(ElectionConfig::has_pre_vote);
-        let policy = PrimaryPolicy { groups, ack_every, failover, pre_vote, regions: Some(regions), ..usual };
+        let policy = PrimaryPolicy {
+            groups,
+            ack_every,
+            failover,
+            pre_vote,
+            regions: Some(regions),
+            ..usual
+        };
         resolver.settings.protocol = Protocol::Primary(Box::new(policy));
         resolver.settings.write_level = ConsistencyLevel::Quorum;
         resolver.settings.read_level = ConsistencyLevel::Fresh(read);
@@ -106,24 +127,49 @@ impl ProtocolConfig for MultiRegionConfig {
 
 impl MultiRegionConfig {
     /// The names of the regions in the order of their first replicas, and the replicas of each.
-    fn regions_of(&self, resolver: &mut PresetResolver, at: PathRef) -> (Vec<Arc<str>>, Vec<ReplicaSet>) {
+    fn regions_of(
+        &self,
+        resolver: &mut PresetResolver,
+        at: PathRef,
+    ) -> (Vec<Arc<str>>, Vec<ReplicaSet>) {
         let at = at.key("regions");
         let mut regions: Vec<(Arc<str>, Vec<NodeId>)> = match &self.regions {
             Some(regions) => listed(regions, resolver, &at),
-            None => resolver.zones.iter().map(|(zone, nodes)| (Arc::clone(zone), nodes.clone())).collect(),
+            None => resolver
+                .zones
+                .iter()
+                .map(|(zone, nodes)| (Arc::clone(zone), nodes.clone()))
+                .collect(),
         };
         let mut everybody = (0..resolver.replicas.list().len()).map(NodeId::at);
         if regions.is_empty() {
             regions.push((ONLY.into(), everybody.clone().collect()));
         }
-        if let Some(first) = everybody.find(|node| !regions.iter().any(|(_, nodes)| nodes.contains(node))) {
-            let message = format!("{} is in no region", quoted(&resolver.replicas.list()[first.index()]));
-            resolver.add_error(&at, message, "name every replica in one region, or give each a zone");
+        if let Some(first) =
+            everybody.find(|node| !regions.iter().any(|(_, nodes)| nodes.contains(node)))
+        {
+            let message = format!(
+                "{} is in no region",
+                quoted(&resolver.replicas.list()[first.index()])
+            );
+            resolver.add_error(
+                &at,
+                message,
+                "name every replica in one region, or give each a zone",
+            );
         }
         regions.sort_by_key(|(_, nodes)| nodes.iter().min().copied());
         regions
             .into_iter()
-            .map(|(name, members)| (name, ReplicaSet { initial_primary: members[0], members }))
+            .map(|(name, members)| {
+                (
+                    name,
+                    ReplicaSet {
+                        initial_primary: members[0],
+                        members,
+                    },
+                )
+            })
             .unzip()
     }
 
@@ -136,35 +182,65 @@ impl MultiRegionConfig {
         at: PathRef,
     ) -> Option<SingleWriteRegion> {
         if self.between != Some(RegionReplicationKind::OneLog) {
-            let given = [self.write_region.is_some(), self.level.is_some(), self.bound.is_some()];
-            for (key, _) in ["write_region", "level", "bound"].iter().zip(given).filter(|(_, given)| *given) {
+            let given = [
+                self.write_region.is_some(),
+                self.level.is_some(),
+                self.bound.is_some(),
+            ];
+            for (key, _) in ["write_region", "level", "bound"]
+                .iter()
+                .zip(given)
+                .filter(|(_, given)| *given)
+            {
                 let message = format!("`{key}` only makes sense with one log");
-                resolver.add_error(&at.key(key), message, "add `between: one_log`, or remove it");
+                resolver.add_error(
+                    &at.key(key),
+                    message,
+                    "add `between: one_log`, or remove it",
+                );
             }
             return None;
         }
-        let first = groups.iter().position(|group| group.members.contains(&NodeId(0))).unwrap_or(0);
+        let first = groups
+            .iter()
+            .position(|group| group.members.contains(&NodeId(0)))
+            .unwrap_or(0);
         let write_region = self.write_region.as_ref().map_or(first, |name| {
-            names.iter().position(|known| **known == **name).unwrap_or_else(|| {
-                let message = format!("no region is called {}", quoted(name));
-                let help = format!("there is {}", names.join(", "));
-                resolver.add_error(&at.key("write_region"), message, help);
-                first
-            })
+            names
+                .iter()
+                .position(|known| **known == **name)
+                .unwrap_or_else(|| {
+                    let message = format!("no region is called {}", quoted(name));
+                    let help = format!("there is {}", names.join(", "));
+                    resolver.add_error(&at.key("write_region"), message, help);
+                    first
+                })
         });
         let level = self.level.unwrap_or(ReadConsistency::Session);
         if self.bound.is_some() && level != ReadConsistency::Bounded {
             let message = "a bound only makes sense where staleness is bounded";
-            resolver.add_error(&at.key("bound"), message, "set `level: bounded_staleness`, or remove it");
+            resolver.add_error(
+                &at.key("bound"),
+                message,
+                "set `level: bounded_staleness`, or remove it",
+            );
         }
         let bound = self.bound.unwrap_or_default();
         let at = at.key("bound");
         if bound.versions == 0 {
             let help = "write 1 or more; where no region may be behind at all, use `level: strong`";
-            resolver.add_error(&at.key("versions"), "a bound of 0 versions lets no write through", help);
+            resolver.add_error(
+                &at.key("versions"),
+                "a bound of 0 versions lets no write through",
+                help,
+            );
         }
         resolver.period(bound.time, "a bound", &at.key("time"));
-        Some(SingleWriteRegion { write_region, level, bound })
+        Some(SingleWriteRegion {
+            write_region,
+            level,
+            bound,
+        })
     }
 }
 
@@ -189,7 +265,11 @@ fn listed(
             }
         }
         if replicas.is_empty() {
-            resolver.add_error(&at, "this region is empty", "name its replicas, or remove it");
+            resolver.add_error(
+                &at,
+                "this region is empty",
+                "name its replicas, or remove it",
+            );
         }
         if !nodes.is_empty() {
             listed.push((name.as_str().into(), nodes));
@@ -210,11 +290,18 @@ fn offered(
     }
     if let Some(log) = regions.one_log {
         let message = format!("`{level}` is stronger than the account's level");
-        let help = format!("a read may only ask for less than `{}`: write that for `level`", log.level);
+        let help = format!(
+            "a read may only ask for less than `{}`: write that for `level`",
+            log.level
+        );
         resolver.add_error(at, message, help);
     } else {
         let message = format!("regions without one log do not know `{level}`");
-        resolver.add_error(at, message, "write `strong` or `eventual`, or add `between: one_log`");
+        resolver.add_error(
+            at,
+            message,
+            "write `strong` or `eventual`, or add `between: one_log`",
+        );
     }
     regions.default_level()
 }
@@ -230,7 +317,11 @@ impl PresetResolver<'_> {
             (None, _) => {
                 if !self.rejects_level(ConsistencyLevel::Fresh(level), used, at) {
                     let message = format!("`{level}` is a level of regions that hold one table");
-                    self.add_error(at, message, "write one, quorum or all, or replicate by `multi_region`");
+                    self.add_error(
+                        at,
+                        message,
+                        "write one, quorum or all, or replicate by `multi_region`",
+                    );
                 }
                 ConsistencyLevel::One
             }
@@ -264,7 +355,11 @@ impl PresetResolver<'_> {
         }
         let kinds = Arc::clone(&self.settings.kinds);
         let keys = self.keys.list().to_vec();
-        for (key, _) in keys.iter().zip(&*kinds).filter(|(_, kind)| **kind != ValueKind::Value) {
+        for (key, _) in keys
+            .iter()
+            .zip(&*kinds)
+            .filter(|(_, kind)| **kind != ValueKind::Value)
+        {
             let message = "only plain values are modelled where regions hold one table";
             self.add_error(&at.key(key), message, "write text or a number");
         }

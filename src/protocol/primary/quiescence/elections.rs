@@ -10,18 +10,26 @@ use crate::{
 impl Simulation {
     /// True if elections may recur, and a possible winner can talk to a member that would take data from it.
     pub(crate) fn election_may_change_data(&self) -> bool {
-        let Some(policy) = self.settings().primary() else { return false };
+        let Some(policy) = self.settings().primary() else {
+            return false;
+        };
         let members_elect = matches!(policy.failover, FailoverMode::Members { .. });
         let may_recur = self.may_suspect_wrongly()
-            || members_elect && self.node_ids().any(|node| self.keeps_standing(node, policy));
+            || members_elect
+                && self
+                    .node_ids()
+                    .any(|node| self.keeps_standing(node, policy));
         let takes_data = |receiver, source| {
             self.can_talk(receiver, source)
                 && self.differ(receiver, source)
                 && (self.group(source).contains(&receiver)
                     || policy.regions.is_some() && self.may_lead(receiver, policy))
         };
-        let mut sources = self.node_ids().filter(|source| self.may_lead(*source, policy));
-        may_recur && sources.any(|source| self.node_ids().any(|receiver| takes_data(receiver, source)))
+        let mut sources = self
+            .node_ids()
+            .filter(|source| self.may_lead(*source, policy));
+        may_recur
+            && sources.any(|source| self.node_ids().any(|receiver| takes_data(receiver, source)))
     }
 
     pub(super) fn group(&self, node: NodeId) -> &[NodeId] {
@@ -34,12 +42,16 @@ impl Simulation {
 
     /// True if a link may lose messages, or delay one in a million, until its silence starts a failover.
     pub(crate) fn may_suspect_wrongly(&self) -> bool {
-        let Some(policy) = self.settings().primary() else { return false };
+        let Some(policy) = self.settings().primary() else {
+            return false;
+        };
         let delay = match &policy.failover {
             FailoverMode::Manual => return false,
             FailoverMode::Monitors(monitors) => monitors.down_after,
             // The silence begins with the last ping.
-            FailoverMode::Members { timeout } => SimDuration(timeout.0.saturating_sub(policy.ack_every.0)),
+            FailoverMode::Members { timeout } => {
+                SimDuration(timeout.0.saturating_sub(policy.ack_every.0))
+            }
         };
         let is_unreliable = |from, to| {
             self.network().profile(from, to).loss != Probability::NEVER
@@ -54,11 +66,15 @@ impl Simulation {
 
     /// True if this member hears no primary, and others hear it ask for votes.
     fn keeps_standing(&self, node: NodeId, policy: &PrimaryPolicy) -> bool {
-        let is_heard =
-            |primary| primary == node || self.follows(node) == Some(primary) && self.can_reach(primary, node);
+        let is_heard = |primary| {
+            primary == node || self.follows(node) == Some(primary) && self.can_reach(primary, node)
+        };
         policy.priority(node) > 0
             && !self.primaries().any(is_heard)
-            && self.group(node).iter().any(|other| *other != node && self.can_reach(node, *other))
+            && self
+                .group(node)
+                .iter()
+                .any(|other| *other != node && self.can_reach(node, *other))
     }
 
     /// True if this member is primary, or may become so without a command. A short log does not exclude it: it may
@@ -66,9 +82,14 @@ impl Simulation {
     fn may_lead(&self, node: NodeId, policy: &PrimaryPolicy) -> bool {
         let group = self.group(node);
         let has_voters = if let Some(monitors) = policy.monitors() {
-            monitors.nodes.iter().any(|monitor| *monitor == node || self.can_reach(*monitor, node))
+            monitors
+                .nodes
+                .iter()
+                .any(|monitor| *monitor == node || self.can_reach(*monitor, node))
         } else {
-            let voters = group.iter().filter(|voter| **voter == node || self.can_talk(node, **voter));
+            let voters = group
+                .iter()
+                .filter(|voter| **voter == node || self.can_talk(node, **voter));
             voters.count() >= majority(group.len())
         };
         policy.priority(node) > 0 && has_voters || self.primaries().any(|primary| primary == node)

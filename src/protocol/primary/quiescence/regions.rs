@@ -28,13 +28,27 @@ impl Simulation {
         let (policy, member) = (self.settings().primary()?, self.member(node)?);
         let (regions, home) = (policy.regions.as_ref()?, member.regional.home);
         let upstreams = member.regional.upstreams.iter().enumerate();
-        let upstreams = upstreams.filter(|(region, _)| member.is_primary() && regions.feeds(*region, home));
+        let upstreams =
+            upstreams.filter(|(region, _)| member.is_primary() && regions.feeds(*region, home));
         let upstreams = upstreams.map(|(region, upstream)| {
-            let leader = self.primaries().find(|leader| policy.group_index(*leader) == region);
-            let end = leader.and_then(|leader| self.member(leader)).map(|leader| leader.log.end());
-            let behind = end.zip(upstream.position).map(|(end, taken)| end.saturating_sub(taken.offset));
-            UpstreamView { from: Arc::clone(&regions.names[region]), link: upstream.link, behind }
+            let leader = self
+                .primaries()
+                .find(|leader| policy.group_index(*leader) == region);
+            let end = leader
+                .and_then(|leader| self.member(leader))
+                .map(|leader| leader.log.end());
+            let behind = end
+                .zip(upstream.position)
+                .map(|(end, taken)| end.saturating_sub(taken.offset));
+            UpstreamView {
+                from: Arc::clone(&regions.names[region]),
+                link: upstream.link,
+                behind,
+            }
         });
-        Some(RegionView { name: Arc::clone(&regions.names[home]), upstreams: upstreams.collect() })
+        Some(RegionView {
+            name: Arc::clone(&regions.names[home]),
+            upstreams: upstreams.collect(),
+        })
     }
 }

@@ -37,21 +37,47 @@ pub struct WriteBatch {
 #[derive(Debug, Clone)]
 pub enum RegionMessage {
     /// The leader of a region asks for another region's writes after `have`; `None`: for everything.
-    Resync { session: ConnectionId, have: Option<LogPosition> },
+    Resync {
+        session: ConnectionId,
+        have: Option<LogPosition>,
+    },
     /// The sender does not lead its region. `leader` is the leader that it knows.
-    NotLeader { session: ConnectionId, leader: Option<NodeId> },
+    NotLeader {
+        session: ConnectionId,
+        leader: Option<NodeId>,
+    },
     /// The next part of the sender's log.
-    Writes { session: ConnectionId, batch: WriteBatch },
+    Writes {
+        session: ConnectionId,
+        batch: WriteBatch,
+    },
     /// A majority of the receiving region has the writes up to `offset`.
-    Ack { session: ConnectionId, offset: u64, round: Option<u64> },
+    Ack {
+        session: ConnectionId,
+        offset: u64,
+        round: Option<u64>,
+    },
     /// The leader is alive, and has sent everything up to `offset`.
-    Ping { session: ConnectionId, offset: u64, round: u64 },
+    Ping {
+        session: ConnectionId,
+        offset: u64,
+        round: u64,
+    },
     /// Every region has the log up to `offset`.
     GlobalOffset { offset: u64 },
     /// A read for a client of the region. `attempt` counts how often the sender has asked before.
-    Read { op: OperationId, key: KeyId, attempt: u32 },
+    Read {
+        op: OperationId,
+        key: KeyId,
+        attempt: u32,
+    },
     /// The sender's data, the end of its log, and how far it knows that every region has the log.
-    ReadReply { op: OperationId, held: KeyState, offset: u64, everywhere: u64 },
+    ReadReply {
+        op: OperationId,
+        held: KeyState,
+        offset: u64,
+        everywhere: u64,
+    },
     /// A leader asks whether the receiver still follows it, before it answers a strong read.
     ConfirmLeader { op: OperationId, term: u64 },
     /// The sender still follows the leader of this term.
@@ -64,29 +90,46 @@ impl RegionMessage {
         let (channel, kind, own_cause) = match self {
             Self::Resync { session, .. } => (1, Kind::RegionResync, Some(*session)),
             Self::NotLeader { session, .. } => (1, Kind::NotPrimary, Some(*session)),
-            Self::Writes { session, batch } => {
-                (1, Kind::RegionWrites, Some((session << 40) ^ batch.end.offset))
-            }
+            Self::Writes { session, batch } => (
+                1,
+                Kind::RegionWrites,
+                Some((session << 40) ^ batch.end.offset),
+            ),
             Self::Ack { round, .. } => (1, Kind::RegionAck, *round),
             Self::Ping { round, .. } => (1, Kind::RegionPing, Some(*round)),
             Self::GlobalOffset { offset } => (1, Kind::GlobalOffset, Some(*offset)),
-            Self::Read { op, attempt: 1.., .. } => (2, Kind::Read, Some(u64::from(op.0) | 1 << 63)),
+            Self::Read {
+                op, attempt: 1.., ..
+            } => (2, Kind::Read, Some(u64::from(op.0) | 1 << 63)),
             Self::Read { .. } => (2, Kind::Read, None),
             Self::ReadReply { .. } => (2, Kind::ReadReply, None),
             Self::ConfirmLeader { .. } => (2, Kind::ConfirmLeader, None),
             Self::LeaderConfirmed { .. } => (2, Kind::LeaderConfirmed, None),
         };
-        let attempt = if let Self::Read { attempt, .. } = self { *attempt } else { 0 };
+        let attempt = if let Self::Read { attempt, .. } = self {
+            *attempt
+        } else {
+            0
+        };
         let carries = if let Self::ReadReply { held, .. } = self {
             held.newest()
         } else {
             self.versions().iter().map(|version| version.id).max()
         };
-        MessageHeader { attempt, own_cause, carries, ..MessageHeader::on_channel(channel, kind) }
+        MessageHeader {
+            attempt,
+            own_cause,
+            carries,
+            ..MessageHeader::on_channel(channel, kind)
+        }
     }
 
     /// The versions that the receiver would store, oldest first.
     pub(in super::super) fn versions(&self) -> &[Arc<Version>] {
-        if let Self::Writes { batch, .. } = self { &batch.writes } else { &[] }
+        if let Self::Writes { batch, .. } = self {
+            &batch.writes
+        } else {
+            &[]
+        }
     }
 }

@@ -33,9 +33,18 @@ use super::RegionMessage;
 const RETRY_AFTER: SimDuration = SimDuration::secs(1);
 
 impl ReplicaSetMember {
-    pub(in super::super) fn read_regional(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
-        let Some(regions) = &ctx.policy.regions else { return };
-        let (op, level) = (request.op, request.freshness.unwrap_or(regions.default_level()));
+    pub(in super::super) fn read_regional(
+        &mut self,
+        request: &Arc<ClientRequest>,
+        ctx: &mut MemberContext,
+    ) {
+        let Some(regions) = &ctx.policy.regions else {
+            return;
+        };
+        let (op, level) = (
+            request.op,
+            request.freshness.unwrap_or(regions.default_level()),
+        );
         if level == ReadConsistency::Strong && regions.one_log.is_none() {
             return self.send_to_writer(request, ctx);
         }
@@ -46,7 +55,15 @@ impl ReplicaSetMember {
         }
         let required = level.replicas_to_read(self.group.len());
         let (request, answered) = (Arc::clone(request), Vec::new());
-        let read = RegionalRead { request, level, candidates, answered, required, attempt: 0, best: None };
+        let read = RegionalRead {
+            request,
+            level,
+            candidates,
+            answered,
+            required,
+            attempt: 0,
+            best: None,
+        };
         self.regional.pending_reads.insert(op, read);
         for _ in 0..required {
             self.ask_next(op, ctx);
@@ -57,13 +74,19 @@ impl ReplicaSetMember {
     }
 
     fn available_members(&self, ctx: &MemberContext) -> Vec<NodeId> {
-        self.group.iter().copied().filter(|node| ctx.is_available(*node)).collect()
+        self.group
+            .iter()
+            .copied()
+            .filter(|node| ctx.is_available(*node))
+            .collect()
     }
 
     /// Asks the next member of the region. If none is left, a session read goes to the leader of the write
     /// region: it has all data that any client has seen.
     fn ask_next(&mut self, op: OperationId, ctx: &mut MemberContext) {
-        let Some(read) = self.regional.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.regional.pending_reads.get_mut(op) else {
+            return;
+        };
         let (key, attempt) = (read.request.key, read.attempt);
         match read.candidates.pop() {
             Some(to) if to == ctx.me => {
@@ -90,7 +113,9 @@ impl ReplicaSetMember {
         (held, offset): (&KeyState, u64),
         ctx: &mut MemberContext,
     ) {
-        let Some(read) = self.regional.pending_reads.get_mut(op) else { return };
+        let Some(read) = self.regional.pending_reads.get_mut(op) else {
+            return;
+        };
         if read.answered.contains(&from) {
             return;
         }
@@ -120,8 +145,12 @@ impl ReplicaSetMember {
     /// Answers if enough members have, and if every region has the result where the level demands it.
     fn answer_if_ready(&mut self, op: OperationId, ctx: &mut MemberContext) {
         let global_offset = self.regional.global_offset;
-        let Some(read) = self.regional.pending_reads.get_mut(op) else { return };
-        let Some((offset, held)) = &read.best else { return };
+        let Some(read) = self.regional.pending_reads.get_mut(op) else {
+            return;
+        };
+        let Some((offset, held)) = &read.best else {
+            return;
+        };
         let is_everywhere = read.level != ReadConsistency::Strong || *offset <= global_offset;
         if is_everywhere && read.answered.len() >= read.required {
             let found = held.clone();
@@ -159,14 +188,23 @@ impl ReplicaSetMember {
     }
 
     /// A leader asks the other members whether it still leads, before it answers a strong read.
-    pub(in super::super) fn confirm_read(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
+    pub(in super::super) fn confirm_read(
+        &mut self,
+        request: &Arc<ClientRequest>,
+        ctx: &mut MemberContext,
+    ) {
         let (op, term) = (request.op, self.term);
         for to in self.others(ctx.me) {
             ctx.send_to_region(to, RegionMessage::ConfirmLeader { op, term });
         }
         let (held, offset) = (ctx.store.held(request.key).clone(), self.log.end());
         let is_committed = offset <= self.regional.committed;
-        let read = StrongRead { request: Arc::clone(request), held, offset, confirmed_by: Vec::new() };
+        let read = StrongRead {
+            request: Arc::clone(request),
+            held,
+            offset,
+            confirmed_by: Vec::new(),
+        };
         self.regional.unconfirmed_reads.insert(op, read);
         if !is_committed {
             // No client waits for writes of other regions, so the leader has not asked for acknowledgements
@@ -179,8 +217,15 @@ impl ReplicaSetMember {
         }
     }
 
-    pub(super) fn on_leader_confirmed(&mut self, from: NodeId, op: OperationId, ctx: &mut MemberContext) {
-        let Some(read) = self.regional.unconfirmed_reads.get_mut(op) else { return };
+    pub(super) fn on_leader_confirmed(
+        &mut self,
+        from: NodeId,
+        op: OperationId,
+        ctx: &mut MemberContext,
+    ) {
+        let Some(read) = self.regional.unconfirmed_reads.get_mut(op) else {
+            return;
+        };
         if !read.confirmed_by.contains(&from) {
             read.confirmed_by.push(from);
             self.answer_confirmed_reads(ctx);
@@ -191,9 +236,12 @@ impl ReplicaSetMember {
     pub(super) fn answer_confirmed_reads(&mut self, ctx: &mut MemberContext) {
         let needed = majority(self.group.len()) - 1;
         let committed = self.regional.committed;
-        let is_done = |read: &StrongRead| read.confirmed_by.len() >= needed && read.offset <= committed;
+        let is_done =
+            |read: &StrongRead| read.confirmed_by.len() >= needed && read.offset <= committed;
         for op in self.regional.unconfirmed_reads.ids(is_done) {
-            if let Some(StrongRead { request, held, .. }) = self.regional.unconfirmed_reads.remove(op) {
+            if let Some(StrongRead { request, held, .. }) =
+                self.regional.unconfirmed_reads.remove(op)
+            {
                 reply(&request, OperationOutcome::Found(held), ctx);
             }
         }

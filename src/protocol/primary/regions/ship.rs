@@ -14,7 +14,8 @@ use crate::{
 };
 
 use super::super::{
-    DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent, Resync,
+    DiscardReason, EpochHistory, LeaderEpoch, MemberRole, ReplicaSetMember, ReplicationEvent,
+    Resync,
     link::{ConnectionState, PeerLink},
     log::ENTRY_BYTES,
     member_context::MemberContext,
@@ -53,9 +54,24 @@ impl ReplicaSetMember {
         self.advance_commit(ctx);
         let (now, round) = (ctx.now(), self.cron_count);
         for downstream in &mut self.regional.downstreams {
-            let Some(DownstreamRegion { node, session, announced, .. }) = *downstream else { continue };
+            let Some(DownstreamRegion {
+                node,
+                session,
+                announced,
+                ..
+            }) = *downstream
+            else {
+                continue;
+            };
             if ctx.is_believed_up(node) {
-                ctx.send_to_region(node, RegionMessage::Ping { session, offset: announced, round });
+                ctx.send_to_region(
+                    node,
+                    RegionMessage::Ping {
+                        session,
+                        offset: announced,
+                        round,
+                    },
+                );
             } else {
                 *downstream = None;
             }
@@ -64,7 +80,9 @@ impl ReplicaSetMember {
         let mut lost = Vec::new();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
             let members = &ctx.policy.groups[region].members;
-            let is_alive = members.get(upstream.contact).is_some_and(|node| ctx.is_believed_up(*node))
+            let is_alive = members
+                .get(upstream.contact)
+                .is_some_and(|node| ctx.is_believed_up(*node))
                 && now.since(upstream.last_heard) <= timeout;
             if is_alive && matches!(upstream.link, ConnectionState::Up { .. }) {
                 continue;
@@ -83,10 +101,18 @@ impl ReplicaSetMember {
     /// Asks the presumed leader of `region` for the writes that this region lacks.
     fn connect_region(&mut self, region: usize, ctx: &mut MemberContext) {
         let have = self.position_in(region, ctx);
-        if !ctx.policy.regions.as_ref().is_some_and(|regions| regions.feeds(region, self.regional.home)) {
+        if !ctx
+            .policy
+            .regions
+            .as_ref()
+            .is_some_and(|regions| regions.feeds(region, self.regional.home))
+        {
             return;
         }
-        let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
+        let (members, upstream) = (
+            &ctx.policy.groups[region].members,
+            &mut self.regional.upstreams[region],
+        );
         let is_up = |i: &usize| ctx.is_believed_up(members[(upstream.contact + i) % members.len()]);
         let Some(next) = (0..members.len()).find(is_up) else {
             upstream.link = ConnectionState::Down;
@@ -97,7 +123,10 @@ impl ReplicaSetMember {
         let session = self.sessions;
         upstream.link = ConnectionState::Connecting { session };
         upstream.last_heard = ctx.now();
-        ctx.send_to_region(members[upstream.contact], RegionMessage::Resync { session, have });
+        ctx.send_to_region(
+            members[upstream.contact],
+            RegionMessage::Resync { session, have },
+        );
     }
 
     /// The position up to which this region has the writes of `region`. With one log it is the end of the own
@@ -107,11 +136,22 @@ impl ReplicaSetMember {
             return self.regional.upstreams[region].position;
         }
         let offset = self.log.end();
-        Some(LogPosition { offset, write: self.log.entry_at(offset)? })
+        Some(LogPosition {
+            offset,
+            write: self.log.entry_at(offset)?,
+        })
     }
 
-    pub(super) fn on_resync(&mut self, link: PeerLink, have: Option<LogPosition>, ctx: &mut MemberContext) {
-        let PeerLink { node: from, session } = link;
+    pub(super) fn on_resync(
+        &mut self,
+        link: PeerLink,
+        have: Option<LogPosition>,
+        ctx: &mut MemberContext,
+    ) {
+        let PeerLink {
+            node: from,
+            session,
+        } = link;
         if let MemberRole::Replica { of: leader } = self.role {
             return ctx.send_to_region(from, RegionMessage::NotLeader { session, leader });
         }
@@ -123,15 +163,26 @@ impl ReplicaSetMember {
         }
         let committed = self.regional.committed;
         let scanned = known.map_or(committed, |have| have.offset);
-        self.regional.downstreams[region] =
-            Some(DownstreamRegion { node: from, session, scanned, announced: scanned });
+        self.regional.downstreams[region] = Some(DownstreamRegion {
+            node: from,
+            session,
+            scanned,
+            announced: scanned,
+        });
         if known.is_some() {
             // The other leader waits for an answer even if there are no new writes.
             self.send_writes(region, EmptyBatch::Send, ctx);
         } else {
             let writes = self.contents_at(committed, ctx);
-            let end = LogPosition { offset: committed, write: self.log.entry_at(committed).flatten() };
-            let batch = WriteBatch { start: None, end, writes };
+            let end = LogPosition {
+                offset: committed,
+                write: self.log.entry_at(committed).flatten(),
+            };
+            let batch = WriteBatch {
+                start: None,
+                end,
+                writes,
+            };
             ctx.send_to_region(from, RegionMessage::Writes { session, batch });
         }
     }
@@ -152,23 +203,42 @@ impl ReplicaSetMember {
     /// Sends `region` the writes that it lacks and a majority of this region has.
     fn send_writes(&mut self, region: usize, empty: EmptyBatch, ctx: &mut MemberContext) {
         let (home, committed) = (self.regional.home, self.regional.committed);
-        let Some(downstream) = &mut self.regional.downstreams[region] else { return };
+        let Some(downstream) = &mut self.regional.downstreams[region] else {
+            return;
+        };
         if committed <= downstream.scanned && empty == EmptyBatch::Skip {
             return;
         }
-        let Some(new) = self.log.since(downstream.scanned) else { return };
-        let count = usize::try_from(committed.saturating_sub(downstream.scanned) / ENTRY_BYTES).unwrap_or(0);
+        let Some(new) = self.log.since(downstream.scanned) else {
+            return;
+        };
+        let count = usize::try_from(committed.saturating_sub(downstream.scanned) / ENTRY_BYTES)
+            .unwrap_or(0);
         let is_shipped = |version: &&Arc<Version>| ctx.ships(version, home);
-        let writes: Arc<[Arc<Version>]> = new.iter().take(count).filter(is_shipped).cloned().collect();
+        let writes: Arc<[Arc<Version>]> =
+            new.iter().take(count).filter(is_shipped).cloned().collect();
         let offset = committed.max(downstream.scanned);
         downstream.scanned = offset;
         if writes.is_empty() && empty == EmptyBatch::Skip {
             return;
         }
-        let end = LogPosition { offset, write: self.log.entry_at(offset).flatten() };
-        let batch = WriteBatch { start: Some(downstream.announced), end, writes };
+        let end = LogPosition {
+            offset,
+            write: self.log.entry_at(offset).flatten(),
+        };
+        let batch = WriteBatch {
+            start: Some(downstream.announced),
+            end,
+            writes,
+        };
         downstream.announced = offset;
-        ctx.send_to_region(downstream.node, RegionMessage::Writes { session: downstream.session, batch });
+        ctx.send_to_region(
+            downstream.node,
+            RegionMessage::Writes {
+                session: downstream.session,
+                batch,
+            },
+        );
     }
 
     /// Updates how much of the log a majority of the region has. Sends the new part to other regions, and
@@ -192,14 +262,27 @@ impl ReplicaSetMember {
     fn acknowledge_regions(&mut self, round: Option<u64>, ctx: &mut MemberContext) {
         let has_one_log = ctx.one_log().is_some();
         for (region, upstream) in self.regional.upstreams.iter_mut().enumerate() {
-            let ConnectionState::Up { session } = upstream.link else { continue };
+            let ConnectionState::Up { session } = upstream.link else {
+                continue;
+            };
             let position = upstream.position.map_or(0, |position| position.offset);
-            let offset = if has_one_log { self.regional.committed } else { position };
+            let offset = if has_one_log {
+                self.regional.committed
+            } else {
+                position
+            };
             let is_news = has_one_log && offset > upstream.acknowledged;
             if round.is_some() || is_news {
                 upstream.acknowledged = offset;
                 let to = ctx.policy.groups[region].members[upstream.contact];
-                ctx.send_to_region(to, RegionMessage::Ack { session, offset, round });
+                ctx.send_to_region(
+                    to,
+                    RegionMessage::Ack {
+                        session,
+                        offset,
+                        round,
+                    },
+                );
             }
         }
     }
@@ -208,7 +291,8 @@ impl ReplicaSetMember {
     pub(super) fn on_region_ack(&mut self, link: PeerLink, offset: u64, ctx: &mut MemberContext) {
         let region = ctx.policy.group_index(link.node);
         let downstream = self.regional.downstreams[region].as_ref();
-        if downstream.is_some_and(|known| known.node == link.node && known.session == link.session) {
+        if downstream.is_some_and(|known| known.node == link.node && known.session == link.session)
+        {
             let reached = &mut self.regional.region_offsets[region];
             *reached = offset.max(*reached);
             self.announce_global_offset(ctx);
@@ -218,17 +302,32 @@ impl ReplicaSetMember {
     /// The leader of the write region updates how much of the log every region has. If reads depend on it, it
     /// tells the others.
     fn announce_global_offset(&mut self, ctx: &mut MemberContext) {
-        let Some(log) = ctx.one_log().filter(|log| log.write_region == self.regional.home) else { return };
+        let Some(log) = ctx
+            .one_log()
+            .filter(|log| log.write_region == self.regional.home)
+        else {
+            return;
+        };
         let offsets = self.regional.region_offsets.iter().enumerate();
-        let others = offsets.filter(|(region, _)| *region != log.write_region).map(|(_, reached)| *reached);
-        let offset = others.min().unwrap_or(u64::MAX).min(self.regional.committed);
+        let others = offsets
+            .filter(|(region, _)| *region != log.write_region)
+            .map(|(_, reached)| *reached);
+        let offset = others
+            .min()
+            .unwrap_or(u64::MAX)
+            .min(self.regional.committed);
         self.regional.unreplicated.retain(|(end, _)| *end > offset);
         if offset <= self.regional.global_offset {
             return;
         }
         self.regional.global_offset = offset;
         if log.level == ReadConsistency::Strong {
-            let leaders = self.regional.downstreams.iter().flatten().map(|downstream| downstream.node);
+            let leaders = self
+                .regional
+                .downstreams
+                .iter()
+                .flatten()
+                .map(|downstream| downstream.node);
             for to in leaders.chain(self.followers.iter().map(|follower| follower.node)) {
                 ctx.send_to_region(to, RegionMessage::GlobalOffset { offset });
             }
@@ -251,12 +350,25 @@ impl ReplicaSetMember {
 
     /// `from` does not lead its region: the next attempt goes to the leader that it knows, or to the next
     /// member.
-    pub(super) fn on_not_leader(&mut self, link: PeerLink, leader: Option<NodeId>, ctx: &mut MemberContext) {
+    pub(super) fn on_not_leader(
+        &mut self,
+        link: PeerLink,
+        leader: Option<NodeId>,
+        ctx: &mut MemberContext,
+    ) {
         let region = ctx.policy.group_index(link.node);
-        let (members, upstream) = (&ctx.policy.groups[region].members, &mut self.regional.upstreams[region]);
-        if upstream.link == (ConnectionState::Connecting { session: link.session }) {
+        let (members, upstream) = (
+            &ctx.policy.groups[region].members,
+            &mut self.regional.upstreams[region],
+        );
+        if upstream.link
+            == (ConnectionState::Connecting {
+                session: link.session,
+            })
+        {
             upstream.link = ConnectionState::Down;
-            let known = leader.and_then(|leader| members.iter().position(|member| *member == leader));
+            let known =
+                leader.and_then(|leader| members.iter().position(|member| *member == leader));
             upstream.contact = known.unwrap_or((upstream.contact + 1) % members.len());
         }
     }
@@ -266,7 +378,11 @@ impl ReplicaSetMember {
         let region = ctx.policy.group_index(link.node);
         let position = self.position_in(region, ctx);
         let upstream = &mut self.regional.upstreams[region];
-        if upstream.link != (ConnectionState::Up { session: link.session }) {
+        if upstream.link
+            != (ConnectionState::Up {
+                session: link.session,
+            })
+        {
             return;
         }
         upstream.last_heard = ctx.now();
@@ -277,10 +393,23 @@ impl ReplicaSetMember {
     }
 
     /// Another region sent writes.
-    pub(super) fn on_region_writes(&mut self, link: PeerLink, batch: &WriteBatch, ctx: &mut MemberContext) {
-        let (PeerLink { node: from, session }, WriteBatch { start, end, writes }) = (link, batch);
+    pub(super) fn on_region_writes(
+        &mut self,
+        link: PeerLink,
+        batch: &WriteBatch,
+        ctx: &mut MemberContext,
+    ) {
+        let (
+            PeerLink {
+                node: from,
+                session,
+            },
+            WriteBatch { start, end, writes },
+        ) = (link, batch);
         let region = ctx.policy.group_index(from);
-        let have = self.position_in(region, ctx).map_or(0, |position| position.offset);
+        let have = self
+            .position_in(region, ctx)
+            .map_or(0, |position| position.offset);
         let is_primary = self.is_primary();
         let upstream = &mut self.regional.upstreams[region];
         if !is_primary || !upstream.link.has_session(session) {
@@ -314,9 +443,15 @@ impl ReplicaSetMember {
             None => self.replace_log(end.offset, writes, ctx),
         }
         if was_connecting {
-            let missed = |start| Resync::Partial { missed: end.offset.saturating_sub(start) };
+            let missed = |start| Resync::Partial {
+                missed: end.offset.saturating_sub(start),
+            };
             let how = start.map_or(Resync::Full, missed);
-            ctx.emit(ReplicationEvent::RegionResynced { from, how, offset: end.offset });
+            ctx.emit(ReplicationEvent::RegionResynced {
+                from,
+                how,
+                offset: end.offset,
+            });
             self.acknowledge_regions(Some(session << 32), ctx);
         }
         self.advance_commit(ctx);
@@ -326,7 +461,8 @@ impl ReplicaSetMember {
     /// wins.
     fn merge_foreign(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
         let held = ctx.store.held(version.key).versions().first();
-        let is_known = held.is_some_and(|held| held.id == version.id || held.context.covers(version.dot));
+        let is_known =
+            held.is_some_and(|held| held.id == version.id || held.context.covers(version.dot));
         if !is_known && !reject_outdated(version, ctx) {
             self.append_and_stream(version, ctx);
         }
@@ -342,7 +478,11 @@ impl ReplicaSetMember {
         }
         let (actor, replid) = self.next_leadership(ctx);
         self.log.reset_to(offset);
-        self.lineage = EpochHistory::new(LeaderEpoch { actor, term: self.term, start: offset });
+        self.lineage = EpochHistory::new(LeaderEpoch {
+            actor,
+            term: self.term,
+            start: offset,
+        });
         self.identity.shift(replid, offset);
         self.followers.clear();
     }

@@ -71,6 +71,10 @@ pub struct AdminOrder {
 
 impl From<AdminTask> for AdminOrder {
     fn from(task: AdminTask) -> Self {
-        Self { task, primary: None, duration: None }
+        Self {
+            task,
+            primary: None,
+            duration: None,
+        }
     }
 }

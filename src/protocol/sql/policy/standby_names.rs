@@ -40,9 +40,15 @@ impl StandbyNames {
             [word, count] if word.eq_ignore_ascii_case("any") => (StandbySelection::Any, count),
             _ => return None,
         };
-        let names: Vec<&str> = list.split(',').map(|name| name.trim().trim_matches('"')).collect();
+        let names: Vec<&str> = list
+            .split(',')
+            .map(|name| name.trim().trim_matches('"'))
+            .collect();
         let count = count.parse().ok().filter(|count| *count > 0)?;
-        names.iter().all(|name| !name.is_empty()).then_some((selection, count, names))
+        names
+            .iter()
+            .all(|name| !name.is_empty())
+            .then_some((selection, count, names))
     }
 
     /// As PostgreSQL and presets write it; `name` gives the name of a server.
@@ -50,13 +56,29 @@ impl StandbyNames {
         if self.count == 0 {
             return String::new();
         }
-        let list = |nodes: &Vec<NodeId>| nodes.iter().map(|node| name(*node)).collect::<Vec<_>>().join(", ");
-        let word = if self.selection == StandbySelection::Any { "ANY" } else { "FIRST" };
-        format!("{word} {} ({})", self.count, self.standbys.as_ref().map_or_else(|| "*".into(), list))
+        let list = |nodes: &Vec<NodeId>| {
+            nodes
+                .iter()
+                .map(|node| name(*node))
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
+        let word = if self.selection == StandbySelection::Any {
+            "ANY"
+        } else {
+            "FIRST"
+        };
+        format!(
+            "{word} {} ({})",
+            self.count,
+            self.standbys.as_ref().map_or_else(|| "*".into(), list)
+        )
     }
 
     /// The priority of a standby, the lowest first; `None` if it is not in the list.
     pub fn rank(&self, node: NodeId) -> Option<usize> {
-        self.standbys.as_ref().map_or(Some(node.index()), |list| list.iter().position(|it| *it == node))
+        self.standbys.as_ref().map_or(Some(node.index()), |list| {
+            list.iter().position(|it| *it == node)
+        })
     }
 }

@@ -57,27 +57,41 @@ impl PresetResolver<'_> {
         let at = section.key("patroni");
         if manager != Some(FailoverManager::Patroni) {
             if written.is_some() {
-                self.add_error(&at, "Patroni does not run here", "write `failover: patroni` beside it");
+                self.add_error(
+                    &at,
+                    "Patroni does not run here",
+                    "write `failover: patroni` beside it",
+                );
             }
             return None;
         }
         let config = written.cloned().unwrap_or_default();
-        let mut time =
-            |written, usual, key| self.server_timeout(written, SimDuration::secs(usual), &at.key(key));
-        let (ttl, loop_wait) = (time(config.ttl, 30, "ttl"), time(config.loop_wait, 10, "loop_wait"));
+        let mut time = |written, usual, key| {
+            self.server_timeout(written, SimDuration::secs(usual), &at.key(key))
+        };
+        let (ttl, loop_wait) = (
+            time(config.ttl, 30, "ttl"),
+            time(config.loop_wait, 10, "loop_wait"),
+        );
         let retry_timeout = time(config.retry_timeout, 10, "retry_timeout");
         let least = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
         if ttl < least {
             let help = format!(
                 "Patroni needs `loop_wait` + 2 × `retry_timeout` ≤ `ttl`: write a `ttl` of {least} or more"
             );
-            self.add_error(&at, "the lock would run out while its holder still leads", help);
+            self.add_error(
+                &at,
+                "the lock would run out while its holder still leads",
+                help,
+            );
         }
         Some(PatroniRules {
             ttl,
             loop_wait,
             retry_timeout,
-            max_failover_lag: config.maximum_lag_on_failover.map_or(1 << 20, |size| size.0),
+            max_failover_lag: config
+                .maximum_lag_on_failover
+                .map_or(1 << 20, |size| size.0),
             synchronous_mode: config.synchronous_mode.unwrap_or(PatroniSyncMode::Off),
             failsafe_mode: config.failsafe_mode.unwrap_or(false),
             rewind_time: config.use_pg_rewind.unwrap_or(false).then_some(REWIND_TIME),

@@ -21,7 +21,11 @@ impl PresetResolver<'_> {
     pub(crate) fn admin(&mut self, step: &AdminStep, at: PathRef) -> Command {
         let task = step.task;
         self.require_sql(at);
-        if let Some((message, help)) = self.settings.sql().and_then(|policy| policy.task_error(task)) {
+        if let Some((message, help)) = self
+            .settings
+            .sql()
+            .and_then(|policy| policy.task_error(task))
+        {
             self.add_error(&at.key("do"), message, help);
         }
         let arguments = [
@@ -30,42 +34,86 @@ impl PresetResolver<'_> {
         ];
         for (key, is_needed, is_given) in arguments {
             if is_needed && !is_given {
-                self.add_error(at, format!("`{}` needs `{key}`", task.name()), "write it beside `do`");
+                self.add_error(
+                    at,
+                    format!("`{}` needs `{key}`", task.name()),
+                    "write it beside `do`",
+                );
             } else if is_given && !is_needed {
-                self.add_error(&at.key(key), format!("`{}` takes no `{key}`", task.name()), "remove it");
+                self.add_error(
+                    &at.key(key),
+                    format!("`{}` takes no `{key}`", task.name()),
+                    "remove it",
+                );
             }
         }
         if step.primary.as_ref() == Some(&step.at) {
-            self.add_error(&at.key("primary"), "a server cannot follow itself", "name another one");
+            self.add_error(
+                &at.key("primary"),
+                "a server cannot follow itself",
+                "name another one",
+            );
         }
-        let primary = step.primary.as_deref().map(|name| self.node(name, &at.key("primary")));
-        let duration = step.duration.map(|span| self.nonzero_span(span, "a query", &at.key("for")));
-        Command::Admin(self.node(&step.at, &at.key("at")), AdminOrder { task, primary, duration })
+        let primary = step
+            .primary
+            .as_deref()
+            .map(|name| self.node(name, &at.key("primary")));
+        let duration = step
+            .duration
+            .map(|span| self.nonzero_span(span, "a query", &at.key("for")));
+        Command::Admin(
+            self.node(&step.at, &at.key("at")),
+            AdminOrder {
+                task,
+                primary,
+                duration,
+            },
+        )
     }
 
     pub(crate) fn sql_settings(&mut self, step: &SettingsStep, at: PathRef) -> Vec<SettingChange> {
         let apply = step.apply.as_ref().map(|delay| SettingChange::Apply {
-            standby: step.standby.as_deref().map(|name| self.node(name, &at.key("standby"))),
+            standby: step
+                .standby
+                .as_deref()
+                .map(|name| self.node(name, &at.key("standby"))),
             delay: self.delay(delay, &at.key("apply")),
         });
         let names = step.synchronous_standby_names.as_deref();
-        let names = names.map(|text| self.standby_names(text, &at.key("synchronous_standby_names")));
-        apply.into_iter().chain(names.map(SettingChange::StandbyNames)).collect()
+        let names =
+            names.map(|text| self.standby_names(text, &at.key("synchronous_standby_names")));
+        apply
+            .into_iter()
+            .chain(names.map(SettingChange::StandbyNames))
+            .collect()
     }
 
     pub(super) fn standby_names(&mut self, text: &str, at: PathRef) -> StandbyNames {
         let Some((selection, count, names)) = StandbyNames::split(text) else {
             let help = "write `ANY 1 (db2, db3)`, `FIRST 1 (db2, db3)`, `ANY 2 (*)` or a name";
-            self.add_error(at, "PostgreSQL does not understand this list of standbys", help);
+            self.add_error(
+                at,
+                "PostgreSQL does not understand this list of standbys",
+                help,
+            );
             return StandbyNames::default();
         };
         let is_everybody = names.contains(&"*");
-        let listed = if is_everybody { usize::from(self.replica_count()) - 1 } else { names.len() };
+        let listed = if is_everybody {
+            usize::from(self.replica_count()) - 1
+        } else {
+            names.len()
+        };
         if usize::from(count) > listed {
             let message = format!("{count} standbys can never confirm where there are {listed}");
             self.add_error(at, message, "write a lower number, or name more standbys");
         }
-        let standbys = (!is_everybody).then(|| names.iter().map(|name| self.node(name, at)).collect());
-        StandbyNames { selection, count, standbys }
+        let standbys =
+            (!is_everybody).then(|| names.iter().map(|name| self.node(name, at)).collect());
+        StandbyNames {
+            selection,
+            count,
+            standbys,
+        }
     }
 }

@@ -39,7 +39,11 @@ fn the_largest_texts_are_answered_without_delay() {
     let step = if runs(0, 1) == 0 { 5 } else { 1 };
     for text in texts.into_iter().step_by(step) {
         let problems = read_text("test.yaml", text.as_bytes()).unwrap_err();
-        assert!(problems.render(RenderStyle::Plain).len() < 100_000, "{:?}", &text[..40]);
+        assert!(
+            problems.render(RenderStyle::Plain).len() < 100_000,
+            "{:?}",
+            &text[..40]
+        );
     }
 }
 

@@ -8,9 +8,14 @@ use crate::{system::xterm_events::encode_event, terminal::input::parser::*};
 /// What comes of bytes, whole and one by one: it must not matter how they are torn.
 fn heard(bytes: &str, question: QueryState) -> Vec<String> {
     let read = |torn: bool| {
-        let mut parser = InputParser { query: question, ..InputParser::default() };
+        let mut parser = InputParser {
+            query: question,
+            ..InputParser::default()
+        };
         for part in bytes.split_inclusive('…') {
-            let (now, pause) = part.strip_suffix('…').map_or((part, false), |part| (part, true));
+            let (now, pause) = part
+                .strip_suffix('…')
+                .map_or((part, false), |part| (part, true));
             if torn {
                 now.bytes().for_each(|byte| parser.feed(&[byte]));
             } else {
@@ -19,7 +24,11 @@ fn heard(bytes: &str, question: QueryState) -> Vec<String> {
             if pause && parser.timeout().is_some() {
                 parser.on_timeout();
             }
-            assert!(!pause || parser.timeout().is_none(), "still holds {:?}", parser.pending);
+            assert!(
+                !pause || parser.timeout().is_none(),
+                "still holds {:?}",
+                parser.pending
+            );
         }
         parser.events.iter().map(told).collect::<Vec<_>>()
     };
@@ -46,22 +55,47 @@ fn check(bytes: &str, expected: &[&str]) {
 #[test]
 fn keys_are_what_terminals_send_for_them() {
     check("aÉ1 é界", &["a", "Shift-É", "1", "Space", "é", "界"]);
-    check("\r\t\x7f\x1b[Z\x1b…", &["Enter", "Tab", "Backspace", "Shift-Back Tab", "Esc"]);
+    check(
+        "\r\t\x7f\x1b[Z\x1b…",
+        &["Enter", "Tab", "Backspace", "Shift-Back Tab", "Esc"],
+    );
     check(
         "\x01\x1a\x1c\0\x1bx\x1b\r",
-        &["Control-a", "Control-z", "Control-4", "Control-Space", "Alt-x", "Alt-Enter"],
+        &[
+            "Control-a",
+            "Control-z",
+            "Control-4",
+            "Control-Space",
+            "Alt-x",
+            "Alt-Enter",
+        ],
     );
-    check("\x1b[A\x1bOB\x1b[C\x1b[D\x1b[H\x1bOF", &["Up", "Down", "Right", "Left", "Home", "End"]);
-    check("\x1b[1~\x1b[3~\x1b[5~\x1b[6~\x1b[8~", &["Home", "Del", "Page Up", "Page Down", "End"]);
-    check("\x1bOP\x1b[[E\x1b[15~\x1b[17~\x1b[24~\x1b[34~", &["F1", "F5", "F5", "F6", "F12", "F20"]);
-    check("\x1b[1;5C\x1b[5;2~\x1b[1;8P", &["Control-Right", "Shift-Page Up", "Shift+Control+Alt-F1"]);
+    check(
+        "\x1b[A\x1bOB\x1b[C\x1b[D\x1b[H\x1bOF",
+        &["Up", "Down", "Right", "Left", "Home", "End"],
+    );
+    check(
+        "\x1b[1~\x1b[3~\x1b[5~\x1b[6~\x1b[8~",
+        &["Home", "Del", "Page Up", "Page Down", "End"],
+    );
+    check(
+        "\x1bOP\x1b[[E\x1b[15~\x1b[17~\x1b[24~\x1b[34~",
+        &["F1", "F5", "F5", "F6", "F12", "F20"],
+    );
+    check(
+        "\x1b[1;5C\x1b[5;2~\x1b[1;8P",
+        &["Control-Right", "Shift-Page Up", "Shift+Control+Alt-F1"],
+    );
     // The kitty keyboard protocol, which a program before us may have left on; a release is no key.
     check("\x1b[113u\x1b[99;5u\x1b[113;1:3u", &["q", "Control-c"]);
 }
 
 #[test]
 fn the_mouse_is_read_in_both_ways_and_never_stands_before_the_first_cell() {
-    check("\x1b[<0;12;7M\x1b[<0;12;7m", &["Down(Left) 11,6", "Up(Left) 11,6"]);
+    check(
+        "\x1b[<0;12;7M\x1b[<0;12;7m",
+        &["Down(Left) 11,6", "Up(Left) 11,6"],
+    );
     check(
         "\x1b[<34;1;1M\x1b[<64;300;200M\x1b[<65;1;1M",
         &["Drag(Right) 0,0", "ScrollUp 299,199", "ScrollDown 0,0"],
@@ -70,10 +104,15 @@ fn the_mouse_is_read_in_both_ways_and_never_stands_before_the_first_cell() {
     check("\x1b[<0;0;0Mw\x1b[M   w\x1b[<0;;Mw", &["w", "w", "w"]);
     let mut parser = InputParser::default();
     parser.feed(b"\x1b[<20;3;4M");
-    let Some(InputEvent::Mouse(mouse)) = parser.events.pop_front() else { panic!("no mouse") };
+    let Some(InputEvent::Mouse(mouse)) = parser.events.pop_front() else {
+        panic!("no mouse")
+    };
     assert_eq!(
         (mouse.kind, mouse.modifiers),
-        (MouseEventKind::Down(MouseButton::Left), KeyModifiers::SHIFT | KeyModifiers::CONTROL)
+        (
+            MouseEventKind::Down(MouseButton::Left),
+            KeyModifiers::SHIFT | KeyModifiers::CONTROL
+        )
     );
 }
 
@@ -84,9 +123,15 @@ fn what_only_looks_like_a_beginning_is_the_keys_it_was() {
     check("\x1b[…wr", &["Alt-[", "w", "r"]);
     check("\x1b[<…2", &["Alt-[", "<", "2"]);
     check("\x1bO…w\x1bOw", &["Shift+Alt-O", "w", "Shift+Alt-O", "w"]);
-    check("\x1b]w\x1b]11w\x1b]12;", &["Alt-]", "w", "Alt-]", "1", "1", "w", "Alt-]", "1", "2", ";"]);
+    check(
+        "\x1b]w\x1b]11w\x1b]12;",
+        &["Alt-]", "w", "Alt-]", "1", "1", "w", "Alt-]", "1", "2", ";"],
+    );
     check("\x1b\x1b[A\x1b\x1b…w", &["Esc", "Up", "Esc", "Esc", "w"]);
-    check("\x1b\x1bw\x1b\x1b\x1bé", &["Esc", "Esc", "w", "Esc", "Esc", "Esc", "é"]);
+    check(
+        "\x1b\x1bw\x1b\x1b\x1bé",
+        &["Esc", "Esc", "w", "Esc", "Esc", "Esc", "é"],
+    );
 }
 
 #[test]
@@ -94,7 +139,10 @@ fn what_is_torn_or_unknown_is_dropped_and_the_next_key_counts() {
     check("\x1b[<0;12…w", &["w"]);
     check("\x1b[<0;12w", &["w"]);
     check("\x1b[12\x1b[A", &["Up"]);
-    check("\x1b[?64;1;2cw\x1b[3;4Rw\x1b[Iw\x1b[99~w", &["w", "w", "w", "w"]);
+    check(
+        "\x1b[?64;1;2cw\x1b[3;4Rw\x1b[Iw\x1b[99~w",
+        &["w", "w", "w", "w"],
+    );
     check(
         &format!("\x1b[{}w", "1".repeat(200)),
         &["1"; 141].iter().chain(&["w"]).copied().collect::<Vec<_>>(),
@@ -104,12 +152,18 @@ fn what_is_torn_or_unknown_is_dropped_and_the_next_key_counts() {
     assert_eq!(parser.timeout(), Some(SEQUENCE_TIMEOUT));
     parser.on_timeout();
     parser.feed(b"r");
-    assert_eq!(parser.events.iter().map(told).collect::<Vec<_>>(), ["w", "r"]);
+    assert_eq!(
+        parser.events.iter().map(told).collect::<Vec<_>>(),
+        ["w", "r"]
+    );
 }
 
 #[test]
 fn a_paste_is_whole_and_one_without_an_end_ends_with_a_pause() {
-    check("\x1b[200~a\rb\x1b[A\x1b[201~w", &["paste \"a\\rb\\u{1b}[A\"", "w"]);
+    check(
+        "\x1b[200~a\rb\x1b[A\x1b[201~w",
+        &["paste \"a\\rb\\u{1b}[A\"", "w"],
+    );
     check("\x1b[200~red…w", &["paste \"red\"", "w"]);
     check("\x1b[200~…\x1b[201~w", &["paste \"\"", "w"]);
 }
@@ -142,7 +196,10 @@ fn an_answer_is_read_and_nothing_of_it_is_a_key() {
         for question in [QueryState::Open, QueryState::None] {
             assert_eq!(
                 heard(&format!("w{bytes}r"), question),
-                [Some("w"), expected, Some("r")].into_iter().flatten().collect::<Vec<_>>()
+                [Some("w"), expected, Some("r")]
+                    .into_iter()
+                    .flatten()
+                    .collect::<Vec<_>>()
             );
         }
     }
@@ -150,11 +207,17 @@ fn an_answer_is_read_and_nothing_of_it_is_a_key() {
 
 #[test]
 fn an_answer_that_cannot_be_read_answers_the_question_too() {
-    let mut parser = InputParser { query: QueryState::Open, ..InputParser::default() };
+    let mut parser = InputParser {
+        query: QueryState::Open,
+        ..InputParser::default()
+    };
     parser.feed(b"\x1b");
     assert_eq!(parser.timeout(), Some(SEQUENCE_TIMEOUT));
     parser.feed(b"]11;nonsense\x07\x1b");
-    assert_eq!((parser.query, parser.timeout()), (QueryState::None, Some(Duration::ZERO)));
+    assert_eq!(
+        (parser.query, parser.timeout()),
+        (QueryState::None, Some(Duration::ZERO))
+    );
 }
 
 #[test]
@@ -169,7 +232,11 @@ fn a_torn_answer_is_dropped_and_the_next_key_counts() {
     check("\x1b]11;rgb:00\x1b[A", &["Up"]);
     let mut parser = InputParser::default();
     parser.feed(b"\x1b]11;rgb:00");
-    assert_eq!(parser.timeout(), Some(LONG_SEQUENCE_TIMEOUT), "the rest may hang in the line");
+    assert_eq!(
+        parser.timeout(),
+        Some(LONG_SEQUENCE_TIMEOUT),
+        "the rest may hang in the line"
+    );
 }
 
 #[test]
@@ -178,7 +245,9 @@ fn whatever_comes_a_pause_ends_it() {
     let mut state = 24_u64;
     let mut parser = InputParser::default();
     for _ in 0..200_000 {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        state = state
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
         let place = usize::try_from(state >> 33).expect("32 bits") % alphabet.len();
         parser.feed(&[alphabet[place]]);
         if state >> 60 == 0 {
@@ -205,17 +274,34 @@ fn events_survive_being_spelled() {
         parser.events.into_iter().collect::<Vec<_>>()
     };
     let (none, shift) = (KeyModifiers::NONE, KeyModifiers::SHIFT);
-    let codes =
-        [Backspace, Char(' '), Char('q'), Char('é'), Char('界'), Char('['), Delete, Down, End, Enter, Esc];
-    for code in codes.into_iter().chain([Home, Insert, Left, PageUp, Tab]).chain((1..=12).map(F)) {
+    let codes = [
+        Backspace,
+        Char(' '),
+        Char('q'),
+        Char('é'),
+        Char('界'),
+        Char('['),
+        Delete,
+        Down,
+        End,
+        Enter,
+        Esc,
+    ];
+    for code in codes
+        .into_iter()
+        .chain([Home, Insert, Left, PageUp, Tab])
+        .chain((1..=12).map(F))
+    {
         for modifiers in [none, KeyModifiers::CONTROL, KeyModifiers::ALT] {
             let key = KeyEvent::new(code, modifiers);
             assert_eq!(back(&Event::Key(key)), [InputEvent::Key(key)]);
         }
     }
-    for (code, modifiers) in
-        [(BackTab, shift), (Char('Q'), shift), (Char('Q'), shift | KeyModifiers::CONTROL)]
-    {
+    for (code, modifiers) in [
+        (BackTab, shift),
+        (Char('Q'), shift),
+        (Char('Q'), shift | KeyModifiers::CONTROL),
+    ] {
         let key = KeyEvent::new(code, modifiers);
         assert_eq!(back(&Event::Key(key)), [InputEvent::Key(key)]);
     }
@@ -223,12 +309,26 @@ fn events_survive_being_spelled() {
     let at = KeyEvent::new(Char('@'), KeyModifiers::CONTROL | KeyModifiers::ALT);
     assert_eq!(back(&Event::Key(at)), [key_event(Char('@'), none)]);
     let left = MouseButton::Left;
-    let kinds =
-        [MouseEventKind::Down(left), MouseEventKind::Drag(left), MouseEventKind::Up(MouseButton::Right)];
-    for kind in kinds.into_iter().chain([MouseEventKind::ScrollUp, MouseEventKind::ScrollDown]) {
-        let mouse = MouseEvent { kind, column: 0, row: 299, modifiers: KeyModifiers::CONTROL };
+    let kinds = [
+        MouseEventKind::Down(left),
+        MouseEventKind::Drag(left),
+        MouseEventKind::Up(MouseButton::Right),
+    ];
+    for kind in kinds
+        .into_iter()
+        .chain([MouseEventKind::ScrollUp, MouseEventKind::ScrollDown])
+    {
+        let mouse = MouseEvent {
+            kind,
+            column: 0,
+            row: 299,
+            modifiers: KeyModifiers::CONTROL,
+        };
         assert_eq!(back(&Event::Mouse(mouse)), [InputEvent::Mouse(mouse)]);
     }
-    assert_eq!(back(&Event::Resize(200, 55)), [InputEvent::Resize(Size::new(200, 55))]);
+    assert_eq!(
+        back(&Event::Resize(200, 55)),
+        [InputEvent::Resize(Size::new(200, 55))]
+    );
     assert_eq!(back(&Event::FocusGained), []);
 }

@@ -25,7 +25,10 @@ pub(super) struct CardBadge {
 
 impl CardBadge {
     fn new(long: impl Into<String>, short: impl Into<String>) -> Self {
-        Self { long: long.into(), short: short.into() }
+        Self {
+            long: long.into(),
+            short: short.into(),
+        }
     }
 }
 
@@ -47,14 +50,23 @@ pub(super) fn badges(ctx: CardContext<'_>, size: CardSize) -> Vec<CardBadge> {
     let backlog = backlog_badge(ctx).filter(|_| role.is_some());
     let warnings = ctx.sql().into_iter().flat_map(SqlStatus::warnings);
     let warnings = warnings.map(|[long, short]| CardBadge::new(long, short));
-    backlog.or(role).into_iter().chain(warnings).chain(badges.into_iter().flatten()).collect()
+    backlog
+        .or(role)
+        .into_iter()
+        .chain(warnings)
+        .chain(badges.into_iter().flatten())
+        .collect()
 }
 
 /// A SQL standby with writes to apply, or a primary with waiting commits. It stands in place of the role.
 fn backlog_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
-    let sql = ctx.sql().filter(|sql| sql.view.applied < sql.view.received || sql.view.waiting_commits > 0)?;
+    let sql = ctx
+        .sql()
+        .filter(|sql| sql.view.applied < sql.view.received || sql.view.waiting_commits > 0)?;
     let forms = sql.progress_forms();
-    let [.., long, short] = &forms[..] else { return None };
+    let [.., long, short] = &forms[..] else {
+        return None;
+    };
     Some(CardBadge::new(long, short))
 }
 
@@ -78,8 +90,13 @@ pub(super) fn fit_badges(badges: &[CardBadge], width: usize) -> String {
     for count in (1..=badges.len()).rev() {
         for short in 0..=count {
             let texts = badges[..count].iter().enumerate();
-            let texts =
-                texts.map(|(index, badge)| if index + short >= count { &badge.short } else { &badge.long });
+            let texts = texts.map(|(index, badge)| {
+                if index + short >= count {
+                    &badge.short
+                } else {
+                    &badge.long
+                }
+            });
             let text = join(texts, "  ");
             if text.width() <= width {
                 return text;
@@ -97,17 +114,30 @@ pub(super) fn min_width(badges: &[CardBadge]) -> usize {
 /// The position in the key's preference list (Dynamo §4.2). Only on the ring, and only if some replica holds no copy.
 fn preference_badge(CardContext { ui, snapshot, node }: CardContext<'_>) -> Option<CardBadge> {
     let is_shown = ui.options.layout == ClusterLayout::Ring
-        && snapshot.preference.iter().flatten().any(|(_, holds)| !holds);
+        && snapshot
+            .preference
+            .iter()
+            .flatten()
+            .any(|(_, holds)| !holds);
     let position = |ring: &Vec<(NodeId, bool)>| {
         let index = ring.iter().position(|(other, _)| *other == node)?;
         ring[index].1.then_some(index + 1)
     };
-    let position = snapshot.preference.iter().filter(|_| is_shown).find_map(position)?;
-    Some(CardBadge::new(format!("preferred {position}"), format!("pref {position}")))
+    let position = snapshot
+        .preference
+        .iter()
+        .filter(|_| is_shown)
+        .find_map(position)?;
+    Some(CardBadge::new(
+        format!("preferred {position}"),
+        format!("pref {position}"),
+    ))
 }
 
 fn siblings_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
-    let siblings @ [_, _, ..] = ctx.versions() else { return None };
+    let siblings @ [_, _, ..] = ctx.versions() else {
+        return None;
+    };
     let short = format!("{} siblings", siblings.len());
     let names = join(siblings.iter().map(|version| version.id), " ");
     Some(CardBadge::new(format!("{short}: {names}"), short))
@@ -122,27 +152,52 @@ fn hints_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
     let count = ctx.replica().hints.len();
     let noun = if count == 1 { "hint" } else { "hints" };
     let name = |node: &NodeId| ctx.snapshot.replica_name(*node);
-    let targets = join(targets.iter().map(|(node, count)| format!("{count}→{}", name(node))), " ");
+    let targets = join(
+        targets
+            .iter()
+            .map(|(node, count)| format!("{count}→{}", name(node))),
+        " ",
+    );
     (count > 0).then(|| CardBadge::new(format!("{noun} {targets}"), format!("{count} {noun}")))
 }
 
 /// Replicas that it believes down although they are up.
 fn false_suspicion_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
     let is_up = |node: &NodeId| ctx.snapshot.is_up(*node);
-    let wrong: Vec<NodeId> = ctx.replica().believes_down.iter().copied().filter(is_up).collect();
-    let names = || join(wrong.iter().map(|node| ctx.snapshot.replica_name(*node)), " ");
-    (is_up(&ctx.node) && !wrong.is_empty())
-        .then(|| CardBadge::new(format!("down? {}", names()), format!("down? {}", wrong.len())))
+    let wrong: Vec<NodeId> = ctx
+        .replica()
+        .believes_down
+        .iter()
+        .copied()
+        .filter(is_up)
+        .collect();
+    let names = || {
+        join(
+            wrong.iter().map(|node| ctx.snapshot.replica_name(*node)),
+            " ",
+        )
+    };
+    (is_up(&ctx.node) && !wrong.is_empty()).then(|| {
+        CardBadge::new(
+            format!("down? {}", names()),
+            format!("down? {}", wrong.len()),
+        )
+    })
 }
 
 /// Writes that it received, but shows only after others on which they depend.
 fn held_back_badge(ctx: CardContext<'_>) -> Option<CardBadge> {
     let waiting = ctx.replica().held_back.len();
-    (waiting > 0).then(|| CardBadge::new(format!("holds back {waiting}"), format!("{waiting} held")))
+    (waiting > 0)
+        .then(|| CardBadge::new(format!("holds back {waiting}"), format!("{waiting} held")))
 }
 
 /// `bob: 150  ann cyn`: the last answer, and the other clients that are attached here, in `width` columns.
-pub(super) fn clients_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: usize) -> Vec<Span<'static>> {
+pub(super) fn clients_line(
+    paint: &Painter<'_>,
+    ctx: CardContext<'_>,
+    width: usize,
+) -> Vec<Span<'static>> {
     let location = |client: &ClientView| match client.policy.effective_route() {
         RoutingPolicy::Sticky => client.bound_to,
         _ => client.node,
@@ -151,15 +206,26 @@ pub(super) fn clients_line(paint: &Painter<'_>, ctx: CardContext<'_>, width: usi
     let text = describe_last_answer(paint, ctx, width);
     let speaker = last.filter(|_| text.is_some()).map(|last| last.client);
     // A single client needs no name.
-    let clients = ctx.snapshot.view.active_clients().filter(|_| ctx.snapshot.view.clients.len() > 1);
-    let here = clients.filter(|(client, view)| location(view) == ctx.node && speaker != Some(*client));
+    let clients = ctx
+        .snapshot
+        .view
+        .active_clients()
+        .filter(|_| ctx.snapshot.view.clients.len() > 1);
+    let here =
+        clients.filter(|(client, view)| location(view) == ctx.node && speaker != Some(*client));
     let names: Vec<&str> = here.map(|(_, client)| &*client.name).collect();
     let used = text.as_ref().map_or(0, |text| text.width() + 2);
     let has_room = used == 0 || used + 6 <= width;
-    let names = (!names.is_empty() && has_room)
-        .then(|| fit_names(&names, width - used).unwrap_or_else(|| paint.clip(names[0], width - used)));
-    let failed = last.is_some_and(|last| last.answer.as_ref().is_some_and(|answer| !answer.is_ok()));
-    let role = if failed { ColourRole::Error } else { ColourRole::Text };
+    let names = (!names.is_empty() && has_room).then(|| {
+        fit_names(&names, width - used).unwrap_or_else(|| paint.clip(names[0], width - used))
+    });
+    let failed =
+        last.is_some_and(|last| last.answer.as_ref().is_some_and(|answer| !answer.is_ok()));
+    let role = if failed {
+        ColourRole::Error
+    } else {
+        ColourRole::Text
+    };
     let gap = (text.is_some() && names.is_some()).then(|| Span::raw("  "));
     let text = text.map(|text| paint.span(text, role));
     let names = names.map(|names| paint.span(names, ColourRole::Dim));
@@ -187,7 +253,8 @@ pub(super) fn describe_last_answer(
 /// The answer and its details: `: OK` and `, 2 of 3`.
 pub(crate) fn answer_text(snapshot: &Snapshot, operation: &RunOperation) -> (String, String) {
     use OperationOutcome::{
-        ClientLeft, CoordinatorCrashed, Disconnected, Found, Sql, TimedOut, Unavailable, Waited, Written,
+        ClientLeft, CoordinatorCrashed, Disconnected, Found, Sql, TimedOut, Unavailable, Waited,
+        Written,
     };
     let has_no_leader = snapshot.view.settings.protocol.has_no_leader();
     let of = |some: usize, all: usize| format!(", {some} of {all}");
@@ -199,15 +266,29 @@ pub(crate) fn answer_text(snapshot: &Snapshot, operation: &RunOperation) -> (Str
         None => (" waits", String::new()),
         Some(Found(held)) => {
             let values = join(held.versions().iter().map(|version| &version.value), "+");
-            let values = if held.versions().is_empty() { "nothing" } else { &*values };
-            let stale = if operation.staleness.is_some() { ", stale" } else { "" };
+            let values = if held.versions().is_empty() {
+                "nothing"
+            } else {
+                &*values
+            };
+            let stale = if operation.staleness.is_some() {
+                ", stale"
+            } else {
+                ""
+            };
             return (format!(": {values}"), stale.into());
         }
         Some(Written(_)) if has_no_leader => (": OK", of(answered, snapshot.convergence.copies)),
         Some(Written(_)) => (": OK", String::new()),
-        Some(Waited { replicas, wanted, .. }) => (": OK", of((*replicas).into(), (*wanted).into())),
-        Some(Unavailable { required, alive }) => (": refused", of((*alive).into(), (*required).into())),
-        Some(TimedOut { received, required }) => (": no answer", of((*received).into(), (*required).into())),
+        Some(Waited {
+            replicas, wanted, ..
+        }) => (": OK", of((*replicas).into(), (*wanted).into())),
+        Some(Unavailable { required, alive }) => {
+            (": refused", of((*alive).into(), (*required).into()))
+        }
+        Some(TimedOut { received, required }) => {
+            (": no answer", of((*received).into(), (*required).into()))
+        }
         Some(CoordinatorCrashed | Disconnected | ClientLeft) => (": no answer", String::new()),
         Some(Sql(SqlError::SessionTerminated)) => (": error", String::new()),
         Some(_) => (": refused", String::new()),
@@ -221,7 +302,10 @@ pub(super) fn fit_names(names: &[impl std::borrow::Borrow<str>], width: usize) -
         0 => names.join(" "),
         more => format!("{} +{more}", names[..count].join(" ")),
     };
-    (1..=names.len()).rev().map(some).find(|text| text.width() <= width)
+    (1..=names.len())
+        .rev()
+        .map(some)
+        .find(|text| text.width() <= width)
 }
 
 #[cfg(test)]
@@ -230,8 +314,10 @@ mod tests {
 
     #[test]
     fn badges_shorten_from_the_last_and_then_go() {
-        let badges =
-            [CardBadge::new("3 siblings: w1 w2", "3 siblings"), CardBadge::new("hints 3→nyc", "3 hints")];
+        let badges = [
+            CardBadge::new("3 siblings: w1 w2", "3 siblings"),
+            CardBadge::new("hints 3→nyc", "3 hints"),
+        ];
         let fit = |width| fit_badges(&badges, width);
         assert_eq!(fit(40), "3 siblings: w1 w2  hints 3→nyc");
         assert_eq!(fit(29), "3 siblings: w1 w2  3 hints");

@@ -22,7 +22,11 @@ pub(crate) struct CardContext<'a> {
 impl<'a> CardContext<'a> {
     /// Of the selected replica.
     pub(crate) fn selected(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
-        Self { ui, snapshot, node: ui.selection.replica }
+        Self {
+            ui,
+            snapshot,
+            node: ui.selection.replica,
+        }
     }
 
     pub(super) fn replica(self) -> &'a ReplicaView {
@@ -31,8 +35,11 @@ impl<'a> CardContext<'a> {
 
     /// `3 nyc`. Only the first nine replicas have a key, and so a number.
     pub(super) fn numbered_name(self) -> String {
-        let number =
-            if self.node.index() < 9 { format!("{} ", self.node.index() + 1) } else { String::new() };
+        let number = if self.node.index() < 9 {
+            format!("{} ", self.node.index() + 1)
+        } else {
+            String::new()
+        };
         format!("{number}{}", self.replica().name)
     }
 
@@ -61,19 +68,29 @@ impl<'a> CardContext<'a> {
 
     /// The versions of the focused key; none while they are hidden.
     pub(super) fn versions(self) -> &'a [Arc<Version>] {
-        if self.is_hidden() { &[] } else { self.replica().held[self.snapshot.focus.index()].versions() }
+        if self.is_hidden() {
+            &[]
+        } else {
+            self.replica().held[self.snapshot.focus.index()].versions()
+        }
     }
 
     /// The newest read or write of the focused key that a client sent to this replica. `None` for a read whose client has read
     /// the key again elsewhere: the old answer would look like the present one.
     pub(super) fn last_operation(self) -> Option<&'a RunOperation> {
-        let newest =
-            || self.snapshot.operations.operations.iter().rev().filter(|it| it.key == self.snapshot.focus);
+        let newest = || {
+            self.snapshot
+                .operations
+                .operations
+                .iter()
+                .rev()
+                .filter(|it| it.key == self.snapshot.focus)
+        };
         let last = newest().find(|operation| operation.contacts.last() == Some(&self.node))?;
         let is_read = |operation: &RunOperation| *operation.act == KeyOperation::Read;
         let mut later = newest().take_while(|operation| operation.op != last.op);
-        let is_outdated =
-            is_read(last) && later.any(|operation| operation.client == last.client && is_read(operation));
+        let is_outdated = is_read(last)
+            && later.any(|operation| operation.client == last.client && is_read(operation));
         (!is_outdated).then_some(last)
     }
 }

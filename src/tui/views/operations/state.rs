@@ -68,6 +68,8 @@ impl OperationsViewState {
 
     /// True if the filter has not seen all rows yet.
     pub(crate) fn is_searching(&self) -> bool {
-        self.imported.as_ref().is_some_and(|imported| self.table.progress(&imported.rows).is_some())
+        self.imported
+            .as_ref()
+            .is_some_and(|imported| self.table.progress(&imported.rows).is_some())
     }
 }

@@ -28,10 +28,25 @@ pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
         heads.extend(add_line(paint, ctx, arrow, &mut dots));
     }
     for (at, (bits, style)) in area.positions().zip(dots) {
-        if bits != 0 && paint.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
+        if bits != 0
+            && paint
+                .buffer
+                .cell(at)
+                .is_some_and(|cell| cell.symbol() == " ")
+        {
             let mut bytes = [0; 4];
-            let braille = char::from_u32(0x2800 + u32::from(bits)).unwrap_or(' ').encode_utf8(&mut bytes);
-            paint.cell(at, if paint.glyphs.is_ascii() { ascii(bits) } else { braille }, style);
+            let braille = char::from_u32(0x2800 + u32::from(bits))
+                .unwrap_or(' ')
+                .encode_utf8(&mut bytes);
+            paint.cell(
+                at,
+                if paint.glyphs.is_ascii() {
+                    ascii(bits)
+                } else {
+                    braille
+                },
+                style,
+            );
         }
     }
     for (at, glyph, style) in heads {
@@ -43,22 +58,35 @@ pub(super) fn draw(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
 fn draw_arrivals(paint: &mut Painter<'_>, ctx: &DiagramContext<'_>) {
     let layout = ctx.layout;
     for arrow in drawn_arrows(ctx) {
-        let Some((ended, DeliveryOutcome::Delivered)) = arrow.ended else { continue };
-        let (Some(from), Some(to)) = (layout.row(arrow.from), layout.row(arrow.to)) else { continue };
+        let Some((ended, DeliveryOutcome::Delivered)) = arrow.ended else {
+            continue;
+        };
+        let (Some(from), Some(to)) = (layout.row(arrow.from), layout.row(arrow.to)) else {
+            continue;
+        };
         if ended.at < ctx.chart.from || ended.at > ctx.chart.to || from == to {
             continue;
         }
         let glyph = paint.glyphs.arrows[if to > from { 3 } else { 2 }];
-        paint.cell(Position::new(layout.column(ended.at), to), glyph, style(paint, ctx, arrow));
+        paint.cell(
+            Position::new(layout.column(ended.at), to),
+            glyph,
+            style(paint, ctx, arrow),
+        );
     }
 }
 
 fn drawn_arrows<'a>(ctx: &DiagramContext<'a>) -> impl Iterator<Item = &'a MessageArrow> {
-    ctx.chart.arrows.iter().filter(|arrow| !arrow.is_idle_gossip)
+    ctx.chart
+        .arrows
+        .iter()
+        .filter(|arrow| !arrow.is_idle_gossip)
 }
 
 fn relation(ctx: &DiagramContext<'_>, arrow: &MessageArrow) -> CausalRelation {
-    ctx.cone.map_or(CausalRelation::Concurrent, |cone| cone.message_relation(arrow))
+    ctx.cone.map_or(CausalRelation::Concurrent, |cone| {
+        cone.message_relation(arrow)
+    })
 }
 
 fn style(paint: &Painter<'_>, ctx: &DiagramContext<'_>, arrow: &MessageArrow) -> Style {
@@ -70,11 +98,17 @@ fn style(paint: &Painter<'_>, ctx: &DiagramContext<'_>, arrow: &MessageArrow) ->
     let style = match (arrow.ended, &arrow.value) {
         _ if is_dim => return paint.style(ColourRole::Dim),
         (Some((_, DeliveryOutcome::Dropped(_))), _) => paint.style(ColourRole::Lost),
-        _ if matches!(arrow.kind, WriteAck | StreamAck | RepairAck | HintAck) => paint.style(ColourRole::Ack),
+        _ if matches!(arrow.kind, WriteAck | StreamAck | RepairAck | HintAck) => {
+            paint.style(ColourRole::Ack)
+        }
         (_, Some(value)) => paint.theme.value(value),
         (_, None) => paint.style(ColourRole::Message),
     };
-    if ctx.cone.is_some() { bold(style) } else { style }
+    if ctx.cone.is_some() {
+        bold(style)
+    } else {
+        style
+    }
 }
 
 /// Sets the dots of a message's line. Returns its arrowhead.
@@ -97,21 +131,34 @@ fn add_line(
     } else {
         (i32::from(from) * 4 - 1, i32::from(to + 1) * 4)
     };
-    let reached = arrow.ended.map_or_else(|| arrow.held.unwrap_or(ctx.known_until()), |(ended, _)| ended.at);
+    let reached = arrow.ended.map_or_else(
+        || arrow.held.unwrap_or(ctx.known_until()),
+        |(ended, _)| ended.at,
+    );
     // The user may have changed the time of arrival.
     let is_delivered = matches!(arrow.ended, Some((_, DeliveryOutcome::Delivered)));
     let arrives = if is_delivered { reached } else { arrow.arrives };
     let total = arrives.since(arrow.sent.at).0.max(1);
     let done = reached.since(arrow.sent.at).0.min(total);
     let half_column = |at| i32::from(layout.half_column(at));
-    let (x0, x1) = (half_column(arrow.sent.at), half_column(arrow.sent.at + SimDuration(total)));
+    let (x0, x1) = (
+        half_column(arrow.sent.at),
+        half_column(arrow.sent.at + SimDuration(total)),
+    );
     let part = |length: i32| {
         i32::try_from(i128::from(length) * i128::from(done) / i128::from(total)).unwrap_or(length)
     };
-    let (x1, y1) = if is_delivered { (x1, end) } else { (x0 + part(x1 - x0), start + part(end - start)) };
+    let (x1, y1) = if is_delivered {
+        (x1, end)
+    } else {
+        (x0 + part(x1 - x0), start + part(end - start))
+    };
     let steps = (x1 - x0).abs().max((y1 - start).abs()).max(1);
     for step in 0..=steps {
-        let (x, y) = (x0 + (x1 - x0) * step / steps, start + (y1 - start) * step / steps);
+        let (x, y) = (
+            x0 + (x1 - x0) * step / steps,
+            start + (y1 - start) * step / steps,
+        );
         set_dot(layout.time_area, x, y, style, dots);
     }
     let column = layout.time_area.x + u16::try_from(x1 / 2).ok()?;
@@ -131,9 +178,17 @@ fn add_line(
 fn set_dot(area: Rect, x: i32, y: i32, style: Style, dots: &mut BrailleDots) {
     /// The bits of a Braille cell: left column, right column, from the top.
     const BITS: [[u8; 4]; 2] = [[0x01, 0x02, 0x04, 0x40], [0x08, 0x10, 0x20, 0x80]];
-    let (Ok(x), Ok(y)) = (usize::try_from(x), usize::try_from(y - 4 * i32::from(area.y))) else { return };
+    let (Ok(x), Ok(y)) = (
+        usize::try_from(x),
+        usize::try_from(y - 4 * i32::from(area.y)),
+    ) else {
+        return;
+    };
     let width = usize::from(area.width);
-    if let Some(cell) = dots.get_mut(y / 4 * width + x / 2).filter(|_| x / 2 < width) {
+    if let Some(cell) = dots
+        .get_mut(y / 4 * width + x / 2)
+        .filter(|_| x / 2 < width)
+    {
         *cell = (cell.0 | BITS[x % 2][y % 4], style);
     }
 }
