@@ -188,7 +188,7 @@ fn draw(paint: &mut Painter<'_>, notes: &NotesPage, view: NotesView) {
         (Some(_), NotesView::QrCode) => "j: back to the notes   q: leave",
     };
     let foot = rows.take_bottom(1);
-    paint.text(foot, 0, keys, ColourRole::HintKey);
+    paint.text(foot, 0, keys, ColourRole::Accent);
     let area = rows.0;
     let Some(url) = notes.url.as_ref().filter(|_| view == NotesView::QrCode) else {
         return draw_rows(paint, area, &notes.rows);

@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use crate::{
     action::SessionGuarantee,
+    base::SimDuration,
     data::{KeyState, Version},
     terminal::paint::{clip, join},
 };
@@ -57,5 +58,35 @@ pub(super) fn join_or_nothing(
         "nothing".into()
     } else {
         things.join(between)
+    }
+}
+
+/// Returns a text with a capital first letter.
+pub fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
+
+/// Returns a duration as the screen shows it, rounded to the last figure: `2.2 s`, `350 ms`.
+pub fn short_duration(duration: SimDuration) -> String {
+    const MILLISECOND: u64 = 1_000_000;
+    const SECOND: u64 = 1_000 * MILLISECOND;
+    const MINUTE: u64 = 60 * SECOND;
+    const HOUR: u64 = 60 * MINUTE;
+    let nanos = duration.0;
+    let (unit, name) = match nanos {
+        0 => return "0 s".to_owned(),
+        _ if nanos < MILLISECOND / 10 => (1_000, "µs"),
+        _ if nanos < SECOND - MILLISECOND / 2 => (MILLISECOND, "ms"),
+        _ if nanos < 10 * MINUTE => (SECOND, "s"),
+        _ if nanos < 2 * HOUR => (MINUTE, "min"),
+        _ => (HOUR, "h"),
+    };
+    let tenths = nanos.saturating_add(unit / 20) / (unit / 10);
+    if tenths >= 1_000 || tenths.is_multiple_of(10) {
+        format!("{} {name}", (tenths + 5) / 10)
+    } else {
+        format!("{}.{} {name}", tenths / 10, tenths % 10)
     }
 }

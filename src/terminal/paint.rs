@@ -12,7 +12,7 @@ pub(crate) use ratatui::{
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 pub(crate) use super::theme::{ColourRole, Glyphs};
-use super::theme::{ShapeAssignment, Theme, compact_value};
+use super::theme::{ShapeAssignment, Styles, Theme, compact_value};
 
 /// Draws into the buffer of one picture.
 pub(crate) struct Painter<'a> {
@@ -22,7 +22,15 @@ pub(crate) struct Painter<'a> {
     pub(crate) shapes: &'a ShapeAssignment,
 }
 
-impl Painter<'_> {
+impl<'a> Painter<'a> {
+    pub(crate) fn styles(&self) -> Styles<'a> {
+        Styles {
+            theme: *self.theme,
+            glyphs: self.glyphs,
+            colours: &self.shapes.colours,
+        }
+    }
+
     pub(crate) fn style(&self, role: ColourRole) -> Style {
         self.theme.style(role)
     }

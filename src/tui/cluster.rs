@@ -14,11 +14,18 @@ use std::collections::BTreeMap;
 
 use unicode_width::UnicodeWidthStr;
 
+use ratatui::{
+    buffer::Buffer,
+    layout::Size,
+    widgets::{StatefulWidget, Widget},
+};
+
 use crate::{
-    base::{NodeId, ZoneId},
+    base::{KeyId, MessageId, NodeId, ZoneId},
     check::pluralize,
     lab::Snapshot,
     terminal::paint::{ColourRole, Painter, Rect, join, narrowed},
+    terminal::theme::Styles,
 };
 
 use super::ui::{ClusterLayout, Ui};
@@ -235,4 +242,62 @@ fn describe_traffic(snapshot: &Snapshot) -> String {
             false => format!("{} → {} {count}", name(from), name(to)),
         });
     format!(" on their way: {}", join(parts, ", "))
+}
+
+/// The picture of the cluster: clients, replicas, messages and partitions.
+pub(crate) struct ClusterPicture<'a> {
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+    selected: Option<NodeId>,
+}
+
+impl<'a> ClusterPicture<'a> {
+    pub(crate) fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+        Self {
+            snapshot,
+            styles,
+            selected: None,
+        }
+    }
+
+    /// Returns the rows that the picture wants of a body of this size.
+    pub(crate) fn preferred_height(size: Size) -> u16 {
+        size.height.min(15)
+    }
+
+    pub(crate) fn selected(mut self, node: NodeId) -> Self {
+        self.selected = Some(node);
+        self
+    }
+
+    pub(crate) fn keys(self, _keys: Vec<KeyId>) -> Self {
+        self
+    }
+
+    pub(crate) fn message_note(self, _message: MessageId, _note: String) -> Self {
+        self
+    }
+}
+
+impl StatefulWidget for ClusterPicture<'_> {
+    type State = Vec<Rect>;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+        let mut ui = Ui::new(self.styles.theme, self.styles.glyphs);
+        ui.selection.replica = self.selected.unwrap_or_default();
+        let shapes = ui.assign_shapes(self.snapshot);
+        let paint = &mut Painter {
+            buffer,
+            theme: &ui.theme,
+            glyphs: ui.glyphs,
+            shapes: &shapes,
+        };
+        *cards = draw(paint, area, &ui, self.snapshot).cards;
+    }
+}
+
+impl Widget for ClusterPicture<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        StatefulWidget::render(self, area, buffer, &mut Vec::new());
+    }
 }

@@ -20,6 +20,8 @@ use crate::{
     terminal::paint::{Buffer, Line, Painter, Position, Rect, RemainingArea, cells, inside},
 };
 
+use crate::terminal::theme::replace_with_ascii;
+
 use super::{
     big, fog, panels, timebar, timeline_lanes,
     ui::{FogMode, LastFrame, SidePanel, Toggle, Ui, View},
@@ -306,25 +308,6 @@ fn sentence_end(line: &[Cell]) -> usize {
 fn is_frame(cell: &Cell) -> bool {
     cell.symbol()
         .starts_with(|c| ('\u{2500}'..='\u{257f}').contains(&c))
-}
-
-/// Replaces the signs that the program uses in sentences. Text of the user stays as it is.
-pub(super) fn replace_with_ascii(buffer: &mut Buffer) {
-    const SIGNS: [(&str, &str); 8] = [
-        ("×", "x"),
-        ("–", "-"),
-        ("−", "-"),
-        ("→", ">"),
-        ("…", "~"),
-        ("·", "."),
-        ("│", "|"),
-        ("µ", "u"),
-    ];
-    for cell in &mut buffer.content {
-        if let Some((_, ascii)) = SIGNS.iter().find(|(sign, _)| *sign == cell.symbol()) {
-            cell.set_symbol(ascii);
-        }
-    }
 }
 
 /// Cluster and details side by side, events below both.

@@ -148,9 +148,9 @@ fn symbol_style(paint: &Painter<'_>, symbol: TimelineSymbol<'_>) -> (String, Sty
         TimelineSymbol::Branch => (glyphs.slants.1.into(), paint.style(ColourRole::Dim)),
         // A key with a longer name has no room.
         TimelineSymbol::Command(Some(key)) if key.width() == 1 => {
-            (key.into(), bold(paint.style(ColourRole::HintKey)))
+            (key.into(), bold(paint.style(ColourRole::Accent)))
         }
-        TimelineSymbol::Command(_) => (glyphs.arrows[3].into(), paint.style(ColourRole::HintKey)),
+        TimelineSymbol::Command(_) => (glyphs.arrows[3].into(), paint.style(ColourRole::Accent)),
         TimelineSymbol::Anomaly => (glyphs.anomaly.into(), paint.style(ColourRole::Error)),
         TimelineSymbol::Mark(number) => (number.to_string(), bold(paint.style(ColourRole::Title))),
     }

@@ -167,7 +167,7 @@ fn draw_curve(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, curve: &Luc
         paint.cell(
             place,
             &main_key(Action::TurningPoint),
-            paint.style(ColourRole::HintKey),
+            paint.style(ColourRole::Accent),
         );
     }
     for (row, label) in [(0, "100%"), (area.height - 1, "0%")] {

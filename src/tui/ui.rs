@@ -39,6 +39,7 @@ mod session_editor;
 mod status_area;
 mod stop_list;
 mod timeline_mark;
+mod value_colours;
 mod value_shapes;
 mod verdict_list;
 mod watch_notice;
@@ -50,7 +51,7 @@ use crate::{
     classroom::participants::Classroom,
     lab::{LaboratoryRequest, RunLink, Snapshot, StepFocus},
     sentences::Refusal,
-    terminal::theme::{Glyphs, ShapeAssignment, Theme},
+    terminal::theme::{Glyphs, ShapeAssignment, Styles, Theme},
 };
 
 pub use super::views::View;
@@ -82,6 +83,7 @@ pub(super) use session_editor::{badges, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request, track_entries};
 pub(super) use timeline_mark::TimelineMark;
+pub(super) use value_colours::ColourAssignment;
 pub(super) use value_shapes::preset_values;
 pub(super) use verdict_list::verdict_entries;
 pub(super) use watch_notice::WatchNotice;
@@ -115,6 +117,7 @@ pub struct Ui {
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) shapes: ShapeAssignment,
+    pub(crate) colours: ColourAssignment,
     pub(crate) options: UiOptions,
     /// Set while a picture is drawn for a file or a page: it has no keys and no advice.
     pub(crate) export: Option<ExportLayout>,
@@ -210,7 +213,22 @@ impl Ui {
     /// Gives the values of the next picture their shapes.
     pub(crate) fn assign_shapes(&mut self, snapshot: &Snapshot) -> ShapeAssignment {
         value_shapes::assign(&mut self.shapes, snapshot);
+        self.assign_colours(snapshot);
+        self.shapes.colours = self.colours.colours.clone();
         self.shapes.clone()
+    }
+
+    /// Gives colours to the values that the next frame shows.
+    pub(crate) fn assign_colours(&mut self, snapshot: &Snapshot) {
+        self.colours.update(snapshot, &snapshot.shown_keys());
+    }
+
+    pub(crate) fn styles(&self) -> Styles<'_> {
+        Styles {
+            theme: self.theme,
+            glyphs: self.glyphs,
+            colours: &self.colours.colours,
+        }
     }
 
     /// The fog has no big mode.

@@ -125,7 +125,16 @@ static LINEAR: LazyLock<[f64; 256]> = LazyLock::new(|| {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Rgb(pub(crate) u8, pub(crate) u8, pub(crate) u8);
 
+impl From<Rgb> for Color {
+    fn from(Rgb(red, green, blue): Rgb) -> Self {
+        Self::Rgb(red, green, blue)
+    }
+}
+
 impl Rgb {
+    /// The backgrounds for which the themes are made. The screen keeps the terminal's own.
+    pub(crate) const DARK_BACKGROUND: Self = Self(17, 19, 25);
+    pub(crate) const LIGHT_BACKGROUND: Self = Self(251, 250, 247);
     pub(super) const BLACK: Self = Self(0, 0, 0);
     pub(super) const WHITE: Self = Self(255, 255, 255);
 
@@ -139,6 +148,19 @@ impl Rgb {
     pub(super) fn contrast(self, other: Self) -> f64 {
         let (one, two) = (self.luminance(), other.luminance());
         (one.max(two) + 0.05) / (one.min(two) + 0.05)
+    }
+
+    /// Returns a mixture that has `percent` of `other` in it.
+    pub(super) fn mixed_with(self, other: Self, percent: u16) -> Self {
+        let mix = |own: u8, other: u8| {
+            let sum = u16::from(own) * (100 - percent) + u16::from(other) * percent;
+            u8::try_from(sum / 100).unwrap_or(u8::MAX)
+        };
+        Self(
+            mix(self.0, other.0),
+            mix(self.1, other.1),
+            mix(self.2, other.2),
+        )
     }
 
     /// The nearest shade of the same colour that is readable on a background.

@@ -4,7 +4,7 @@ use ratatui::style::{Color, Modifier, Style};
 
 use crate::base::choices;
 
-use super::colour::{BackgroundKind, ColourByDepth, ColourDepth, Hue, value_style};
+use super::colour::{BackgroundKind, ColourByDepth, ColourDepth, Hue, Rgb, value_style};
 
 choices! {
     /// The four themes.
@@ -73,6 +73,10 @@ roles! {
     Border None, [DIM], " " " ";
     /// The selected entry.
     Selected None, [BOLD REVERSED], "▸" ">";
+    /// Whatever went wrong: a stale read, a lost write, a fault, a refusal.
+    Trouble None, [BOLD], "!" "!";
+    /// A grey background: the current tab, a button, a highlighted row.
+    Raised None, [], " " " ";
     /// A replica with the latest value.
     Fresh Some(Hue::Green), [], "▮" "=";
     /// A replica that lags behind.
@@ -95,12 +99,47 @@ roles! {
     Converged Some(Hue::Green), [BOLD], "≡" "=";
     /// Replicas disagree.
     Diverged Some(Hue::Vermilion), [BOLD REVERSED], "≠" "%";
-    /// A key in the line of hints.
-    HintKey Some(Hue::Sky), [BOLD], " " " ";
+    /// Keys, and the mark of the selection.
+    Accent Some(Hue::Sky), [BOLD], " " " ";
     /// What to try next.
     Advice Some(Hue::Pink), [ITALIC], "›" ">";
     /// A refusal or an error.
     Error Some(Hue::Vermilion), [BOLD UNDERLINED], "!" "!";
+}
+
+/// The colour of a role on a dark and on a light terminal.
+struct RoleColour {
+    dark: ColourByDepth,
+    light: ColourByDepth,
+}
+
+const SECONDARY_TEXT: RoleColour = RoleColour {
+    dark: by_depth(Rgb(146, 153, 168), 246, Color::Gray),
+    light: by_depth(Rgb(96, 103, 118), 241, Color::DarkGray),
+};
+const WIRES: RoleColour = RoleColour {
+    dark: by_depth(Rgb(96, 103, 120), 242, Color::DarkGray),
+    light: by_depth(Rgb(140, 146, 158), 245, Color::DarkGray),
+};
+const ACCENT: RoleColour = RoleColour {
+    dark: by_depth(Rgb(110, 205, 235), 81, Color::LightCyan),
+    light: by_depth(Rgb(0, 106, 140), 24, Color::Blue),
+};
+const AMBER: RoleColour = RoleColour {
+    dark: by_depth(Rgb(255, 190, 60), 214, Color::LightYellow),
+    light: by_depth(Rgb(158, 88, 0), 130, Color::Red),
+};
+const RAISED: RoleColour = RoleColour {
+    dark: by_depth(Rgb(52, 56, 68), 237, Color::DarkGray),
+    light: by_depth(Rgb(226, 226, 226), 254, Color::Gray),
+};
+
+const fn by_depth(full: Rgb, indexed: u8, sixteen: Color) -> ColourByDepth {
+    ColourByDepth {
+        full,
+        indexed,
+        sixteen,
+    }
 }
 
 /// Bold wins over dim. Terminals and players differ in how they show both together.
@@ -136,6 +175,57 @@ impl Theme {
 
     /// The look of a role.
     pub fn style(&self, role: ColourRole) -> Style {
+        let bold = Style::new().add_modifier(Modifier::BOLD);
+        match role {
+            ColourRole::Text => Style::new(),
+            ColourRole::Title => bold,
+            ColourRole::Selected => bold.add_modifier(Modifier::REVERSED),
+            ColourRole::Dim => self.muted(&SECONDARY_TEXT),
+            ColourRole::Border => self.muted(&WIRES),
+            ColourRole::Accent => Style {
+                fg: self.role_colour(&ACCENT),
+                ..bold
+            },
+            ColourRole::Trouble => Style {
+                fg: self.role_colour(&AMBER),
+                ..bold
+            },
+            ColourRole::Raised if self.has_fills() => Style {
+                bg: self.role_colour(&RAISED),
+                ..Style::new()
+            },
+            ColourRole::Raised => Style::new().add_modifier(Modifier::REVERSED),
+            _ => self.old_style(role),
+        }
+    }
+
+    /// Returns true if the theme has enough colours to give each value a background.
+    pub(super) fn has_fills(self) -> bool {
+        self.kind != ThemeKind::Mono && self.depth >= ColourDepth::Indexed
+    }
+
+    fn muted(self, colour: &RoleColour) -> Style {
+        if self.kind == ThemeKind::HighContrast {
+            Style::new()
+        } else if self.has_fills() {
+            Style {
+                fg: self.role_colour(colour),
+                ..Style::new()
+            }
+        } else {
+            Style::new().add_modifier(Modifier::DIM)
+        }
+    }
+
+    fn role_colour(self, colour: &RoleColour) -> Option<Color> {
+        if self.kind == ThemeKind::Light {
+            self.colour(colour.light)
+        } else {
+            self.colour(colour.dark)
+        }
+    }
+
+    fn old_style(self, role: ColourRole) -> Style {
         let (hue, modifier) = role.hue_and_modifier();
         let modifier = if self.kind == ThemeKind::HighContrast {
             modifier - Modifier::DIM

@@ -6,6 +6,7 @@ use super::colour::{ValueShape, value_style};
 pub(crate) struct ShapeAssignment {
     /// The oldest first. No shape occurs twice.
     assigned: Vec<(String, ValueShape)>,
+    pub(crate) colours: super::palette::ValueColours,
 }
 
 impl ShapeAssignment {

@@ -57,7 +57,7 @@ fn is_state(role: ColourRole) -> bool {
         | ColourRole::Title
         | ColourRole::Border
         | ColourRole::Selected
-        | ColourRole::HintKey => false,
+        | ColourRole::Accent => false,
         ColourRole::Fresh
         | ColourRole::Stale
         | ColourRole::Up

@@ -18,6 +18,7 @@ impl Ui {
         self.refresh_cures(snapshot);
         self.follow_question(snapshot);
         self.update_class(snapshot);
+        self.assign_colours(snapshot);
     }
 
     /// Open lists stay up to date while the run goes on.

@@ -181,7 +181,7 @@ fn draw_text(
     let mut rows = RemainingArea(narrowed(area));
     let lines = text.lines.iter().map(|line| (line, ColourRole::Advice));
     let mut free = 0;
-    for (line, role) in lines.chain(text.choices.iter().map(|line| (line, ColourRole::HintKey))) {
+    for (line, role) in lines.chain(text.choices.iter().map(|line| (line, ColourRole::Accent))) {
         let row = rows.take_top(text.size.line_rows());
         draw_large_text(paint, row, text.size, line, bold(paint.style(role)));
         free = rows

@@ -11,6 +11,7 @@ use crate::{
         EventCategory,
         game::{GameChoice, GamePage, GameRun, LogKind, LogLine, TextTone, run_log},
     },
+    terminal::theme::replace_with_ascii,
     terminal::{
         paint::{
             Buffer, ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, Span, cells, centred,
@@ -18,7 +19,7 @@ use crate::{
         },
         theme::{ShapeAssignment, Theme},
     },
-    tui::{draw::replace_with_ascii, qr_code::fit_qr_code, ui::preset_values},
+    tui::{qr_code::fit_qr_code, ui::preset_values},
 };
 
 /// A larger terminal has a margin: nobody reads lines of 200 letters.
@@ -70,12 +71,7 @@ fn draw_page(
 ) -> (Vec<(Rect, usize)>, isize) {
     let mut rows = RemainingArea(area);
     let (header, footer) = (rows.take_top(1), rows.take_bottom(1));
-    let free = paint.text_right(
-        header,
-        0,
-        &format!(" {} ", page.status),
-        ColourRole::HintKey,
-    );
+    let free = paint.text_right(header, 0, &format!(" {} ", page.status), ColourRole::Accent);
     paint.text(
         Rect {
             width: free,
@@ -266,7 +262,7 @@ fn draw_log(
 
 fn log_role(line: &LogLine) -> ColourRole {
     match line.kind {
-        LogKind::Move => ColourRole::HintKey,
+        LogKind::Move => ColourRole::Accent,
         LogKind::Story => ColourRole::Advice,
         LogKind::Event(
             EventCategory::StaleRead | EventCategory::Anomaly | EventCategory::Failed,
@@ -318,7 +314,7 @@ fn draw_choices(
             .then(|| format!(" {} {below} more ", paint.glyphs.arrows[3]));
         let vote = votes.get(index).filter(|votes| **votes > 0);
         let vote = vote.map(|votes| format!(" {} ", pluralize(u64::from(*votes), "vote")));
-        for (text, role) in [(more, ColourRole::Dim), (vote, ColourRole::HintKey)] {
+        for (text, role) in [(more, ColourRole::Dim), (vote, ColourRole::Accent)] {
             row.width = paint.text_right(row, 0, &text.unwrap_or_default(), role);
         }
         let role = if index == selected {
@@ -362,7 +358,7 @@ fn draw_keys(paint: &mut Painter<'_>, area: Rect, screen: &GameScreen, page: &Ga
     keys.push(("q", "quit"));
     let spans = |(key, word): (&str, &str)| {
         [
-            paint.span(format!(" {key}"), ColourRole::HintKey),
+            paint.span(format!(" {key}"), ColourRole::Accent),
             Span::raw(format!(" {word} ")),
         ]
     };

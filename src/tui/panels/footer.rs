@@ -123,7 +123,7 @@ pub(crate) fn draw_warning(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui) {
 fn draw_key_hint(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, action: Action) -> Option<u16> {
     let key = registry::key_in(ui.layer(), action)?;
     let label = format!(" {} ", registry::entry(action)?.label);
-    let hint = paint.mixed_line(&[(&key, ColourRole::HintKey), (&label, ColourRole::Dim)]);
+    let hint = paint.mixed_line(&[(&key, ColourRole::Accent), (&label, ColourRole::Dim)]);
     let x = paint.line_right(area, 0, &hint);
     ui.frame.hints.push((
         Rect {
@@ -155,7 +155,7 @@ pub(crate) fn draw_key_hints(
         };
         let resumes = entry.action == Action::PauseOrRun && !snapshot.is_running();
         let label = format!(" {}", if resumes { "run" } else { entry.label });
-        let hint = paint.mixed_line(&[(&key, ColourRole::HintKey), (&label, ColourRole::Dim)]);
+        let hint = paint.mixed_line(&[(&key, ColourRole::Accent), (&label, ColourRole::Dim)]);
         let place = Rect {
             x: area.x + x,
             width: cells(hint.width()),
@@ -213,7 +213,7 @@ fn draw_event(
         Stored,
     };
     let cause = event.cause.as_ref().map_or_else(Line::default, |cause| {
-        let cause = paint.span(format!("[{cause}]"), ColourRole::HintKey);
+        let cause = paint.span(format!("[{cause}]"), ColourRole::Accent);
         Line::from(vec![Span::raw(" "), cause, Span::raw(" ")])
     });
     let room = paint.line_right(area, 0, &cause);

@@ -95,7 +95,7 @@ fn draw_list(
     let inner = paint.frame(area, title);
     let filter = paint.clip(&list.filter, usize::from(inner.width).saturating_sub(4));
     let filter = Line::from(vec![
-        paint.span(" / ", ColourRole::HintKey),
+        paint.span(" / ", ColourRole::Accent),
         Span::raw(filter),
     ]);
     paint.line(inner, 0, &filter);
@@ -178,7 +178,7 @@ fn entry_line(
     let mark = paint.glyphs.mark(role);
     paint.mixed_line(&[
         (mark, ColourRole::Text),
-        (&label, ColourRole::HintKey),
+        (&label, ColourRole::Accent),
         (&entry.text, role),
     ])
 }
@@ -208,7 +208,7 @@ fn draw_prompt(paint: &mut Painter<'_>, area: Rect, ui: &Ui, prompt: &Prompt) ->
         area,
         row,
         &Line::from(vec![
-            paint.span(label, ColourRole::HintKey),
+            paint.span(label, ColourRole::Accent),
             Span::raw(shown),
         ]),
     );

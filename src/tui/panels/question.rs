@@ -158,7 +158,7 @@ impl QuestionPanel {
         };
         Line::from(vec![
             Span::raw(format!(" {mark}")),
-            paint.span(format!("[{}] ", choice.letter), ColourRole::HintKey),
+            paint.span(format!("[{}] ", choice.letter), ColourRole::Accent),
             Span::styled(format!("{shape} {text}"), style),
             Span::raw(format!("{pad} {bar}{count}{earlier}")),
         ])

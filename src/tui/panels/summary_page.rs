@@ -73,7 +73,7 @@ pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, sn
         page,
         page.height.saturating_sub(1),
         next,
-        ColourRole::HintKey,
+        ColourRole::Accent,
     );
 }
 
@@ -133,7 +133,7 @@ fn draw_course_page(paint: &mut Painter<'_>, area: Rect, rules: &[(String, Strin
         page,
         cells(room),
         format!("the end of the course   Esc: away{more}"),
-        ColourRole::HintKey,
+        ColourRole::Accent,
     );
 }
 

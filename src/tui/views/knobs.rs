@@ -156,12 +156,12 @@ fn value(paint: &Painter<'_>, state: &KnobState) -> [Span<'static>; 4] {
     [
         paint.span(
             format!(" {} ", arrow(KnobDirection::Down, left)),
-            ColourRole::HintKey,
+            ColourRole::Accent,
         ),
         paint.bold_span(text, ColourRole::Text),
         paint.span(
             format!(" {}", arrow(KnobDirection::Up, right)),
-            ColourRole::HintKey,
+            ColourRole::Accent,
         ),
         Span::raw(format!("{pad} ")),
     ]

@@ -122,7 +122,7 @@ fn selected_event_line(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'s
     let cause = event
         .cause
         .as_ref()
-        .map(|cause| paint.span(format!(" [{cause}]"), ColourRole::HintKey));
+        .map(|cause| paint.span(format!(" [{cause}]"), ColourRole::Accent));
     let time = paint.span(format!(" {} ", event.at.at), ColourRole::Dim);
     [time, paint.span(&*event.text, ColourRole::Text)]
         .into_iter()
@@ -177,7 +177,7 @@ fn legend(paint: &Painter<'_>, ctx: &DiagramContext<'_>) -> Line<'static> {
         .into_iter()
         .filter(|_| ctx.ui.export.is_none())
         .flat_map(|(key, action)| {
-            let key = paint.span(format!("  {key}"), ColourRole::HintKey);
+            let key = paint.span(format!("  {key}"), ColourRole::Accent);
             [key, paint.span(format!(" {action}"), ColourRole::Dim)]
         });
     marks.chain(keys).collect()

@@ -131,7 +131,7 @@ pub(crate) fn draw_label(
     };
     let parts = [
         (mark, ColourRole::Title),
-        (&format!("{number} "), ColourRole::HintKey),
+        (&format!("{number} "), ColourRole::Accent),
         (&name, role),
     ];
     paint.line(area, 0, &paint.mixed_line(&parts));

@@ -1,0 +1,128 @@
+//! What a widget needs to colour its text: the theme, the glyphs and the colours of values.
+
+use ratatui::{
+    style::{Color, Modifier, Style},
+    text::Span,
+};
+
+use super::{
+    colour::{ColourDepth, Rgb},
+    glyphs::Glyphs,
+    palette::{Fill, GREY, Swatch, ValueColours},
+    roles::{ColourRole, Theme, ThemeKind},
+};
+
+/// The styles of one frame.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Styles<'a> {
+    pub(crate) theme: Theme,
+    pub(crate) glyphs: &'static Glyphs,
+    pub(crate) colours: &'a ValueColours,
+}
+
+impl Styles<'_> {
+    pub(crate) fn style(self, role: ColourRole) -> Style {
+        self.theme.style(role)
+    }
+
+    pub(crate) fn span(self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
+        Span::styled(text.into(), self.style(role))
+    }
+
+    /// Returns false with 16 colours or none. There the newest value is in reverse video, and
+    /// the others are outlined.
+    pub(crate) fn has_fills(self) -> bool {
+        self.theme.has_fills()
+    }
+
+    /// Returns true if a block of this value has a background.
+    pub(crate) fn is_filled(self, value: &str) -> bool {
+        self.has_fills() || self.colours.is_newest(value)
+    }
+
+    /// Returns the background and the text colour of a value.
+    pub(crate) fn fill(self, value: &str) -> Style {
+        if self.has_fills() {
+            self.fill_style(self.fill_of(value))
+        } else if self.colours.is_newest(value) {
+            Style::new().add_modifier(Modifier::REVERSED)
+        } else {
+            Style::new()
+        }
+    }
+
+    /// Returns the style of a card's footer: bold, on a darker shade of the value's fill.
+    pub(crate) fn footer(self, value: &str) -> Style {
+        if self.has_fills() && self.theme.depth == ColourDepth::True {
+            self.fill_of(value).footer_style()
+        } else {
+            self.fill(value).add_modifier(Modifier::BOLD)
+        }
+    }
+
+    /// Returns the colour of a value as a foreground, for lines and bars.
+    pub(crate) fn ink(self, value: &str) -> Style {
+        if !self.has_fills() || self.colours.swatch_of(value).is_none() {
+            return self.style(ColourRole::Dim);
+        }
+        Style::new().fg(self.fill(value).bg.unwrap_or(Color::Reset))
+    }
+
+    /// Returns `label` on the fill of `value`, two columns wider than the label.
+    pub(crate) fn chip(self, value: &str, label: impl AsRef<str>) -> Span<'static> {
+        let style = self.fill(value).add_modifier(Modifier::BOLD);
+        chip(label.as_ref(), style, self.is_filled(value))
+    }
+
+    /// Returns the chip of an outdated answer, which has only a trace of its colour.
+    pub(crate) fn faded_chip(self, value: &str, label: impl AsRef<str>) -> Span<'static> {
+        if !self.has_fills() || self.theme.depth != ColourDepth::True {
+            return self.grey_chip(label);
+        }
+        let background = if self.theme.kind == ThemeKind::Light {
+            Rgb::LIGHT_BACKGROUND
+        } else {
+            Rgb::DARK_BACKGROUND
+        };
+        let trace = self.fill_of(value).rgb.mixed_with(background, 78);
+        let style = self.style(ColourRole::Dim).bg(trace.into());
+        chip(label.as_ref(), style, true)
+    }
+
+    /// Returns a chip for an absent value, or for a value of another key.
+    pub(crate) fn grey_chip(self, label: impl AsRef<str>) -> Span<'static> {
+        if self.has_fills() {
+            chip(label.as_ref(), self.fill_style(self.shade(&GREY)), true)
+        } else {
+            chip(label.as_ref(), self.style(ColourRole::Dim), false)
+        }
+    }
+
+    fn fill_of(self, value: &str) -> Fill {
+        self.shade(self.colours.swatch_of(value).unwrap_or(&GREY))
+    }
+
+    fn shade(self, swatch: &Swatch) -> Fill {
+        if self.theme.kind == ThemeKind::Light {
+            swatch.light
+        } else {
+            swatch.dark
+        }
+    }
+
+    fn fill_style(self, fill: Fill) -> Style {
+        if self.theme.depth == ColourDepth::True {
+            fill.true_style()
+        } else {
+            fill.indexed_style()
+        }
+    }
+}
+
+fn chip(label: &str, style: Style, is_filled: bool) -> Span<'static> {
+    if is_filled {
+        Span::styled(format!(" {label} "), style)
+    } else {
+        Span::styled(format!("[{label}]"), style)
+    }
+}

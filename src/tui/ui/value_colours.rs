@@ -1,0 +1,103 @@
+//! Chooses the values that need colours of their own: those that a frame shows.
+
+use crate::{
+    action::{ClientOperation, Command, KeyOperation},
+    base::KeyId,
+    data::Value,
+    lab::Snapshot,
+    scenario::{Scenario, StepAction},
+    terminal::theme::ValueColours,
+};
+
+/// The number of recent writes of a key whose values keep their colours if they can.
+const RECENT_WRITES: usize = 8;
+
+/// The colours of the values of the shown keys.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ColourAssignment {
+    pub(crate) colours: ValueColours,
+    /// The first shown key. The colours start anew when it changes.
+    key: Option<KeyId>,
+}
+
+impl ColourAssignment {
+    /// Gives colours to the values of `keys` in a snapshot, and in the run that it is compared with.
+    pub(crate) fn update(&mut self, snapshot: &Snapshot, keys: &[KeyId]) {
+        if self.key != keys.first().copied() {
+            self.key = keys.first().copied();
+            self.colours = ValueColours::default();
+            // So a value has the same colour in every frame of a preset, whichever is drawn first.
+            let scripted = scripted_values(&snapshot.scenario, keys);
+            self.colours.assign(scripted.map(ToString::to_string));
+        }
+        let mut runs = vec![snapshot];
+        runs.extend(snapshot.comparison.as_ref().map(|it| &it.other));
+        let mut held = Vec::new();
+        let mut recent = Vec::new();
+        for run in runs {
+            for key in keys {
+                held.extend(held_values(run, *key));
+                recent.extend(recent_values(run, *key));
+            }
+        }
+        let values = held.into_iter().chain(recent);
+        let values = values.filter(|value| has_colour(value));
+        self.colours.assign(values.map(ToString::to_string));
+        let newest = held_values(snapshot, snapshot.focus).into_iter().next();
+        self.colours.set_newest(newest.map(ToString::to_string));
+    }
+}
+
+/// A deleted value is grey like an absent one, and no replica holds the update of a counter.
+fn has_colour(value: &Value) -> bool {
+    !matches!(value, Value::Tombstone | Value::Update(_))
+}
+
+/// Returns the distinct values that the replicas hold, the newest first.
+fn held_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
+    let simulation = snapshot.run.simulation();
+    if key.index() >= simulation.keys().len() {
+        return Vec::new();
+    }
+    let mut versions = Vec::new();
+    for node in simulation.node_ids() {
+        versions.extend(simulation.held(node, key).versions());
+    }
+    versions.sort_by_key(|version| std::cmp::Reverse(version.id));
+    let mut values: Vec<&Value> = versions.iter().map(|version| &version.value).collect();
+    values.dedup();
+    values
+}
+
+/// Returns the values of the last writes, the newest first, and then the initial value.
+fn recent_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
+    let ledger = snapshot.run.ledger();
+    let mut values: Vec<&Value> = ledger.records(key).map(|it| &it.version.value).collect();
+    values.reverse();
+    values.extend(ledger.initial_version(key).map(|version| &version.value));
+    values.truncate(RECENT_WRITES);
+    values
+}
+
+/// Returns the initial values of `keys`, and then those that the script writes to them.
+fn scripted_values<'a>(
+    scenario: &'a Scenario,
+    keys: &'a [KeyId],
+) -> impl Iterator<Item = &'a Value> {
+    let initial = scenario.initial.iter().map(|(key, value)| (key, value));
+    let written = scenario
+        .script
+        .iter()
+        .filter_map(|step| match &step.action {
+            StepAction::Do(Command::Submit(ClientOperation {
+                key,
+                action: KeyOperation::Write { value, .. },
+                ..
+            })) => Some((key, value)),
+            _ => None,
+        });
+    initial
+        .chain(written)
+        .filter(|(key, value)| keys.contains(key) && has_colour(value))
+        .map(|(_, value)| value)
+}
