@@ -57,6 +57,8 @@ fn is_state(role: ColourRole) -> bool {
         | ColourRole::Title
         | ColourRole::Border
         | ColourRole::Selected
+        | ColourRole::Raised
+        | ColourRole::Trouble
         | ColourRole::Accent => false,
         ColourRole::Fresh
         | ColourRole::Stale
