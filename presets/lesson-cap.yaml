@@ -17,7 +17,7 @@ lesson:
     reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, by: zoe, outcome: stale}]}
     hints:
       - How many replicas may a read ask, if Perth is to answer alone?
-      - Turn reads to ONE (O, O), cut Perth off (3, p), write in Oslo (1, w), run (Space), and read in Perth (3, r).
+      - Set the read level to ONE (K), cut Perth off (3, p), write in Oslo (1, w), run (Space), and read in Perth (3, r).
     solution: [set: {read: one}, isolate: perth, write: {by: ann, key: gate, value: B7}, pause: 1s, read: {by: zoe, key: gate}]
 
 cluster:

@@ -17,7 +17,7 @@ lesson:
     reached: {write: last, by: zoe, outcome: error}
     hints:
       - At ONE Perth needs no other replica. At QUORUM it does.
-      - Turn writes to QUORUM (o), cut Perth off (p), add a like (w), and let time run (Space).
+      - Set the write level to QUORUM (K), cut Perth off (p), add a like (w), and let time run (Space).
     solution: [set: {write: quorum}, isolate: perth, increment: {by: zoe, key: likes}]
 
 key: likes

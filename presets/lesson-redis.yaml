@@ -17,7 +17,7 @@ lesson:
     hints:
       - Who has the order right after the OK?
       - Cut off redis1 (p) and order there (w). Let time run (Space) until there is a new primary, and heal the partition (P).
-      - The monitors then take about 15 seconds to demote redis1. The key > makes time run faster.
+      - The monitors then take about 15 seconds to demote redis1. Type :faster to make time run faster.
     solution: [isolate: redis1, write: {key: order, value: tea}, until: {primary: redis2}, heal: all]
 
 system: redis

@@ -280,7 +280,7 @@ fn looks(terminal: &Terminal) -> (usize, usize) {
 
 /// Something of everything on the screen: a diverged cluster with a partition and a lost link.
 fn busy(pty: &mut Pty) {
-    pty.send("<<<<w2r");
+    pty.send(":slower\r:slower\r:slower\r:slower\rw2r");
     pty.wait_text("a stale read stopped the clock");
     pty.send("3p1x");
     pty.wait_text("The link to which replica?");
@@ -324,7 +324,7 @@ fn ascii_glyphs_leave_nothing_else_on_any_screen() {
         ("\r", "vector"),
         ("\r", "last events"),
         ("=", "latency x"),
-        ("O", "read level"),
+        (":read-level\r", "read level"),
         ("\t", "zoom"),
         ("\t", "newest first"),
         ("\t", "operations"),
@@ -381,7 +381,7 @@ fn the_mouse_is_left_to_the_terminal_if_so_asked() {
 #[test]
 fn without_motion_nothing_is_drawn_between_two_events() {
     let mut pty = laggard(&["--motion", "off"]);
-    pty.send("<<<<<<<<<<w");
+    pty.send(":slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\rw");
     pty.wait_text("in flight 2");
     answered(&mut pty);
     assert!(
@@ -394,7 +394,7 @@ fn without_motion_nothing_is_drawn_between_two_events() {
     assert_eq!(pty.look().raw().len(), before);
 
     let mut pty = laggard(&["--motion", "full"]);
-    pty.send("<<<<w");
+    pty.send(":slower\r:slower\r:slower\r:slower\rw");
     pty.wait_text("in flight 2");
     answered(&mut pty);
     let before = pty.look().raw().len();

@@ -101,11 +101,11 @@ faults! {
             hints => format!("crashed, and {hints} hints in its memory are gone"),
         };
     /// A clean shutdown: the replica saves its memory, and announces the shutdown if the protocol has a message for that.
-    Stop "stop" "Q" "stopped" "stop" None, [Up] => Crashed,
+    Stop "stop" ":stop" "stopped" "stop" None, [Up] => Crashed,
         "is shut down, with all it had saved; C starts it again", |_| "shut down, with all it had saved".into();
     Restart "restart" "C" "restarted" "start" None, [Crashed] => Up, "is up again", |_| "is up again".into();
     /// The machine is gone, and its disk with it; a restart brings it back empty.
-    Destroy "destroy" "!" "destroyed" "destroy-disk" Some("hints"), [Up Frozen Crashed] => Crashed,
+    Destroy "destroy" ":destroy" "destroyed" "destroy-disk" Some("hints"), [Up Frozen Crashed] => Crashed,
         "is gone, and its disk with it; C brings back an empty one, u undoes", |hints| match hints {
             0 => "lost its disk".into(),
             1 => "lost its disk, and a hint with it".into(),

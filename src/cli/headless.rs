@@ -233,12 +233,12 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
         .collect()
 }
 
-/// Students hand in what `s` saves, and that needs a preset whose sections begin their lines.
+/// Students hand in what `:save` saves, and that needs a preset whose sections begin their lines.
 fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     scenario.allowed_actions.as_ref()?;
     let start = RunPosition::default();
     lab::encode_session(scenario, scenario.seed, &[], start).err()?;
-    let why = "students cannot save an answer with s; write one section a line, without quotes, anchors or `...`";
+    let why = "students cannot save an answer with :save; write one section a line, without quotes, anchors or `...`";
     Some(ExpectationResult::other(
         0,
         "the form of the file",

@@ -23,7 +23,7 @@ const ESCAPED_IN_PATH: &AsciiSet = &CONTROLS.add(b' ').add(b'#').add(b'%').add(b
 
 pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> CliResult {
     if is_journal(preset) {
-        return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there Y copies a link to a moment".into());
+        return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there :copy-command copies a link to a moment".into());
     }
     let (scenario, seed) = load_with_seed(preset, seed)?;
     let (address, link) = (page.local_address(), RunLink::to_preset(&scenario, seed));

@@ -78,7 +78,7 @@ fn find_level(argument: &str) -> CliResult<NamedLevel> {
     let scenario = load(argument)?;
     if scenario.level.is_none() {
         let help = if scenario.allowed_actions.is_some() {
-            "it is a challenge: open it without `play`, and save your answer with s"
+            "it is a challenge: open it without `play`, and save your answer with :save"
         } else {
             "a level has a `play` section with `allow`: docs/play.md"
         };

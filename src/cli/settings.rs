@@ -76,7 +76,7 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         key: "cast",
         choices: choice_names::<AsciicastVersion>,
         default: "v2",
-        doc: "What Ctrl-S records: asciicast 2, which every player knows, or 3.",
+        doc: "What `:record` records: asciicast 2, which every player knows, or 3.",
     },
 ];
 

@@ -4,6 +4,9 @@
 - name: replica
   aliases: [replicas, copy, copies]
   meaning: A machine that holds a copy of the data and answers by itself.
+- name: eventual consistency
+  aliases: [eventual, eventually consistent]
+  meaning: Replicas may disagree for a while. If writes stop and messages get through, all end up with the same value.
 - name: w1
   aliases: ["w#"]
   meaning: A write, by its number. The initial values come first, from w0; then the writes in the order of their requests.
@@ -135,7 +138,7 @@
   meaning: "The version vector: the writes that this value builds on, here the first write that oslo took. One such entry is a dot."
 - name: speed
   aliases: ["×#"]
-  meaning: How fast the simulation runs; ×1 is real time. < and > change it.
+  meaning: How fast the simulation runs; ×1 is real time. :slower and :faster change it.
 - name: history
   meaning: All reads and writes of a run, each with its client, its result, and the times of request and answer.
 - name: causal

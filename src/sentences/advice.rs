@@ -159,6 +159,9 @@ impl fmt::Display for Advice {
             None => {}
         }
         let (key, text) = parts(&self.tip);
+        if key.starts_with(':') {
+            return write!(f, "type {key} to {text}");
+        }
         write!(f, "{key}: {text}")
     }
 }
@@ -202,7 +205,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         }
         ReadRouted(client) => (
             "r",
-            format!("read as {client}; its route picks the replica   I: its rules"),
+            format!("read as {client}; its route picks the replica   :session changes it"),
         ),
         InspectFalseBelief { by, about } => {
             ("Enter", format!("{by} believes {about} down, yet it is up"))
@@ -232,7 +235,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             format!("repair {replica}; it will not catch up by itself"),
         ),
         DeliverHeldMessage => ("d", "deliver the message that you hold".into()),
-        StopLoss => ("L", "let no link lose anything".into()),
+        StopLoss => (":link-faults", "let no link lose anything".into()),
         Heal => ("P", "heal the partition".into()),
         ReadBeforeCatchUp(at) => ("r", format!("read at {at} before it catches up")),
         WriteAgain => (
@@ -240,7 +243,7 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             "write again; nothing else that was tried makes them agree".into(),
         ),
         RunUntilAgreed => ("g", "run until all replicas agree".into()),
-        SwitchBranch => ("B", "go over to the branch you left".into()),
+        SwitchBranch => (":branches", "go over to the branch you left".into()),
         FindLoss(value) => (",", format!("step back and see how {value} was lost")),
         FirstWrite(write, at) => ("w", format!("{write} at the selected replica ({at})")),
         WriteAlone => ("w", "write again; one replica alone never disagrees".into()),
@@ -250,11 +253,8 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             "w",
             format!("write   x: partition a link   c: crash {replica}   ?: keys"),
         ),
-        Promote => ("F", "promote it; no replica that is up is primary".into()),
-        PromoteBeyond(old) => (
-            "F",
-            format!("promote it; {old} is isolated, and will not know"),
-        ),
+        Promote => (":promote", "make it primary; no primary is up".into()),
+        PromoteBeyond(old) => (":promote", format!("make it primary; {old} will not know")),
         RestartOne => ("C", "restart one; every replica is down".into()),
         AwaitFailover { role, by_election } => {
             let how = if *by_election {
@@ -290,8 +290,8 @@ fn parts(tip: &Tip) -> (&'static str, String) {
             format!("see what you can do; the database on {server} is down"),
         ),
         AwaitPatroni => (
-            ">",
-            "run faster; no primary runs, and Patroni may start or promote one".into(),
+            ":faster",
+            "wait less; Patroni may start or promote a primary".into(),
         ),
         CancelCommit(primary) => (
             "f",

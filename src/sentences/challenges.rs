@@ -28,4 +28,4 @@ pub fn challenge_text(goal: &str, allowed: &[String]) -> String {
 }
 
 /// After the goal of a challenge, in full and short.
-pub const SAVE_ANSWER: (&str, &str) = ("s: save your answer", "s: save");
+pub const SAVE_ANSWER: (&str, &str) = (":save keeps your answer", ":save");

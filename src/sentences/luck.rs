@@ -5,7 +5,7 @@ use crate::{
     check::AnomalyKind,
 };
 
-pub const LUCK_OFFER: &str = "%: when was it decided? I try other luck";
+pub const LUCK_OFFER: &str = ":luck-curve tries other seeds: when was it decided?";
 
 /// `total` counts all runs, `runs` those from one moment. `since` is the first moment, unless that is the beginning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -33,7 +33,7 @@ pub enum Refusal {
     AlreadyPrimary(String),
     #[error("latency ×{0} is the limit")]
     LatencyLimit(String),
-    #[error("every write waits for a majority of its region; O sets what reads promise")]
+    #[error("every write waits for a majority of its region; :read-level sets what reads promise")]
     MajorityWrites,
     #[error("levels mean nothing here: one {0} takes the writes; K shows what counts")]
     NoLevels(&'static str),
@@ -77,13 +77,13 @@ pub enum Refusal {
     NoScript,
     #[error("running until {0}; . pauses")]
     Running(String),
-    #[error("no branches yet: step back (,) and give a command to start one; m marks a moment")]
+    #[error("no branches yet: step back (,) and give a command to start one; :mark marks a moment")]
     NoBranches,
-    #[error("there are nine marks; m at a marked moment takes it away (B lists them)")]
+    #[error("there are nine marks; :mark at one of them takes it away (:branches lists them)")]
     TooManyMarks,
     #[error("this line ends at {end}, before mark {number}")]
     MarkBeyondEnd { number: u8, end: String },
-    #[error("there is no curve yet: % draws it, after an anomaly")]
+    #[error("there is no curve yet: :luck-curve draws it, after an anomaly")]
     NoLuckCurve,
     #[error("the curve is not complete yet")]
     IncompleteCurve,

@@ -35,9 +35,9 @@ pub enum AwaitedEvent {
 #[derive(Debug, Clone, PartialEq, Error)]
 pub enum StatusMessage {
     /// A command given in the past left a future behind.
-    #[error("a new branch starts here; the old future is kept (B lists branches)")]
+    #[error("a new branch starts here; the old future is kept (:branches)")]
     NewBranch,
-    #[error("the story begins anew; your own run is kept (B lists branches)")]
+    #[error("the story begins anew; your own run is kept (:branches)")]
     StoryRestarted,
     #[error("this saved session plays again by itself; End goes to its end")]
     SavedSession,
@@ -48,7 +48,7 @@ pub enum StatusMessage {
     /// With the name of the command and its client; as in the next two.
     #[error("undone: {0}")]
     Undone(String),
-    #[error("undone, and the old future kept as a branch (B): {0}")]
+    #[error("undone, and the old future kept as a branch (:branches): {0}")]
     UndoneInThePast(String),
     #[error("done again: {0}")]
     DoneAgain(String),
@@ -93,7 +93,7 @@ pub enum StatusMessage {
     NoCopy,
     #[error("nothing has gone wrong yet, and nothing more happens by itself")]
     NoAnomaly,
-    #[error("that was the last one, and nothing more happens by itself ([ goes back)")]
+    #[error("that was the last one, and nothing more happens by itself")]
     NoLaterAnomaly,
     #[error("nothing had gone wrong before this")]
     NoEarlierAnomaly,

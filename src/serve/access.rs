@@ -164,7 +164,7 @@ impl AccessControl {
         let role = codes.map_or(AccessRole::Teacher, |codes| best_role(codes, &sent_codes));
         let class = self.class.state();
         let participant = cookie(headers, TOKEN_COOKIE).and_then(|token| class.by_token(token));
-        // After `U` the phones of the restored class still have the code of the earlier program.
+        // After `:resume` the phones of the restored class still have the code of the earlier program.
         let has_joined = participant.is_some_and(|it| it.status == ParticipantStatus::Here);
         let role = if has_joined {
             role.max(AccessRole::Student)
@@ -240,7 +240,7 @@ fn required_role(method: &Method, path: &str) -> AccessRole {
 fn access_denied(role: AccessRole) -> HttpError {
     if role == AccessRole::Student {
         let detail = "A class reads and writes values; everything else is for the teacher.";
-        let advice = "Bring the admin code: laggard said at its start where it is, and Enter in its view J copies it.";
+        let advice = "Bring the admin code: laggard said at its start where it is, and Enter in its view :join copies it.";
         return HttpError::new(StatusCode::FORBIDDEN, detail, advice);
     }
     HttpError::new(

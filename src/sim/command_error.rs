@@ -98,7 +98,7 @@ pub enum CommandError {
     PartOfStream,
     #[error("that message travels over TCP, which discards a second copy: delay, hold or drop it")]
     NoDuplicates,
-    #[error("messages on that link keep their order: let the link reorder first (L)")]
+    #[error("messages on that link keep their order: let the link reorder first (:link-faults)")]
     FifoLink,
     #[error("a delay must be above 0")]
     ZeroDelay,

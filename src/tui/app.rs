@@ -315,7 +315,7 @@ impl App {
         // The first picture must be the whole screen.
         self.screen.repaint();
         Ok(format!(
-            "recording {}; the same key stops",
+            "recording {}; :record stops",
             self.recording.insert(recording).name
         ))
     }

@@ -13,6 +13,8 @@ use super::registry::{self, Action};
 /// How well a thing matches; the first is the best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MatchRank {
+    /// The search is exactly the name of an action.
+    Exact,
     /// Its name has all words.
     Name,
     /// Its text has the words in their order.

@@ -38,11 +38,14 @@ pub fn typed_char(event: KeyEvent) -> Option<char> {
 pub fn is_relevant(entry: &ActionEntry, layer: KeymapLayer) -> bool {
     match layer {
         KeymapLayer::History => entry.is_bound_in(layer) || entry.group == ActionGroup::Typing,
-        _ => entry
-            .keys
-            .iter()
-            .flat_map(|(bound, _)| *bound)
-            .any(|bound| *bound != KeymapLayer::History),
+        _ => {
+            entry.keys.is_empty()
+                || entry
+                    .keys
+                    .iter()
+                    .flat_map(|(bound, _)| *bound)
+                    .any(|bound| *bound != KeymapLayer::History)
+        }
     }
 }
 
@@ -63,8 +66,11 @@ pub fn named(name: &str) -> Option<Action> {
         .map(|entry| entry.action)
 }
 
-/// The action of a key in a layer. The key is written as in the table: `w`, `Enter`, `Ctrl-R`, or `3` of a range.
+/// The action of a key in a layer. The key is written as in the table: `w`, `Enter`, `Ctrl-R`, `3` of a range, or `:redo`.
 pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
+    if let Some(action) = key.strip_prefix(':').and_then(named) {
+        return Some(action);
+    }
     let offset = |chord: &KeyChord| match *chord {
         KeyChord::Range(..) => chord.offset_in_range(key.parse().ok()?),
         KeyChord::Key(_) | KeyChord::Control(_) => (chord.to_string() == key).then_some(0),
@@ -77,18 +83,19 @@ pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
     })
 }
 
-/// An action's keys as text, in the first layers that bind it: `w`, `? F1`, `Ctrl-R`.
+/// Returns the keys of an action as text: `w`, `+ =`, or `:redo` for an action without a key.
 pub fn keys_of(action: Action) -> String {
-    let chords = entry(action).map_or(&[][..], |entry| entry.keys[0].1);
-    chords
-        .iter()
-        .map(KeyChord::to_string)
-        .collect::<Vec<_>>()
-        .join(" ")
+    entry(action).map_or_else(String::new, |entry| entry.key_names().join(" "))
 }
 
 /// The key that a hint shows for an action in a layer, if it has one there.
+/// An action without a key gives `:name` in the layers that can open the palette.
 pub fn key_in(layer: KeymapLayer, action: Action) -> Option<String> {
+    if let Some(command) = entry(action)?.palette_command()
+        && entry(Action::Palette)?.is_bound_in(layer)
+    {
+        return Some(command);
+    }
     let is_hidden = |chord: &KeyChord| {
         TABLE
             .iter()
@@ -108,6 +115,7 @@ pub fn key_in(layer: KeymapLayer, action: Action) -> Option<String> {
 }
 
 /// The key of an action while nothing lies over the view, for a sentence that names it.
+/// An action without a key gives `:name`.
 pub(crate) fn main_key(action: Action) -> String {
     key_in(KeymapLayer::Main, action).unwrap_or_default()
 }
@@ -149,10 +157,10 @@ pub fn markdown_table() -> String {
         // Writing to a String cannot fail.
         let _ = writeln!(table, "| **{}** | | |", heading.name());
         for entry in group(heading) {
-            let keys: Vec<String> = entry.keys[0]
-                .1
+            let keys: Vec<String> = entry
+                .key_names()
                 .iter()
-                .map(|chord| format!("`{chord}`"))
+                .map(|key| format!("`{key}`"))
                 .collect();
             let _ = writeln!(
                 table,

@@ -17,10 +17,10 @@ scenes!(
             // The first row of CONVERGED and of its half blocks.
             shows(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
             hides(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
-            shows(Main, "copy-command", "Y", &["Share this run"]),
+            shows(Main, "copy-command", ":copy-command", &["Share this run"]),
             lead("⏎", &["copied the command that begins this run again"]),
-            copies(Main, "y"),
-            lead("2y", &["copied the line of lima"]),
+            copies(Main, ":copy"),
+            lead("2:copy⏎", &["copied the line of lima"]),
         ],
     },
     keys_of_a_remote = Scene {

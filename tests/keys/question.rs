@@ -1,6 +1,6 @@
 //! A question to the class.
 
-use super::{KeymapLayer::Question, Opens, Scene, close, hides, lead, redraws, shows};
+use super::{KeymapLayer::Question, Opens, Scene, close, hides, lead, shows};
 
 pub(super) const ASKS: &str = "\
 title: Five answers
@@ -27,18 +27,16 @@ scenes!(
             shows(Question, "more-hands", "+", &["five", " 1"]),
             shows(Question, "more-hands", "=", &["five", " 2"]),
             shows(Question, "fewer-hands", "-", &["five", " 1"]),
-            redraws(Question),
-            shows(Question, "record", "Ctrl-S", &["recording laggard-"]),
             shows(Question, "help", "?", &["Help: type to search"]),
             close("⎋", &["Help: type to search"]),
-            shows(Question, "help", "F1", &["Help: type to search"]),
-            close("⎋", &["Help: type to search"]),
-            shows(Question, "versions", "H", &["versions of color"]),
+            lead(":versions⏎", &["versions of color"]),
             close("⎋", &["versions of color"]),
-            shows(Question, "matrix", "M", &["version vectors of color"]),
+            lead(":matrix⏎", &["version vectors of color"]),
             close("⎋", &["version vectors of"]),
-            shows(Question, "join", "J", &["Nobody can join yet"]),
+            lead(":join⏎", &["Nobody can join yet"]),
             close("⎋", &["Nobody can join yet"]),
+            shows(Question, "palette", ":", &["Everything, by name"]),
+            close("⎋", &["Everything, by name"]),
             shows(Question, "vote-again", "v", &["(first 1)"]),
             shows(Question, "hands", "1", &["▮ 1 (first"]),
             shows(Question, "hands", "2", &[" 12 ("]),

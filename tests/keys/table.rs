@@ -100,7 +100,7 @@ const fn redraws(layer: KeymapLayer) -> Row {
     Row::Press {
         layer,
         action: "redraw",
-        chord: "Ctrl-L",
+        chord: ":redraw",
         effect: Effect::Redraws,
     }
 }
@@ -183,6 +183,9 @@ fn spelled_out(chord: KeyChord) -> Vec<String> {
 fn every_chord_of_the_registry_has_a_row() {
     let mut bound = BTreeSet::new();
     for entry in &*TABLE {
+        if let Some(command) = entry.palette_command() {
+            bound.insert((KeymapLayer::Main, entry.name, command));
+        }
         for (layers, chords) in entry.keys {
             let chords: Vec<String> = chords
                 .iter()
@@ -245,7 +248,11 @@ pub(crate) fn strokes(keys: &str) -> impl Iterator<Item = (KeyCode, String)> {
 }
 
 /// A chord of a row as keys on the way; for a run, one of its characters.
+/// `:name` runs an action from the palette.
 pub(crate) fn keys_of(chord: &str) -> String {
+    if chord.len() > 1 && chord.starts_with(':') {
+        return format!("{chord}⏎");
+    }
     match (
         SPECIAL.iter().find(|(name, ..)| *name == chord),
         chord.strip_prefix("Ctrl-").map(str::as_bytes),

@@ -4,7 +4,7 @@ use super::{
     KeymapLayer::{Choice, Help, Prompt},
     Opens, Scene, close, copies, hides,
     laboratory::TWO_KEYS,
-    lead, moves, redraws, shows,
+    lead, moves, shows,
 };
 
 scenes!(
@@ -24,7 +24,6 @@ scenes!(
             hides(Prompt, "erase-back", "Ctrl-H", &["write: lum key"]),
             hides(Prompt, "erase-all", "Ctrl-U", &["write: lum"]),
             lead("fig", &["write: fig"]),
-            redraws(Prompt),
             shows(Prompt, "accept", "Enter", &["wrote color=fig"]),
             lead("W", &["write:"]),
             hides(Prompt, "close", "Esc", &["write:"]),
@@ -53,7 +52,6 @@ scenes!(
             hides(Choice, "erase-back", "Backspace", &["/ quox"]),
             hides(Choice, "erase-back", "Ctrl-H", &["/ quo"]),
             hides(Choice, "erase-all", "Ctrl-U", &["/ qu"]),
-            redraws(Choice),
             copies(Choice, "Ctrl-Y"),
             shows(Choice, "help", "F1", &["Help: type to search"]),
             close("⎋", &["Help: type to search"]),
@@ -68,7 +66,7 @@ scenes!(
         rows: &[
             lead(" ", &["PAUSED"]),
             lead("?", &["▸ 1-9 "]),
-            shows(Help, "down", "Down", &["▸ Left h "]),
+            shows(Help, "down", "Down", &["▸ Left "]),
             shows(Help, "up", "Up", &["▸ 1-9 "]),
             hides(Help, "page-down", "PageDown", &["▸ 1-9 "]),
             shows(Help, "page-up", "PageUp", &["▸ 1-9 "]),
@@ -83,7 +81,6 @@ scenes!(
             hides(Help, "erase-back", "Backspace", &["/ crash"]),
             hides(Help, "erase-back", "Ctrl-H", &["/ cras"]),
             hides(Help, "erase-all", "Ctrl-U", &["/ cra"]),
-            redraws(Help),
             copies(Help, "Ctrl-Y"),
             hides(Help, "close", "F1", &["Help: type to search"]),
             lead("?", &["Help: type to search"]),

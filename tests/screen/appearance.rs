@@ -176,7 +176,7 @@ fn the_mouse_is_given_back_and_taken_by_the_palette() {
 #[test]
 fn y_hands_the_chosen_line_to_the_terminal() {
     let mut pty = start(with(&["quorum"]), 80, 24);
-    pty.send("Y");
+    pty.send(":copy-command\r");
     pty.wait_text("Share this run");
     pty.send("\r");
     pty.wait_text("copied the command");
@@ -184,7 +184,7 @@ fn y_hands_the_chosen_line_to_the_terminal() {
     pty.wait("the request", |terminal| {
         says(terminal, "\x1b]52;c;bGFnZ2FyZCBxdW9ydW0gLS1zZWVk")
     });
-    pty.send("y");
+    pty.send(":copy\r");
     pty.wait_text("copied the line of");
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);

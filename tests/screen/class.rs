@@ -120,7 +120,7 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
     let preset = folder.join("class.yaml");
     fs::write(&preset, PRESET).expect("a file");
     let mut screen = laggard(&["--serve=lan", preset.to_str().expect("UTF-8")]);
-    screen.send("J");
+    screen.send(":join\r");
     let mut address = String::new();
     screen.wait("a code that can be read", |terminal| {
         scanned(terminal).map(|read| address = read).is_some()
@@ -145,7 +145,7 @@ fn a_phone_joins_by_the_code_reads_what_is_stale_votes_and_comes_back() {
         "@Ada"
     );
 
-    screen.send("D");
+    screen.send(":delete\r");
     phone.wait_text("You were taken out of the class");
     joins(&mut phone);
     screen.wait_text("@Ada");
@@ -176,7 +176,7 @@ fn no_terminal_gets_the_admin_code_and_a_private_file_has_it() {
     for (arguments, keys, last) in [
         (
             &["--serve=lan", "lesson-quorum"][..],
-            "J\r",
+            ":join\r\r",
             "copied the admin code",
         ),
         (&["serve", "user-profile", "lan"], "", "admin code"),

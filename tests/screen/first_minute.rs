@@ -23,7 +23,7 @@ fn see_a_stale_read(pty: &mut Pty) {
         );
     }
     // Slow enough that the busiest machine presses the keys before the message arrives.
-    pty.send("<<<<");
+    pty.send(":slower\r:slower\r:slower\r:slower\r");
     pty.wait_text("×1/10");
     pty.send("w");
     pty.wait("green on the picked card alone", |terminal| {
@@ -73,7 +73,7 @@ fn see_all_agree(pty: &mut Pty) {
         "{}",
         pty.look().text()
     );
-    pty.send(">>>>>>>>>");
+    pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\r:faster\r:faster\r:faster\r");
     pty.wait_text("speed ×20");
     pty.send("g");
     pty.wait("agreement", |terminal| {
@@ -150,7 +150,7 @@ fn branch_and_return(pty: &mut Pty, survivor: &str) {
         "{}",
         pty.look().text()
     );
-    pty.send("B");
+    pty.send(":branches\r");
     pty.wait("the old future", |terminal| {
         shows(terminal, &["Branches", "parted at", "went on to"])
     });
@@ -170,7 +170,7 @@ fn branch_and_return(pty: &mut Pty, survivor: &str) {
 #[test]
 fn keys_typed_ahead_are_judged_by_what_the_keys_before_them_did() {
     let mut pty = laggard(&[]);
-    pty.send(">>>><<>   ");
+    pty.send(":faster\r:faster\r:faster\r:faster\r:slower\r:slower\r:faster\r   ");
     answered(&mut pty);
     assert!(shows(&pty.look(), &["PAUSED"]), "{}", pty.look().text());
     pty.send(" ");

@@ -46,17 +46,17 @@ fn heed(pty: &mut Pty, warning: &str) {
 fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
     let folder = folder("full-disk");
     let mut pty = with_little_room(&folder, 0);
-    pty.send(" s");
+    pty.send(" :save\r");
     heed(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color.yaml)",
     );
-    pty.send("S");
+    pty.send(":screenshot\r");
     heed(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color-",
     );
-    pty.send("\x13");
+    pty.send(":record\r");
     heed(
         &mut pty,
         "not saved: file size limit reached (laggard-favorite-color.cast)",
@@ -67,7 +67,7 @@ fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
         "a kill would lose the last commands: file size limit reached",
     );
     // It is known by now; and each of several is heeded by itself.
-    pty.send("wsS");
+    pty.send("w:save\r:screenshot\r");
     heed(&mut pty, "(laggard-favorite-color.yaml)");
     heed(
         &mut pty,
@@ -87,9 +87,9 @@ fn what_a_full_disk_refuses_is_told_until_it_is_heeded_and_leaves_no_file() {
 fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
     let folder = folder("full-disk-recording");
     let mut pty = with_little_room(&folder, 32);
-    pty.send("\x13");
+    pty.send(":record\r");
     pty.wait_text("recording laggard-favorite-color.cast");
-    pty.send("<<<<w");
+    pty.send(":slower\r:slower\r:slower\r:slower\rw");
     heed(
         &mut pty,
         "the recording ended: file size limit reached (laggard-fav",
@@ -104,7 +104,7 @@ fn a_recording_that_a_full_disk_ends_has_every_picture_before_it_whole() {
         cast.lines().skip(1).map(serde_json::from_str).collect();
     assert!(pictures.expect("whole lines").len() > 1);
     // The key begins a new one.
-    pty.send("\x13");
+    pty.send(":record\r");
     pty.wait_text("recording laggard-favorite-color-2.cast");
 }
 

@@ -51,7 +51,7 @@ fn a_panic_is_printed_on_the_restored_terminal() {
 /// In the middle of an animation.
 fn check_signal(signal: Signal, status: u32) {
     let mut pty = laggard(&[]);
-    pty.send("<<<<w");
+    pty.send(":slower\r:slower\r:slower\r:slower\rw");
     pty.wait_text("in flight 2");
     pty.signal(signal);
     assert_eq!(pty.wait_exit(), status);
@@ -211,7 +211,7 @@ fn without_a_terminal_the_program_names_run_and_ends_with_2() {
 #[test]
 fn every_picture_is_wrapped_in_synchronized_output() {
     let mut pty = laggard(&[]);
-    pty.send(">>>>w");
+    pty.send(":faster\r:faster\r:faster\r:faster\rw");
     pty.wait("agreement", |terminal| {
         shows(terminal, &["CONVERGED", "green"])
     });
@@ -243,7 +243,7 @@ fn check_idle(pty: &Pty) {
 #[test]
 fn a_paused_program_writes_no_byte_and_never_wakes() {
     let mut pty = laggard(&[]);
-    pty.send("<<<<w2r");
+    pty.send(":slower\r:slower\r:slower\r:slower\rw2r");
     pty.wait_text("stopped the clock");
     answered(&mut pty);
     check_idle(&pty);
@@ -253,7 +253,7 @@ fn a_paused_program_writes_no_byte_and_never_wakes() {
 fn a_settled_program_writes_no_byte_and_never_wakes_though_its_clock_runs() {
     let mut pty = laggard(&[]);
     check_idle(&pty);
-    pty.send(">>>>>>w");
+    pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\rw");
     pty.wait("the end of it", |terminal| {
         shows(terminal, &["CONVERGED", "green", "in flight 0", "RUN"])
     });

@@ -52,7 +52,7 @@ fn free_address(host: u8) -> String {
 
 fn resume(folder: &Path, address: &str) -> Pty {
     let mut pty = start(command(folder, address, ""), 120, 36);
-    pty.send("U");
+    pty.send(":resume\r");
     pty.wait_text("the session is back");
     pty
 }
@@ -214,7 +214,7 @@ fn names_votes_own_keys_and_the_story_come_back() {
     kill(&pty);
 
     let mut pty = start(command(&folder, &address, ""), 120, 36);
-    pty.send("U");
+    pty.send(":resume\r");
     pty.wait_text("1 of 2 phones have voted");
     assert_eq!(vote(&ben, 0), 200);
     let (_, own) = request(&address, "POST /class", &ada, r#"{"own": true}"#).expect("an answer");
@@ -263,7 +263,7 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
 
     let mut pty = open("SECOND");
     assert_eq!(ask("{}").0, 401);
-    pty.send("U");
+    pty.send(":resume\r");
     pty.wait_text("the session is back");
     pty.send(" ");
     let (status, read) = ask("{}");

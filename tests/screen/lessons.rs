@@ -165,7 +165,8 @@ fn clock(terminal: &Terminal) -> f64 {
 /// Presses the keys that reach a goal, each when the one before has done something.
 fn reach(pty: &mut Pty, keys: &str) {
     let reached = |terminal: &Terminal| terminal.text().contains("Reached with");
-    for key in keys.chars() {
+    let mut keys = keys.chars();
+    while let Some(key) = keys.next() {
         let before = pty.look().text();
         let now = clock(&pty.look());
         match key {
@@ -175,10 +176,14 @@ fn reach(pty: &mut Pty, keys: &str) {
                     || terminal.text().contains("nothing is on its way")
                     || reached(terminal)
             }),
+            ':' => {
+                let name: String = keys.by_ref().take_while(|key| *key != '⏎').collect();
+                pty.send(format!(":{name}\r"));
+            }
             _ => pty.send(key.to_string()),
         }
         // A command counts as an action, whatever else it does.
-        if key.is_alphabetic() {
+        if key.is_alphabetic() || key == ':' {
             pty.wait("an action less", |terminal| {
                 terminal.text().lines().nth(2) != before.lines().nth(2)
             });

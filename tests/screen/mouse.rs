@@ -44,7 +44,7 @@ fn cards_hints_and_the_timeline_take_clicks() {
     pty.wait("time goes on", |t| {
         shows(t, &["RUN"]) && !shows(t, &["t=0.0"])
     });
-    pty.send(">>>>>> ");
+    pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\r ");
     answered(&mut pty);
     pty.send("\x1b");
     pty.wait("the timeline", |t| {
@@ -103,7 +103,7 @@ fn a_click_in_the_space_time_view_goes_there() {
     let mut pty = laggard(&["--motion", "off"]);
     pty.send(" w");
     pty.wait_text("user123 wrote");
-    pty.send(">>>>>>g");
+    pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\rg");
     pty.wait("agreement", |t| shows(t, &["CONVERGED", "PAUSED"]));
     pty.send("\t");
     pty.wait("the diagram", |t| shows(t, &["space-time,", "2 lima"]));

@@ -181,7 +181,7 @@ fn sessions_of_noise_end_as_they_should_in_bounded_memory() {
 #[test]
 fn an_unfinished_escape_sequence_does_not_freeze_the_screen() {
     let mut pty = laggard(&[]);
-    pty.send(">>>>w");
+    pty.send(":faster\r:faster\r:faster\r:faster\rw");
     // The sequence begins while earlier keys are still being handled: whoever handles them reads on and finds half
     // a sequence.
     pty.send([b'l'; 1000]);
@@ -195,7 +195,7 @@ fn an_unfinished_escape_sequence_does_not_freeze_the_screen() {
 fn a_flood_of_keys_is_answered_to_the_last() {
     let mut pty = laggard(&[]);
     pty.send([b'l'; 9_000]);
-    pty.send(">");
+    pty.send(":faster\r");
     pty.wait_text("RUN ×2");
 }
 

@@ -215,7 +215,7 @@ fn the_operations_of_a_run_are_listed_filtered_explained_and_gone_to() {
         pty.send(key);
         pty.wait_text(words);
     }
-    pty.send("\x1b[Z");
+    pty.send(":previous-view\r");
     answered(&mut pty);
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
@@ -225,7 +225,7 @@ fn the_operations_of_a_run_are_listed_filtered_explained_and_gone_to() {
 #[test]
 fn a_wide_terminal_shows_intervals_as_bars() {
     let mut pty = start(with(&[]), 120, 36);
-    pty.send("oow2p\t\t\t");
+    pty.send(":write-level\r:write-level\rw2p\t\t\t");
     pty.wait("a bar without an end", |terminal| {
         terminal
             .text()

@@ -11,11 +11,11 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
     command.cwd(&folder);
     let mut pty = start(command, 80, 24);
     pty.wait_text("w: write");
-    pty.send(" S");
+    pty.send(" :screenshot\r");
     pty.wait_text("saved laggard-favorite-color-");
-    pty.send("S");
+    pty.send(":screenshot\r");
     pty.wait_text("-2.svg");
-    pty.send("\x13");
+    pty.send(":record\r");
     pty.wait_text("recording laggard-favorite-color.cast");
     pty.send("w");
     pty.wait_text("DIVERGED");
@@ -62,7 +62,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
         "{}",
         parser.screen().contents()
     );
-    pty.send("\x13");
+    pty.send(":record\r");
     pty.wait_text("recorded laggard-favorite-color.cast");
     let pictures = files();
     let pictures: Vec<_> = pictures
@@ -89,11 +89,11 @@ fn where_nothing_can_be_written_the_key_says_so() {
     command.cwd("/proc");
     let mut pty = start(command, 80, 24);
     pty.wait_text("w: write");
-    pty.send(" S");
+    pty.send(" :screenshot\r");
     pty.wait_text("not saved: ");
     pty.send("\x1b");
     pty.wait("no warning", |terminal| !shows(terminal, &["not saved"]));
-    pty.send("\x13");
+    pty.send(":record\r");
     pty.wait_text("not saved: ");
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
@@ -107,12 +107,12 @@ fn a_recording_is_of_the_version_that_was_chosen() {
         command.cwd(&folder);
         let mut pty = start(command, 80, 24);
         pty.wait_text("w: write");
-        pty.send(" \x13");
+        pty.send(" :record\r");
         pty.wait_text("recording laggard-");
         pty.send("w");
         pty.wait_text("DIVERGED");
         answered(&mut pty);
-        pty.send("\x13");
+        pty.send(":record\r");
         pty.wait_text("recorded laggard-");
         pty.send("q");
         assert_eq!(pty.wait_exit(), 0);

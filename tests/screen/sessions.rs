@@ -47,9 +47,9 @@ fn s_saves_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     let folder = folder("saved-session");
     let mut pty = start(at_home(&folder, &[]), 80, 24);
     improvise(&mut pty);
-    pty.send(" s");
+    pty.send(" :save\r");
     pty.wait_text("saved laggard-");
-    pty.send("s");
+    pty.send(":save\r");
     pty.wait_text("-2.yaml");
     ended(&mut pty);
     let saved: Vec<PathBuf> = fs::read_dir(&folder)
@@ -88,12 +88,12 @@ fn s_saves_a_preset_that_does_it_all_again_and_writes_over_nothing() {
 fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     let folder = folder("killed-session");
     let mut pty = start(at_home(&folder, &[]), 80, 24);
-    pty.send("U");
+    pty.send(":resume\r");
     pty.wait_text("nothing to resume");
     pty.send(" w");
     pty.wait_text("▲ green");
     let mut beside = start(at_home(&folder, &[]), 80, 24);
-    beside.send("U");
+    beside.send(":resume\r");
     beside.wait_text("nothing to resume");
     pty.signal(Signal::KILL);
     pty.wait_exit();
@@ -105,7 +105,7 @@ fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     for keys in ["q", "W\x03", "q"] {
         let mut pty = start(at_home(&folder, &["quorum"]), 80, 24);
         pty.wait_text("U resumes the last session");
-        pty.send("U");
+        pty.send(":resume\r");
         pty.wait_text("▲ green");
         pty.send(keys);
         pty.wait_exit();

@@ -58,7 +58,7 @@ fn each_save_shows_the_edited_sentence_and_a_mistake_stays_until_it_is_gone() {
     assert_eq!((pty.wait_exit(), journals(&folder)), (0, 1));
     fs::write(&file, STORY.replace("Now all", "At last all")).expect("a file");
     let mut pty = watching(&folder, &["mine.yaml", "--watch"]);
-    pty.send("U");
+    pty.send(":resume\r");
     pty.wait_text("At last all know.");
 }
 

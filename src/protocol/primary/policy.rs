@@ -245,7 +245,10 @@ impl ProtocolPolicy for PrimaryPolicy {
 
     fn failover_description(&self) -> Option<(&'static str, String)> {
         Some(match &self.failover {
-            FailoverMode::Manual => ("by hand", "nobody promotes a replica but you (F)".into()),
+            FailoverMode::Manual => (
+                "by hand",
+                "nobody promotes a replica but you (:promote)".into(),
+            ),
             FailoverMode::Monitors(rules) => {
                 let (time, votes, all) =
                     (rules.down_after, rules.required_votes(), rules.nodes.len());

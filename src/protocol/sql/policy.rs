@@ -304,7 +304,7 @@ impl ProtocolPolicy for SqlPolicy {
         Some(match self.patroni {
             None => (
                 "by hand",
-                format!("nobody promotes a {follower} but you (F)"),
+                format!("nobody promotes a {follower} but you (:promote)"),
             ),
             Some(rules) => (
                 "Patroni",

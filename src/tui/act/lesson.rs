@@ -24,7 +24,8 @@ impl Ui {
         snapshot: &Snapshot,
     ) -> Option<ActionResult> {
         // Help lies over the page, which is there again afterwards.
-        let stays = self.overlay.is_open() || matches!(action, Action::Help | Action::Redraw);
+        let stays = self.overlay.is_open()
+            || matches!(action, Action::Help | Action::Palette | Action::Redraw);
         let page = if stays {
             SummaryPage::Hidden
         } else {

@@ -100,7 +100,9 @@ impl Ui {
                 self.view = View::Cluster;
                 return self.back_to_question();
             }
-            Overlay::Choice(ListKind::Help, _) => return self.back_to_question(),
+            Overlay::Choice(ListKind::Help | ListKind::Palette, _) => {
+                return self.back_to_question();
+            }
             // Phones go on voting.
             Overlay::Question => self
                 .status

@@ -103,7 +103,10 @@ impl Ui {
         let number = (1..=9).find(is_free).ok_or(Refusal::TooManyMarks)?;
         self.marks.push(TimelineMark { number, line, at });
         self.marks.sort_by_key(|mark| mark.number);
-        Ok(self.done(format!("{} is mark {number}: B goes back there", at.at)))
+        Ok(self.done(format!(
+            "{} is mark {number}; :branches goes back there",
+            at.at
+        )))
     }
 
     /// Lists the branches and marks.

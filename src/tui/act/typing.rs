@@ -128,7 +128,7 @@ impl Ui {
         }
         Ok(match choice {
             ListChoice::Action(action) => {
-                if kind == ListKind::Help {
+                if matches!(kind, ListKind::Help | ListKind::Palette) {
                     self.back_to_question();
                 }
                 vec![Effect::Action(action)]

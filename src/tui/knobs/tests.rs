@@ -106,7 +106,11 @@ fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
                         "{knob:?} gives {command:?}"
                     );
                     let before = value(&stage, *knob);
-                    stage.keys(if turn == KnobDirection::Up { "l" } else { "h" });
+                    stage.keys(if turn == KnobDirection::Up {
+                        "►"
+                    } else {
+                        "◄"
+                    });
                     assert_ne!(
                         value(&stage, *knob),
                         before,
@@ -197,7 +201,7 @@ fn a_knob_refuses_what_makes_no_sense_and_says_why() {
 
 #[test]
 fn an_end_of_the_scale_says_so() {
-    let mut stage = Stage::after(3, "Kh");
+    let mut stage = Stage::after(3, "K◄");
     assert!(stage.status().contains("no further"), "{}", stage.status());
     stage.keys("K");
     assert!(

@@ -452,7 +452,7 @@ pub(crate) fn draw_details_panel(
         ""
     };
     let luck = if explains && snapshot.explanation.is_about_anomaly {
-        "%: when decided, "
+        ":luck-curve, "
     } else {
         ""
     };

@@ -5,8 +5,7 @@ use std::sync::LazyLock;
 
 use crate::{
     system::events::KeyCode::{
-        BackTab, Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right,
-        Tab, Up,
+        Backspace, Delete, Down, End, Enter, Esc, F, Home, Left, PageDown, PageUp, Right, Tab, Up,
     },
     tui::views::View,
 };
@@ -41,16 +40,49 @@ impl ActionEntry {
         own.map(|(_, chords)| *chords).unwrap_or_default()
     }
 
+    /// Returns true if the palette offers the action. The other actions only work in a prompt, a
+    /// list or a question, or need the number of their key.
+    pub fn is_in_palette(&self) -> bool {
+        let needs_layer = matches!(
+            self.group,
+            ActionGroup::Typing | ActionGroup::Question | ActionGroup::Remote
+        );
+        !needs_layer && !matches!(self.action, Action::Pick(_))
+    }
+
+    /// Returns what the user types to run an action that has no key on the main screen: `:redo`.
+    pub fn palette_command(&self) -> Option<String> {
+        if !self.is_in_palette() || self.is_bound_in(KeymapLayer::Main) {
+            return None;
+        }
+        Some(format!(":{}", self.name))
+    }
+
+    /// Returns the keys of the first layers that bind the action, or else its palette command.
+    pub fn key_names(&self) -> Vec<String> {
+        if let Some(command) = self.palette_command() {
+            return vec![command];
+        }
+        let chords = self.keys.first().map(|(_, chords)| *chords);
+        chords
+            .unwrap_or_default()
+            .iter()
+            .map(KeyChord::to_string)
+            .collect()
+    }
+
     pub fn is_bound_in(&self, layer: KeymapLayer) -> bool {
         !self.keys_in(layer).is_empty()
     }
 }
 
 /// `Action (data = sample) "name" Group Hint "label" also "other words", Layers: keys; Layers: keys => "sentence",`
+///
+/// An action without layers has no key. The palette runs it by its name.
 macro_rules! actions {
     ($(
-        $action:ident $(($data:ty = $sample:literal))? $name:literal $group:ident $hint:ident $label:literal $(also $also:literal)?,
-        $($($layer:ident)+ : $($chord:expr),+);+ => $doc:literal,
+        $action:ident $(($data:ty = $sample:literal))? $name:literal $group:ident $hint:ident $label:literal $(also $also:literal)?
+        $(, $($($layer:ident)+ : $($chord:expr),+);+)? => $doc:literal,
     )*) => {
         /// What a key, a click or a command name asks for.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,7 +96,7 @@ macro_rules! actions {
             action: Action::$action $(($sample))?,
             name: $name,
             group: ActionGroup::$group,
-            keys: &[$((&[$(KeymapLayer::$layer),+], &[$($chord),+])),+],
+            keys: &[$($((&[$(KeymapLayer::$layer),+], &[$($chord),+])),+)?],
             label: $label,
             also: concat!($($also)?),
             hint: HintVisibility::$hint,
@@ -88,25 +120,25 @@ actions! {
         "Say why the selected replica or the last read is stale, and what will fix it. Down and Up scroll a long answer.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause, or run again.",
-    Help "help" Program Shown "help", Main Question History: key('?'), Key(F(1)); Prompt Choice: Key(F(1)) =>
+    Help "help" Program Shown "help", Main Question History: key('?'); Prompt Choice: Key(F(1)) =>
         "Show, search and run every action.",
     Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
         "Pick a replica by its number.",
-    Left "left" Move Hidden "left", Main: Key(Left), key('h'); Prompt: Key(Left) =>
+    Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
         "Pick the replica to the left, move left, turn the chosen knob down, or go back in the space-time view.",
-    Down "down" Move Hidden "down", Main History: Key(Down), key('j'); Prompt Choice Help: Key(Down) =>
+    Down "down" Move Hidden "down", Main History: Key(Down); Prompt Choice Help: Key(Down) =>
         "Pick the replica below, or move down.",
-    Up "up" Move Hidden "up", Main History: Key(Up), key('k'); Prompt Choice Help: Key(Up) =>
+    Up "up" Move Hidden "up", Main History: Key(Up); Prompt Choice Help: Key(Up) =>
         "Pick the replica above, or move up.",
-    Right "right" Move Hidden "right", Main: Key(Right), key('l'); Prompt: Key(Right) =>
+    Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
         "Pick the replica to the right, move right, turn the chosen knob up, or go on in the space-time view.",
     Client "client" Move Shown "client", Main: key('i') =>
         "Pick the next client. If the preset names only one, add a second.",
-    Session "session" Move Hidden "session" also "consistency guarantees", Main: key('I') =>
+    Session "session" Move Hidden "session" also "consistency guarantees" =>
         "Change what the selected client is promised, and how its requests find a replica.",
     NextKey "next-key" Move Hidden "next key", Main: key('a') =>
         "Show the next key of the data.",
-    PreviousKey "previous-key" Move Hidden "previous key", Main: key('A') =>
+    PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main History: Key(Enter) =>
         "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen knob, light up causal past and future in the space-time view, or copy the admin code in the join view.",
@@ -120,27 +152,27 @@ actions! {
         "Close what is open.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
         "Write with a value, key, level and client of your own.",
-    ReadTyped "read-typed" Data Hidden "read …", Main: key('R') =>
+    ReadTyped "read-typed" Data Hidden "read …" =>
         "Read with a key, level and client of your own.",
-    Delete "delete" Data Hidden "delete", Main: key('D') =>
+    Delete "delete" Data Hidden "delete" =>
         "Delete the shown key at the selected replica; in the join view, take the chosen participant out of the class.",
-    WriteLevel "write-level" Data Hidden "write level" also "consistency quorum", Main: key('o') =>
+    WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
         "Ask more replicas to acknowledge a write, then one again.",
-    ReadLevel "read-level" Data Hidden "read level" also "consistency quorum", Main: key('O') =>
+    ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
         "Ask more replicas to answer a read, then one again.",
     PartitionLink "partition-link" Faults Shown "partition link" also "cut-link", Main: key('x') =>
         "Partition the link from the selected replica to a second one.",
     RestoreLink "restore-link" Faults Hidden "restore link", Main: key('X') =>
         "Restore the link from the selected replica to a second one.",
-    Groups "groups" Faults Hidden "groups" also "partition cut", Main: key('G') =>
+    Groups "groups" Faults Hidden "groups" also "partition cut" =>
         "Draw up a partition: who stands on which side, one way or both; or heal one of several.",
     Crash "crash" Faults Shown "crash" also "failure outage", Main: key('c') =>
         "Crash the selected replica: what it had only in memory is lost.",
-    Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain", Main: key('Q') =>
+    Stop "stop" Faults Hidden "shut down" also "maintenance upgrade drain" =>
         "Shut the selected replica down cleanly: it saves what it has and, if the protocol allows it, tells the others.",
     Restart "restart" Faults Hidden "restart", Main: key('C') =>
         "Restart the selected replica.",
-    Destroy "destroy" Faults Hidden "destroy" also "failure outage", Main: key('!') =>
+    Destroy "destroy" Faults Hidden "destroy" also "failure outage" =>
         "Destroy the selected replica: its disk is gone too; a restart brings it back empty.",
     Freeze "freeze" Faults Hidden "freeze" also "pause unresponsive", Main: key('z') =>
         "Freeze the selected replica: it keeps everything but answers nothing.",
@@ -148,95 +180,95 @@ actions! {
         "Thaw the selected replica.",
     RepairNow "repair-now" Faults Hidden "repair now" also "anti-entropy", Main: key('f') =>
         "Repair now: the selected replica exchanges all it holds with every other, both ways. On a SQL server: follow another primary, cancel a commit, and other tasks.",
-    Promote "promote" Faults Hidden "promote" also "leader", Main: key('F') =>
+    Promote "promote" Faults Hidden "promote" also "leader" =>
         "Promote the selected replica to primary: a failover by hand.",
-    SkewClock "skew-clock" Faults Hidden "clock skew", Main: key('T') =>
+    SkewClock "skew-clock" Faults Hidden "clock skew" =>
         "Set the clock of the selected replica wrong by a typed amount.",
     LessLatency "less-latency" Network Shown "less latency" also "delay", Main: key('-') =>
         "Less latency on every link; acts on what is sent from now on.",
-    MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('='), key('+') =>
+    MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('+'), key('=') =>
         "More latency on every link; acts on what is sent from now on.",
     Messages "messages" Network Hidden "messages", Main: key('d') =>
         "Stop the clock and list the messages on their way: deliver one, drop, double, delay or hold it.",
-    LinkFaults "link-faults" Network Hidden "loss", Main: key('L') =>
+    LinkFaults "link-faults" Network Hidden "loss" =>
         "Set loss, duplication and reordering.",
     StepForward "step" Time Shown "step", Main: key('.') =>
         "Step to the next event.",
     StepBack "step-back" Time Hidden "step back" also "rewind", Main: key(',') =>
         "Step back one event; a command given there starts a branch.",
-    Slower "slower" Time Hidden "slower", Main: key('<') =>
+    Slower "slower" Time Hidden "slower" =>
         "Let the simulation run slower.",
-    Faster "faster" Time Hidden "faster", Main: key('>') =>
+    Faster "faster" Time Hidden "faster" =>
         "Let the simulation run faster.",
-    ToStart "to-start" Time Hidden "start", Main: Key(Home) =>
+    ToStart "to-start" Time Hidden "start" =>
         "Go to the start of the session.",
     ToLatest "to-latest" Time Hidden "latest", Main: Key(End) =>
         "Go to the latest moment of the session.",
     Undo "undo" Time Shown "undo", Main: key('u') =>
         "Take the last command back, as if it had never been given.",
-    Redo "redo" Time Hidden "redo", Main: Control('r') =>
+    Redo "redo" Time Hidden "redo" =>
         "Give the command again that was taken back last.",
-    Branches "branches" Time Hidden "branches", Main: key('B') =>
+    Branches "branches" Time Hidden "branches" =>
         "List the branches and marks of the session; Enter goes there.",
-    MarkMoment "mark" Time Hidden "mark", Main: key('m') =>
-        "Mark this moment, on the timeline bar and in the list of branches (B); at a mark, take it away.",
-    NextAnomaly "next-anomaly" Time Aside "next violation", Main History: key(']') =>
+    MarkMoment "mark" Time Hidden "mark" =>
+        "Mark this moment, on the timeline bar and in the list of branches; at a mark, take it away.",
+    NextAnomaly "next-anomaly" Time Aside "next violation" =>
         "Go to the next thing that goes wrong: a stale read, a broken guarantee, a lost write.",
-    PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly", Main History: key('[') =>
+    PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
-    LuckCurve "luck-curve" Time Hidden "when decided?" also "chance probability", Main: key('%') =>
-        "When was it decided? Draw how often the explained or last anomaly returns with other luck from each moment; pressed again, hide it.",
-    TurningPoint "turning-point" Time Hidden "turning point", Main: key('^') =>
+    LuckCurve "luck-curve" Time Hidden "when decided?" also "chance probability" =>
+        "When was it decided? Draw how often the explained or last anomaly returns with other luck from each moment; run it again to hide the curve.",
+    TurningPoint "turning-point" Time Hidden "turning point" =>
         "Go to the turning point of that curve: the step at which it rises most.",
-    Track "track" Time Hidden "track" also "eye watch", Main: key('*') =>
+    Track "track" Time Hidden "track" also "eye watch" =>
         "Keep an eye on a condition: a lane under the timeline shows when it was true. The same list removes the lane.",
     TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
         "Go on with the preset's story, to its next sentence or question; on the way there, do not wait.",
     TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
         "Go back to the sentence or question before.",
-    NextStep "next-step" Time Hidden "next step", Main: key(';') =>
+    NextStep "next-step" Time Hidden "next step" =>
         "Do only the next step of the preset.",
-    Verdicts "verdicts" Views Aside "verdicts", Main History: key('E') =>
+    Verdicts "verdicts" Views Aside "verdicts" =>
         "List every verdict with what shows it, and stop the clock at the next anomaly of a kind.",
     NextView "next-view" Views Shown "view", Main: Key(Tab) =>
         "Show the next view.",
-    PreviousView "previous-view" Views Hidden "previous view", Main: Key(BackTab) =>
+    PreviousView "previous-view" Views Hidden "previous view" =>
         "Show the previous view.",
-    NextLayout "layout" Views Hidden "layout", Main: key('#') =>
+    NextLayout "layout" Views Hidden "layout" =>
         "Arrange the cluster view in another way: grid, ring, a box for each zone.",
     Knobs "knobs" Views Shown "knobs", Main: key('K') =>
         "Show every setting that can be turned live: arrows choose and turn, Enter types.",
-    Closer "closer" Views Hidden "closer", Main: key('{') =>
+    Closer "closer" Views Hidden "closer" =>
         "Draw less time in the space-time view, in more detail.",
-    Wider "wider" Views Hidden "wider", Main: key('}') =>
+    Wider "wider" Views Hidden "wider" =>
         "Draw more time in the space-time view.",
-    Fog "fog" Views Hidden "fog of war", Main: key('v') =>
+    Fog "fog" Views Hidden "fog of war" =>
         "Fog of war: only what the selected replica can know, from what it was told; again: only what the client can know, from its answers; again: everything.",
     Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
         "Side by side on one clock: the same seed under another setting from the beginning, or an abandoned future; pressed again, end.",
-    NextTheme "next-theme" Views Hidden "theme" also "colours colors", Main History: key('t') =>
+    NextTheme "next-theme" Views Hidden "theme" also "colours colors" =>
         "Change the theme: dark, light, high contrast, monochrome.",
-    Names "names" Views Hidden "names" also "privacy participants", Main: key('@') =>
+    Names "names" Views Hidden "names" also "privacy participants" =>
         "Put numbers for the names of all who joined by phone, wherever they stand on the screen, or show them again.",
     Big "big" Views Hidden "big", Main: key('b') =>
         "The big mode for projectors, or back: sentences, answers and values in large letters, one view at a time.",
-    Copy "copy" Program Hidden "copy", Main History: key('y'); Choice Help: Control('y') =>
-        "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, its line.",
-    CopyCommand "copy-command" Program Hidden "share", Main: key('Y') =>
+    Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
+        "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, Ctrl-Y copies its line.",
+    CopyCommand "copy-command" Program Hidden "share" =>
         "Copy the link to this moment, or a command line that opens the run again.",
-    Palette "palette" Program Hidden "palette", Main: key(':'), Control('p') =>
-        "Find anything by its name: actions, views, themes, presets.",
+    Palette "palette" Program Hidden "palette", Main Question: key(':') =>
+        "Run any action by its name, also one without a key; find views, themes and presets.",
     OpenPreset "open-preset" Program Hidden "presets" also "load", Main: Control('o') =>
         "Open a preset.",
-    Save "save" Program Hidden "save", Main: key('s') =>
+    Save "save" Program Hidden "save" =>
         "Save the session up to now as a preset in the working directory: it replays identically.",
-    Resume "resume" Program Hidden "resume", Main: key('U') =>
+    Resume "resume" Program Hidden "resume" =>
         "Resume the last session where it ended, also after a kill: its run, its story, its class and their votes.",
-    Screenshot "screenshot" Program Hidden "screenshot", Main: key('S') =>
+    Screenshot "screenshot" Program Hidden "screenshot" =>
         "Save the screen as an SVG picture in the working directory.",
-    Record "record" Program Hidden "record" also "video", Main Question: Control('s') =>
-        "Record the screen as an asciicast (2, or 3 by --cast v3 or the palette) in the working directory; pressed again, stop.",
-    Redraw "redraw" Program Hidden "redraw", Main Prompt Choice Help Question History: Control('l') =>
+    Record "record" Program Hidden "record" also "video" =>
+        "Record the screen as an asciicast (2, or 3 by --cast v3 or the palette) in the working directory; run it again to stop.",
+    Redraw "redraw" Program Hidden "redraw" =>
         "Draw the whole screen again.",
     Suspend "suspend" Program Hidden "suspend", Main Prompt Choice Help Question History: Control('z') =>
         "Return to the shell; `fg` comes back.",
@@ -290,12 +322,12 @@ pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| {
         .collect()
 });
 
-fn view_entry((view, name, doc, keys): crate::tui::views::ViewKeyBinding) -> ActionEntry {
+fn view_entry((view, name, doc, _): crate::tui::views::ViewKeyBinding) -> ActionEntry {
     ActionEntry {
         action: Action::Show(view),
         name,
         group: ActionGroup::Views,
-        keys,
+        keys: &[],
         label: name,
         also: "",
         hint: HintVisibility::Hidden,

@@ -84,7 +84,8 @@ fn every_entry_can_be_named_shown_and_pressed() {
             entry.label
         );
         assert!(
-            !entry.keys.is_empty() && entry.keys.iter().all(|(_, chords)| !chords.is_empty()),
+            !entry.key_names().is_empty()
+                && entry.keys.iter().all(|(_, chords)| !chords.is_empty()),
             "{}",
             entry.name
         );
@@ -114,12 +115,12 @@ fn modifiers_match_exactly() {
     assert_eq!(main(KeyCode::Char('q'), KeyModifiers::CONTROL), None);
     assert_eq!(main(KeyCode::Char('q'), KeyModifiers::ALT), None);
     assert_eq!(
-        main(KeyCode::Char('r'), KeyModifiers::CONTROL),
-        Some(Action::Redo)
+        main(KeyCode::Char('o'), KeyModifiers::CONTROL),
+        Some(Action::OpenPreset)
     );
     assert_eq!(
         main(
-            KeyCode::Char('r'),
+            KeyCode::Char('o'),
             KeyModifiers::CONTROL | KeyModifiers::ALT
         ),
         None
@@ -147,23 +148,37 @@ fn plus_and_equals_both_raise_the_latency() {
 }
 
 #[test]
-fn shift_tab_has_two_spellings() {
-    assert_eq!(
-        main(KeyCode::BackTab, KeyModifiers::SHIFT),
-        Some(Action::PreviousView)
-    );
-    assert_eq!(
-        main(KeyCode::BackTab, KeyModifiers::NONE),
-        Some(Action::PreviousView)
-    );
-    assert_eq!(
-        main(KeyCode::Tab, KeyModifiers::SHIFT),
-        Some(Action::PreviousView)
-    );
+fn shift_tab_is_not_tab() {
+    assert_eq!(main(KeyCode::Tab, KeyModifiers::SHIFT), None);
     assert_eq!(
         main(KeyCode::Tab, KeyModifiers::NONE),
         Some(Action::NextView)
     );
+}
+
+/// Aliases count, and a range counts as one key.
+#[test]
+fn at_most_45_keys_are_bound_on_the_main_screen() {
+    let chords = TABLE
+        .iter()
+        .flat_map(|entry| entry.keys_in(KeymapLayer::Main));
+    let keys: Vec<String> = chords.map(KeyChord::to_string).collect();
+    assert!(keys.len() <= 45, "{} keys: {keys:?}", keys.len());
+}
+
+#[test]
+fn an_action_without_a_key_is_named_by_its_palette_command() {
+    assert_eq!(main_key(Action::Redo), ":redo");
+    assert_eq!(
+        key_in(KeymapLayer::Question, Action::Redo).as_deref(),
+        Some(":redo")
+    );
+    assert_eq!(key_in(KeymapLayer::Prompt, Action::Redo), None);
+    assert_eq!(
+        action_of_key(KeymapLayer::Main, ":redo"),
+        Some(Action::Redo)
+    );
+    assert_eq!(action_of_key(KeymapLayer::Main, ":"), Some(Action::Palette));
 }
 
 #[test]
@@ -226,12 +241,12 @@ fn every_layer_can_be_left() {
 fn keys_are_shown_as_people_write_them() {
     let shown = |action| keys_of(action);
     assert_eq!(shown(Action::Write), "w");
-    assert_eq!(shown(Action::Redo), "Ctrl-R");
-    assert_eq!(shown(Action::Help), "? F1");
+    assert_eq!(shown(Action::Redo), ":redo");
+    assert_eq!(shown(Action::Help), "?");
     assert_eq!(shown(Action::Pick(3)), "1-9");
     assert_eq!(shown(Action::PauseOrRun), "Space");
-    assert_eq!(shown(Action::PreviousView), "S-Tab");
-    assert_eq!(shown(Action::Up), "Up k");
+    assert_eq!(shown(Action::PreviousView), ":previous-view");
+    assert_eq!(shown(Action::Up), "Up");
     assert_eq!(shown(Action::Close), "Esc");
     assert_eq!(shown(Action::PageDown), "PageDown");
     assert_eq!(key_in(KeymapLayer::Main, Action::Quit), Some("q".into()));
@@ -252,7 +267,7 @@ fn the_markdown_table_has_a_row_for_every_action_and_group() {
     assert!(table.contains(
         "| `w` | write | Write the next value at the selected replica, as the selected client. |\n"
     ));
-    assert!(table.contains("| `?` `F1` | help |"));
+    assert!(table.contains("| `?` | help |"));
     assert!(
         table.lines().all(|line| line.matches('|').count() == 4),
         "{table}"

@@ -310,7 +310,7 @@ fn other_views_and_questions_are_there_as_ever() {
     }
     assert_eq!(stage.ui.view, View::Cluster);
     // In the fog, too, the line that answers a key stays free.
-    for keys in ["bnn", "bvnn"] {
+    for keys in ["bnn", "b:fog⏎nn"] {
         let mut stage = Stage::new(lesson());
         stage.keys(keys);
         stage.keys("ß");

@@ -72,7 +72,8 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
         .flat_map(|(keys, what)| beside(keys, what))
         .collect();
     all.extend(
-        [("#", "as a ring"), ("v", "in fog")].map(|(keys, what)| (View::Cluster, keys, what)),
+        [(":layout⏎", "as a ring"), (":fog⏎", "in fog")]
+            .map(|(keys, what)| (View::Cluster, keys, what)),
     );
     for (view, keys, what) in all.into_iter().step_by(every(8)) {
         for size in [(80, 24), (200, 55)] {

@@ -64,11 +64,11 @@ fn phones_count_beside_the_hands_and_hear_what_came_out() {
 fn a_question_that_is_put_aside_keeps_its_votes() {
     let mut stage = asked();
     assert!(stage.ui.class.vote("ada", 1));
-    for keys in ["J⎋", "JJ", "⎋⎋"] {
+    for keys in [":join⏎⎋", ":join⏎:join⏎", "⎋⎋"] {
         stage.keys(keys);
         assert!(matches!(stage.ui.overlay, Overlay::Question), "{keys}");
     }
-    stage.keys("J");
+    stage.keys(":join⏎");
     assert!(stage.text(80, 24).contains("Nobody can join yet"));
     assert!(stage.ui.class.vote("ben", 1), "phones go on voting");
     let read = ClientOperation {
@@ -154,14 +154,14 @@ fn open() -> Stage {
         codes: Some(codes),
         clock: ClockMode::WallClock,
     }));
-    stage.keys("J");
+    stage.keys(":join⏎");
     stage
 }
 
 pub(super) fn states() -> Vec<State> {
     stages![
         ("join", joined()),
-        ("join-closed", Stage::after(3, "J")),
+        ("join-closed", Stage::after(3, ":join⏎")),
         ("question-by-phone", asked())
     ]
 }
@@ -246,7 +246,7 @@ fn a_camera_reads_the_address_in_every_theme_and_the_next_one_after_a_key() {
             }
         }
     }
-    stage.keys("l");
+    stage.keys("►");
     let read = scanned(&stage.buffer(200, 55), ThemeKind::Mono);
     assert_eq!(read.as_deref(), Some("HTTP://10.20.30.40:8080/?code=K7QM"));
 }
@@ -273,7 +273,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
         stage.ui.class.join(None, name, name).expect("a place");
     }
     // The newest stands first.
-    stage.keys("jD");
+    stage.keys("▼:delete⏎");
     let standing = |name| {
         stage
             .ui
@@ -298,7 +298,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
         text.contains("3 have joined") && text.contains("@ada") && text.contains("@雷"),
         "{text}"
     );
-    stage.keys("@");
+    stage.keys(":names⏎");
     let text = stage.text(80, 24);
     assert!(
         ["3 have joined", "@1", "@3", "@4"]
@@ -312,7 +312,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
         vec![join],
         CommandSource::Program,
     ))]);
-    stage.keys("J");
+    stage.keys(":join⏎");
     let text = stage.text(120, 36);
     assert!(
         text.contains("@1 joined: at"),
@@ -341,7 +341,7 @@ fn the_view_shows_every_place_and_a_crowded_address_but_no_secret() {
         !text.contains("Nobody") && !text.contains("secret"),
         "{text}"
     );
-    stage.keys("D");
+    stage.keys(":delete⏎");
     let class = stage.ui.class.state();
     assert!(class.session("secret5").is_none() && class.session("secret4").is_some());
 }
@@ -352,7 +352,7 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
     for name in ["1", "b", "c", "d", "e", "f", "g", "h", "i", "j", "2"] {
         stage.ui.class.join(None, name, name).expect("a place");
     }
-    stage.keys("@");
+    stage.keys(":names⏎");
     let text = stage.text(120, 36);
     assert!(
         (1..=11).all(|number| text.contains(&format!("@{number}\n"))),
@@ -363,7 +363,7 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         vec![join],
         CommandSource::Program,
     ))]);
-    stage.keys("J");
+    stage.keys(":join⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("@11 joined: at"), "{text}");
     let client = ClientId::at(stage.snapshot().view.clients.len() - 1);

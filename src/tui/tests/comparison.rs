@@ -95,7 +95,7 @@ fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
 
 #[test]
 fn an_abandoned_future_stands_beside_the_line() {
-    let mut stage = Stage::after(3, "w|| ,,2w|B");
+    let mut stage = Stage::after(3, "w|| ,,2w|:branches⏎");
     stage.keys("beside⏎");
     assert_eq!(stage.ui.view, View::Compare);
     let kind = stage

@@ -220,7 +220,7 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
         (stage.ui.selection.client, stage.ui.selection.replica),
         (ClientId(1), NodeId(2))
     );
-    stage.keys("opw");
+    stage.keys(":write-level⏎pw");
     assert_eq!(progress(&stage), GoalProgress::NeedsTime);
 }
 

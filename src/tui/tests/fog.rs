@@ -19,7 +19,7 @@ fn fog(keys: &str) -> String {
 #[test]
 fn the_others_are_what_they_last_said_and_nothing_else_shows() {
     // Green everywhere, and acknowledged; then a partition, and red behind it.
-    let text = fog("w|||||1p2w|||1v");
+    let text = fog("w|||||1p2w|||1:fog⏎");
     assert!(
         text.contains("only what ams can know") && text.contains("heard of 2 of 2 others"),
         "{text}"
@@ -42,7 +42,7 @@ fn the_others_are_what_they_last_said_and_nothing_else_shows() {
 
 #[test]
 fn another_replica_knows_other_things() {
-    let text = fog("w|||v2");
+    let text = fog("w|||:fog⏎2");
     assert!(
         text.contains("only what lon can know") && text.contains("never heard of"),
         "{text}"
@@ -55,7 +55,7 @@ fn who_is_picked_in_fog_is_the_one_whose_knowledge_is_drawn() {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
     let mut stage = Stage::new(scenario);
-    stage.keys("w|||||v");
+    stage.keys("w|||||:fog⏎");
     for (key, name, heard) in [
         ("1", "ams", "2"),
         ("2", "lon", "1"),
@@ -77,7 +77,15 @@ fn who_is_picked_in_fog_is_the_one_whose_knowledge_is_drawn() {
 
 #[test]
 fn another_view_and_an_explanation_lift_the_fog() {
-    for keys in ["v⇥", "ve", "vK", "v⏎", "vvv", "vv⇥", "vve"] {
+    for keys in [
+        ":fog⏎⇥",
+        ":fog⏎e",
+        ":fog⏎K",
+        ":fog⏎⏎",
+        ":fog⏎:fog⏎:fog⏎",
+        ":fog⏎:fog⏎⇥",
+        ":fog⏎:fog⏎e",
+    ] {
         let text = fog(keys);
         assert!(!text.contains("can know"), "{keys}\n{text}");
     }
@@ -86,7 +94,7 @@ fn another_view_and_an_explanation_lift_the_fog() {
 #[test]
 fn where_replicas_do_not_say_what_they_hold_there_is_no_fog_and_the_screen_says_so() {
     let mut stage = Stage::new(monitored());
-    stage.keys("v");
+    stage.keys(":fog⏎");
     let text = stage.text(80, 24);
     assert!(text.contains("there is no fog here"), "{text}");
 }
@@ -96,8 +104,8 @@ fn in_fog_no_list_tells_what_the_replica_cannot_know() {
     let mut scenario = favourite_colour(3);
     scenario.settings.anti_entropy = None;
     let mut stage = Stage::new(scenario);
-    stage.keys("wv");
-    for key in ["d", "E", "]", "/"] {
+    stage.keys("w:fog⏎");
+    for key in ["d", ":verdicts⏎", ":next-anomaly⏎", "/"] {
         stage.keys(key);
         assert!(
             matches!(stage.refusal(), Some(Refusal::HiddenByFog { .. })),
@@ -110,14 +118,14 @@ fn in_fog_no_list_tells_what_the_replica_cannot_know() {
             "{key}\n{text}"
         );
     }
-    stage.keys("vvd");
+    stage.keys(":fog⏎:fog⏎d");
     assert!(stage.text(80, 24).contains("w1"), "{}", stage.text(80, 24));
 }
 
 #[test]
 fn a_client_knows_what_it_was_answered_and_nothing_else() {
     // Green is written behind a partition; blue is read on the other side.
-    let text = fog("1pw2r||vv");
+    let text = fog("1pw2r||:fog⏎:fog⏎");
     assert!(text.contains("only what you can know"), "{text}");
     assert!(text.contains("you: answers of 2 of 3 replicas"), "{text}");
     assert_eq!(
@@ -138,11 +146,11 @@ fn a_client_knows_what_it_was_answered_and_nothing_else() {
             "{hidden:?} is no knowledge of a client\n{text}"
         );
     }
-    let text = fog("2cvv2r|");
+    let text = fog("2c:fog⏎:fog⏎2r|");
     assert!(
         text.contains("answers of 0 of 3"),
         "one who is down says nothing: {text}"
     );
-    let text = fog("oooovvw");
+    let text = fog(":write-level⏎:write-level⏎:write-level⏎:write-level⏎:fog⏎:fog⏎w");
     assert!(text.contains("waits for 1"), "{text}");
 }

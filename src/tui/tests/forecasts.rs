@@ -42,7 +42,7 @@ fn turning_a_level_turns_the_prediction() {
         "{}",
         stage.text(200, 55)
     );
-    stage.keys("ll");
+    stage.keys("►►");
     assert_eq!(missed(&stage), 0, "W = 3");
     assert!(stage.text(200, 55).contains("predicted 0 %"));
 }

@@ -68,7 +68,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Versions over time",
         preset: "favorite-color",
-        keys: "|||w|| |||H·",
+        keys: "|||w|| |||:versions⏎·",
         size: PROJECTOR,
         see: "Which value each replica showed, from when until when: blue, then green, 2 s later at the next one. \
               Stretches of `▯` are stale.",
@@ -76,7 +76,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Fog of war",
         preset: "favorite-color",
-        keys: "w|| ||||1p2w|||1v·",
+        keys: "w|| ||||1p2w|||1:fog⏎·",
         size: PROJECTOR,
         see: "Only what the first replica can know, behind a partition that it cannot see: the others are what they last \
               said. `v` again: what the client can know; once more, and the fog lifts.",
@@ -134,7 +134,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Every setting, live",
         preset: "favorite-color",
-        keys: "Klj",
+        keys: "K►▼",
         size: PROJECTOR,
         see: "What can be turned while the cluster runs, with a sentence on what it means.",
     },
@@ -156,7 +156,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "The ring",
         preset: "dynamo-sloppy",
-        keys: "#n",
+        keys: ":layout⏎n",
         size: PROJECTOR,
         see: "`#` arranges the replicas clockwise in the order of the ring. The key is on the first three of its \
               preference list; the others stand in for them.",
@@ -164,7 +164,7 @@ const PLATES: [Plate; 19] = [
     Plate {
         title: "Zones",
         preset: "cassandra-multi-dc",
-        keys: "##nn|",
+        keys: ":layout⏎:layout⏎nn|",
         size: PROJECTOR,
         see: "`#` once more: a box for each data centre. What passes between them is in the street between the boxes, \
               and so is the partition.",

@@ -119,7 +119,10 @@ fn play(name: &str, scene: &Scene) {
                 let what = format!("{name}: {action} ({chord} in {layer:?})");
                 let keys = keys_of(chord);
                 let (code, _) = strokes(&keys).next().expect("a key");
-                let bound = lookup(stage.ui.layer(), event(code)).and_then(registry::entry);
+                let bound = chord.strip_prefix(':').and_then(registry::named);
+                let bound = bound
+                    .or_else(|| lookup(stage.ui.layer(), event(code)))
+                    .and_then(registry::entry);
                 assert_eq!(bound.map(|entry| entry.name), Some(action), "{what}");
                 see(&mut stage, &what, &keys, effect);
             }
@@ -169,7 +172,7 @@ fn value(stage: &Stage, index: usize) -> String {
 #[test]
 fn a_partition_is_drawn_up_by_hand_and_may_stop_one_way_only() {
     // lon over to the first side; then the partition.
-    let mut stage = Stage::after(3, "Glon: other⏎");
+    let mut stage = Stage::after(3, ":groups⏎lon: other⏎");
     stage.act(KeymapLayer::Choice, Action::EraseAll);
     stage.keys("⏎");
     assert!(
@@ -177,9 +180,9 @@ fn a_partition_is_drawn_up_by_hand_and_may_stop_one_way_only() {
         "{:?}",
         stage.snapshot().view.sides
     );
-    stage.keys("Gheal⏎");
+    stage.keys(":groups⏎heal⏎");
     assert_eq!(stage.snapshot().view.partitions.len(), 0);
-    stage.keys("1Gone way⏎");
+    stage.keys("1:groups⏎one way⏎");
     assert_eq!(
         stage.snapshot().view.partitions.len(),
         2,
@@ -218,7 +221,7 @@ fn a_repair_by_hand_brings_what_a_replica_missed() {
 #[test]
 fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
     let mut stage = Stage::new(crowded());
-    stage.keys("iI⏎");
+    stage.keys("i:session⏎⏎");
     assert_eq!(
         stage.snapshot().view.clients[1].policy.guarantees,
         [SessionGuarantee::ReadYourWrites]
@@ -235,25 +238,25 @@ fn a_session_is_promised_what_its_list_says_and_keys_can_follow_its_route() {
 
 #[test]
 fn a_marked_moment_is_gone_back_to_and_its_mark_taken_away() {
-    let mut stage = Stage::after(3, "w|| m");
+    let mut stage = Stage::after(3, "w|| :mark⏎");
     let marked = stage.snapshot().view.position;
-    stage.keys(" ||| mB⏎");
+    stage.keys(" ||| :mark⏎:branches⏎⏎");
     assert_eq!(
         (stage.snapshot().view.position, stage.ui.layer()),
         (marked, KeymapLayer::Main)
     );
-    stage.keys("m");
+    stage.keys(":mark⏎");
     assert_eq!(stage.ui.marks.len(), 1);
 }
 
 #[test]
 fn y_copies_what_is_chosen() {
     for (keys, what, text) in [
-        ("2y", "the line of lon", "2 lon"),
-        ("w|2rey", "the explanation of lon", "lon is STALE"),
-        ("w|⏎y", "all about ams", "green"),
-        ("w|⇥⇥y", "the topmost event", "green"),
-        ("w|⇥⇥⇥y", "the chosen operation", "green"),
+        ("2:copy⏎", "the line of lon", "2 lon"),
+        ("w|2re:copy⏎", "the explanation of lon", "lon is STALE"),
+        ("w|⏎:copy⏎", "all about ams", "green"),
+        ("w|⇥⇥:copy⏎", "the topmost event", "green"),
+        ("w|⇥⇥⇥:copy⏎", "the chosen operation", "green"),
         (
             "?Partition the link\u{19}",
             "the chosen line",
@@ -295,7 +298,7 @@ fn a_key_that_does_nothing_here_says_why() {
         ("Z", is_not("ams", NodeStatus::Frozen)),
         ("cz", is("ams", NodeStatus::Crashed)),
         ("pp", Refusal::AlreadyIsolated("ams".into())),
-        ("F", Refusal::NoPrimary),
+        (":promote⏎", Refusal::NoPrimary),
         ("cf", is("ams", NodeStatus::Crashed)),
         ("zf", is("ams", NodeStatus::Frozen)),
         (
@@ -305,8 +308,8 @@ fn a_key_that_does_nothing_here_says_why() {
                 number: 9,
             },
         ),
-        ("B", Refusal::NoBranches),
-        ("mmB", Refusal::NoBranches),
+        (":branches⏎", Refusal::NoBranches),
+        (":mark⏎:mark⏎:branches⏎", Refusal::NoBranches),
         ("X2", Refusal::LinkNotPartitioned("ams–lon".into())),
     ] {
         assert_eq!(Stage::after(3, keys).refusal(), Some(&why), "{keys:?}");
@@ -314,11 +317,11 @@ fn a_key_that_does_nothing_here_says_why() {
     assert!(Stage::after(3, "u").status().contains("nothing"));
     let mut set = Stage::new(monitored());
     for (keys, why) in [
-        ("F", Refusal::AlreadyPrimary("ams".into())),
+        (":promote⏎", Refusal::AlreadyPrimary("ams".into())),
         ("f", Refusal::NoRepair("primary")),
-        ("o", Refusal::NoLevels("primary")),
-        ("2cF", is("lon", NodeStatus::Crashed)),
-        ("CzF", is("lon", NodeStatus::Frozen)),
+        (":write-level⏎", Refusal::NoLevels("primary")),
+        ("2c:promote⏎", is("lon", NodeStatus::Crashed)),
+        ("Cz:promote⏎", is("lon", NodeStatus::Frozen)),
     ] {
         set.keys(keys);
         assert_eq!(set.refusal(), Some(&why), "{keys:?}");
@@ -333,7 +336,7 @@ fn a_key_that_does_nothing_here_says_why() {
 #[test]
 fn every_rule_of_a_session_goes_round_and_its_list_shows_it() {
     let mut stage = Stage::new(crowded());
-    stage.keys("2I");
+    stage.keys("2:session⏎");
     for row in 0..9 {
         stage.code(KeyCode::Home);
         for _ in 0..row {

@@ -34,7 +34,7 @@ fn with_curve(mut stage: Stage) -> Stage {
 
 #[test]
 fn a_lane_reaches_back_to_the_beginning_follows_an_undo_and_can_be_removed() {
-    let mut stage = Stage::after(3, "|w||| *⏎");
+    let mut stage = Stage::after(3, "|w||| :track⏎⏎");
     let lane = first_lane(&mut stage);
     let parts: Vec<&str> = lane.split_whitespace().collect();
     assert!(
@@ -49,15 +49,15 @@ fn a_lane_reaches_back_to_the_beginning_follows_an_undo_and_can_be_removed() {
             .chars()
             .all(|cell| cell == '█')
     );
-    stage.keys("*⏎");
+    stage.keys(":track⏎⏎");
     assert_eq!(stage.snapshot().condition_lane, None);
 }
 
 #[test]
 fn an_instant_is_visible_and_a_key_may_be_younger_than_the_run() {
-    let mut stage = Stage::after(3, "|w|2r*stale read⏎");
+    let mut stage = Stage::after(3, "|w|2r:track⏎stale read⏎");
     assert_eq!(first_lane(&mut stage).trim(), "▄");
-    stage.keys("Wtea key=drink⏎ | *typed⏎tea key=drink⏎");
+    stage.keys("Wtea key=drink⏎ | :track⏎typed⏎:next-theme⏎ea ▲e:copy⏎=drink⏎");
     assert!(
         first_lane(&mut stage).trim().starts_with("▄█"),
         "{}",
@@ -68,12 +68,12 @@ fn an_instant_is_visible_and_a_key_may_be_younger_than_the_run() {
 #[test]
 fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_its_line() {
     let mut stage = Stage::new(Scenario::find("lossy-network").expect("built in"));
-    stage.keys("^");
+    stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoLuckCurve));
-    stage.keys("]|]|%");
+    stage.keys(":next-anomaly⏎|:next-anomaly⏎|:luck-curve⏎");
     let mut stage = with_curve(stage);
     let curve = stage.snapshot().luck_curve.clone().expect("a curve");
-    stage.keys("^");
+    stage.keys(":turning-point⏎");
     assert_eq!(Some(stage.snapshot().view.position), curve.turning_point());
     assert_eq!(stage.snapshot().luck_curve, Some(curve));
     stage.keys("p");
@@ -82,8 +82,8 @@ fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_it
 
 #[test]
 fn both_lanes_are_drawn_at_any_size_in_big_mode_and_in_ascii() {
-    let mut stage = with_curve(Stage::after(3, "w|2re%*⏎"));
-    stage.keys("^");
+    let mut stage = with_curve(Stage::after(3, "w|2re:luck-curve⏎:track⏎⏎"));
+    stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoTurningPoint));
     for keys in ["", "e", "b", "⇥"] {
         stage.keys(keys);

@@ -16,7 +16,7 @@ fn the_ring_marks_the_preference_list_of_the_shown_key() {
     let mut scenario = favourite_colour(6);
     scenario.settings.copies = 3;
     let mut stage = Stage::new(scenario);
-    stage.keys("#");
+    stage.keys(":layout⏎");
     let list: Vec<String> = stage.snapshot().preference[0]
         .iter()
         .map(|(node, _)| stage.snapshot().replica_name(*node).to_owned())
@@ -40,7 +40,10 @@ fn the_ring_marks_the_preference_list_of_the_shown_key() {
 
 #[test]
 fn a_click_picks_a_replica_in_every_layout() {
-    for (keys, layout) in [("#", ClusterLayout::Ring), ("##", ClusterLayout::Zones)] {
+    for (keys, layout) in [
+        (":layout⏎", ClusterLayout::Ring),
+        ("##", ClusterLayout::Zones),
+    ] {
         for (width, height) in SIZES {
             let mut stage = Stage::new(crowded());
             stage.keys(keys);
@@ -73,7 +76,7 @@ fn a_click_picks_a_replica_in_every_layout() {
 
 #[test]
 fn the_arrows_reach_every_replica_in_every_layout() {
-    for keys in ["#", "##"] {
+    for keys in [":layout⏎", "##"] {
         let mut stage = Stage::new(crowded());
         stage.keys(keys);
         stage.text(80, 24);
@@ -96,12 +99,12 @@ fn the_arrows_reach_every_replica_in_every_layout() {
 
 #[test]
 fn where_there_is_no_room_for_a_layout_one_line_says_so() {
-    let mut stage = Stage::after(64, "#");
+    let mut stage = Stage::after(64, ":layout⏎");
     let text = stage.text(80, 24);
     assert!(text.contains("too little room for a ring"), "{text}");
-    let mut stage = Stage::after(1_000, "#");
+    let mut stage = Stage::after(1_000, ":layout⏎");
     assert!(stage.text(80, 24).contains("too little room for a ring"));
-    let mut stage = Stage::after(24, "#");
+    let mut stage = Stage::after(24, ":layout⏎");
     let text = stage.text(200, 55);
     assert!(text.contains("N is 24"), "{text}");
     let mut stage = Stage::after(3, ":layout zones⏎");

@@ -1,6 +1,6 @@
 //! The view of operations over a run: what it shows, where it leads.
 
-use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
 use crate::tui::{
     registry::{Action, KeymapLayer},
@@ -58,7 +58,7 @@ fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
         "{text}"
     );
     let mut stage = Stage::new(favourite_colour(3));
-    stage.keys("oo2c3c1w⇥⇥⇥");
+    stage.keys(":write-level⏎:write-level⏎2c3c1w⇥⇥⇥");
     let text = stage.text(120, 36);
     assert!(text.contains("refused: UNAVAILABLE "), "{text}");
 }
@@ -68,7 +68,7 @@ fn what_still_waits_and_what_nobody_knows_are_told_apart() {
     let mut scenario = hinting();
     scenario.settings.timeout = crate::base::SimDuration::secs(2);
     let mut stage = Stage::new(scenario);
-    stage.keys("oo1pw⇥⇥⇥");
+    stage.keys(":write-level⏎:write-level⏎1pw⇥⇥⇥");
     assert!(
         stage.text(80, 24).contains("waiting"),
         "{}",
@@ -141,7 +141,7 @@ fn keys_of_the_table_lie_over_those_of_the_laboratory_and_the_others_act_as_ever
     stage.keys("r");
     assert_eq!(chosen(&stage), Some(23), "the newest is followed");
     assert_eq!(stage.snapshot().operations.operations.len(), 24);
-    stage.code(KeyCode::BackTab);
+    stage.run("previous-view");
     assert_eq!(
         (stage.ui.view, stage.ui.layer()),
         (View::Events, KeymapLayer::Main)
@@ -184,7 +184,7 @@ fn a_filter_is_heard_while_it_is_typed_and_dropped_by_escape() {
 
 #[test]
 fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
-    let mut stage = Stage::after(3, "oow|2p3c|||⇥⇥⇥");
+    let mut stage = Stage::after(3, ":write-level⏎:write-level⏎w|2p3c|||⇥⇥⇥");
     assert!(!stage.text(107, 36).contains("├"), "no room");
     let text = stage.text(110, 36);
     let begin = text

@@ -160,6 +160,9 @@ fn no_hint_names_a_key_that_the_remote_has_taken() {
             let Some(key) = registry::key_in(layer, entry.action) else {
                 continue;
             };
+            if !entry.is_bound_in(layer) {
+                continue;
+            }
             let event = super::stage::key_event(layer, entry.action);
             if registry::lookup(layer, event).is_none_or(|action| !action.is_kind_of(entry.action))
             {

@@ -94,14 +94,17 @@ fn a_line_that_cannot_be_meant_says_what_to_try_and_stays() {
             "Wgreen at=mars⏎",
             "no replica mars; there are ams, lon, nyc",
         ),
-        ("Rkey=nothing⏎", "no key nothing yet; W writes one"),
-        ("Rgreen⏎", "not green"),
-        ("Tsoon⏎", "for example +2s"),
-        ("Lx⏎", "such as `5%`"),
-        ("L1⏎", "write `100%` or `1%`"),
-        ("L5% latency=soon⏎", "for example latency=80ms"),
-        ("L5% order=some⏎", "order is fifo or any"),
-        ("L5% link=ams⏎", "link=ams-nyc"),
+        (
+            ":read-typed⏎key=nothing⏎",
+            "no key nothing yet; W writes one",
+        ),
+        (":read-typed⏎green⏎", "not green"),
+        (":skew-clock⏎soon⏎", "for example +2s"),
+        (":link-faults⏎x⏎", "such as `5%`"),
+        (":link-faults⏎1⏎", "write `100%` or `1%`"),
+        (":link-faults⏎5% latency=soon⏎", "for example latency=80ms"),
+        (":link-faults⏎5% order=some⏎", "order is fifo or any"),
+        (":link-faults⏎5% link=ams⏎", "link=ams-nyc"),
     ] {
         let mut stage = Stage::after(3, keys);
         assert!(
@@ -147,6 +150,27 @@ fn help_is_searched_by_typing_and_runs_what_is_chosen() {
         "nothing to run keeps the list"
     );
     assert_eq!(stage.refusal(), Some(&Refusal::NoMatch));
+}
+
+#[test]
+fn the_palette_finds_every_action_by_its_exact_name() {
+    for entry in crate::tui::registry::TABLE
+        .iter()
+        .filter(|entry| entry.is_in_palette())
+    {
+        let mut stage = Stage::after(3, ":");
+        let snapshot = stage.snapshot();
+        stage.ui.type_text(entry.name, &snapshot);
+        let list = stage
+            .ui
+            .overlay
+            .list_of(ListKind::Palette)
+            .expect("the palette is open");
+        assert_eq!(
+            list.selected_choice(),
+            crate::tui::ui::ListChoice::Action(entry.action)
+        );
+    }
 }
 
 #[test]
@@ -245,7 +269,7 @@ fn escape_leads_back_to_the_cluster() {
 
 #[test]
 fn the_list_of_session_rules_shows_all_of_them_on_the_projector() {
-    let mut stage = Stage::after(3, "I");
+    let mut stage = Stage::after(3, ":session⏎");
     let text = stage.text(80, 24);
     for rule in [
         "read your writes",

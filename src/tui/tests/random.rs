@@ -123,8 +123,10 @@ fn perform(stage: &mut Stage, doing: &Doing) {
     match doing {
         Doing::Bound(index) => {
             let entry = &TABLE[*index];
-            let layer = entry.keys[0].0[0];
-            stage.press(key_event(layer, entry.action));
+            match entry.keys.first() {
+                Some((layers, _)) => stage.press(key_event(layers[0], entry.action)),
+                None => stage.run(entry.name),
+            }
         }
         Doing::Key(character) => stage.code(KeyCode::Char(*character)),
         Doing::Code(code) => stage.press(KeyEvent::new(*code, KeyModifiers::NONE)),

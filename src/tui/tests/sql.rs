@@ -79,12 +79,12 @@ fn a_waiting_commit_stands_on_the_card_and_can_be_cancelled() {
 #[test]
 fn the_advice_leads_through_a_failover_by_hand() {
     let mut stage = stage("postgres-untold-standby");
-    stage.keys("1F");
+    stage.keys("1:promote⏎");
     assert_eq!(
         stage.refusal(),
         Some(&Refusal::AlreadyPrimary("db1".into()))
     );
-    advises(&mut stage, "2F|1w|3", "f: tell db3 to follow db2");
+    advises(&mut stage, "2:promote⏎|1w|3", "f: tell db3 to follow db2");
     card_shows(&mut stage, 3, &["follows db1"]);
     advises(&mut stage, "f⏎|", "f: give db3 the data of db2");
     card_shows(&mut stage, 3, &["cannot follow"]);
@@ -191,7 +191,16 @@ fn no_screen_of_a_sql_database_has_the_words_of_redis() {
         |name: &&str| Scenario::find(name).is_ok_and(|scenario| scenario.settings.sql().is_some());
     for preset in builtin_presets().map(|(name, _)| name).filter(is_sql) {
         let mut stage = stage(preset);
-        for keys in ["w|", "2wr", "p1w|", "c|", "2F|", "PK", "KI", "⎋f"] {
+        for keys in [
+            "w|",
+            "2wr",
+            "p1w|",
+            "c|",
+            "2:promote⏎|",
+            "PK",
+            "K:session⏎",
+            "⎋f",
+        ] {
             stage.keys(keys);
             let text = stage.text(200, 55);
             for word in [

@@ -161,7 +161,8 @@ impl Stage {
         self.obey(effects);
     }
 
-    /// Presses characters; `⏎` is Enter, `⎋` Esc, `⇥` Tab. A bar lets a second pass, and `·` is a [`Self::frame`].
+    /// Presses characters; `⏎` is Enter, `⎋` Esc, `⇥` Tab, `◄►▲▼` are the arrow keys, and
+    /// `:mark⏎` runs an action by its name. A bar lets a second pass, and `·` is a [`Self::frame`].
     pub(crate) fn keys(&mut self, keys: &str) {
         for character in keys.chars() {
             match character {
@@ -170,6 +171,10 @@ impl Stage {
                 '⏎' => self.code(KeyCode::Enter),
                 '⎋' => self.code(KeyCode::Esc),
                 '⇥' => self.code(KeyCode::Tab),
+                '◄' => self.code(KeyCode::Left),
+                '►' => self.code(KeyCode::Right),
+                '▲' => self.code(KeyCode::Up),
+                '▼' => self.code(KeyCode::Down),
                 other => self.code(KeyCode::Char(other)),
             }
         }
@@ -179,15 +184,28 @@ impl Stage {
         self.press(KeyEvent::new(code, KeyModifiers::NONE));
     }
 
-    /// Presses the first key of an action in a layer.
+    /// Runs an action from the palette, as a user does: `:`, its name, Enter.
+    pub(crate) fn run(&mut self, name: &str) {
+        assert!(
+            registry::named(name).is_some(),
+            "no action is called {name}"
+        );
+        self.keys(&format!(":{name}⏎"));
+    }
+
+    /// Presses the first key of an action in a layer, or runs an action without a key by its name.
     pub(crate) fn act(&mut self, layer: KeymapLayer, action: Action) {
-        let key = key_event(layer, action);
         assert_eq!(
             self.ui.layer(),
             layer,
             "the layer that {action:?} is pressed in"
         );
-        self.press(key);
+        let entry = registry::entry(action).expect("in the table");
+        if entry.is_bound_in(layer) {
+            self.press(key_event(layer, action));
+        } else {
+            self.run(entry.name);
+        }
     }
 
     pub(crate) fn status(&self) -> String {

@@ -55,7 +55,7 @@ fn the_advice_leads_through_the_first_minute() {
         ],
     );
     assert_eq!(stage.snapshot().run.branches().len(), 1);
-    walk(&mut stage, &[("g||||||||||", "B:")]);
+    walk(&mut stage, &[("g||||||||||", "type :branches")]);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn the_advice_fits_eighty_columns_whatever_names_and_values_are() {
             let mut stage = Stage::new(scenario);
             stage.keys(keys);
             for _ in 0..count {
-                stage.keys("l");
+                stage.keys("►");
                 advice(&stage);
             }
         }
@@ -196,7 +196,10 @@ fn the_advice_knows_who_keeps_a_hint_and_for_whom() {
         "{}",
         stage.text(80, 24)
     );
-    walk(&mut stage, &[("!", "C: restart nyc; it comes back empty")]);
+    walk(
+        &mut stage,
+        &[(":destroy⏎", "C: restart nyc; it comes back empty")],
+    );
 }
 
 #[test]
@@ -210,7 +213,7 @@ fn the_inspector_names_what_is_kept_for_whom() {
 #[test]
 fn the_inspector_tells_a_session_and_its_token() {
     let mut stage = Stage::new(super::pictures::crowded());
-    stage.keys("wI⏎⎋⏎");
+    stage.keys("w:session⏎⏎⎋⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("alice is promised read your"), "{text}");
     assert!(text.contains("token    user123 w1"), "{text}");
@@ -243,7 +246,7 @@ fn the_advice_follows_a_failover() {
 #[test]
 fn the_inspector_holds_an_opinion_against_the_truth() {
     let mut stage = Stage::new(super::pictures::opinionated());
-    stage.keys("3p1D||||||||⏎");
+    stage.keys("3p1:delete⏎||||||||⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("nyc down, yet it is up"), "{text}");
     assert!(text.contains("deleted; remembered for"), "{text}");

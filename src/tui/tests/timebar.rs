@@ -62,7 +62,7 @@ fn the_projector_shows_the_bar_when_time_stands_and_keeps_its_cards_in_place() {
 
 #[test]
 fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_there() {
-    let mut stage = Stage::after(3, "||w|2r |p||m ");
+    let mut stage = Stage::after(3, "||w|2r |p||:mark⏎ ");
     let wrong = stage
         .snapshot()
         .run
@@ -85,7 +85,7 @@ fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_ther
         "what stands in the column is gone to exactly"
     );
     assert!(stage.snapshot().is_in_past());
-    stage.keys("m1w");
+    stage.keys(":mark⏎1w");
     let head = stage.snapshot().end.at;
     assert_eq!((head, stage.snapshot().fork_points().len()), (wrong, 1));
     let shown = bar(&mut stage, 80, 24).expect("the clock stands");
@@ -103,13 +103,13 @@ fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_ther
 
 #[test]
 fn a_mark_on_another_line_is_gone_to_by_its_time_and_never_beyond_the_head() {
-    let mut stage = Stage::after(3, "w||m||||m ");
+    let mut stage = Stage::after(3, "w||:mark⏎||||:mark⏎ ");
     let marks: Vec<SimTime> = stage.ui.marks.iter().map(|mark| mark.at.at).collect();
-    stage.keys("B⏎|");
+    stage.keys(":branches⏎⏎|");
     stage.keys("p");
-    stage.keys("Ba mark⏎");
+    stage.keys(":branches⏎a mark⏎");
     assert_eq!(stage.snapshot().view.position.at, marks[0]);
-    stage.keys("Bnot come⏎");
+    stage.keys(":branches⏎not come⏎");
     assert!(
         matches!(
             stage.refusal(),
@@ -264,7 +264,7 @@ fn a_smaller_cluster_has_nobody_picked_whom_it_lacks() {
 
 #[test]
 fn another_preset_begins_without_the_marks_of_the_last() {
-    let mut stage = Stage::after(3, "w||m");
+    let mut stage = Stage::after(3, "w||:mark⏎");
     assert_eq!(stage.ui.marks.len(), 1);
     stage.ui.reset();
     assert!(stage.ui.marks.is_empty());

@@ -19,7 +19,7 @@ fn preset(name: &str) -> Stage {
 
 /// The next step of the script, to its end.
 fn tell(stage: &mut Stage) {
-    stage.keys("⎋;");
+    stage.keys("⎋:next-step⏎");
     while stage.snapshot().run_until.is_some() {
         stage.wait(1_000);
     }

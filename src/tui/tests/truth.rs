@@ -272,7 +272,7 @@ fn fog_shows_what_was_said_and_not_what_is() {
     scenario.settings.anti_entropy = None;
     let mut stage = Stage::new(scenario);
     // lon tells ams of green; then it takes red, which ams is never told, for a partition stands between.
-    stage.keys("2w|||2p2w|||1v");
+    stage.keys("2w|||2p2w|||1:fog⏎");
     let snapshot = stage.snapshot();
     let held = |node: NodeId| format!("{:?}", snapshot.view.replicas[node.index()].held[0]);
     assert_ne!(held(NodeId(0)), held(NodeId(1)), "they differ");

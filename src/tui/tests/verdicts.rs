@@ -27,7 +27,7 @@ fn an_anomaly_that_is_ahead_is_known_after_going_back_and_gone_with_its_future()
     // Another future begins here: nothing has gone wrong in it.
     stage.keys("w");
     assert_eq!(stage.snapshot().anomaly_counts(), (0, 0));
-    stage.keys("B⏎");
+    stage.keys(":branches⏎⏎");
     assert_eq!(
         stage.snapshot().anomaly_counts(),
         (broken, broken),
@@ -107,7 +107,7 @@ fn badges_say_what_held_what_broke_and_what_nobody_tested() {
         text.contains("RYW x broken x1") && text.is_ascii(),
         "{text}"
     );
-    stage.keys("I");
+    stage.keys(":session⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("x broken 1x"), "{text}");
 }

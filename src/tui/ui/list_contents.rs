@@ -117,20 +117,16 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
 
 /// Everything that has a name: actions, views, layouts, themes, options and presets.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
-    let has_key = |it: &&ActionEntry| {
-        it.is_bound_in(KeymapLayer::Main) && !matches!(it.action, Action::Pick(_))
-    };
     let actions = ActionGroup::ALL
         .into_iter()
         .flat_map(registry::group)
-        .filter(has_key)
+        .filter(|entry| entry.is_in_palette())
         .map(|entry| {
-            let key = registry::main_key(entry.action);
-            ListEntry::new(
-                ListChoice::Action(entry.action),
-                entry.name,
-                format!("{key}  {}", entry.doc),
-            )
+            let text = match entry.palette_command() {
+                Some(_) => entry.doc.to_owned(),
+                None => format!("{}  {}", registry::main_key(entry.action), entry.doc),
+            };
+            ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
         });
     let named =
         |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));

@@ -112,6 +112,9 @@ impl ListEntry {
         match &self.choice {
             ListChoice::Action(action) => {
                 let entry = registry::entry(*action)?;
+                if wanted.trim().trim_start_matches(':') == entry.name {
+                    return Some(MatchRank::Exact);
+                }
                 let name = format!("{} {}", entry.name, entry.label);
                 match_rank(wanted, &name, &format!("{text} {}", entry.also))
             }

@@ -192,7 +192,10 @@ impl QuestionPanel {
                 !matches!(action, Action::TellBack | Action::Backward) && !has_moved_on()
             }
             QuestionPhase::Answered => {
-                matches!(group, Some(ActionGroup::Program | ActionGroup::Move))
+                matches!(
+                    group,
+                    Some(ActionGroup::Program | ActionGroup::Move | ActionGroup::Typing)
+                )
             }
         };
         if !stays {
