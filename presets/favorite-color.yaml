@@ -27,27 +27,27 @@ network:
     - {between: [oslo, tokyo], latency: 3s}
 
 clients:
-  - {name: user123, at: oslo}
-  - {name: friend, at: tokyo}
+  - {name: ann, at: oslo}
+  - {name: ben, at: tokyo}
 
-data: {user123.color: blue}
+data: {color: blue}
 
 script:
-  - say: Three cities hold a copy of user123's favorite color. They all say blue.
+  - say: Three cities hold a copy of Ann's favorite color. They all say blue.
   - pause: 1s
-  - write: {by: user123, key: user123.color, value: green}
-  - say: Oslo has stored green, and has told user123 that it is done. The other two have not heard of it yet.
-    claim: {all: [{replica: oslo, key: user123.color, holds: green}, {replica: tokyo, key: user123.color, holds: blue}]}
+  - write: {by: ann, key: color, value: green}
+  - say: Oslo has stored green and has told Ann OK. Lima and Tokyo have not received it yet.
+    claim: {all: [{replica: oslo, key: color, holds: green}, {replica: tokyo, key: color, holds: blue}]}
   - pause: 1s
-  - predict: A friend in Tokyo looks at the profile now. What color do they see?
+  - predict: Ben, in Tokyo, looks at her profile now. Which color does he see?
     choices: {a: green, b: blue, c: ~}
-  - read: {by: friend, key: user123.color}
+  - read: {by: ben, key: color}
     answer: b
     claim: {read: last, stale: {versions: 1}}
   - say: Blue. The read was answered at once, and it was one version behind.
   - until: converged
-  - say: Now the news has reached everybody, and nobody had to do anything.
-  - read: {by: friend, key: user123.color}
+  - say: Now the write has reached all three, and nobody had to do anything.
+  - read: {by: ben, key: color}
     claim: {all: [{read: last, returns: green}, {read: last, stale: false}]}
 
 expect:

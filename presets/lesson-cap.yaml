@@ -53,7 +53,7 @@ script:
   - heal: all
   - until: converged
   - set: {write: all}
-  - say: The partition is over. Perth answers reads alone and must miss nothing, so all three replicas confirm each write.
+  - say: The partition is over. We want Perth to answer reads alone, and never with old data. So now all three replicas must confirm each write.
     claim: {replica: perth, key: gate, holds: B7}
   - predict: Perth is 140 ms from Oslo. How long does Ann wait for the OK of her next write?
     choices: {a: not at all, b: 140 ms, c: 280 ms}

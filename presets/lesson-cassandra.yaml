@@ -7,15 +7,15 @@ title: "The real ones: Cassandra"
 about: A replica is away for an hour while writes go on. It returns, and is asked at once.
 lesson:
   minutes: 3
-  predict: what a Cassandra node answers that has just come back, and how it catches up
+  predict: what a Cassandra node answers right after a restart, and how it catches up
   terms: [hint]
-  rule: A Cassandra node that returns answers before it catches up. Hints, reads and repairs bring it up to date later.
+  rule: After a restart, a Cassandra node answers at once, even if it has missed writes. Hints, reads and repairs bring it up to date later.
   goal:
     say: Let Cassandra answer with the old order.
     actions: 2
     reached: {read: last, stale: true}
     hints:
-      - One answer is enough here. Who has not heard yet?
+      - One answer is enough here. Who has not received the order yet?
       - Order in Oslo (1, w), and ask Rome at once (3, r).
     solution: [write: {by: ann, key: order, value: tea}, read: {by: ben, key: order}]
 
@@ -39,10 +39,10 @@ script:
     note: Most say b, for a node surely catches up before it serves. Ask who would answer until then.
   - read: {by: ben, key: order, level: one}
     answer: a
-  - say: The old answer. A node does not catch up before it serves. Oslo still believes one node down, Rome, and keeps its hint.
+  - say: The old answer. Rome answers before it has caught up. Oslo thinks that Rome is still down, so it has not sent the hint.
     claim: {read: last, stale: true}
   - until: {replica: rome, key: order, holds: tea}
-  - say: Only now, many seconds later, Oslo hands over the hint. Had Ben asked two of three, he would have seen the tea at once.
+  - say: Many seconds later, Oslo has sent the hint, and Rome has the tea. At QUORUM, Ben would have seen the tea at once.
     claim: {replica: rome, key: order, holds: tea}
 
 expect: [{lost_writes: 0}]

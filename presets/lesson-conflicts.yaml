@@ -40,8 +40,8 @@ script:
   - until: converged
   - read: {by: ann, key: list}
     answer: b
-  - say: The milk is gone. The last write wins, and Ben's has the later stamp. Nobody tells Ann, and her OK stands.
-    claim: {lost_writes: 1}
+  - say: "Eggs. Each write carries a timestamp, and the later one wins: eggs at 0.5 s beat milk at 0 s. Nobody tells Ann that her milk is lost."
+    claim: {all: [{lost_writes: 1}, {read: last, returns: eggs}]}
   - skew: {replica: home, by: +5s}
   - write: {by: ann, key: list, value: tea}
   - until: converged
@@ -54,7 +54,7 @@ script:
     note: Nearly everybody says b, as it was written last. Ask by whose clock.
   - read: {by: ben, key: list}
     answer: a
-  - say: Tea. Its stamp lies in the future. The coffee, written later, has the earlier stamp, and the replica drops it.
+  - say: Tea. The fast clock gave it the timestamp 5.7 s. The coffee came later but got only 0.9 s, so it loses.
     claim: {replica: shop, key: list, holds: tea}
 
 expect: [{lost_writes: 2}]

@@ -39,12 +39,12 @@ script:
     note: Many say b, for two machines hold it. Let them count how many are more than half of four.
   - read: {by: ben, key: balance}
     answer: c
-  - say: An error, though two healthy machines hold 150. Ben has only 2 of the 3 answers that a quorum of four needs.
+  - say: An error, although two healthy machines hold 150. With four copies, a quorum is three. Only two can answer.
     claim: {all: [{replica: bern, key: balance, holds: 150}, {replica: cork, key: balance, holds: 150}, {refused: 1}]}
     note: Ask how many copies survive two losses. The usual answer is four. It takes five, so that three are left.
   - set: {read: one}
   - read: {by: ben, key: balance}
-  - say: How many copies a client waits for is its level. At level ONE, Ben gets 150.
+  - say: "The level is the number of copies that must answer: ONE, QUORUM or ALL. At ONE, Ben gets 150."
     claim: {read: last, returns: 150}
   - set: {write: all}
   - write: {by: ann, key: balance, value: 160}
@@ -64,7 +64,12 @@ script:
       b: {replica: cork, key: balance, holds: 175}
       c: {all: [{write: last, outcome: ok}, {replica: lima, key: balance, lacks: 175}, {replica: rome, key: balance, lacks: 175}]}
     answer: c
-  - say: Right after the OK three of four copies lack it. Of three copies it would be two.
-    claim: {all: [{replica: bern, key: balance, holds: 175}, {replica: cork, key: balance, holds: 150}]}
+  - say: Three. Right after the OK, only Bern has 175. With more copies, more are behind.
+    claim:
+      all:
+        - {replica: bern, key: balance, holds: 175}
+        - {replica: cork, key: balance, holds: 150}
+        - {replica: lima, key: balance, holds: 150}
+        - {replica: rome, key: balance, holds: 150}
 
 expect: [{refused: 2}]

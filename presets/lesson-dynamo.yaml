@@ -44,7 +44,7 @@ script:
   - restart: lima
   - read: {by: ben, key: order}
     answer: c
-  - say: No order, though 2 + 2 is more than 3. Rome and Lima answered first, and neither has it. The stand-ins only keep hints.
+  - say: Ben finds nothing, although R + W > N (2 + 2 > 3). Rome and Lima answered first, and neither has the tea. The stand-ins only keep hints.
     claim: {read: last, stale: true}
   - until: converged
   - say: Oslo's answer comes later and repairs them. Nothing was lost, it was only missed.

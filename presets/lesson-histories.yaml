@@ -30,7 +30,7 @@ data: {x: 0, "y": 0, z: 0, post: none, reply: none}
 script:
   - say: A history is what all clients asked and were told. Linearizable means that one copy could have given these answers, at these times.
     claim: {replica: oslo, key: x, holds: 0}
-  - say: Causal is weaker. No client may see a write without the writes that its writer had made or seen. Clocks do not count.
+  - say: Causal is weaker. If you see Ben's write, you also see all that Ben wrote or read before it. Time does not matter.
     claim: {replica: lima, key: x, holds: 0}
   - write: {by: ann, key: x, value: 1, level: all}
   - pause: 200ms
@@ -41,7 +41,7 @@ script:
   - pause: 200ms
   - read: {by: cleo, key: x}
     claim: {read: last, returns: 1}
-  - predict: Ann writes x = 1, and her OK takes 1.4 s. Ben reads 0 before it, and Cleo reads 1 after it. Which is the strongest model that fits?
+  - predict: Ann writes x = 1 at 0 s and gets her OK at 1.4 s. Ben reads 0 at 0.2 s. Cleo reads 1 at 1.6 s. Which is the strongest model that fits?
     choices: {a: linearizable, b: causal, c: neither}
     note: Many say b, for Ben read after Ann began. Ask at which moment her write took effect.
   - judge: {a: {history: linearizable}, b: {history: causal}, c: {not: {history: causal}}}

@@ -14,7 +14,7 @@ lesson:
     actions: 3
     reached: {time_to_consistency: {max: {at_least: 5s}}}
     hints:
-      - What keeps a replica from hearing of it?
+      - What keeps a replica from receiving it?
       - Cut Perth off (4, p), write in Rome (1, w), let time run (Space), and heal the partition (P) after five seconds.
     solution: [isolate: perth, write: {key: price, value: 12}, pause: 5s, heal: all]
 
@@ -47,8 +47,9 @@ script:
   - pause: 150ms
   - say: Ann writes 13. After 150 ms only Perth lacks it. How far a replica is behind is its lag.
     claim: {all: [{replica: cork, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
-  - say: A reader who picks any of the four gets the old price once in four. Of ten readers at least one does, 94 times in 100.
-    claim: {all: [{replica: bern, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
+  - say: One read in four gets the old price. With ten reads, the chance of at least one old price is 94 %.
+    claim: {all: [{replica: rome, key: price, holds: 13}, {replica: bern, key: price, holds: 13}, {replica: perth, key: price, holds: 12}]}
+    note: Each read picks one of the four at random. All ten miss Perth with a chance of 0.75 to the power of 10, which is 6 %.
   - until: converged
   - isolate: perth
   - write: {by: ann, key: price, value: 15}

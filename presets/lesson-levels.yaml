@@ -8,7 +8,7 @@ lesson:
   minutes: 6
   predict: which level is good enough for a kind of data, and its price in time, errors or stale reads
   terms: [CRDT]
-  rule: Choose the weakest level whose price you can pay. ONE costs stale reads. QUORUM costs time, and errors on the smaller side of a partition.
+  rule: Use ONE if stale reads do no harm. QUORUM is slower, and fails on the smaller side of a partition.
   beyond: No level makes "read, change, write" safe. A balance also needs a write that fails if the value has changed.
   goal:
     say: Pay the price of QUORUM. Let Zoe's like end in an error.
@@ -49,7 +49,7 @@ script:
   - say: An old count. Both read 11, and now every replica holds 12. For likes that is cheap, so ONE is right.
     claim: {all: [{read: last, returns: 11}, {replica: perth, key: likes, holds: 12}, {lost_writes: 0}]}
   - isolate: perth
-  - predict: The cart is a set that merges. It must take Zoe's item even while Perth is cut off. Which level can she use?
+  - predict: The cart is a set that merges. Zoe wants to add a pen while Perth is cut off. Which level can she use?
     choices: {a: only ONE, b: ONE or QUORUM, c: any level}
     note: Some want QUORUM, for a cart is money. Ask what Zoe does when the shop refuses her item.
   - add: {by: zoe, key: cart, value: pen, level: quorum}
@@ -57,22 +57,24 @@ script:
   - add: {by: zoe, key: cart, value: pen}
   - judge: {a: {all: [{timed_out: 2}, {write: last, outcome: ok}]}, b: {timed_out: 1}, c: {timed_out: 0}}
     answer: a
-  - say: "Only ONE: QUORUM and ALL ended in a timeout. The price: Oslo shows the cart without the pen until the partition ends."
+  - say: Only ONE. Zoe adds a pen, and Perth can reach no other replica. Oslo lacks the pen until the partition ends.
     claim: {all: [{replica: perth, key: cart, holds: [book, pen]}, {replica: oslo, key: cart, holds: book}]}
   - heal: all
   - until: converged
-  - predict: A read of the balance must never miss a confirmed write. Which is the cheapest level for both that ensures it?
+  - predict: A read of the balance must never miss a confirmed write. Reads and writes use the same level. Which is the lowest level that is enough?
     choices: {a: ONE, b: QUORUM, c: ALL}
     note: Some say c. It works too, but then one failed machine stops everything.
   - write: {by: ann, key: balance, value: 80}
   - read: {by: zoe, key: balance}
+  - say: First try ONE. Ann writes 80 and is told OK, but Zoe still reads the old 100.
+    claim: {all: [{write: last, outcome: ok}, {read: last, returns: 100}, {read: last, stale: true}]}
   - set: {write: quorum, read: quorum}
   - write: {by: ann, key: balance, value: 60}
   - until: {write: last, by: ann, took: 80ms}
   - read: {by: zoe, key: balance}
   - judge: {a: {stale_reads: 2}, b: {read: last, stale: false}}
     answer: b
-  - say: QUORUM. Zoe reads Ann's confirmed 60. The run tried ONE first, with another balance, and that read was stale.
+  - say: QUORUM is enough. At QUORUM, Ann writes 60, and Zoe reads 60.
     claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
   - say: "The price: Ann waited 80 ms for her write, and Zoe 280 ms for her read. During a partition Perth would answer nothing."
     claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}

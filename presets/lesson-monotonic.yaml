@@ -9,7 +9,7 @@ lesson:
   predict: whether a reload can show an older value than before, and what prevents that
   terms: [monotonic reads]
   rule: With monotonic reads, a session never sees time go back. Read-your-writes does not promise that.
-  beyond: The value may still be old. It is only no older than what this session has seen.
+  beyond: The value may still be old. But it is never older than a value that this session has already read.
   goal:
     say: Let Ben see a goal, and then the score from before it.
     actions: 3
@@ -39,8 +39,8 @@ script:
     note: Many say b, because of the promise. Ask what Ben has written.
   - read: {by: ben, at: far, key: goals}
     answer: a
-  - say: "0: the goal is gone again. Read-your-writes does not help, for Ben wrote nothing. What breaks is called monotonic reads."
-    claim: {violated: monotonic_reads, by: ben}
+  - say: "0. Read-your-writes does not help, because Ben wrote nothing. He needs another promise: monotonic reads."
+    claim: {all: [{read: last, returns: 0}, {violated: monotonic_reads, by: ben}]}
   - until: converged
   - set: {client: ben, guarantees: [monotonic_reads], by: token, when_unable: wait}
   - write: {by: ann, key: goals, value: 2}

@@ -39,11 +39,11 @@ script:
   - read: {by: bob, key: balance}
   - judge: {a: {stale_reads: 0}, b: {read: last, stale: false}}
     answer: b
-  - say: Two. Alice wrote 150 and was told OK. Carol asked one replica and missed it. Bob asked two and got it.
+  - say: Two. Alice wrote 150. Carol read at ONE and got the old 100. Bob asked two replicas and got 150.
     claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
   - pause: 2s
   - compare: {set: [levels=quorum], words: QUORUM for both}
-  - say: "The same steps with QUORUM throughout: no stale read. If R + W > N, those who answer and those who confirm share a replica."
+  - say: "With QUORUM for all, no read is stale. R + W > N (2 + 2 > 3), so every read asks at least one replica that has the write."
     claim: {stale_reads: 1}
   - isolate: nyc
   - read: {by: carol, key: balance}

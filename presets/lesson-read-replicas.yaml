@@ -17,7 +17,7 @@ lesson:
     hints:
       - The primary has her write at once. A replica needs 400 ms more.
       - Write at db1 (1, w), and read at db2 at once (2, r).
-    solution: [write: {at: db1, key: city, value: Rome}, read: {at: db2, key: city}]
+    solution: [write: {at: db1, key: photo, value: dog}, read: {at: db2, key: photo}]
 
 system: postgres
 cluster:
@@ -25,44 +25,44 @@ cluster:
   replication: {postgres: {apply: 400ms}}
 network: {latency: 1ms}
 clients: [{name: ann, at: db2, route: round_robin}]
-data: {city: Oslo}
+data: {photo: cat}
 
 script:
   - say: One server, the primary db1, takes all writes. It sends them to two read replicas (standbys), which answer the reads.
-    claim: {all: [{primary: db1}, {replica: db1, key: city, holds: Oslo}]}
-  - predict: Ann saves Rome. The write reaches both replicas in 1 ms. What does she read there 50 ms later?
-    choices: {a: Rome, b: Oslo, c: an error}
+    claim: {all: [{primary: db1}, {replica: db1, key: photo, holds: cat}]}
+  - predict: Ann changes her photo from a cat to a dog. The write reaches both replicas in 1 ms. What does she read there 50 ms later?
+    choices: {a: dog, b: cat, c: an error}
     note: Most say a, because the write has arrived. Ask what a server must still do with a write that has arrived.
-  - write: {by: ann, key: city, value: Rome}
+  - write: {by: ann, key: photo, value: dog}
   - pause: 50ms
-  - read: {by: ann, key: city}
+  - read: {by: ann, key: photo}
     answer: b
-  - say: Oslo. The replica has received her write, but must still apply it to its tables. This busy one needs 400 ms.
-    claim: {all: [{read: last, returns: Oslo}, {violated: read_your_writes, by: ann}]}
+  - say: The cat. db2 has received the dog, but must still apply it to its tables. This busy replica needs 400 ms for that.
+    claim: {all: [{read: last, returns: cat}, {violated: read_your_writes, by: ann}]}
     note: An idle replica needs less than a millisecond. Even there, more than half of the reads right after the OK were stale.
   - until: converged
   - set: {synchronous_standby_names: "ANY 2 (db2, db3)"}
-  - predict: Now the primary says OK only when both replicas have the write on disk. Ann saves Bern. What does she read?
-    choices: {a: Bern, b: Rome, c: an error}
+  - predict: Now the primary says OK only when both replicas have the write on disk. Ann saves a fox. What does she read?
+    choices: {a: fox, b: dog, c: an error}
     note: Most say a, since this is called synchronous replication. It is `synchronous_commit = on`, with both standbys named.
-  - write: {by: ann, key: city, value: Bern}
+  - write: {by: ann, key: photo, value: fox}
   - pause: 50ms
-  - read: {by: ann, key: city}
+  - read: {by: ann, key: photo}
     answer: b
-  - say: Still Rome. Her write is safe on three disks, but no replica has applied it yet.
-    claim: {all: [{read: last, returns: Rome}, {replica: db1, key: city, holds: Bern}]}
+  - say: Still the dog. The fox is safe on three disks, but no replica has applied it yet.
+    claim: {all: [{read: last, returns: dog}, {replica: db1, key: photo, holds: fox}]}
   - until: converged
   - set: {synchronous_commit: remote_apply}
-  - write: {by: ann, key: city, value: Cork}
-  - read: {by: ann, key: city}
-  - say: "First remedy: the primary waits until both replicas have applied the write. Ann sees Cork, but every write takes 400 ms."
-    claim: {all: [{read: last, returns: Cork}, {write: last, took: 400ms}]}
+  - write: {by: ann, key: photo, value: owl}
+  - read: {by: ann, key: photo}
+  - say: "First remedy: the primary waits until both replicas have applied the write. Ann sees her owl, but every write takes 400 ms."
+    claim: {all: [{read: last, returns: owl}, {write: last, took: 400ms}]}
     note: This is `synchronous_commit = remote_apply`. Ask what happens to the writes when one of the two replicas is down.
   - set: {synchronous_commit: local, reads_from: primary}
-  - write: {by: ann, key: city, value: Lima}
-  - read: {by: ann, key: city}
-  - say: "Second remedy: no write waits, and Ann reads from the primary. She sees Lima at once, but the primary does all the work."
-    claim: {all: [{read: last, returns: Lima}, {write: last, took: {at_most: 10ms}}, {replica: db2, key: city, holds: Cork}]}
+  - write: {by: ann, key: photo, value: bee}
+  - read: {by: ann, key: photo}
+  - say: "Second remedy: no write waits, and Ann reads from the primary. She sees her bee at once, but the primary does all the work."
+    claim: {all: [{read: last, returns: bee}, {write: last, took: {at_most: 10ms}}, {replica: db2, key: photo, holds: owl}]}
     note: Many applications do this only for some seconds after a user's write. The token of the last lesson works here too.
 
 expect: [converged]

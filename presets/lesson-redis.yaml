@@ -31,19 +31,20 @@ data: {order: none}
 script:
   - say: Redis has one primary, which takes all writes and sends them on. Monitors (Redis Sentinel) watch it and replace it if it fails.
     claim: {all: [{primary: redis1}, {replica: redis1, key: order, holds: none}]}
-  - predict: The primary loses contact with its replicas, tells Ann OK for tea, and fails. What does Ben read at the new primary?
-    choices: {a: tea, b: none, c: an error}
-    note: "Most say a: that is what the replica is for. Ask whom the primary asks before it says OK."
   - isolate: redis1
   - write: {by: ann, key: order, value: tea}
-    claim: {all: [{replica: redis1, key: order, holds: tea}, {replica: redis2, key: order, holds: none}]}
+  - say: The primary, redis1, loses contact with its replicas. Ann orders tea there, and is told OK.
+    claim: {all: [{write: last, outcome: ok}, {replica: redis1, key: order, holds: tea}, {replica: redis2, key: order, holds: none}]}
+  - predict: Now redis1 will crash, and a replica will take over. Then Ben reads Ann's order at the new primary. What does he get?
+    choices: {a: tea, b: none, c: an error}
+    note: "Most say a: that is what the replica is for. Ask whom the primary asks before it says OK."
   - crash: redis1
   - until: {primary: redis2}
   - read: {by: ben, key: order}
     answer: b
-  - say: No order. By default OK means that the primary has it, and that machine is gone.
-    claim: {read: last, returns: none}
-  - say: "After three seconds of silence (30 by default) the monitors voted, and promoted redis2: a failover. It never received the tea."
-    claim: {primary: redis2}
+  - say: Nothing. Only redis1 had Ann's tea, in memory, and lost it in the crash. By default, OK means only that the primary has the write.
+    claim: {all: [{read: last, returns: none}, {replica: redis1, key: order, lacks: tea}]}
+  - say: redis1 was silent for 3 s (the default is 30 s), so the monitors made redis2 the primary. That is a failover. redis2 never got the tea.
+    claim: {all: [{primary: redis2}, {replica: redis2, key: order, holds: none}]}
 
 expect: [{lost_writes: 1}]

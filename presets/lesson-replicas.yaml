@@ -3,19 +3,19 @@
 # `laggard lesson replicas`: a write has many places, and agreeing is work.
 
 title: One write, many replicas
-about: Ann changes her favourite colour. Who has it when, and what if a message is lost?
+about: Ann changes her favourite color. Who has it when, and what if a message is lost?
 lesson:
   minutes: 5
   predict: where a write is right after its OK, and what becomes of a replica that missed it
-  terms: [replica, "N", W, R, OK, stale, partition, repair]
-  rule: A replica that has missed a write needs a repair. A write goes to every replica, however few must confirm it.
-  beyond: Nothing says how long it takes until all replicas agree.
+  terms: [replica, "N", W, R, OK, stale, eventual consistency, partition, repair]
+  rule: "Eventual consistency: if writes stop, all replicas agree in the end. A write is sent to every replica, even if only one must confirm it."
+  beyond: A replica that has missed a write needs a repair. Nothing says how long it takes until all replicas agree.
   goal:
-    say: Let somebody read the old colour although Ann has been told OK.
+    say: Let somebody read the old color although Ann has been told OK.
     actions: 2
     reached: {all: [{write: last, by: ann, outcome: ok}, {read: last, stale: true}]}
     hints:
-      - Ann writes in Oslo (w). The two others hear of it half a second later.
+      - Ann writes in Oslo (w). The two others receive it half a second later.
       - Pick Lima (2) and read there (r) before that.
     solution: [write: {by: ann, key: color, value: green}, read: {by: ben, key: color}]
 
@@ -25,9 +25,9 @@ clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
 data: {color: blue}
 
 script:
-  - say: Three replicas hold Ann's favourite colour, blue. On the screen, the key ? explains every word.
+  - say: Three replicas hold Ann's favourite color, blue. On the screen, the key ? explains every word.
     claim: {replica: oslo, key: color, holds: blue}
-  - say: "N3 W1 R1 means: N = 3 replicas hold it. W = 1 must confirm a write. R = 1 must answer a read."
+  - say: There are N = 3 copies. A write waits until W = 1 replica confirms it. A read asks R = 1 replica.
     claim: {replica: rome, key: color, holds: blue}
   - write: {by: ann, key: color, value: green}
   - predict: Ann writes green in Oslo and is told OK. At once Ben asks Lima. What does he get?
@@ -35,12 +35,14 @@ script:
     note: Many say a, for Oslo has said OK. Ask what that OK can know of Lima.
   - read: {by: ben, key: color}
     answer: b
-  - say: "The old colour: a stale read. Nothing is broken. He asked a replica that has not heard yet."
+  - say: Blue, the old color. That is a stale read. Nothing is broken, but Lima has not received the write yet.
     claim: {read: last, stale: true}
   - until: converged
-  - say: Half a second later all three hold green. One replica has confirmed the write, and every replica got it.
+  - say: Half a second later all three hold green. Only one had to confirm the write, but it was sent to all.
     claim: {all: [{replica: lima, key: color, holds: green}, {replica: rome, key: color, holds: green}]}
     note: Many believe that W = 1 means one copy. It says how many confirm, and never how many get it.
+  - say: That is eventual consistency. Replicas may differ for a while, but if writes stop, they all agree in the end.
+    claim: {all: [converged, {stale_reads: 1}]}
   - isolate: rome
   - write: {by: ann, key: color, value: red}
   - pause: 2s
@@ -57,7 +59,7 @@ script:
     claim: {all: [{replica: rome, key: color, holds: green}, {replica: oslo, key: color, holds: red}]}
   - repair: all
   - until: converged
-  - say: A repair compares them, and Rome has red. Most stores do such work by themselves, each in its own way.
+  - say: A repair compares them, and Rome has red. Eventual consistency needs such work, and most stores do it by themselves.
     claim: {replica: rome, key: color, holds: red}
 
 expect: [converged, {lost_writes: 0}]

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../assets/preset.schema.json
 #
-# `laggard lesson sessions`: the reload that shows the old address, and two remedies of which one lasts.
+# `laggard lesson sessions`: the reload that shows the old photo, and two remedies of which one lasts.
 
 title: Read your own writes
-about: Ann changes her address and reloads the page. How can she be sure to see her own change?
+about: Ann changes her photo and reloads the page. How can she be sure to see her own change?
 lesson:
   minutes: 5
   predict: why your own change may be missing after a reload, and which remedy outlives a failed server
@@ -15,58 +15,58 @@ lesson:
     actions: 2
     reached: {violated: read_your_writes, by: ann}
     hints:
-      - The next server has not heard of her write yet.
+      - The next server has not received her write yet.
       - Write at web1 (1, w), and read at web2 at once (2, r).
-    solution: [write: {at: web1, key: address, value: Rome}, read: {at: web2, key: address}]
+    solution: [write: {at: web1, key: photo, value: dog}, read: {at: web2, key: photo}]
 
 cluster:
   replicas: [web1, web2, web3]
   replication: {leaderless: {write: one, read: one, anti_entropy: {every: 1s}}}
 network: {latency: 400ms}
 clients: [{name: ann, at: web1, route: round_robin}]
-data: {address: Oslo}
+data: {photo: cat}
 
 script:
-  - write: {by: ann, key: address, value: Rome}
-  - say: Ann has moved to Rome, and her change is confirmed. A load balancer sends each request to the next server.
-    claim: {all: [{replica: web1, key: address, holds: Rome}, {replica: web2, key: address, holds: Oslo}]}
-  - read: {by: ann, key: address}
-  - say: "She reloads and sees Oslo. Nothing is lost. Her read went to a server that has not heard yet: read-your-writes is broken."
-    claim: {all: [{read: last, returns: Oslo}, {violated: read_your_writes, by: ann}]}
+  - write: {by: ann, key: photo, value: dog}
+  - say: Ann changes her photo from a cat to a dog, and web1 confirms it. A load balancer sends each request to the next server.
+    claim: {all: [{replica: web1, key: photo, holds: dog}, {replica: web2, key: photo, holds: cat}]}
+  - read: {by: ann, key: photo}
+  - say: "She reloads and sees the cat, because web2 has not received the dog yet. Nothing is lost, but read-your-writes is broken."
+    claim: {all: [{read: last, returns: cat}, {violated: read_your_writes, by: ann}]}
     note: The usual wish is now that all servers confirm every write. Ask who pays for that. Only her own reads need care.
   - until: converged
   - set: {client: ann, route: sticky}
-  - write: {by: ann, key: address, value: Bern}
-  - read: {by: ann, key: address}
-  - say: "First remedy, a sticky session: Ann always goes to web1, which has her own writes. She moves to Bern and sees it."
-    claim: {all: [{read: last, returns: Bern}, {replica: web1, key: address, holds: Bern}]}
+  - write: {by: ann, key: photo, value: fox}
+  - read: {by: ann, key: photo}
+  - say: "First remedy, a sticky session: Ann always goes to web1, which has her own writes. She saves a fox and sees it."
+    claim: {all: [{read: last, returns: fox}, {replica: web1, key: photo, holds: fox}]}
   - until: converged
-  - predict: Ann will move to Cork. Her server confirms that and dies. She reloads at once. What does she see?
-    choices: {a: Bern, b: Cork, c: an error}
+  - predict: Ann will save an owl. Her server confirms that and crashes. She reloads at once. What does she see?
+    choices: {a: fox, b: owl, c: an error}
     note: Most say b, because the session is sticky. It sticks to a server, and not to what she wrote.
-  - write: {by: ann, key: address, value: Cork}
+  - write: {by: ann, key: photo, value: owl}
   - crash: web1
-  - read: {by: ann, key: address}
+  - read: {by: ann, key: photo}
     answer: a
-  - say: Bern. The load balancer sent her to another server, and that one has not heard of Cork.
-    claim: {read: last, returns: Bern}
+  - say: The fox. The load balancer sent her to another server, which has not received the owl.
+    claim: {read: last, returns: fox}
   - restart: web1
   - until: converged
   - set: {client: ann, route: round_robin, guarantees: [read_your_writes], by: token, when_unable: wait}
   - say: "Second remedy, with web1 back: each of Ann's requests carries a token. It says what she has written."
-    claim: {replica: web2, key: address, holds: Cork}
-  - predict: She moves to Lima and reloads at once, at a server 400 ms away. What does the token cost her?
+    claim: {replica: web2, key: photo, holds: owl}
+  - predict: She saves a bee and reloads at once, at a server 400 ms away. What does the token cost her?
     choices: {a: nothing, b: a slower write, c: a slower read}
     note: Many say b. The write is confirmed by one server as before; ask what the next server can do without it.
-  - write: {by: ann, key: address, value: Lima}
-  - read: {by: ann, key: address}
+  - write: {by: ann, key: photo, value: bee}
+  - read: {by: ann, key: photo}
   - judge:
       a: {all: [{write: last, took: {at_most: 1ms}}, {read: last, took: {at_most: 1ms}}]}
       b: {write: last, took: 1ms}
       c: {read: last, took: 1ms}
     answer: c
-  - say: A slower read. The server waits until it has her write, here 400 ms. Then she sees Lima.
-    claim: {all: [{read: last, returns: Lima}, {read: last, took: {at_least: 400ms, at_most: 400ms}}]}
+  - say: A slower read. She wrote at web3 and reads at web1. web1 waits 400 ms for her write, and then answers with the bee.
+    claim: {all: [{read: last, returns: bee}, {read: last, took: {at_least: 400ms, at_most: 400ms}}]}
     note: Ask about her phone. It has a session of its own, and is promised nothing. Many take the promise for one to the person.
 
 expect: [converged]

@@ -3,7 +3,7 @@
 # `laggard lesson timeouts`: quorums promise nothing about a write that is not confirmed.
 
 title: Writes without an OK
-about: One write ends in an error, another is still on its way. What do reads at QUORUM return?
+about: One write ends in an error, another is still in flight. What do reads at QUORUM return?
 lesson:
   minutes: 4
   predict: what an error says about a write, and whether a read at QUORUM can go back
@@ -56,8 +56,8 @@ script:
   - read: {by: bob, key: price}
   - judge: {a: {read: last, returns: 10}, b: {read: last, returns: 12}}
     answer: a
-  - say: Yes. Only Amsterdam has 12. Carol's two replicas included it, and Bob's two did not.
-    claim: {all: [{read: last, returns: 10}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
+  - say: Yes. Only Amsterdam has 12. Carol's read asked Amsterdam. Bob's answers came from London and New York.
+    claim: {all: [{read: last, returns: 10}, {replica: ams, key: price, holds: 12}, {replica: lon, key: price, holds: 10}, {replica: nyc, key: price, holds: 10}]}
   - until: {write: last, by: alice, outcome: ok}
   - read: {by: bob, key: price}
   - say: Now a quorum has confirmed the 12, and Bob reads it. R + W > N protects a write only from then on.

@@ -19,4 +19,4 @@ pub use value::{CrdtUpdate, Value};
 #[cfg(test)]
 pub(crate) use vector::COMPARISONS;
 pub use vector::{Dot, Timestamp, VersionVector};
-pub use version::{CausalDependencies, CausalOrder, Version};
+pub use version::{CausalDependencies, CausalOrder, Version, VersionCounts, VersionName};

@@ -69,7 +69,10 @@ pub use settings::{
 };
 pub use sql::{fault_text, sql_dialect, standby_lines, stranded_text};
 pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};
-pub use text::{capitalize, guarantee_text, list_text, short_duration, values_text, versions_text};
+pub use text::{
+    capitalize, guarantee_text, list_text, short_duration, split_version_name, values_text,
+    version_text, versions_text,
+};
 pub use writes::{WriteEnding, WriteFinding};
 
 #[cfg(test)]

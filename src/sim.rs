@@ -51,7 +51,7 @@ pub use convergence::ConvergenceBlocker;
 pub use fact::{AskedOperation, Fact, LateAck, ReplacedWrite, StepRecord, StoredCopy};
 pub(crate) use message::NetworkMessage;
 pub use message::PeerKnowledge;
-pub use names::DisplayNames;
+pub use names::{DisplayNames, FORGOTTEN_VERSION};
 #[doc(hidden)]
 pub use queue::EventQueue;
 use simulation::ScheduledEvent;

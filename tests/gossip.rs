@@ -16,7 +16,8 @@ use laggard::{
     action::{AntiEntropy, AntiEntropyMode, ClusterSettings, DigestKind},
     base::{KeyId, LocalTime, NodeId, Seed, SimDuration, WriteId},
     data::{
-        ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector,
+        ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionCounts,
+        VersionVector,
     },
     net::{ActivePartitions, LatencyDistribution, LinkProfile, Network},
     protocol::{
@@ -33,6 +34,7 @@ fn version(key: KeyId, id: WriteId) -> Version {
     Version {
         id,
         key,
+        number: 1,
         value: Value::text("rumour"),
         stamp: Timestamp::default(),
         dot: Dot {
@@ -99,6 +101,7 @@ impl Cluster {
             monotonic: SimDuration::ZERO,
             seed: self.seed,
             next_write: &mut next_write,
+            version_counts: &mut VersionCounts::default(),
             master: &mut ChainMaster::default(),
         };
         let mut outputs = Vec::new();

@@ -1,7 +1,7 @@
 title: "Razorpay, 2019: the replica knew more"
 about: >-
   Razorpay handles payments. Its main database (the primary) confirms a payment from memory, and saves to disk every 5 seconds.
-  It also sends each payment to a copy (a replica), where the office reads. Ann is about to pay.
+  It also sends each payment to a second machine, spare (a replica), where the office reads. Ann is about to pay.
 play:
   goal: Let the office see Ann's confirmed payment. Then make the payment vanish, with one crash.
   reached:
@@ -9,7 +9,7 @@ play:
       - {write: last, by: ann, outcome: ok}
       - {violated: monotonic_reads, by: office}
       - {replica: main, key: bill, holds: unpaid}
-      - {replica: copy, key: bill, holds: unpaid}
+      - {replica: spare, key: bill, holds: unpaid}
   moves: 1
   least: 1
   allow: [{do: crash, for: 1s}]
@@ -32,10 +32,10 @@ play:
     - {say: Send copies ten times as fast, set: [network.latency=20ms]}
 seed: 1
 cluster:
-  replicas: [main, copy]
+  replicas: [main, spare]
   replication: {primary: {acks: 0, durability: {snapshot: 5s}}}
 network: {latency: 200ms}
-clients: [{name: ann, at: main}, {name: office, at: copy}]
+clients: [{name: ann, at: main}, {name: office, at: spare}]
 data: {bill: unpaid}
 script:
   - pause: 1s

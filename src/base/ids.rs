@@ -46,8 +46,8 @@ id!(
     KeyId(u32), "k"
 );
 id!(
-    /// A write, in the order of acceptance. Leaderless replicas share no counter, so a value is named by its
-    /// write (`w17`).
+    /// A write, in the order of acceptance. Programs read it as `w17`, in JSON and in ETags; people
+    /// see the number of its version instead (`v2`).
     WriteId(u32), "w"
 );
 id!(

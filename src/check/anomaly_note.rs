@@ -290,7 +290,7 @@ pub(super) fn broken_read_text(
     let values: Vec<String> = found
         .versions()
         .iter()
-        .map(|it| format!("{} ({})", it.value, it.id))
+        .map(|it| format!("{} (v{})", it.value, it.number))
         .collect();
     let found = if values.is_empty() {
         "nothing".to_owned()

@@ -3,6 +3,7 @@
 use super::{Ledger, Staleness};
 use crate::{
     base::{KeyId, MessageId, NodeId, PartitionId, SimTime, WriteId},
+    data::VersionName,
     sim::{BlockedBy, DropReason, NodeStatus, Simulation},
 };
 
@@ -23,6 +24,7 @@ pub struct StalenessExplanation {
 #[derive(Debug, Clone)]
 pub struct MissingWriteTrace {
     pub write: WriteId,
+    pub name: VersionName,
     pub value: String,
     /// `None` for the initial value.
     pub coordinator: Option<NodeId>,
@@ -125,7 +127,11 @@ fn trace_write(
         let value = ledger
             .find(*first)
             .map(|record| record.version.value.to_string());
-        Some(value.map_or_else(|| first.to_string(), |value| format!("{value} ({first})")))
+        let name = ledger.version_text(*first, simulation);
+        Some(match value {
+            Some(value) => format!("{value} ({name})"),
+            None => name,
+        })
     });
     let waits_for = waits_for
         .or_else(|| is_received.then(|| format!("{} to apply it", simulation.names().node(node))));
@@ -136,6 +142,7 @@ fn trace_write(
     let dropped = dropped.filter(|(to, _, _)| *to == node && !is_received);
     Some(MissingWriteTrace {
         write,
+        name: version.name(),
         value: version.value.to_string(),
         coordinator: record.map(|record| record.coordinator),
         in_flight,

@@ -241,7 +241,7 @@ pub(super) struct RunArgs {
     /// Change the preset first, such as cluster.clocks=hlc, levels=quorum or clocks=right; as often as wanted
     #[arg(long, value_name = "PATH=VALUE")]
     pub(super) set: Vec<String>,
-    /// Say why a replica (tokyo, tokyo:cart), a write (w3) or the last-read is as it is, what will make it right, and
+    /// Say why a replica (tokyo, tokyo:cart), a version (v2, cart:v2) or the last-read is as it is, what will make it right, and
     /// what would have prevented it
     #[arg(long, value_name = "WHAT")]
     pub(super) why: Option<String>,

@@ -117,7 +117,9 @@ fn print_summary(report: &RunReport) {
     for loss in losses.iter().take(MAX_LOSSES) {
         print(&format!(
             "  lost     {} ({}): {}\n",
-            loss.value, loss.write, loss.why
+            loss.value,
+            simulation.names().version(loss.name),
+            loss.why
         ));
     }
     for write in ledger.stranded_writes(simulation).iter().take(MAX_LOSSES) {
@@ -127,7 +129,7 @@ fn print_summary(report: &RunReport) {
         print(&format!(
             "  stranded {} ({}): {}\n",
             write.value,
-            write.id,
+            simulation.names().version(write.name()),
             why.unwrap_or_default()
         ));
     }

@@ -13,8 +13,9 @@ use super::{
 };
 use crate::{
     action::Command,
-    base::{OperationId, Seed, WriteId},
+    base::{KeyId, OperationId, Seed, WriteId},
     check::{Anomaly, AnomalyKind},
+    data::VersionName,
     export::find_key,
     lab::{
         self, Narrator, Timeline, ToldRead,
@@ -27,9 +28,13 @@ use crate::{
         Scenario,
         problem::{nearest, quoted},
     },
+    sentences::{list_text, split_version_name},
     sim::Simulation,
     terminal::shell::set_options,
 };
+
+/// An error names at most this many keys.
+const MAX_LISTED_KEYS: usize = 12;
 
 pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunArgs) -> CliResult {
     let at = args
@@ -129,9 +134,61 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, St
     {
         return write_question(timeline, WriteId(write));
     }
+    // A replica may be called `v2`, and so may a key.
+    let replica = parse_replica(timeline.simulation(), what);
+    if replica.is_err()
+        && let Some((key, number)) = split_version_name(what)
+    {
+        let name = parse_version(timeline.simulation(), key, number)?;
+        let write = WriteHistory::write_named(timeline, name).ok_or(
+            "the run no longer remembers that version\nhelp: --at chooses an earlier time",
+        )?;
+        return write_question(timeline, write);
+    }
     Ok(WhyQuestion {
-        subject: Some(parse_replica(timeline.simulation(), what)?),
+        subject: Some(replica?),
         ..WhyQuestion::default()
+    })
+}
+
+/// Checks that `key` has a version `number`. A run with one key needs no name for it.
+fn parse_version(
+    simulation: &Simulation,
+    key: Option<&str>,
+    number: u32,
+) -> Result<VersionName, String> {
+    let names = simulation.names();
+    let focus = simulation.scenario().focus;
+    let key = match key {
+        Some(key) => parse_key(simulation, key)?,
+        None if names.key_count() > 1 => {
+            let example = names.version(VersionName { key: focus, number });
+            let keys = list_text(simulation.keys().iter(), MAX_LISTED_KEYS);
+            return Err(format!(
+                "the run has several keys, and each counts its own versions\nhelp: name the key, as in {example}; the keys are {keys}"
+            ));
+        }
+        None => focus,
+    };
+    let count = simulation.version_count(key);
+    if (1..=count).contains(&number) {
+        return Ok(VersionName { key, number });
+    }
+    let help = match count {
+        0 => "nobody has written it".to_owned(),
+        1 => "its only version is v1".to_owned(),
+        _ => format!("its versions are v1 to v{count}"),
+    };
+    Err(format!(
+        "{} has no version {number} by then\nhelp: {help}",
+        names.key(key)
+    ))
+}
+
+fn parse_key(simulation: &Simulation, key: &str) -> Result<KeyId, String> {
+    find_key(simulation, key).map_err(|_| {
+        let keys = list_text(simulation.keys().iter(), MAX_LISTED_KEYS);
+        format!("there is no key {}\nhelp: its keys are {keys}", quoted(key))
     })
 }
 
@@ -145,23 +202,13 @@ fn parse_replica(simulation: &Simulation, what: &str) -> Result<DiagnosisSubject
         let near = near.map_or_else(String::new, |near| {
             format!("did you mean {}? ", quoted(near))
         });
-        let help = "a replica, a replica and a key as tokyo:cart, a write as w3, or last-read";
-        format!("that is no replica, and no write\nhelp: {near}{help}")
+        let help = "a replica, a replica and a key as tokyo:cart, a version as v2 or cart:v2, or last-read";
+        format!("that is no replica, and no version\nhelp: {near}{help}")
     })?;
     let Some(key) = key else {
         return Ok(DiagnosisSubject::Replica(node, scenario.focus));
     };
-    let unknown = |_| {
-        format!(
-            "there is no key {}\nhelp: its keys are {}",
-            quoted(key),
-            simulation.keys().join(", ")
-        )
-    };
-    Ok(DiagnosisSubject::Replica(
-        node,
-        find_key(simulation, key).map_err(unknown)?,
-    ))
+    Ok(DiagnosisSubject::Replica(node, parse_key(simulation, key)?))
 }
 
 fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion, String> {

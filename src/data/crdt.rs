@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::base::{KeyId, NodeId, WriteId};
 
-use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionVector};
+use super::{CrdtUpdate, Dot, Timestamp, Value, Version, VersionName, VersionVector};
 
 /// The kind of value that a key holds; it never changes during a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -135,9 +135,10 @@ impl CrdtState {
             node: NodeId(0),
             counter: 0,
         };
+        let name = VersionName { key, number: 0 };
         let version = Version::new(
             WriteId(0),
-            key,
+            name,
             Value::Tombstone,
             Timestamp::at(i64::MIN),
             dot,
@@ -154,16 +155,10 @@ impl CrdtState {
         seen: VersionVector,
         name: &Version,
     ) -> Self {
-        let Version {
-            id,
-            key,
-            stamp,
-            dot,
-            ..
-        } = *name;
+        let Version { id, stamp, dot, .. } = *name;
         let version = Arc::new(Version {
             context: seen,
-            ..Version::new(id, key, contents.value(), stamp, dot)
+            ..Version::new(id, name.name(), contents.value(), stamp, dot)
         });
         Self {
             contents,

@@ -17,6 +17,9 @@ use super::{
 pub struct Version {
     pub id: WriteId,
     pub key: KeyId,
+    /// Its place among the writes of its key, from 1, in the order in which replicas accepted
+    /// them. The simulation counts this for people; no protocol reads it.
+    pub number: u32,
     pub value: Value,
     pub stamp: Timestamp,
     pub dot: Dot,
@@ -24,6 +27,36 @@ pub struct Version {
     pub revisions: RevisionPath,
     /// The versions that a replica must reflect before it may show this one.
     pub dependencies: CausalDependencies,
+}
+
+/// What people call a version: `cart:v2` is the second version of the key `cart`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct VersionName {
+    pub key: KeyId,
+    /// See [`Version::number`].
+    pub number: u32,
+}
+
+/// The number of versions that each key has had so far.
+#[derive(Debug, Clone, Default)]
+pub struct VersionCounts(Vec<u32>);
+
+impl VersionCounts {
+    /// Returns the number of the latest version of `key`, or 0 if it has none.
+    pub fn of(&self, key: KeyId) -> u32 {
+        self.0.get(key.index()).copied().unwrap_or(0)
+    }
+
+    /// Counts a new version of `key` and returns its name.
+    #[inline]
+    pub(crate) fn count_next(&mut self, key: KeyId) -> VersionName {
+        if self.0.len() <= key.index() {
+            self.0.resize(key.index() + 1, 0);
+        }
+        self.0[key.index()] += 1;
+        let number = self.0[key.index()];
+        VersionName { key, number }
+    }
 }
 
 /// Versions of any keys, in the order in which the client's session met them, without dependencies of their
@@ -57,17 +90,25 @@ impl CausalOrder {
 impl Version {
     /// A version that was written on top of nothing.
     #[inline]
-    pub fn new(id: WriteId, key: KeyId, value: Value, stamp: Timestamp, dot: Dot) -> Self {
-        let (context, revisions) = (VersionVector::EMPTY, RevisionPath::NONE);
+    pub fn new(id: WriteId, name: VersionName, value: Value, stamp: Timestamp, dot: Dot) -> Self {
         Self {
             id,
-            key,
+            key: name.key,
+            number: name.number,
             value,
             stamp,
             dot,
-            context,
-            revisions,
+            context: VersionVector::EMPTY,
+            revisions: RevisionPath::NONE,
             dependencies: None,
+        }
+    }
+
+    #[inline]
+    pub fn name(&self) -> VersionName {
+        VersionName {
+            key: self.key,
+            number: self.number,
         }
     }
 
@@ -154,27 +195,16 @@ impl Version {
     }
 
     fn copy_without_dependencies(&self) -> Arc<Self> {
-        let Self {
-            id,
-            key,
-            stamp,
-            dot,
-            ..
-        } = *self;
-        let (value, context, revisions) = (
-            self.value.clone(),
-            self.context.clone(),
-            self.revisions.clone(),
-        );
         Arc::new(Self {
-            id,
-            key,
-            value,
-            stamp,
-            dot,
-            context,
-            revisions,
-            dependencies: None,
+            context: self.context.clone(),
+            revisions: self.revisions.clone(),
+            ..Self::new(
+                self.id,
+                self.name(),
+                self.value.clone(),
+                self.stamp,
+                self.dot,
+            )
         })
     }
 

@@ -96,6 +96,8 @@ fn event_line(narrator: Narrator, fact: &Fact) -> Option<EventLine> {
     if let EventKind::Accepted { version, .. } = &fact.kind
         && let Some(other) = conflicting_write(narrator.timeline, version)
     {
+        let timeline = narrator.timeline;
+        let other = timeline.ledger().version_text(other, timeline.simulation());
         line.text = format!("{}  IN CONFLICT with {other}", line.text);
     }
     let EventKind::Answered { op, .. } = &fact.kind else {

@@ -190,7 +190,7 @@ impl Narrator<'_> {
             {
                 lines.push(format!(
                     "{} is stranded: {}.",
-                    trace.write,
+                    names.version(trace.name),
                     stranded_text(newest, &names)
                 ));
             }
@@ -286,7 +286,7 @@ script:
     fn two_that_wrote_apart_are_in_conflict_and_neither_is_fresh() {
         let apart = "  - isolate: b\n  - write: {by: ann, key: x, value: 1}\n  - write: {by: ben, key: x, value: 2}\n";
         for (node, holds) in [
-            (0, "a is IN CONFLICT: it holds 1 (w1), b holds 2 (w2)"),
+            (0, "a is IN CONFLICT: it holds 1 (v2), b holds 2 (v3)"),
             (1, "b is IN CONFLICT"),
         ] {
             let story = told(node, apart);

@@ -103,6 +103,7 @@ impl Narrator<'_> {
         let context = EventContext {
             names: &simulation.names(),
             value: &|write| self.written(write),
+            version: &|write| ledger.version_name(write, simulation),
             client: op.and_then(|op| ledger.client_of(op)),
             operation: op.and_then(|op| ledger.answered(op)),
             overwrite: self.overwrite_reason(&fact.kind),

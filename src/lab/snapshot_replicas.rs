@@ -15,19 +15,19 @@ impl Snapshot {
     }
 
     /// Returns the place of a write among the versions of its key. The initial value is version 1.
+    ///
+    /// Code that has the version itself reads [`Version::number`](crate::data::Version::number).
     pub fn version_number(&self, write: WriteId) -> Option<u32> {
-        let ledger = self.run.ledger();
-        let Some(record) = ledger.find(write) else {
-            return Some(1);
-        };
-        let key = record.version.key;
-        let initial = ledger.initial_version(key).map(|version| version.id);
-        let writes = ledger.records(key).map(|record| record.version.id);
-        let index = initial
-            .into_iter()
-            .chain(writes)
-            .position(|id| id == write)?;
-        u32::try_from(index + 1).ok()
+        let name = self
+            .run
+            .ledger()
+            .version_name(write, self.run.simulation())?;
+        Some(name.number)
+    }
+
+    /// Returns what people call a write: `v2`, or `cart:v2` if the run has several keys.
+    pub fn version_text(&self, write: WriteId) -> String {
+        self.run.ledger().version_text(write, self.run.simulation())
     }
 
     /// Returns the name of a client as sentences write it: `Ann`.

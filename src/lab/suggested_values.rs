@@ -13,7 +13,10 @@ use crate::{
 
 use super::{Snapshot, distinct::distinct, step_parts::submitted};
 
-const COLOURS: [&str; 7] = ["green", "red", "yellow", "purple", "orange", "blue", "teal"];
+/// The names of colours in the palette. Yellow and orange would look like faults.
+const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];
+/// A key that holds one of these is about colours, too.
+const OTHER_COLOURS: [&str; 4] = ["yellow", "purple", "orange", "teal"];
 const WORDS: [&str; 8] = ["jam", "fig", "egg", "ham", "oat", "tea", "rye", "nut"];
 
 /// The first suggestion that is neither shown by a replica nor an initial value. For numbers, one more than the
@@ -78,9 +81,10 @@ fn more(shown: &[&Value]) -> Vec<Value> {
     if let Some(largest) = shown.iter().filter_map(number).max() {
         return vec![Value::Number(largest.saturating_add(1))];
     }
+    let is_colour = |word: &str| COLOURS.contains(&word) || OTHER_COLOURS.contains(&word);
     let has_colour = shown
         .iter()
-        .any(|value| COLOURS.contains(&&*compact_value(&value.to_string())));
+        .any(|value| is_colour(&compact_value(&value.to_string())));
     let words: &[&str] = if has_colour { &COLOURS } else { &WORDS };
     words
         .iter()

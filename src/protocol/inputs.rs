@@ -6,7 +6,7 @@ use crate::{
         SharedOperation,
     },
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, SimDuration, WriteId},
-    data::{CausalDependencies, VersionVector},
+    data::{CausalDependencies, VersionCounts, VersionVector},
     net::{ActivePartitions, Network},
 };
 
@@ -28,6 +28,8 @@ pub struct ReplicaInputs<'a> {
     pub seed: Seed,
     /// The id of the next write, from a counter that all replicas share.
     pub next_write: &'a mut WriteId,
+    /// Numbers each new version for people. No decision of a replica depends on it.
+    pub version_counts: &'a mut VersionCounts,
     /// Decides on the order of a chain. Every replica reaches it at any time.
     pub master: &'a mut ChainMaster,
     /// Patroni's etcd.

@@ -7,7 +7,7 @@ use crate::{
     base::{KeyId, LocalTime, NodeId, OperationId, Seed, WriteId},
     data::{
         CausalOrder, ClockKind, ConflictResolution, KeyState, RevisionPath, Timestamp,
-        TimestampGenerator, Value, Version, VersionVector,
+        TimestampGenerator, Value, Version, VersionName, VersionVector,
     },
 };
 
@@ -214,11 +214,12 @@ impl Replica {
     #[inline]
     pub(crate) fn next_plain_version(
         &mut self,
-        (id, key, value): (WriteId, KeyId, Value),
+        (id, name, value): (WriteId, VersionName, Value),
         seen: &VersionVector,
         clock: LocalTime,
         nodes: u16,
     ) -> Version {
+        let VersionName { key, number } = name;
         let stamp = self.clock.stamp_write(ClockKind::Physical, clock);
         let dot = self.store.next_dot((self.id, nodes), key);
         let context =
@@ -227,6 +228,7 @@ impl Replica {
         Version {
             id,
             key,
+            number,
             value,
             stamp,
             dot,

@@ -108,7 +108,8 @@ impl ReplicaContext<'_, '_> {
             stamp.unwrap_or_else(|| clock.stamp_write(inputs.settings.clocks, inputs.clock));
         let id = *inputs.next_write;
         inputs.next_write.0 += 1;
-        Version::new(id, key, value, stamp, dot)
+        let name = inputs.version_counts.count_next(key);
+        Version::new(id, name, value, stamp, dot)
     }
 }
 

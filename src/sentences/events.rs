@@ -4,7 +4,7 @@ use crate::{
     action::{MessageFault, OperationKind},
     base::{ClientId, KeyId, NodeId, WriteId},
     check::{FinishedOperation, pluralize},
-    data::{CrdtUpdate, Value, Version},
+    data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
         CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
         Liveness, MessageKind,
@@ -27,7 +27,7 @@ use crate::{
             PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication,
             Sent, SessionMoved, Stored,
         },
-        OperationOutcome,
+        FORGOTTEN_VERSION, OperationOutcome,
     },
 };
 
@@ -44,6 +44,8 @@ pub struct EventContext<'a> {
     pub names: &'a DisplayNames,
     /// The value of a write; `None` if the run no longer remembers it.
     pub value: &'a dyn Fn(WriteId) -> Option<Value>,
+    /// The key and number of a write; `None` if the run no longer remembers them.
+    pub version: &'a dyn Fn(WriteId) -> Option<VersionName>,
     /// The client of the fact's operation.
     pub client: Option<ClientId>,
     /// The fact's operation once it has ended.
@@ -96,18 +98,34 @@ impl OverwriteReason {
 }
 
 impl EventContext<'_> {
-    /// A write by its value and its name: `jam (w1)`.
+    /// A write by its value and its name: `jam (v2)`, or `jam (cart:v2)` if the run has several keys.
     pub fn write(&self, write: WriteId) -> String {
-        (self.value)(write).map_or_else(|| write.to_string(), |value| format!("{value} ({write})"))
+        let name = match (self.version)(write) {
+            Some(name) => self.names.version(name),
+            None => FORGOTTEN_VERSION.to_owned(),
+        };
+        match (self.value)(write) {
+            Some(value) => format!("{value} ({name})"),
+            None => name,
+        }
     }
 
-    /// A write with its key: `x=jam (w1)`, or `x: +1 (w2)`.
+    /// Returns `v2`, for a sentence that names the key itself.
+    fn number(&self, write: WriteId) -> String {
+        match (self.version)(write) {
+            Some(name) => format!("v{}", name.number),
+            None => FORGOTTEN_VERSION.to_owned(),
+        }
+    }
+
+    /// A write with its key: `x=jam (v2)`, or `x: +1 (v3)`.
     fn write_of(&self, key: KeyId, write: WriteId) -> String {
         let key = self.names.key(key);
+        let number = self.number(write);
         match (self.value)(write) {
-            Some(update @ Value::Update(_)) => format!("{key}: {update} ({write})"),
-            Some(value) => format!("{key}={value} ({write})"),
-            None => format!("{key}={write}"),
+            Some(update @ Value::Update(_)) => format!("{key}: {update} ({number})"),
+            Some(value) => format!("{key}={value} ({number})"),
+            None => format!("{number} of {key}"),
         }
     }
 
@@ -296,7 +314,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         }
         Purged { node, key, write } => {
             let (node, key) = (name(node), names.key(*key));
-            format!("{node} forgot the deletion of {key} ({write}): the grace period is over")
+            let number = ctx.number(*write);
+            format!("{node} forgot the deletion of {key} ({number}): the grace period is over")
         }
         Dropped {
             from,
@@ -352,18 +371,19 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
     }
 }
 
-/// What a client did with a write: `wrote x=jam (w1)`.
+/// What a client did with a write: `wrote x=jam (v2)`.
 fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
-    let (key, id) = (ctx.names.key(version.key), version.id);
+    let key = ctx.names.key(version.key);
+    let number = version.number;
     match &version.value {
-        Value::Tombstone => format!("deleted {key} ({id})"),
+        Value::Tombstone => format!("deleted {key} (v{number})"),
         Value::Update(update) => match &**update {
-            CrdtUpdate::Increment(amount) => format!("added {amount} to {key} ({id})"),
-            CrdtUpdate::Decrement(amount) => format!("took {amount} from {key} ({id})"),
-            CrdtUpdate::Add(value) => format!("added {value} to {key} ({id})"),
-            CrdtUpdate::Remove(value) => format!("removed {value} from {key} ({id})"),
+            CrdtUpdate::Increment(amount) => format!("added {amount} to {key} (v{number})"),
+            CrdtUpdate::Decrement(amount) => format!("took {amount} from {key} (v{number})"),
+            CrdtUpdate::Add(value) => format!("added {value} to {key} (v{number})"),
+            CrdtUpdate::Remove(value) => format!("removed {value} from {key} (v{number})"),
         },
-        value => format!("wrote {key}={value} ({id})"),
+        value => format!("wrote {key}={value} (v{number})"),
     }
 }
 

@@ -50,10 +50,10 @@ impl ReplicaFinding<'_> {
             Self::Conflict { here, other, there } => format!(
                 "{node} is IN CONFLICT: it holds {} ({}), {} holds {} ({}), and neither saw the other.",
                 here.value,
-                here.id,
+                names.version(here.name()),
                 names.node(*other),
                 there.value,
-                there.id
+                names.version(there.name())
             ),
             Self::LostDisk(status) => {
                 format!(
@@ -143,7 +143,8 @@ pub fn missing_write_text(
         .map_or_else(|| "the initial value".to_owned(), acknowledged);
     format!(
         "It misses {} ({}), {origin}: {copy}.",
-        trace.value, trace.write
+        trace.value,
+        names.version(trace.name)
     )
 }
 

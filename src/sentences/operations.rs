@@ -2,6 +2,7 @@
 
 use crate::{
     action::KeyOperation,
+    base::WriteId,
     check::{
         Anomaly, pluralize,
         run_history::{RunOperation, Standing},
@@ -87,13 +88,19 @@ pub fn answer_text(operation: &RunOperation, names: &DisplayNames) -> String {
     )
 }
 
-/// The certain facts about an operation that has ended.
-pub fn standing_text(operation: &RunOperation) -> Option<String> {
+/// The certain facts about an operation that has ended. `name_of` names a write that it missed.
+pub fn standing_text(
+    operation: &RunOperation,
+    name_of: impl Fn(WriteId) -> String,
+) -> Option<String> {
     Some(match operation.standing() {
         Standing::Stale(staleness) => {
             let missing = match staleness.missing.as_slice() {
                 [] => String::new(),
-                some => format!(": it misses {}", join_or_nothing(some.iter(), ", ")),
+                some => format!(
+                    ": it misses {}",
+                    join_or_nothing(some.iter().copied().map(name_of), ", ")
+                ),
             };
             let (versions, since) = (pluralize(staleness.versions, "version"), staleness.since);
             format!("STALE by {versions}{missing}; the first of it was acknowledged at {since}.")

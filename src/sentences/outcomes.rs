@@ -64,13 +64,13 @@ pub fn outcome_text(
     };
     match outcome {
         OperationOutcome::Sql(error) => sql_error_text(*error, replica, names),
-        Written(write) => text("ok", format!("{replica} wrote {write}"), ""),
+        Written(_) => text("ok", format!("{replica} acknowledged the write"), ""),
         Waited {
             replicas, wanted, ..
         } => text("ok", format!("{replicas} of {wanted} replicas have it"), ""),
         Found(held) => text(
             "ok",
-            format!("{replica} returned {}", versions_text(held)),
+            format!("{replica} returned {}", versions_text(held, names)),
             "",
         ),
         Unavailable { required, alive } => text(
@@ -110,10 +110,10 @@ pub fn outcome_text(
         ),
         ConditionFailed { found } => text(
             "CONDITION",
-            format!(
-                "the key holds {}, which the condition does not allow",
-                found.map_or_else(|| "nothing".to_owned(), |write| write.to_string())
-            ),
+            match found {
+                Some(_) => "the key holds a version that the condition does not allow".to_owned(),
+                None => "the key holds nothing, which the condition does not allow".to_owned(),
+            },
             "Read it again at the same replica (?at=NAME), and send its ETag with If-Match.",
         ),
         NotFound => text(

@@ -25,7 +25,7 @@ use crate::{
     check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
     data::{
         CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version,
-        VersionVector,
+        VersionName, VersionVector,
     },
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::{
@@ -77,6 +77,7 @@ fn version(id: u32, value: Value) -> Arc<Version> {
     Arc::new(Version {
         id: WriteId(id),
         key: X,
+        number: id + 1,
         value,
         stamp: Timestamp::at(0),
         dot: Dot {
@@ -161,6 +162,12 @@ fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: OverwriteRe
     let context = EventContext {
         names: &names(),
         value: &value,
+        version: &|write| {
+            Some(VersionName {
+                key: X,
+                number: write.0 + 1,
+            })
+        },
         client: Some(ALICE),
         operation: Some(operation),
         overwrite,

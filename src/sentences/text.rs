@@ -6,6 +6,7 @@ use crate::{
     action::SessionGuarantee,
     base::SimDuration,
     data::{KeyState, Version},
+    sim::DisplayNames,
     terminal::paint::{clip, join},
 };
 
@@ -19,17 +20,36 @@ pub fn values_text(held: &KeyState) -> String {
     join_or_nothing(held.versions().iter().map(|version| &version.value), " + ")
 }
 
-/// The same with the names of their writes: `jam (w1) + fig (w2)`.
-pub fn versions_text(held: &KeyState) -> String {
+/// The same with the names of their writes: `jam (v2) + fig (v3)`.
+pub fn versions_text(held: &KeyState, names: &DisplayNames) -> String {
     join_or_nothing(
-        held.versions().iter().map(|version| version_text(version)),
+        held.versions()
+            .iter()
+            .map(|version| version_text(version, names)),
         " + ",
     )
 }
 
-/// `jam (w1)`.
-pub(super) fn version_text(version: &Version) -> String {
-    format!("{} ({})", brief(&version.value), version.id)
+/// Returns a value with the name of its version: `jam (v2)`, or `jam (cart:v2)`.
+pub fn version_text(version: &Version, names: &DisplayNames) -> String {
+    format!(
+        "{} ({})",
+        brief(&version.value),
+        names.version(version.name())
+    )
+}
+
+/// Splits `cart:v2` into its key and number; `v2` has no key. Returns `None` for any other text.
+pub fn split_version_name(text: &str) -> Option<(Option<&str>, u32)> {
+    let (key, version) = match text.rsplit_once(':') {
+        Some((key, version)) => (Some(key), version),
+        None => (None, text),
+    };
+    let digits = version.strip_prefix('v')?;
+    if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    Some((key, digits.parse().ok()?))
 }
 
 /// A value, cut so that a long one leaves room for the sentence.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{
     outcomes::outcome_text,
-    text::{list_text, version_text},
+    text::{brief, list_text, version_text},
 };
 use crate::{
     action::OperationKind,
@@ -84,13 +84,16 @@ impl WriteFinding {
         let key = names.key(write.key);
         let nodes = |nodes: &[NodeId]| list_text(names.nodes(nodes).into_iter(), MAX_LISTED);
         match self {
-            Self::Initial => format!("{} is the initial value of {key}.", version_text(write)),
+            Self::Initial => format!(
+                "{} is the initial value of {key}.",
+                version_of_named_key(write)
+            ),
             Self::Written { client, node, at } => {
                 let (client, node) = (names.client(*client), names.node(*node));
                 let did = if write.value.is_tombstone() {
-                    format!("deleted {key} ({})", write.id)
+                    format!("deleted {key} (v{})", write.number)
                 } else {
-                    format!("wrote {} to {key}", version_text(write))
+                    format!("wrote {} to {key}", version_of_named_key(write))
                 };
                 format!("{client} {did}; {node} accepted it at {at}.")
             }
@@ -132,14 +135,14 @@ impl WriteFinding {
                     names.node(*node)
                 )
             }
-            Self::Ended(ending, places) => ending.text(&places_text(places, names)),
+            Self::Ended(ending, places) => ending.text(&places_text(places, names), names),
             Self::Unseen {
                 client,
                 version,
                 sent,
                 was_overtaken,
             } => {
-                let (client, other) = (names.client(*client), version_text(version));
+                let (client, other) = (names.client(*client), version_text(version, names));
                 if *was_overtaken {
                     format!(
                         "{client} had sent {other} earlier, at {sent}, but it arrived later and won."
@@ -147,7 +150,7 @@ impl WriteFinding {
                 } else {
                     format!(
                         "{client} sent {other} at {sent}, without having read {}.",
-                        write.id
+                        names.version(write.name())
                     )
                 }
             }
@@ -156,7 +159,7 @@ impl WriteFinding {
                 format!(
                     "{} shows it beside {}, as a sibling.",
                     names.node(*node),
-                    version_text(sibling)
+                    version_text(sibling, names)
                 )
             }
             Self::Hidden(hiding) => format!(
@@ -176,11 +179,16 @@ impl WriteFinding {
 }
 
 impl WriteEnding {
-    fn text(&self, places: &str) -> String {
+    fn text(&self, places: &str, names: &DisplayNames) -> String {
         match self {
-            Self::ReplacedBy(other) => format!("{} replaced it at {places}.", version_text(other)),
+            Self::ReplacedBy(other) => {
+                format!("{} replaced it at {places}.", version_text(other, names))
+            }
             Self::LostTo(other) => {
-                format!("It lost to {} on arrival at {places}.", version_text(other))
+                format!(
+                    "It lost to {} on arrival at {places}.",
+                    version_text(other, names)
+                )
             }
             Self::Discarded(DiscardReason::Resynced | DiscardReason::RolledBack) => {
                 format!("{places} discarded it to follow a log without it.")
@@ -192,6 +200,11 @@ impl WriteEnding {
             Self::DiskLost => format!("{places} lost it with the disk."),
         }
     }
+}
+
+/// Returns `jam (v2)`, for a sentence that names the key itself.
+fn version_of_named_key(version: &Version) -> String {
+    format!("{} (v{})", brief(&version.value), version.number)
 }
 
 /// `ams (0.10s), lon (0.20s)`.

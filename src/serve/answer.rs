@@ -86,7 +86,7 @@ pub(super) fn copy_headers(
     Ok([REPLICA, TOOK].into_iter().filter_map(with_value).collect())
 }
 
-/// The writes that were made or found, by their names on the screen.
+/// The writes that were made or found, by their ids, as JSON and ETags have them.
 fn version(operation: &RunOperation) -> Option<String> {
     let names: Vec<String> = operation
         .versions()

@@ -5,9 +5,12 @@ use std::{fmt, sync::Arc};
 
 use crate::{
     base::{ClientId, KeyId, NodeId, SharedList, sentence},
-    data::Version,
+    data::{Version, VersionName},
     scenario::Scenario,
 };
+
+/// What people read for a write whose number the run no longer remembers.
+pub const FORGOTTEN_VERSION: &str = "an old version";
 
 #[derive(Clone)]
 pub struct DisplayNames {
@@ -63,13 +66,22 @@ impl DisplayNames {
         self.keys.get(key.index()).map_or("?", |name| name)
     }
 
-    /// A write by its key, value and id.
+    /// Returns `v2`, or `cart:v2` if the run has several keys.
+    pub fn version(&self, name: VersionName) -> String {
+        if self.key_count() > 1 {
+            format!("{}:v{}", self.key(name.key), name.number)
+        } else {
+            format!("v{}", name.number)
+        }
+    }
+
+    /// Returns a write by its key, value and number: `cart=jam (v2)`.
     pub fn write(&self, version: &Version) -> String {
         let key = self.key(version.key);
         if version.value.is_tombstone() {
-            sentence!("the deletion of {key} ({})", version.id)
+            sentence!("the deletion of {key} (v{})", version.number)
         } else {
-            sentence!("{key}={} ({})", version.value, version.id)
+            sentence!("{key}={} (v{})", version.value, version.number)
         }
     }
 }

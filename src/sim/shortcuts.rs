@@ -263,7 +263,7 @@ impl Simulation {
             &mut self.clients[client.index()].session,
         );
         let version = Arc::new(replica.next_plain_version(
-            (id, key, value.clone()),
+            (id, self.version_counts.count_next(key), value.clone()),
             session.context(key),
             clock,
             nodes,

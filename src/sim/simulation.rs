@@ -8,7 +8,10 @@ use crate::{
         KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, PushWith, RandomPurpose,
         RunPosition, Seed, SimDuration, SimTime, WriteId,
     },
-    data::{CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionVector},
+    data::{
+        CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionCounts,
+        VersionVector,
+    },
     net::{ActivePartitions, Network},
     protocol::{
         AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer,
@@ -61,6 +64,7 @@ pub struct Simulation {
     pub(super) names: DisplayNames,
     pub(super) next_op: OperationId,
     pub(super) next_write: WriteId,
+    pub(super) version_counts: VersionCounts,
     pub(super) next_message: MessageId,
     /// By [`ShortcutKind`](super::shortcuts::ShortcutKind): true if the settings allow it.
     pub(super) shortcuts: [bool; 3],
@@ -182,6 +186,7 @@ impl Simulation {
             open: OperationTable::default(),
             next_op: OperationId(0),
             next_write: WriteId(0),
+            version_counts: VersionCounts::default(),
             next_message: MessageId(0),
             shortcuts: [false; 3],
             workload: WorkloadGenerator::new(workload_seed),
@@ -253,6 +258,7 @@ impl Simulation {
         Arc::new(Version {
             id,
             key,
+            number: self.version_counts.count_next(key).number,
             value,
             stamp,
             dot,
@@ -260,6 +266,16 @@ impl Simulation {
             revisions,
             dependencies: None,
         })
+    }
+
+    /// Returns how many versions `key` has had, its initial value included.
+    pub fn version_count(&self, key: KeyId) -> u32 {
+        self.version_counts.of(key)
+    }
+
+    /// Returns true if `write` is an initial value or has been accepted.
+    pub fn has_issued(&self, write: WriteId) -> bool {
+        write < self.next_write
     }
 
     /// Every replica sets its first timers.
@@ -479,6 +495,7 @@ impl Simulation {
             settings: &self.settings,
             seed: self.seed,
             next_write: &mut self.next_write,
+            version_counts: &mut self.version_counts,
             master: &mut self.master,
             etcd: &mut self.etcd,
             partitions: &self.partitions,

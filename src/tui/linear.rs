@@ -2,9 +2,9 @@
 //! positions. There is no clock: time passes only where a line lets it, so the same lines always get the same answers.
 //!
 //! ```text
-//! > w                          0s ann wrote green at ams (w1)
-//! > wait 3s                    2s lon has user123=green (w1) ...
-//! > status                     At 3s: CONVERGED on user123: 1 value over 3 replicas, 0 in flight.
+//! > w                          0s ann wrote green at ams (v2)
+//! > wait 3s                    2s lon has color=green (v2) ...
+//! > status                     At 3s: CONVERGED on color: 1 value over 3 replicas, 0 in flight.
 //! ```
 //!
 //! A line is a command of `words`, or an action of the registry: [`Ui`](super::ui::Ui) does the same with it as for a key on the

@@ -232,6 +232,7 @@ fn last_write_wins_in_whatever_order_the_versions_arrive() {
 fn tied(id: u16, value: Value) -> Arc<Version> {
     Arc::new(Version {
         id: WriteId(u32::from(id)),
+        number: u32::from(id) + 1,
         key: KeyId(0),
         value,
         stamp: Timestamp::at(7),

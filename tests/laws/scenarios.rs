@@ -336,6 +336,7 @@ fn semantics_13_9_the_whole_sequence_with_its_contexts() {
     let put = |set: &mut KeyState, counter: u32, seen: u32| {
         let version = Version {
             id: WriteId(counter),
+            number: counter,
             key: X,
             value: Value::text(&format!("v{counter}")),
             stamp: Timestamp::at(i64::from(counter)),

@@ -199,6 +199,7 @@ impl Causes {
                 let copy = Version {
                     id,
                     key,
+                    number: version.number,
                     value,
                     stamp,
                     dot,

@@ -6,7 +6,7 @@ use super::{key_history::KeyHistory, write_record::WriteRecord};
 use crate::{
     base::{KeyId, NodeId, RunPosition, WriteId, describe_skew},
     check::{LossReason, WriteOutcome},
-    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
+    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionName, VersionVector},
     sim::Simulation,
 };
 
@@ -15,6 +15,7 @@ use crate::{
 pub struct Loss {
     pub key: KeyId,
     pub write: WriteId,
+    pub name: VersionName,
     pub value: String,
     /// See [`WriteRecord::dropped_for`].
     pub dropped_for: Option<(WriteId, CausalOrder, RunPosition)>,
@@ -115,6 +116,7 @@ impl KeyHistory {
         Loss {
             key: self.key,
             write,
+            name: record.version.name(),
             value,
             dropped_for,
             reason: record.loss_reason(),

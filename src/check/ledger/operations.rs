@@ -143,7 +143,7 @@ impl Ledger {
         self.disturbed = at.at;
         self.suspects.wake(Some(version.key));
         self.suspects.has_seen_dependencies |= version.dependencies.is_some();
-        self.written_keys.0.push(version.key);
+        self.written_keys.0.push(version.name());
         self.written_keys.1 = version.id;
         if let Some(WriteRequest { client, pasts, .. }) = request {
             for kind in PASTS {

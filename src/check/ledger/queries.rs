@@ -14,8 +14,8 @@ use crate::{
         Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome,
         WriteOutcomeCounts,
     },
-    data::{KeyState, Version},
-    sim::Simulation,
+    data::{KeyState, Version, VersionName},
+    sim::{FORGOTTEN_VERSION, Simulation},
 };
 
 impl Ledger {
@@ -103,6 +103,51 @@ impl Ledger {
     /// As [`Self::record`], for a recent write of any key.
     pub fn find(&self, write: WriteId) -> Option<&WriteRecord> {
         self.record(self.key_of(write)?, write)
+    }
+
+    /// Returns the key and number of `write`.
+    ///
+    /// This takes constant time for an initial value, for a recent write, and in a run with one
+    /// key. Any other write is searched key by key, and has no name once it has no record and no
+    /// replica holds it. A caller that has the [`Version`] should ask [`Version::name`].
+    pub fn version_name(&self, write: WriteId, simulation: &Simulation) -> Option<VersionName> {
+        if !simulation.has_issued(write) {
+            return None;
+        }
+        // The initial values have the first ids, in the order of the preset.
+        if let Some((key, _)) = simulation.scenario().initial.get(write.index()) {
+            return Some(VersionName {
+                key: *key,
+                number: 1,
+            });
+        }
+        if simulation.keys().len() == 1 {
+            return Some(VersionName {
+                key: KeyId(0),
+                number: write.0 + 1,
+            });
+        }
+        if let Some(name) = self.recent_name(write) {
+            return Some(name);
+        }
+        if let Some(record) = self.keys.iter().find_map(|history| history.record(write)) {
+            return Some(record.version.name());
+        }
+        simulation.key_ids().find_map(|key| {
+            let states = simulation.node_ids().map(|node| simulation.held(node, key));
+            let mut versions = states.flat_map(KeyState::all_versions);
+            // A counter or set that was lost with its disk has the id of no write.
+            let held = versions.find(|version| version.id == write && version.number > 0)?;
+            Some(held.name())
+        })
+    }
+
+    /// Returns what people call `write`: `v2`, or `cart:v2` if the run has several keys.
+    pub fn version_text(&self, write: WriteId, simulation: &Simulation) -> String {
+        match self.version_name(write, simulation) {
+            Some(name) => simulation.names().version(name),
+            None => FORGOTTEN_VERSION.to_owned(),
+        }
     }
 
     /// The remembered writes of a key, the oldest first.

@@ -13,7 +13,7 @@ use crate::{
         WriteId,
     },
     check::{Anomalies, SideAvailability, Staleness, run_history::ChunkedLog},
-    data::{KeyState, Version},
+    data::{KeyState, Version, VersionName},
     sim::Simulation,
 };
 
@@ -26,8 +26,8 @@ pub struct Ledger {
     /// The newest read, while it needs no copy of its client's known versions: they have not changed since it began.
     pub(super) newest_read: Option<OperationId>,
     pub(super) finished: ChunkedLog<FinishedOperation, 64>,
-    /// The keys of recent writes, in the order of their ids, and the last id.
-    pub(super) written_keys: (ChunkedLog<KeyId, 256>, WriteId),
+    /// The keys and numbers of recent writes, in the order of their ids, and the last id.
+    pub(super) written_keys: (ChunkedLog<VersionName, 256>, WriteId),
     pub(super) anomalies: Anomalies,
     pub(super) suspects: LossSuspects,
     /// A replica has lost data or got new keys, so it may lack versions that the clients' pasts have dropped.
@@ -193,10 +193,16 @@ impl Ledger {
 
     /// The key of a recent write.
     pub(super) fn key_of(&self, write: WriteId) -> Option<KeyId> {
-        let (keys, last) = &self.written_keys;
+        Some(self.recent_name(write)?.key)
+    }
+
+    /// Returns the name of one of the last [`MAX_WRITTEN_KEYS`] writes.
+    pub(super) fn recent_name(&self, write: WriteId) -> Option<VersionName> {
+        let (names, last) = &self.written_keys;
         let younger = last.0.checked_sub(write.0)? as usize;
-        keys.get(keys.len().checked_sub(younger + 1)?)
-            .copied()
-            .filter(|_| younger < MAX_WRITTEN_KEYS)
+        if younger >= MAX_WRITTEN_KEYS {
+            return None;
+        }
+        names.get(names.len().checked_sub(younger + 1)?).copied()
     }
 }

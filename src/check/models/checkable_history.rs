@@ -250,13 +250,11 @@ impl<'a> CheckableHistory<'a> {
             return Some(evidence(operation, self.simulation));
         }
         let key = KeyId(self.calls[index as usize].key);
-        let (id, (_, value)) = (0..)
-            .zip(&self.simulation.scenario().initial)
-            .find(|(_, it)| it.0 == key)?;
+        let initial = &self.simulation.scenario().initial;
+        let (_, value) = initial.iter().find(|(known, _)| *known == key)?;
         Some(Evidence::of_initial(&format!(
-            "{}={value} ({})",
-            self.simulation.names().key(key),
-            WriteId(id)
+            "{}={value} (v1)",
+            self.simulation.names().key(key)
         )))
     }
 

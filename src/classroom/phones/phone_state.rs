@@ -144,6 +144,23 @@ pub(super) fn listed_json(
     json
 }
 
+/// Returns the names of the versions that an operation wrote or read: `v2`, or `v2 + v3`.
+/// It is empty until the client has its OK.
+fn version_names(operation: &RunOperation, snapshot: &Snapshot) -> String {
+    if !operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
+    {
+        return String::new();
+    }
+    let versions = operation.versions().iter();
+    let names: Vec<String> = versions
+        .map(|version| snapshot.view.names.version(version.name()))
+        .collect();
+    names.join(" + ")
+}
+
 /// One operation as its client knows it. `truth` is the newest value; only operations up to `revealed` have it.
 fn operation_json(
     operation: &RunOperation,
@@ -187,6 +204,7 @@ fn operation_json(
     json!({
         "did": operation.act.verb(),
         "value": value,
+        "version": version_names(operation, snapshot),
         "at": answer::replica_name(operation, snapshot),
         "time": operation.invoked.at.at.to_string(),
         "waits": operation.answer.is_none(),

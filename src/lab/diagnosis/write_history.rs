@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
 use crate::{
     base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
-    data::Version,
+    data::{Version, VersionName},
     lab::Timeline,
     sentences::{WriteEnding, WriteFinding},
     sim::{EventKind, Fact, OperationOutcome, Simulation},
@@ -51,6 +51,26 @@ struct WriteObserver {
 }
 
 impl WriteHistory {
+    /// Returns the write that made the version `name`, up to the playhead. If the ledger has
+    /// forgotten it, the run is played again; `None` if its beginning is forgotten, too.
+    pub fn write_named(timeline: &Timeline, name: VersionName) -> Option<WriteId> {
+        let ledger = timeline.ledger();
+        let records = ledger.records(name.key).map(|record| &*record.version);
+        let mut known = ledger.initial_version(name.key).into_iter().chain(records);
+        if let Some(version) = known.find(|version| version.name() == name) {
+            return Some(version.id);
+        }
+        if timeline.pruned().is_some() {
+            return None;
+        }
+        replay(timeline, |_, facts| {
+            facts.iter().find_map(|fact| match &fact.kind {
+                EventKind::Accepted { version, .. } if version.name() == name => Some(version.id),
+                _ => None,
+            })
+        })
+    }
+
     /// Up to the playhead; `None` if no such write was made by then, or if the beginning of the run is forgotten.
     pub fn of(timeline: &Timeline, write: WriteId) -> Option<Self> {
         if timeline.pruned().is_some() {

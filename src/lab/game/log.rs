@@ -13,6 +13,7 @@ use crate::{
         MessageKind,
         primary::{DiscardReason, ReplicationEvent, Resync},
     },
+    sentences::split_version_name,
     sim::{DropReason, EventKind, Fact, OperationOutcome},
 };
 
@@ -247,18 +248,14 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
     line(told.category, text)
 }
 
-/// Removes each ` (w1)`: a level has few writes, and their values tell them apart.
+/// Removes each ` (v2)` and ` (cart:v2)`, because a level has few writes, and their values tell them apart.
 fn plain(text: &str) -> String {
-    let mut parts = text.split(" (w");
+    let mut parts = text.split(" (");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let after_number = part.trim_start_matches(|c: char| c.is_ascii_digit());
-        match after_number
-            .strip_prefix(')')
-            .filter(|_| after_number.len() < part.len())
-        {
-            Some(rest) => plain += rest,
-            None => plain.extend([" (w", part]),
+        match part.split_once(')') {
+            Some((inside, rest)) if split_version_name(inside).is_some() => plain += rest,
+            _ => plain.extend([" (", part]),
         }
     }
     plain

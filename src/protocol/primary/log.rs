@@ -144,6 +144,7 @@ mod tests {
         let (key, value, stamp) = (KeyId(0), Value::Number(1), Timestamp::at(0));
         let version = Version {
             id: WriteId(id),
+            number: id + 1,
             key,
             value,
             stamp,

@@ -198,7 +198,7 @@ pub struct WriteStep {
     /// Under a primary: whether it is refused where the key has a value. Default: false.
     pub if_absent: Option<bool>,
     /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
-    /// last, or a write such as `w3`.
+    /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
 }
 
@@ -231,7 +231,7 @@ pub struct DeleteStep {
     /// The versions that the client has read before, as for a write. Default: `last`.
     pub context: Option<WriteContext>,
     /// Under a primary: it is refused unless the key still has this version: `last`, which the client read or wrote
-    /// last, or a write such as `w3`.
+    /// last, or the id of a write as JSON and ETags give it, such as `w3`.
     pub if_version: Option<VersionPrecondition>,
     /// Under a primary: it is refused if the key has a value.
     pub if_absent: Option<bool>,

@@ -42,6 +42,7 @@ pub(super) fn findings() -> Vec<String> {
 pub(super) fn missing_writes() -> Vec<String> {
     let trace = || MissingWriteTrace {
         write: WriteId(1),
+        name: VersionName { key: X, number: 2 },
         value: "jam".into(),
         coordinator: Some(AMS),
         in_flight: Vec::new(),
@@ -77,7 +78,7 @@ pub(super) fn missing_writes() -> Vec<String> {
         dropped(DropReason::InboxFull),
         dropped(DropReason::Expired),
         MissingWriteTrace {
-            waits_for: Some("tea (w0)".into()),
+            waits_for: Some("tea (v1)".into()),
             ..trace()
         },
         MissingWriteTrace {

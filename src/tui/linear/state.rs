@@ -12,6 +12,7 @@ use crate::{
     },
     scenario::Scenario,
     sentences::{GOAL_MISSED, challenge_text, goal_reached_text, list_text},
+    sim::DisplayNames,
     terminal::{
         paint::join,
         theme::{ASCII, ColourDepth, Theme, ThemeKind},
@@ -185,7 +186,7 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
     let owns = replica.owns[snapshot.focus.index()];
     let contents = if owns {
-        describe_contents(&replica.held[snapshot.focus.index()])
+        describe_contents(&replica.held[snapshot.focus.index()], &snapshot.view.names)
     } else {
         "keeps no copy".into()
     };
@@ -230,9 +231,10 @@ fn count_values<'a>(states: impl Iterator<Item = &'a KeyState>) -> u64 {
     digests.len() as u64
 }
 
-/// `holds figs (w3) and keeps the loser jam (w2)`.
-fn describe_contents(held: &KeyState) -> String {
-    let name = |version: &Arc<Version>| format!("{} ({})", version.value, version.id);
+/// `holds figs (v3) and keeps the loser jam (v2)`.
+fn describe_contents(held: &KeyState, names: &DisplayNames) -> String {
+    let name =
+        |version: &Arc<Version>| format!("{} ({})", version.value, names.version(version.name()));
     let shown = held
         .versions()
         .iter()

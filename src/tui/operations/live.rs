@@ -292,7 +292,10 @@ impl RunRows<'_> {
             Standing::Fresh => Fresh,
             Standing::Refused | Standing::Acknowledged | Standing::Waiting => Text,
         };
-        lines.extend(standing_text(operation).map(|text| (text, role)));
+        lines.extend(
+            standing_text(operation, |write| self.snapshot.version_text(write))
+                .map(|text| (text, role)),
+        );
         let outcome = self.snapshot.write_outcomes.get(&operation.op);
         lines.extend(outcome.map(|outcome| {
             (

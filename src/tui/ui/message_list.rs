@@ -26,9 +26,9 @@ fn message_entry(message: &MessageView, snapshot: &Snapshot) -> ListEntry {
         snapshot.replica_name(message.from),
         snapshot.replica_name(message.to)
     );
-    let write = message
-        .carries
-        .map_or_else(String::new, |write| format!(" {write}"));
+    let write = message.carries.map_or_else(String::new, |write| {
+        format!(" {}", snapshot.version_text(write))
+    });
     let due = match message.held_since() {
         Some(_) => "held by hand".to_owned(),
         None => format!(
