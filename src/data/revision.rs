@@ -21,6 +21,11 @@ impl RevisionPath {
         self.0.as_deref().map_or(&[], Vec::as_slice)
     }
 
+    /// Returns the number of revisions on the path, which `CouchDB` writes before the digest of a revision.
+    pub fn generation(&self) -> usize {
+        self.revisions().len()
+    }
+
     /// The path of `value`, written on top of this path. On top of [`Self::NONE`] it is a first revision.
     #[must_use]
     pub fn child(&self, value: &Value) -> Self {

@@ -7,6 +7,7 @@ use crate::{
     base::{KeyId, NodeId},
     data::{KeyState, Version},
     net::{ActivePartitions, Network},
+    protocol::LogView,
 };
 
 use super::{DisplayNames, Simulation, message::NetworkMessage};
@@ -68,6 +69,11 @@ impl Simulation {
     /// Messages that the user holds back.
     pub(crate) fn held_messages(&self) -> impl Iterator<Item = &NetworkMessage> {
         self.held_messages.iter().map(|held| &held.message)
+    }
+
+    /// Returns the end of a replica's log, or `None` if its protocol keeps no log.
+    pub fn log_view(&self, node: NodeId) -> Option<LogView> {
+        self.member_log(node).or_else(|| self.sql_log(node))
     }
 
     pub fn settings(&self) -> &ClusterSettings {

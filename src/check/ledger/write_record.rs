@@ -150,7 +150,8 @@ impl WriteRecord {
             .is_some_and(|request| request.follows_own(other))
     }
 
-    pub(super) fn writer(&self) -> Option<ClientId> {
+    /// Returns the client that made the write, or `None` if it had given up before a replica accepted the write.
+    pub fn writer(&self) -> Option<ClientId> {
         self.request.as_ref().map(|request| request.client)
     }
 

@@ -5,12 +5,18 @@ use std::sync::Arc;
 use crate::{
     action::{Durability, PrimaryPolicy},
     data::{KeyState, Version},
-    protocol::in_order::{discard, put, replace_all},
+    protocol::{
+        DiscardedBranch,
+        in_order::{discard, put, replace_all},
+    },
 };
 
 use super::{
     DataSetInfo, DiscardReason, MemberTimer, ReplicaSetMember, ReplicationEvent, ReplicationIdPair,
-    ResyncAnswer, log::LogEntry, member_context::MemberContext, replica::DiskSnapshot,
+    ResyncAnswer,
+    log::{ENTRY_BYTES, LogEntry},
+    member_context::MemberContext,
+    replica::DiskSnapshot,
 };
 
 /// How many rolled back writes are known by name. Of older ones only the number is kept.
@@ -58,6 +64,8 @@ impl ReplicaSetMember {
         let surplus = self.rolled_back.len().saturating_sub(MAX_ROLLED_BACK);
         self.rolled_back.drain(..surplus);
         if !undone.is_empty() {
+            let kept = self.log.end() / ENTRY_BYTES;
+            self.discarded = DiscardedBranch::of(ctx.now(), kept, undone.iter().rev());
             self.lineage = self.lineage.up_to(offset);
             if self
                 .disk

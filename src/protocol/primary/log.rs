@@ -105,6 +105,11 @@ impl ReplicationLog {
         if offset == 0 && self.start == 0 {
             return Some(None);
         }
+        Some(Some(self.version_at(offset)?.id))
+    }
+
+    /// Returns the write that ends at `offset`, or `None` if the log does not contain it.
+    pub(super) fn version_at(&self, offset: u64) -> Option<&Arc<Version>> {
         if offset <= self.start || offset > self.end {
             return None;
         }
@@ -113,7 +118,7 @@ impl ReplicationLog {
             .checked_sub(1)?;
         // Only the last chunk is ever short.
         let entry = self.chunks.get(index / CHUNK)?.get(index % CHUNK)?;
-        Some(Some(entry.version.id))
+        Some(&entry.version)
     }
 
     /// Oldest first.

@@ -20,7 +20,7 @@ use std::cmp::Reverse;
 use crate::{
     action::MonitorRules,
     base::{NodeId, RandomPurpose, SimDuration, SimTime},
-    protocol::Liveness,
+    protocol::{Liveness, MonitorView},
 };
 
 use super::{
@@ -116,6 +116,18 @@ impl Monitor {
         self.forget_failover();
         self.not_before = now;
         self.last_run = now;
+    }
+
+    /// Returns what the monitor believes.
+    pub(super) fn view(&self) -> MonitorView {
+        let down = self
+            .members
+            .iter()
+            .filter(|member| member.opinion == Liveness::Down);
+        MonitorView {
+            primary: self.primary,
+            believes_down: down.map(|member| member.node).collect(),
+        }
     }
 
     fn forget_failover(&mut self) {

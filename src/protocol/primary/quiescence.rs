@@ -13,6 +13,7 @@ use crate::{
 };
 
 mod elections;
+mod logs;
 mod regions;
 
 pub use regions::{RegionView, UpstreamView};

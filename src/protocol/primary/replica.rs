@@ -6,7 +6,7 @@ use crate::{
     action::{Durability, FailoverMode, PrimaryPolicy},
     base::{NodeId, OperationTable, RandomPurpose, Seed, SimDuration, SimTime, WriteId},
     data::Version,
-    protocol::{ClientRequest, actor},
+    protocol::{ClientRequest, DiscardedBranch, actor},
 };
 
 use super::{
@@ -43,6 +43,8 @@ pub struct ReplicaSetMember {
     /// The last writes rolled back, newest last. MongoDB keeps them in files.
     pub(super) rolled_back: Vec<WriteId>,
     pub(super) rolled_back_count: u64,
+    /// The entries that it discarded last. Only the screen reads them.
+    pub(super) discarded: Option<Arc<DiscardedBranch>>,
     // These count up and never repeat.
     pub(super) leaderships: u16,
     pub(super) starts: u64,
@@ -142,6 +144,7 @@ impl ReplicaSetMember {
             regional: RegionalState::new(me, policy),
             rolled_back: Vec::new(),
             rolled_back_count: 0,
+            discarded: None,
             leaderships: u16::from(is_primary),
             starts: 0,
             sessions: 1,

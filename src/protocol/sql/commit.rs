@@ -266,7 +266,7 @@ impl SqlServer {
             ctx.store.set(version.key, replaced);
             discard(&version, DiscardReason::Crashed, ctx);
         }
-        self.log.truncate(self.stored);
+        self.truncate_log(self.stored, ctx.now);
     }
 
     /// True if enough standbys have confirmed the log up to `position`.

@@ -144,7 +144,7 @@ impl SqlServer {
         if !ctx.policy.is_postgres() && self.role != SqlRole::Primary {
             // A replica with GTIDs drops its relay log when it starts, even the writes that it has acknowledged (seen on
             // MariaDB 10.11.19).
-            self.log.truncate(self.replay.applied);
+            self.truncate_log(self.replay.applied, ctx.now);
             self.replay.backlog.clear();
         }
         self.stored = self.log.end();
@@ -211,7 +211,7 @@ impl SqlServer {
         let applied = self.replay.applied;
         if applied < self.log.end() {
             self.close_links(ctx);
-            self.log.truncate(applied);
+            self.truncate_log(applied, ctx.now);
         }
         self.replay = ReplayState {
             applied,
@@ -301,6 +301,8 @@ impl SqlServer {
             CopyKind::Rewind if self.try_rewind(copy, ctx) => ctx.emit(SqlEvent::Rewound { from }),
             CopyKind::Rewind => return,
         }
+        let fork = self.log.history().common_prefix(copy.log.history());
+        self.remember_discarded(fork, ctx.now);
         replace_all(&copy.rows, DiscardReason::Resynced, ctx);
         self.reset_data(copy.log.clone(), copy.applied);
         if copy.applied < self.log.end() {

@@ -157,6 +157,14 @@ impl SqlLog {
         })
     }
 
+    /// Returns the entries that are still in memory, the newest first.
+    pub(super) fn newest_first(&self) -> impl Iterator<Item = &SqlEntry> {
+        self.chunks
+            .iter()
+            .rev()
+            .flat_map(|chunk| chunk.iter().rev())
+    }
+
     /// The entry after `position`.
     pub(super) fn next(&self, position: SqlPosition) -> Option<&SqlEntry> {
         self.between(position, self.end()).next()

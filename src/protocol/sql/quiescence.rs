@@ -14,6 +14,8 @@ use crate::{
     sim::{NetworkMessage, Simulation},
 };
 
+mod logs;
+
 /// One SQL server at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SqlServerView {

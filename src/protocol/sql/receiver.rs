@@ -180,7 +180,7 @@ impl SqlServer {
         if start < self.log.end() {
             // An old primary of MariaDB keeps the rows of its extra transactions.
             self.close_links(ctx);
-            self.log.truncate(start);
+            self.truncate_log(start, ctx.now);
             (self.stored, self.replay.applied) = (start, start);
             self.replay.backlog.clear();
             if ctx.policy.mariadb.rejoin == RejoinMode::GtidStrictMode {

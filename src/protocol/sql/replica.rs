@@ -13,7 +13,7 @@ use super::{
 use crate::{
     base::{NodeId, OperationId, Seed, SimDuration, SimTime},
     data::{KeyState, Version},
-    protocol::ClientRequest,
+    protocol::{ClientRequest, DiscardedBranch},
 };
 
 /// One database server, with the Patroni that may run beside it.
@@ -36,6 +36,8 @@ pub struct SqlServer {
     /// Requests that wait for a row lock, a table lock or a log position.
     pub(super) waiting: Vec<ClientRequest>,
     pub(super) patroni: PatroniAgent,
+    /// The entries that it discarded last. Only the screen reads them.
+    pub(super) discarded: Option<Arc<DiscardedBranch>>,
     /// The seed key of its last message.
     messages_sent: u64,
 }
@@ -294,6 +296,7 @@ impl SqlServer {
                 standbys: initial_standbys(policy).filter(|_| is_primary).collect(),
                 ..PatroniAgent::default()
             },
+            discarded: None,
             messages_sent: 0,
         }
     }
@@ -314,6 +317,21 @@ impl SqlServer {
                 body,
             }),
         );
+    }
+
+    /// Removes the entries after `end` from the log.
+    pub(super) fn truncate_log(&mut self, end: SqlPosition, now: SimTime) {
+        self.remember_discarded(end, now);
+        self.log.truncate(end);
+    }
+
+    /// Remembers the writes after `end`, which the server is about to discard.
+    pub(super) fn remember_discarded(&mut self, end: SqlPosition, now: SimTime) {
+        let entries = self.log.between(end, self.log.end());
+        let versions = entries.filter_map(SqlEntry::version);
+        if let Some(branch) = DiscardedBranch::of(now, end.writes, versions) {
+            self.discarded = Some(branch);
+        }
     }
 
     pub(crate) fn role(&self) -> SqlRole {

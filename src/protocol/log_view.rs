@@ -1,0 +1,84 @@
+//! The end of a replica's log as plain data, for the screen. No protocol decides anything by it.
+
+use std::sync::Arc;
+
+use crate::{
+    base::{NodeId, SimTime},
+    data::Version,
+};
+
+/// The largest number of entries that a view or a discarded branch names.
+pub const MAX_SHOWN_ENTRIES: usize = 16;
+
+/// One write in a log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LogEntryView {
+    /// The position of the write among the writes of the log, from 1.
+    pub number: u64,
+    pub version: Arc<Version>,
+}
+
+/// The entries that a replica last removed from the end of its log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DiscardedBranch {
+    pub at: SimTime,
+    /// The number of the last entry that stayed; 0 if none did.
+    pub after: u64,
+    /// The number of removed entries.
+    pub count: u64,
+    /// The first of the removed entries, at most [`MAX_SHOWN_ENTRIES`].
+    pub entries: Vec<LogEntryView>,
+}
+
+impl DiscardedBranch {
+    /// Returns the branch of the `versions` that followed the entry `after`, or `None` if there are none.
+    pub(super) fn of<'a>(
+        at: SimTime,
+        after: u64,
+        versions: impl Iterator<Item = &'a Arc<Version>>,
+    ) -> Option<Arc<Self>> {
+        let mut branch = Self {
+            at,
+            after,
+            count: 0,
+            entries: Vec::new(),
+        };
+        for version in versions {
+            branch.count += 1;
+            if branch.entries.len() < MAX_SHOWN_ENTRIES {
+                branch.entries.push(LogEntryView {
+                    number: after + branch.count,
+                    version: Arc::clone(version),
+                });
+            }
+        }
+        if branch.count == 0 {
+            return None;
+        }
+        Some(Arc::new(branch))
+    }
+}
+
+/// The end of one replica's log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LogView {
+    /// The number of writes in the log.
+    pub length: u64,
+    /// The last entries without a gap, oldest first, at most [`MAX_SHOWN_ENTRIES`].
+    pub entries: Vec<LogEntryView>,
+    /// The number of writes that its readers see.
+    pub applied: u64,
+    /// When it will apply the next write; `None` if there is none, or if more than time is in the way.
+    pub applies_next_at: Option<SimTime>,
+    /// A primary that was promoted later and lacks the end of this log, with the number of entries that both share.
+    pub diverged_from: Option<(NodeId, u64)>,
+    pub discarded: Option<Arc<DiscardedBranch>>,
+}
+
+/// What a monitor (a Redis Sentinel) believes, rightly or wrongly.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MonitorView {
+    /// The member that it takes for the primary.
+    pub primary: NodeId,
+    pub believes_down: Vec<NodeId>,
+}
