@@ -36,8 +36,8 @@ use ratatui::layout::Size;
 
 const SIZES: [(u16, u16); 2] = [(80, 24), (200, 55)];
 const VIEWS: [View; 4] = [
-    View::Cluster,
-    View::SpaceTime,
+    View::Replicas,
+    View::Timeline,
     View::Metrics,
     View::Operations,
 ];
@@ -242,7 +242,7 @@ fn measure_seeks(seeks: usize) {
         "{:12} {:>18} {:>18} {:>18}",
         "view", "random instant", "one event back", "a column back"
     );
-    for view in [View::Cluster, View::SpaceTime, View::Operations] {
+    for view in [View::Replicas, View::Timeline, View::Operations] {
         let mut stage = Stage::new(busy(), (120, 36));
         stage.act(Action::PauseOrRun);
         let mut until = SimTime::ZERO;
@@ -279,7 +279,7 @@ fn measure_seeks(seeks: usize) {
             times.told()
         };
         let back = press(Action::StepBack);
-        let column = if view == View::SpaceTime {
+        let column = if view == View::Timeline {
             press(Action::Left)
         } else {
             "-".into()

@@ -14,13 +14,14 @@
 
 mod act;
 pub mod app;
-mod big;
+
 mod cluster;
 mod coach;
 pub mod draw;
 pub mod find;
 mod fog;
 pub mod game;
+mod header;
 pub mod history;
 mod knobs;
 mod lesson_menu;
@@ -37,6 +38,7 @@ mod resume;
 mod save;
 mod scale;
 mod sql_status;
+mod tab_bar;
 mod timebar;
 mod timeline_lanes;
 pub mod ui;

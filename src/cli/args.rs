@@ -8,7 +8,7 @@ use clap_complete::Shell;
 use crate::{
     sweep::SeedRange,
     terminal::cast::AsciicastVersion,
-    tui::ui::{ClusterLayout, Motion, Toggle, View},
+    tui::ui::{Motion, Toggle, View},
 };
 
 pub(super) use super::{
@@ -351,15 +351,11 @@ pub(super) struct PictureArgs {
     #[arg(long, value_name = "WxH")]
     pub(super) size: Option<String>,
 
-    /// svg, cast: the view [default: cluster]
+    /// svg, cast: the view [default: replicas]
     #[arg(long, value_enum)]
     pub(super) view: Option<View>,
 
-    /// svg, cast: how the cluster is arranged [default: grid]
-    #[arg(long, value_enum)]
-    pub(super) layout: Option<ClusterLayout>,
-
-    /// svg, cast: in the large letters of the big mode
+    /// svg, cast: in the big mode, which gives the picture all rows
     #[arg(long)]
     pub(super) big: bool,
 
@@ -394,7 +390,6 @@ impl ValueEnum for View {
     }
 
     fn to_possible_value(&self) -> Option<PossibleValue> {
-        // An exported run has no second run to compare it with.
-        (*self != Self::Compare).then(|| PossibleValue::new(self.name()).help(self.doc()))
+        Some(PossibleValue::new(self.name()).help(self.doc()))
     }
 }

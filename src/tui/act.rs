@@ -22,10 +22,10 @@ use super::{
     registry::{self, Action, ActionGroup},
     ui::{
         ActionResult, CommandPlan, Effect, FogMode, ListKind, Overlay, PromptKind, SidePanel, Ui,
-        View, WatchNotice, next_removal, next_write, palette_entries, preset_entries,
-        session_entries, track_entries,
+        WatchNotice, next_removal, next_write, palette_entries, preset_entries, session_entries,
+        track_entries,
     },
-    views::definition,
+    views,
 };
 use crate::{action::KeyOperation, lab::Snapshot, sentences::Refusal};
 
@@ -93,7 +93,7 @@ impl Ui {
         // The table can be scrolled while its filter is typed.
         let scrolls = self.is_filtering() && matches!(action, Up | Down);
         if (scrolls || !self.overlay.is_open())
-            && let Some(effects) = (definition(self.view).on_action)(self, action, snapshot)
+            && let Some(effects) = (views::focused(self).on_action)(self, action, snapshot)
         {
             return Ok(effects);
         }
@@ -155,18 +155,12 @@ impl Ui {
             Closer | Wider => self.zoom(action, snapshot),
             Compare => self.compare(snapshot),
             Knobs => self.toggle_knobs(snapshot),
-            NextView | PreviousView => self.cycle_view(action, snapshot),
-            Show(view) if self.view == view && !self.overlay.is_open() => {
-                self.view = View::Cluster;
-                self.back_to_question()
-            }
-            Show(view) => {
-                self.view = view;
-                self.open_overlay(Overlay::None)
-            }
+            NextView | PreviousView => self.cycle_view(action),
+            Show(view) => self.show_view(view),
+            JoinPage => self.toggle_join_page(),
             Fog => self.cycle_fog(snapshot),
             NextTheme => self.set_theme(self.theme.next()),
-            NextLayout => self.cycle_layout(snapshot)?,
+
             Names => self.toggle_names(),
             Big => self.toggle_big(),
             Help => self.open_help(snapshot),

@@ -1,400 +1,429 @@
-//! One picture: what goes where at each size of terminal.
+//! One frame: what goes where.
 //!
 //! ```text
-//! ≥ 180×50, ≥ 110×34   cluster │ details     ≥ 80×24   header        ≥ 60×18   header
-//!                      ────────┼────────               advice                  advice
-//!                      events  │ events                hero                    hero
-//!                                                      cluster                 one line a replica
-//!                                                      events                  events
+//! header            header            header
+//!
+//! body              cards             a page: help, a list,
+//!                                     the join page or the
+//! caption           panel             end of a lesson
+//!
+//! tab bar
+//! key line          key line          key line
 //! ```
 //!
-//! From 40×28 on, a narrow and tall screen has the layout of 80×24.
+//! The body shows the current tab. A panel replaces the caption and the tab bar, and takes further rows from the body, so
+//! that it never covers a card.
 
-use ratatui::buffer::Cell;
-use unicode_width::UnicodeWidthStr;
+mod hidden_names;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Margin, Position, Rect, Size,
+    },
+    widgets::{Paragraph, StatefulWidget, Widget, Wrap},
+};
 
 use crate::{
-    classroom::participants::{ClassState, NAME_PREFIX, NameVisibility, is_name_char},
+    classroom::participants::NameVisibility,
     lab::Snapshot,
-    system::IS_WEB_PAGE,
-    terminal::paint::{Buffer, Line, Painter, Position, Rect, RemainingArea, cells, inside},
+    terminal::{
+        paint::{Painter, cells},
+        theme::replace_with_ascii,
+    },
 };
-
-use crate::terminal::theme::replace_with_ascii;
 
 use super::{
-    big, fog, panels, timebar, timeline_lanes,
-    ui::{FogMode, LastFrame, SidePanel, Toggle, Ui, View},
-    views::{Dock, cluster_with_partitions, definition},
+    cluster::ClusterPicture,
+    fog,
+    header::Header,
+    panels,
+    tab_bar::TabBar,
+    ui::{FogMode, LastFrame, Overlay, SidePanel, SummaryPage, Ui, View},
+    views::{self, ComparisonPicture, definition},
 };
 
-/// A terminal needs one of these sizes: wide and low, or narrow and tall as a phone. A smaller one shows a single line.
-const MIN_SIZES: [(u16, u16); 2] = [(60, 18), (40, 28)];
-/// From this height on, a view without the cluster has a row about the cluster.
-const SITUATION_MIN_HEIGHT: u16 = 22;
+/// A terminal needs one of these sizes: wide and low, or narrow and tall as a phone.
+const MIN_SIZES: [Size; 2] = [Size::new(60, 18), Size::new(40, 28)];
+/// From this width on the margins are three columns.
+const WIDE: u16 = 100;
+/// Below this height the frame has no blank rows.
+const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
+/// From this height on the ribbons may stand under the cards.
+const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
+/// The names of the replicas, and cards of one row.
+const LOW_CARDS: u16 = 2;
+/// A tab with fewer rows than this has no cards above it.
+const MIN_TAB_HEIGHT: u16 = 6;
+const MIN_CAPTION_HEIGHT: u16 = 2;
 
-const NEXT_VIEW: &str = "Tab: next view";
-
-/// Draws one picture. Gives the position of the cursor while the user types.
+/// Draws one frame. Returns the position of the cursor while the user types.
 pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
-    let area = buffer.area;
-    let (theme, shapes) = (ui.theme, ui.assign_shapes(snapshot));
-    let paint = &mut Painter {
-        buffer,
-        theme: &theme,
-        glyphs: ui.glyphs,
-        shapes: &shapes,
-    };
-    ui.frame = LastFrame {
-        size: area.as_size(),
-        columns: ui.frame.columns,
+    let frame = LastFrame {
+        size: buffer.area.as_size(),
         ..LastFrame::default()
     };
-    if MIN_SIZES
-        .iter()
-        .all(|(width, height)| area.width < *width || area.height < *height)
-    {
-        let [wide, tall, own] = [MIN_SIZES[0], MIN_SIZES[1], (area.width, area.height)]
-            .map(|(width, height)| format!("{width}x{height}"));
-        let text = format!("laggard needs {wide} or {tall}; this is {own}");
-        paint.line(area, 0, &Line::from(text));
-        return None;
-    }
-    draw_body(paint, ui, snapshot);
-    draw_overlays(paint, ui, snapshot)
-}
-
-fn draw_body(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) {
-    let area = paint.buffer.area;
-    let mut rest = RemainingArea(area);
-    if let Some(history) = ui.history() {
-        history.draw_above(paint, &mut rest);
-        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
-        panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
-        return draw_narrow(paint, rest.0, ui, snapshot);
-    }
-    panels::draw_header(paint, rest.take_top(1), ui, snapshot);
-    if ui.fog != FogMode::Off {
-        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
-        return fog::draw(paint, rest.0, ui, snapshot);
-    }
-    if ui.options.big == Toggle::On {
-        return draw_big_mode(paint, rest, ui, snapshot);
-    }
-    let advice = panels::advice_rows(area, ui, snapshot);
-    panels::draw_advice(paint, rest.take_top(advice), ui, snapshot);
-    if ui.view != View::Compare || snapshot.comparison.is_none() {
-        panels::draw_headline(paint, rest.take_top(1), snapshot);
-    }
-    if ui.export.is_none() {
-        panels::draw_key_hints(paint, rest.take_bottom(1), ui, snapshot);
-    }
-    panels::draw_status_line(paint, rest.take_bottom(1), ui, snapshot);
-    if ui.view == View::Operations {
-        // A question covers no operation: the newest are at the bottom.
-        rest.take_bottom(panels::question_rows(ui, area.width));
-    }
-    if !draw_lanes(paint, &mut rest, ui, snapshot) && timebar::is_shown(area, rest.0, ui, snapshot)
-    {
-        ui.frame.timebar = timebar::draw(paint, rest.take_bottom(1), ui, snapshot);
-    }
-    let is_wide = area.width >= 110 && area.height >= 34;
-    if !is_wide && definition(ui.view).heading.is_some() && area.height >= SITUATION_MIN_HEIGHT {
-        panels::draw_situation(paint, rest.take_top(1), ui, snapshot);
-    }
-    if is_wide && definition(ui.view).dock != Dock::FullScreen {
-        draw_wide(paint, rest.0, ui, snapshot);
-    } else {
-        draw_narrow(paint, rest.0, ui, snapshot);
-    }
-}
-
-/// The user has asked for the lanes, so they and their bar are shown at every size. Returns false if there are none.
-fn draw_lanes(
-    paint: &mut Painter<'_>,
-    rest: &mut RemainingArea,
-    ui: &mut Ui,
-    snapshot: &Snapshot,
-) -> bool {
-    let height = timeline_lanes::height(paint.buffer.area, snapshot);
-    if height == 0 {
-        return false;
-    }
-    let lanes = rest.take_bottom(height);
-    ui.frame.timebar = timebar::draw(paint, rest.take_bottom(1), ui, snapshot);
-    if let Some(scale) = ui.frame.timebar {
-        timeline_lanes::draw(paint, lanes, scale, snapshot);
-    }
-    true
-}
-
-/// One view, and a line that ends in the only key hint.
-fn draw_big_mode(
-    paint: &mut Painter<'_>,
-    mut rest: RemainingArea,
-    ui: &mut Ui,
-    snapshot: &Snapshot,
-) {
-    let foot = rest.take_bottom(1);
-    if ui.export.is_none() {
-        panels::draw_help_hint(paint, foot, ui);
-    }
-    // A question covers no replica.
-    rest.take_bottom(panels::question_rows(ui, foot.width));
-    let hint = ui
-        .frame
-        .hints
-        .first()
-        .map_or(0, |(place, _)| place.width + 2);
-    panels::draw_status_line(
-        paint,
-        Rect {
-            width: foot.width.saturating_sub(hint),
-            ..foot
-        },
+    let mut canvas = Canvas {
         ui,
         snapshot,
-    );
-    draw_lanes(paint, &mut rest, ui, snapshot);
-    if ui.view != View::Cluster {
-        let below = big::draw_caption(paint, rest.0, ui, snapshot);
-        return draw_narrow(paint, below, ui, snapshot);
-    }
-    if ui.side_panel != SidePanel::Closed {
-        let area = rest.0;
-        let needed = panels::detail_lines(paint, area.width, ui, snapshot).len();
-        let max = (area.height / 2).max(4);
-        let below = rest.take_bottom(cells(needed).clamp(1, max));
-        panels::draw_details_panel(paint, (rest.take_bottom(1), below), ui, snapshot);
-    }
-    big::draw(paint, rest.0, ui, snapshot);
+        buffer,
+        frame,
+    };
+    canvas.draw();
+    let frame = canvas.frame;
+    ui.frame = frame;
+    ui.frame.cursor
 }
 
-fn draw_overlays(paint: &mut Painter<'_>, ui: &mut Ui, snapshot: &Snapshot) -> Option<Position> {
-    let area = paint.buffer.area;
-    panels::draw_summary_page(
-        paint,
-        Rect {
-            height: area.height - 1,
-            ..area
-        },
-        ui,
-        snapshot,
-    );
-    // The status line stays visible.
-    let below = if ui.is_big() { 1 } else { 2 };
-    ui.frame.choices = panels::draw_question(
-        paint,
-        Rect {
-            height: area.height - below,
-            ..area
-        },
-        ui,
-    );
-    if let Some(notice) = ui
-        .watch_notice
-        .as_ref()
-        .filter(|_| !IS_WEB_PAGE && ui.export.is_none())
-    {
-        let height = area
-            .height
-            .saturating_sub(below + panels::question_rows(ui, area.width));
-        panels::draw_watch_notice(paint, Rect { height, ..area }, notice);
-    }
-    let cursor = panels::draw_overlay(
-        paint,
-        Rect {
-            height: area.height - 1,
-            ..area
-        },
-        ui,
-        snapshot,
-    );
-    if ui.export.is_none() {
-        panels::draw_warning(paint, RemainingArea(area).take_bottom(1), ui);
-    }
-    let class = ui.class.state();
-    if class.names == NameVisibility::Hidden {
-        hide_names(paint.buffer, &class, ui.glyphs.dot);
-    }
-    if ui.glyphs.is_ascii() {
-        replace_with_ascii(paint.buffer);
-    }
-    cursor
+/// What stands in the place of the caption and the tab bar.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Panel {
+    Prompt,
+    Question,
+    Settings,
+    Explanation,
+    Details,
 }
 
-/// Replaces the names of participants, which all begin with `NAME_PREFIX`, by their numbers. A name that is cut off, that has no
-/// owner any more or that is shorter than its number becomes a dot.
-fn hide_names(buffer: &mut Buffer, class: &ClassState, cover: &str) {
-    let width = usize::from(buffer.area.width).max(1);
-    for line in buffer.content.chunks_mut(width) {
-        let mut column = 0;
-        while column < line.len() {
-            column += 1;
-            if !line[column - 1].symbol().starts_with(NAME_PREFIX) {
-                continue;
-            }
-            let from = column;
-            let mut name = String::from(NAME_PREFIX);
-            while let Some(cell) = line
-                .get(column)
-                .filter(|cell| cell.symbol().starts_with(is_name_char))
-            {
-                name += cell.symbol();
-                // A wide letter covers two cells.
-                column += cell.symbol().width().max(1);
-            }
-            let participant = class
-                .present()
-                .find(|participant| *participant.name == *name);
-            let number = participant.map(|participant| participant.number.to_string());
-            let number_width = number.as_ref().map_or(0, String::len);
-            let (from, to) = widen_name(line, (from, column.min(line.len())), number_width);
-            let covered = &mut line[from..to];
-            let shown = number.filter(|number| number.len() <= covered.len());
-            let mut shown = shown.as_deref().unwrap_or(cover).chars();
-            let mut free = from;
-            for cell in covered {
-                free += usize::from(!shown.as_str().is_empty());
-                cell.set_char(shown.next().unwrap_or(' '));
-            }
-            // The rest of the sentence closes up: a gap would show the length of the name.
-            let end = to + sentence_end(&line[to..]);
-            line[free..end].rotate_left(to - free);
-            column = free;
+/// A frame while it is drawn.
+struct Canvas<'a> {
+    ui: &'a mut Ui,
+    snapshot: &'a Snapshot,
+    buffer: &'a mut Buffer,
+    /// Collects the positions that the mouse and the keys need.
+    frame: LastFrame,
+}
+
+impl Canvas<'_> {
+    fn draw(&mut self) {
+        let screen = self.buffer.area;
+        let fits = |size: &Size| screen.width >= size.width && screen.height >= size.height;
+        if !MIN_SIZES.iter().any(fits) {
+            return draw_size_notice(self.buffer);
+        }
+        let margin = if screen.width >= WIDE { 3 } else { 1 };
+        let key_rows = u16::from(self.ui.export.is_none());
+        let [page, key_line] = Layout::vertical([Fill(1), Length(key_rows)])
+            .areas(screen.inner(Margin::new(margin, 0)));
+
+        if self.ui.summary_page != SummaryPage::Hidden {
+            self.draw_summary_page(page);
+        } else if self.ui.views.join.is_open {
+            self.draw_join_page(page);
+        } else {
+            self.draw_laboratory(page);
+        }
+        if matches!(self.ui.overlay, Overlay::Choice(..)) {
+            // What lies under a list takes no clicks.
+            self.frame.hints.clear();
+            self.draw_list(page);
+        }
+        if !key_line.is_empty() {
+            self.draw_key_line(key_line);
+        }
+
+        let class = self.ui.class.state();
+        if class.names == NameVisibility::Hidden {
+            hidden_names::hide_names(self.buffer, &class, "·");
+        }
+        if self.ui.glyphs.is_ascii() {
+            replace_with_ascii(self.buffer);
         }
     }
-}
 
-/// Makes a name as wide as its number: with blanks from behind the sentence, or else with cells of the rule before it. Gives the
-/// new first and last column.
-fn widen_name(line: &mut [Cell], (from, to): (usize, usize), number: usize) -> (usize, usize) {
-    let more = number.saturating_sub(to - from);
-    if more == 0 {
-        return (from, to);
+    /// The rows between two parts of the frame.
+    fn blank(&self) -> u16 {
+        u16::from(self.buffer.area.height >= MIN_HEIGHT_FOR_BLANKS)
     }
-    let letter = line[from].clone();
-    let end = to + sentence_end(&line[to..]);
-    let blank = line[end..]
-        .iter()
-        .take_while(|cell| cell.symbol() == " ")
-        .count();
-    // Before the name are its prefix and a blank.
-    let before = from.saturating_sub(2);
-    let rule = line[..before]
-        .iter()
-        .rev()
-        .take_while(|cell| is_frame(cell))
-        .count();
-    if more < blank {
-        line[to..end + more].rotate_right(more);
-        line[to..to + more].fill(letter);
-        (from, to + more)
-    } else if more < rule {
-        line[before - more..to].rotate_left(more);
-        line[to - more..to].fill(letter);
-        (from - more, to)
-    } else {
-        (from, to)
+
+    /// Draws the header. Returns the area below it.
+    fn draw_header(&mut self, area: Rect) -> Rect {
+        let rows = if self.ui.is_big() { 1 } else { 2 };
+        let [header, rest] = Layout::vertical([Length(rows), Fill(1)])
+            .spacing(self.blank())
+            .areas(area);
+        Header::new(self.ui, self.snapshot).render(header, self.buffer, &mut self.frame);
+        rest
     }
-}
 
-/// A sentence ends before two blanks or a frame.
-fn sentence_end(line: &[Cell]) -> usize {
-    let is_end = |pair: &[Cell]| pair.iter().all(|cell| cell.symbol() == " ") || is_frame(&pair[0]);
-    line.windows(2).position(is_end).unwrap_or(line.len())
-}
+    /// Draws the header, the body, and below it either a panel or the caption with the tab bar.
+    fn draw_laboratory(&mut self, area: Rect) {
+        let area = self.draw_header(area);
+        let panel = self.open_panel(area.width);
+        let is_live = self.ui.export.is_none();
+        let has_tab_bar = is_live && panel.is_none() && !self.ui.is_big();
+        let [area, status, tab_bar] =
+            Layout::vertical([Fill(1), Length(is_live.into()), Length(has_tab_bar.into())])
+                .areas(area);
 
-fn is_frame(cell: &Cell) -> bool {
-    cell.symbol()
-        .starts_with(|c| ('\u{2500}'..='\u{257f}').contains(&c))
-}
-
-/// Cluster and details side by side, events below both.
-fn draw_wide(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
-    let mut rows = RemainingArea(area);
-    let dock = definition(ui.view).dock;
-    let is_tall = matches!(dock, Dock::Below | Dock::Across);
-    let below = rows.take_bottom(area.height / if is_tall { 2 } else { 3 });
-    let side = (area.width / 3).clamp(40, 72);
-    let left = Rect {
-        width: area.width - side,
-        ..rows.0
-    };
-    let right = Rect {
-        x: area.x + left.width,
-        width: side,
-        ..rows.0
-    };
-    let title = format!("Cluster  {} replicas", snapshot.view.replicas.len());
-    let inner = paint.frame(left, &title);
-    panels::draw_next_on_rule(paint, left, &title, ui, snapshot);
-    cluster_with_partitions(paint, inner, ui, snapshot);
-    if dock == Dock::Beside {
-        draw_framed_view(paint, right, ui.view, ui, snapshot);
-    } else {
-        let title = if ui.side_panel == SidePanel::Explanation {
-            "Why?"
-        } else {
-            "Inspector"
+        let wanted = match panel {
+            Some(panel) => self.panel_height(panel, area.width),
+            None => self.caption_height(area.width),
         };
-        let inner = paint.frame(
-            right,
-            &format!("{title}  {}", snapshot.replica_name(ui.selection.replica)),
-        );
-        panels::draw_details(paint, inner, ui, snapshot);
-    }
-    if dock == Dock::Across {
-        return draw_framed_view(paint, below, ui.view, ui, snapshot);
-    }
-    let events = (below.width / 3).max(44);
-    let docked = Rect {
-        width: below.width - events,
-        ..below
-    };
-    let view = if dock == Dock::Below {
-        ui.view
-    } else {
-        View::SpaceTime
-    };
-    draw_framed_view(paint, docked, view, ui, snapshot);
-    let events = Rect {
-        x: docked.right(),
-        width: events,
-        ..below
-    };
-    let inner = paint.frame(events, &panels::events_title("Events", ui));
-    panels::draw_events(paint, inner, ui, snapshot);
-}
+        let blank = if wanted > 0 { self.blank() } else { 0 };
+        let min_body = LOW_CARDS + 2 * self.blank();
+        let height = wanted.min(area.height.saturating_sub(min_body + blank));
+        let [body, _, below] =
+            Layout::vertical([Fill(1), Length(blank), Length(height)]).areas(area);
 
-/// One view at a time.
-fn draw_narrow(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
-    let heading = definition(ui.view).heading;
-    let mut rows = RemainingArea(area);
-    let rule = rows.take_top(u16::from(heading.is_some()));
-    draw_view(paint, rows.0, ui.view, ui, snapshot);
-    if let Some(heading) = heading {
-        paint.rule(rule, &heading(ui, snapshot, (area.width, NEXT_VIEW)));
+        let body = self.draw_watch_notice(body);
+        self.draw_body(body, panel);
+        match panel {
+            Some(panel) => self.draw_panel(panel, below),
+            None => self.draw_caption(below),
+        }
+        if is_live && panel != Some(Panel::Prompt) {
+            self.draw_status(status);
+        }
+        if has_tab_bar {
+            let tabs = TabBar {
+                current: self.ui.view,
+                styles: self.ui.styles(),
+            };
+            tabs.render(tab_bar, self.buffer, &mut self.frame);
+        }
     }
-}
 
-fn draw_framed_view(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    view: View,
-    ui: &mut Ui,
-    snapshot: &Snapshot,
-) {
-    draw_view(paint, inside(area), view, ui, snapshot);
-    let heading = definition(view)
-        .heading
-        .map_or_else(String::new, |heading| {
-            heading(ui, snapshot, (area.width, ""))
+    /// Draws the current tab. A panel about the cluster has the cards above it, whatever the tab.
+    fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
+        let view = match panel {
+            Some(Panel::Settings | Panel::Explanation | Panel::Details) => View::Replicas,
+            Some(Panel::Prompt | Panel::Question) | None => self.ui.view,
+        };
+        let has_cards_above = !matches!(view, View::Replicas | View::Timeline)
+            && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
+        let mut area = area;
+        if has_cards_above {
+            let [cards, rest] = Layout::vertical([Length(LOW_CARDS), Fill(1)])
+                .spacing(self.blank())
+                .areas(area);
+            self.draw_cluster(cards);
+            area = rest;
+        }
+        self.frame.views.push((area, view));
+        match view {
+            View::Replicas => self.draw_replicas_tab(area),
+            View::Timeline => self.draw_old_view(View::Timeline, area),
+            View::Events => self.draw_old_view(View::Events, area),
+            View::Operations => self.draw_old_view(View::Operations, area),
+            View::Metrics => self.draw_old_view(View::Metrics, area),
+        }
+    }
+
+    fn draw_replicas_tab(&mut self, area: Rect) {
+        if self.ui.fog != FogMode::Off {
+            return self.paint(|paint, ui, snapshot| fog::draw(paint, area, ui, snapshot));
+        }
+        if let Some(comparison) = &self.snapshot.comparison {
+            let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);
+            return picture.render(area, self.buffer, &mut self.frame.cards);
+        }
+        let picture_height = ClusterPicture::preferred_height(area.as_size());
+        let [picture, ribbons] = Layout::vertical([Length(picture_height), Fill(1)])
+            .spacing(1)
+            .areas(area);
+        // Each ribbon needs two rows, and so does the axis.
+        let needed = cells(2 * self.snapshot.view.replicas.len() + 2);
+        let is_tall = self.buffer.area.height >= MIN_HEIGHT_FOR_RIBBONS;
+        if is_tall && !self.ui.is_big() && ribbons.height >= needed {
+            self.draw_cluster(picture);
+            self.draw_ribbons(ribbons);
+        } else {
+            self.draw_cluster(area);
+        }
+    }
+
+    fn draw_cluster(&mut self, area: Rect) {
+        let picture = ClusterPicture::new(self.snapshot, self.ui.styles())
+            .selected(self.ui.selection.replica);
+        StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
+    }
+
+    /// Draws the ribbons under the cards.
+    fn draw_ribbons(&mut self, area: Rect) {
+        self.draw_old_view(View::Timeline, area);
+    }
+
+    /// Returns the rows that the caption wants. A long caption grows upwards.
+    fn caption_height(&self, width: u16) -> u16 {
+        if let Some(export) = self.ui.export {
+            return export.sentence;
+        }
+        let area = Rect {
+            width,
+            ..self.buffer.area
+        };
+        panels::advice_rows(area, self.ui, self.snapshot).max(MIN_CAPTION_HEIGHT)
+    }
+
+    fn draw_caption(&mut self, area: Rect) {
+        self.paint(|paint, ui, snapshot| panels::draw_advice(paint, area, ui, snapshot));
+    }
+
+    /// Draws the answer to the last key into the blank row below the caption or the panel.
+    fn draw_status(&mut self, area: Rect) {
+        let snapshot = self.snapshot;
+        if self.ui.status.line.is_some()
+            || snapshot.replay_status.is_some()
+            || snapshot.run_until.is_some()
+        {
+            self.paint(|paint, ui, snapshot| panels::draw_status_line(paint, area, ui, snapshot));
+        }
+    }
+
+    fn draw_key_line(&mut self, area: Rect) {
+        self.paint(|paint, ui, snapshot| {
+            let others = std::mem::take(&mut ui.frame.hints);
+            panels::draw_key_hints(paint, area, ui, snapshot);
+            panels::draw_warning(paint, area, ui);
+            ui.frame.hints.extend(others);
         });
-    paint.frame(area, &heading);
+    }
+
+    /// Returns the panel that is shown. A prompt comes first, and a side panel covers a question until it is closed.
+    fn open_panel(&self, width: u16) -> Option<Panel> {
+        if matches!(self.ui.overlay, Overlay::Prompt(_)) {
+            return Some(Panel::Prompt);
+        }
+        let has_question = panels::question_rows(self.ui, width) > 0;
+        match self.ui.side_panel {
+            _ if has_question && matches!(self.ui.overlay, Overlay::Question) => {
+                Some(Panel::Question)
+            }
+            SidePanel::Settings => Some(Panel::Settings),
+            SidePanel::Explanation => Some(Panel::Explanation),
+            SidePanel::Inspector => Some(Panel::Details),
+            SidePanel::Closed => has_question.then_some(Panel::Question),
+        }
+    }
+
+    /// Returns the rows that a panel wants, with its title. It gets fewer if the cards would vanish.
+    fn panel_height(&mut self, panel: Panel, width: u16) -> u16 {
+        match panel {
+            Panel::Prompt => 2,
+
+            Panel::Question => panels::question_rows(self.ui, width),
+
+            Panel::Settings => 13,
+
+            Panel::Explanation => self.old_details_height(width),
+
+            Panel::Details => self.old_details_height(width),
+        }
+    }
+
+    fn draw_panel(&mut self, panel: Panel, area: Rect) {
+        match panel {
+            Panel::Prompt => self.draw_prompt(area),
+            Panel::Question => self.draw_question(area),
+            Panel::Settings => self.draw_settings(area),
+            Panel::Explanation => self.draw_explanation(area),
+            Panel::Details => self.draw_details(area),
+        }
+    }
+
+    fn draw_prompt(&mut self, area: Rect) {
+        self.frame.cursor =
+            self.paint(|paint, ui, snapshot| panels::draw_overlay(paint, area, ui, snapshot));
+    }
+
+    fn draw_question(&mut self, area: Rect) {
+        self.frame.choices = self.paint(|paint, ui, _| panels::draw_question(paint, area, ui));
+    }
+
+    fn draw_settings(&mut self, area: Rect) {
+        self.draw_old_definition(&views::SETTINGS, area);
+    }
+
+    fn draw_explanation(&mut self, area: Rect) {
+        self.draw_details(area);
+    }
+
+    fn draw_details(&mut self, area: Rect) {
+        let [rule, below] = Layout::vertical([Length(1), Fill(1)]).areas(area);
+        self.paint(|paint, ui, snapshot| {
+            panels::draw_details_panel(paint, (rule, below), ui, snapshot)
+        });
+    }
+
+    fn old_details_height(&mut self, width: u16) -> u16 {
+        cells(
+            self.paint(|paint, ui, snapshot| {
+                panels::detail_lines(paint, width, ui, snapshot).len()
+            }) + 1,
+        )
+    }
+
+    /// Draws help or a list over everything but the key line.
+    fn draw_list(&mut self, area: Rect) {
+        self.frame.cursor =
+            self.paint(|paint, ui, snapshot| panels::draw_overlay(paint, area, ui, snapshot));
+    }
+
+    fn draw_summary_page(&mut self, area: Rect) {
+        self.paint(|paint, ui, snapshot| panels::draw_summary_page(paint, area, ui, snapshot));
+    }
+
+    fn draw_join_page(&mut self, area: Rect) {
+        let [area, status] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        self.draw_old_definition(&views::JOIN, area);
+        self.draw_status(status);
+    }
+
+    /// Draws the mistakes of a watched preset at the bottom of the body. Returns the rest of the body.
+    fn draw_watch_notice(&mut self, body: Rect) -> Rect {
+        let Some(notice) = &self.ui.watch_notice else {
+            return body;
+        };
+        if self.ui.export.is_some() {
+            return body;
+        }
+        let room = Size::new(body.width, body.height.saturating_sub(LOW_CARDS));
+        let notice = panels::WatchNoticePanel::new(notice, room, self.ui.styles());
+        let [rest, area] = Layout::vertical([Fill(1), Length(notice.height())]).areas(body);
+        notice.render(area, self.buffer);
+        rest
+    }
+
+    fn draw_old_view(&mut self, view: View, area: Rect) {
+        self.draw_old_definition(definition(view), area);
+    }
+
+    fn draw_old_definition(&mut self, view: &views::ViewDefinition, area: Rect) {
+        let [rule, below] =
+            Layout::vertical([Length(view.heading.is_some().into()), Fill(1)]).areas(area);
+        self.paint(|paint, ui, snapshot| {
+            (view.draw)(paint, below, ui, snapshot);
+            if let Some(heading) = view.heading {
+                paint.rule(rule, &heading(ui, snapshot, (area.width, "")));
+            }
+        });
+    }
+
+    /// Calls code that still draws with a `Painter` and notes positions in `ui.frame`.
+    fn paint<T>(&mut self, draw: impl FnOnce(&mut Painter<'_>, &mut Ui, &Snapshot) -> T) -> T {
+        let theme = self.ui.theme;
+        let shapes = self.ui.assign_shapes(self.snapshot);
+        let paint = &mut Painter {
+            buffer: self.buffer,
+            theme: &theme,
+            glyphs: self.ui.glyphs,
+            shapes: &shapes,
+        };
+        std::mem::swap(&mut self.ui.frame, &mut self.frame);
+        let result = draw(paint, self.ui, self.snapshot);
+        std::mem::swap(&mut self.ui.frame, &mut self.frame);
+        result
+    }
 }
 
-fn draw_view(paint: &mut Painter<'_>, area: Rect, view: View, ui: &mut Ui, snapshot: &Snapshot) {
-    ui.frame.views.push((area, view));
-    (definition(view).draw)(paint, area, ui, snapshot);
+/// Says which sizes a terminal needs.
+fn draw_size_notice(buffer: &mut Buffer) {
+    let area = buffer.area;
+    let [wide, tall] = MIN_SIZES;
+    let text = format!("laggard needs {wide} or {tall}; this is {}", area.as_size());
+    Paragraph::new(text)
+        .wrap(Wrap { trim: true })
+        .render(area, buffer);
 }

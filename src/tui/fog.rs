@@ -84,7 +84,7 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &
             draw_tile(paint, *area, CardContext { ui, snapshot, node }, lines);
         }
     }
-    (ui.frame.columns, ui.frame.cards) = (layout.columns, layout.cards);
+    ui.frame.cards = layout.cards;
 }
 
 /// The knowledge of the observer, by replica, beside the truth.

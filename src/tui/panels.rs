@@ -1,4 +1,4 @@
-//! The panels around the cluster: header, advice, headline, events, details, overlays, hints.
+//! The panels around the cluster: advice, events, details, overlays, hints.
 
 mod cures;
 mod details;
@@ -6,7 +6,7 @@ mod footer;
 mod header;
 mod overlay;
 mod question;
-mod situation;
+
 mod summary_page;
 mod watch_notice;
 
@@ -18,12 +18,8 @@ pub(super) use footer::{
     draw_events, draw_help_hint, draw_key_hints, draw_status_line, draw_warning, event_glyph,
     events_title, status_text,
 };
-pub(super) use header::{advice_rows, draw_advice, draw_header, sentence_rows};
+pub(super) use header::{advice_rows, draw_advice, sentence_rows};
 pub(super) use overlay::draw_overlay;
 pub(super) use question::{draw_question, question_rows};
-pub(super) use situation::{
-    draw_headline, draw_lost_writes, draw_next_on_rule, draw_partitions, draw_situation,
-    headline_lines,
-};
 pub(super) use summary_page::draw_summary_page;
-pub(super) use watch_notice::draw_watch_notice;
+pub(super) use watch_notice::WatchNoticePanel;

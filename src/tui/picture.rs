@@ -18,7 +18,7 @@ use super::{
     coach,
     draw::draw,
     panels::sentence_rows,
-    ui::{ClusterLayout, ExportLayout, Toggle, Ui, View},
+    ui::{ExportLayout, Toggle, Ui, View},
 };
 
 #[derive(Debug, Clone, Copy)]
@@ -27,7 +27,7 @@ pub struct RenderOptions {
     pub theme: Theme,
     pub glyphs: &'static Glyphs,
     pub view: View,
-    pub layout: ClusterLayout,
+
     pub big: Toggle,
 }
 
@@ -45,7 +45,8 @@ pub fn render_picture(
     (said, rows): (Option<&LessonPrompt>, u16),
 ) -> Buffer {
     let mut ui = Ui::new(options.theme, options.glyphs);
-    (ui.view, ui.options.layout, ui.options.big) = (options.view, options.layout, options.big);
+    ui.view = options.view;
+    ui.options.big = options.big;
     render_for_export(
         &mut ui,
         &paused_snapshot(timeline, focus, said.cloned()),
@@ -62,6 +63,7 @@ pub(super) fn render_for_export(
     sentence: u16,
 ) -> Buffer {
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
+    ui.assign_colours(snapshot);
     ui.export = Some(ExportLayout { sentence });
     draw(ui, snapshot, &mut buffer);
     ui.export = None;
@@ -198,10 +200,7 @@ mod tests {
             then.replay_to(&finished, RunPosition::end_of_instant(middle));
             finished.seek_time(middle);
             assert_eq!(then.position(), finished.position(), "{name}");
-            for view in View::ALL
-                .into_iter()
-                .filter(|view| !matches!(view, View::Events | View::Knobs | View::Compare))
-            {
+            for view in View::ALL.into_iter().filter(|view| *view != View::Events) {
                 let look = RenderOptions {
                     size: Size {
                         width: 80,
@@ -210,7 +209,7 @@ mod tests {
                     theme: Theme::new(ThemeKind::Dark, ColourDepth::True),
                     glyphs: &UNICODE,
                     view,
-                    layout: ClusterLayout::Grid,
+
                     big: Toggle::Off,
                 };
                 let picture = render_picture(&then, scenario.focus, look, (None, 0));

@@ -1,43 +1,33 @@
 //! The cluster at one moment, for a page: whether the replicas agree, the replicas and the messages between them, also in
 //! sentences. The page itself has a title and a clock.
 
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect, Size},
+    widgets::StatefulWidget,
+};
+
 use crate::{
     base::{ClientId, NodeId},
     lab::Snapshot,
-    terminal::{
-        paint::{Buffer, Painter, Position, Rect, RemainingArea, Size},
-        theme::{Theme, UNICODE},
-    },
+    terminal::theme::{Theme, UNICODE},
 };
 
 use super::{
-    cluster, linear, panels,
-    ui::{ExportLayout, Ui, View},
-    views::definition,
+    cluster::ClusterPicture,
+    linear,
+    ui::{ExportLayout, Ui},
+    views::ComparisonPicture,
 };
 
-/// For partitions, and for lost writes: they stay free, so that no card moves when there is one.
-const RESERVED_ROWS: u16 = 1;
+const COMPARISON_AREA: Rect = Rect::new(0, 0, 78, 20);
 
-const WIDTH: u16 = 54;
-const COMPARISON_AREA: Rect = Rect::new(0, 0, 80, 22);
-/// A larger cluster has tiles.
-const MAX_CARDS: usize = 9;
-
-/// The smallest size that shows a cluster: the page may be on a phone.
+/// Returns the size of the picture of a cluster. It is narrow, because the page may be on a phone.
 pub fn size(replicas: usize) -> Size {
-    let rows = |columns: usize| u16::try_from(replicas.div_ceil(columns)).unwrap_or(u16::MAX);
-    let (width, cards) = match replicas {
-        0..=2 => (WIDTH, 9),
-        3..=4 => (WIDTH, 14),
-        5..=6 => (WIDTH, 20),
-        7..=MAX_CARDS => (WIDTH + 12, 16),
-        // Tiles, and a row about the selected one.
-        _ => (80, rows(4).min(60) + 1),
-    };
-    Size {
-        width,
-        height: cards + 1 + 2 * RESERVED_ROWS,
+    match replicas {
+        0..=4 => Size::new(62, 15),
+        5..=6 => Size::new(78, 15),
+        _ => Size::new(78, 20),
     }
 }
 
@@ -48,35 +38,23 @@ pub fn render_cluster(
     theme: Theme,
 ) -> Buffer {
     let mut ui = static_ui(endpoints, theme);
-    let shapes = ui.assign_shapes(snapshot);
+    ui.assign_colours(snapshot);
     let size = size(snapshot.view.replicas.len());
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
-    let mut rows = RemainingArea(buffer.area);
-    let paint = &mut Painter {
-        buffer: &mut buffer,
-        theme: &theme,
-        glyphs: &UNICODE,
-        shapes: &shapes,
-    };
-    panels::draw_headline(paint, rows.take_top(1), snapshot);
-    panels::draw_partitions(paint, rows.take_bottom(RESERVED_ROWS), &ui, snapshot);
-    panels::draw_lost_writes(paint, rows.take_bottom(RESERVED_ROWS), snapshot);
-    cluster::draw(paint, rows.0, &ui, snapshot);
+    let picture = ClusterPicture::new(snapshot, ui.styles());
+    picture.render(buffer.area, &mut buffer, &mut Vec::new());
     buffer
 }
 
-/// Both runs of a snapshot's comparison, side by side, with their statistics.
+/// Both runs of a snapshot's comparison, side by side, with their figures.
 pub fn render_comparison(snapshot: &Snapshot, theme: Theme) -> Buffer {
     let mut ui = static_ui(None, theme);
-    let shapes = ui.assign_shapes(snapshot);
+    ui.assign_colours(snapshot);
     let mut buffer = Buffer::empty(COMPARISON_AREA);
-    let paint = &mut Painter {
-        buffer: &mut buffer,
-        theme: &theme,
-        glyphs: &UNICODE,
-        shapes: &shapes,
-    };
-    (definition(View::Compare).draw)(paint, COMPARISON_AREA, &mut ui, snapshot);
+    if let Some(comparison) = &snapshot.comparison {
+        let picture = ComparisonPicture::new(&ui, snapshot, comparison);
+        picture.render(COMPARISON_AREA, &mut buffer, &mut Vec::new());
+    }
     buffer
 }
 

@@ -1,6 +1,5 @@
 //! The whole screen over the real actor, in a time that stands still unless a test lets it pass.
 
-mod big;
 mod budget;
 mod class;
 mod comparison;
@@ -16,7 +15,6 @@ mod hold;
 mod joining;
 mod keys;
 mod lanes;
-mod layouts;
 mod operations;
 pub(crate) mod pictures;
 mod presenter;

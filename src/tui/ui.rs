@@ -139,7 +139,7 @@ pub(crate) struct ExportLayout {
     pub(crate) sentence: u16,
 }
 
-/// What the screen shows beside, or instead of, the events.
+/// The panel that the user has opened below the cards.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SidePanel {
     #[default]
@@ -148,6 +148,8 @@ pub(crate) enum SidePanel {
     Explanation,
     /// Everything about the selected replica.
     Inspector,
+    /// The settings that can be changed while the run goes on.
+    Settings,
 }
 
 impl Ui {
@@ -306,6 +308,15 @@ impl Ui {
     pub(crate) fn scroll_events(&mut self, by: isize, snapshot: &Snapshot) {
         let last = snapshot.events.len().saturating_sub(1);
         self.scroll = self.scroll.saturating_add_signed(by).min(last);
+    }
+
+    pub(crate) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {
+        self.side_panel = if self.side_panel == panel {
+            SidePanel::Closed
+        } else {
+            panel
+        };
+        Vec::new()
     }
 
     pub(crate) fn open_overlay(&mut self, overlay: Overlay) -> Vec<Effect> {

@@ -22,7 +22,7 @@ use crate::{
     },
     tui::{
         picture::{Animation, RenderOptions, render_picture},
-        ui::{ClusterLayout, Toggle, View},
+        ui::{Toggle, View},
     },
 };
 
@@ -188,8 +188,8 @@ fn render_options(args: &PictureArgs) -> CliResult<RenderOptions> {
             ColourDepth::True,
         ),
         glyphs: &UNICODE,
-        view: args.view.unwrap_or(View::Cluster),
-        layout: args.layout.unwrap_or(ClusterLayout::Grid),
+        view: args.view.unwrap_or(View::Replicas),
+
         big: if args.big { Toggle::On } else { Toggle::Off },
     })
 }

@@ -7,7 +7,7 @@ use crate::{
     terminal::shell::shell_quote,
     tui::{
         ui::{ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui},
-        views::definition,
+        views,
     },
 };
 
@@ -33,7 +33,7 @@ impl Ui {
                 snapshot.explanation.lines.join("\n"),
             ));
         }
-        (definition(self.view).copy)(self, snapshot)
+        (views::focused(self).copy)(self, snapshot)
     }
 
     /// In a page, copies the link to this moment. In a terminal, offers it beside the command line.

@@ -75,7 +75,7 @@ impl Ui {
 
     /// Begins the lesson's run again, as the client that the goal names.
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
-        (self.hint, self.view) = (0, View::Cluster);
+        (self.hint, self.view) = (0, View::Replicas);
         let home = snapshot
             .scenario
             .client(goal.client)

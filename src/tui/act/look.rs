@@ -4,15 +4,13 @@ use std::mem;
 
 use crate::{
     lab::Snapshot,
-    sentences::Refusal,
     terminal::theme::Theme,
     tui::{
         picture::visible_text,
         registry::{self, Action},
         ui::{
-            ActionResult, ClusterLayout, Effect, FogMode, ListEntry, ListKind, Overlay, Prompt,
-            PromptKind, SidePanel, Toggle, Ui, View, action_entries, glossary_entries,
-            verdict_entries,
+            Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Toggle,
+            Ui, View, action_entries, glossary_entries, verdict_entries,
         },
     },
 };
@@ -41,15 +39,6 @@ impl Ui {
         self.open_list(ListKind::Help, parts.concat())
     }
 
-    pub(super) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {
-        self.side_panel = if self.side_panel == panel {
-            SidePanel::Closed
-        } else {
-            panel
-        };
-        Vec::new()
-    }
-
     /// Opens on the read that was just judged or told, wherever it was; else on the selected replica.
     pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         if self.side_panel != SidePanel::Explanation
@@ -63,21 +52,32 @@ impl Ui {
         self.toggle_side_panel(SidePanel::Explanation)
     }
 
-    pub(super) fn cycle_view(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
-        let is_available = |view: &View| *view != View::Compare || snapshot.comparison.is_some();
-        let views: Vec<View> = View::ALL.into_iter().filter(is_available).collect();
-        let index = views
-            .iter()
-            .position(|view| *view == self.view)
-            .unwrap_or(0);
+    pub(super) fn cycle_view(&mut self, action: Action) -> Vec<Effect> {
+        let count = View::ALL.len();
         let step = if action == Action::NextView {
             1
         } else {
-            views.len() - 1
+            count - 1
         };
-        self.view = views[(index + step) % views.len()];
+        self.show_view(View::ALL[(self.view as usize + step) % count])
+    }
+
+    /// Shows a view, and closes the panel or the page that would hide it.
+    pub(super) fn show_view(&mut self, view: View) -> Vec<Effect> {
+        self.view = view;
+        self.side_panel = SidePanel::Closed;
+        self.views.join.is_open = false;
         self.scroll = 0;
         Vec::new()
+    }
+
+    pub(super) fn toggle_join_page(&mut self) -> Vec<Effect> {
+        if self.views.join.is_open && !self.overlay.is_open() {
+            self.views.join.is_open = false;
+            return self.back_to_question();
+        }
+        self.views.join.is_open = true;
+        self.open_overlay(Overlay::None)
     }
 
     /// Closes an overlay; an open question is up again then.
@@ -92,12 +92,13 @@ impl Ui {
     /// Closes what lies on top.
     pub(super) fn close(&mut self) -> Vec<Effect> {
         match mem::take(&mut self.overlay) {
+            Overlay::None if self.views.join.is_open => return self.toggle_join_page(),
             Overlay::None if self.side_panel != SidePanel::Closed => {
                 self.side_panel = SidePanel::Closed;
             }
             Overlay::None if self.scroll > 0 => self.scroll = 0,
             Overlay::None => {
-                self.view = View::Cluster;
+                self.view = View::Replicas;
                 return self.back_to_question();
             }
             Overlay::Choice(ListKind::Help | ListKind::Palette, _) => {
@@ -118,37 +119,8 @@ impl Ui {
         Vec::new()
     }
 
-    pub(super) fn cycle_layout(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let next = self.options.layout.next();
-        let next = if next == ClusterLayout::Zones && !has_zones(snapshot) {
-            next.next()
-        } else {
-            next
-        };
-        self.set_layout(next, snapshot)
-    }
-
-    pub(super) fn set_layout(
-        &mut self,
-        layout: ClusterLayout,
-        snapshot: &Snapshot,
-    ) -> ActionResult {
-        let has_zones = has_zones(snapshot);
-        if layout == ClusterLayout::Zones && !has_zones {
-            return Err(Refusal::NoZones);
-        }
-        (self.options.layout, self.fog, self.view) = (layout, FogMode::Off, View::Cluster);
-        let key = registry::main_key(Action::NextLayout);
-        Ok(self.done(match layout {
-            ClusterLayout::Grid if has_zones => format!("layout: grid (next: {key})"),
-            ClusterLayout::Grid => format!("layout: grid (next: {key}; no zones here)"),
-            ClusterLayout::Ring => format!("layout: ring, clockwise (next: {key})"),
-            ClusterLayout::Zones => format!("layout: a box for each zone (next: {key})"),
-        }))
-    }
-
     pub(super) fn cycle_fog(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        (self.fog, self.view) = (self.fog.next(snapshot), View::Cluster);
+        (self.fog, self.view) = (self.fog.next(snapshot), View::Replicas);
         if self.fog == FogMode::Off {
             self.status.show("the fog is lifted");
         }
@@ -169,8 +141,4 @@ impl Ui {
             Toggle::Off => "ordinary size".into(),
         })
     }
-}
-
-fn has_zones(snapshot: &Snapshot) -> bool {
-    snapshot.view.zones.iter().any(Option::is_some)
 }

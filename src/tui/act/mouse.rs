@@ -57,7 +57,7 @@ impl Ui {
     fn on_scroll(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
         if let Overlay::Choice(_, list) = &mut self.overlay {
             list.move_selection(by);
-        } else if !(self.view == View::Cluster && self.scroll_explanation(by)) {
+        } else if !(self.view == View::Replicas && self.scroll_explanation(by)) {
             (definition(self.view).on_scroll)(self, by, snapshot);
         }
         Vec::new()

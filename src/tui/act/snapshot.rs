@@ -52,7 +52,7 @@ impl Ui {
             Some(StepFocus {
                 comparison: Some(_),
                 ..
-            }) => Some(View::Compare),
+            }) => Some(View::Replicas),
             Some(StepFocus {
                 shows_history: true,
                 ..
@@ -62,7 +62,7 @@ impl Ui {
         if let Some(view) = view_of(focus) {
             self.view = view;
         } else if view_of(&self.step_focus) == Some(self.view) {
-            self.view = View::Cluster;
+            self.view = View::Replicas;
         }
         self.step_focus.clone_from(focus);
         if let Some((client, node)) = focus.as_ref().and_then(|focus| focus.endpoints) {

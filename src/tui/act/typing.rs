@@ -90,12 +90,9 @@ impl Ui {
                 });
             }
             arrow => {
-                let next = self.frame.neighbour(
-                    self.selection.replica.index(),
-                    count,
-                    arrow,
-                    self.options.layout,
-                );
+                let next = self
+                    .frame
+                    .neighbour(self.selection.replica.index(), count, arrow);
                 return Ok(self.select_replica(next));
             }
         };
@@ -189,18 +186,15 @@ impl Ui {
             }
             ListChoice::Refused(why) => return Err(why),
             ListChoice::Term(_) | ListChoice::Heading => return Err(Refusal::NoMatch),
-            option => self.set_option(&option, snapshot)?,
+            option => self.set_option(&option),
         })
     }
 
     /// The entries of the palette that change the screen itself.
-    fn set_option(&mut self, choice: &ListChoice, snapshot: &Snapshot) -> ActionResult {
-        Ok(match *choice {
-            ListChoice::View(view) => {
-                self.view = view;
-                Vec::new()
-            }
-            ListChoice::Layout(layout) => self.set_layout(layout, snapshot)?,
+    fn set_option(&mut self, choice: &ListChoice) -> Vec<Effect> {
+        match *choice {
+            ListChoice::View(view) => self.show_view(view),
+
             ListChoice::Theme(kind) => self.set_theme(Theme::new(kind, self.theme.depth)),
             ListChoice::Motion(motion) => {
                 self.options.motion = motion;
@@ -228,6 +222,6 @@ impl Ui {
                 vec![Effect::Mouse(mouse)]
             }
             _ => Vec::new(),
-        })
+        }
     }
 }

@@ -1,73 +1,106 @@
-//! The mistakes of a watched preset, or the problems of its run, over the lower part of the picture.
+//! The mistakes of a watched preset, or the problems of its run, below the cards.
 
-use unicode_width::UnicodeWidthStr;
+use ratatui::{
+    buffer::Buffer,
+    layout::{Rect, Size},
+    style::Color,
+    text::Line,
+    widgets::{Block, Borders, Paragraph, Widget},
+};
 
 use crate::{
-    terminal::paint::{ColourRole, Line, Painter, Rect, Span, cells, wrap_words},
+    terminal::{
+        paint::{ColourRole, cells, wrap_words},
+        theme::Styles,
+    },
     tui::ui::WatchNotice,
 };
 
-/// The header, a sentence and the headline stay visible.
-const ROWS_ABOVE: u16 = 4;
-/// A high terminal keeps most of its picture, too.
-const MAX_ROWS: u16 = 14;
+/// A high terminal keeps most of its picture.
+const MAX_HEIGHT: u16 = 14;
 
-/// Draws the notice at the bottom of `area`.
-pub(crate) fn draw_watch_notice(paint: &mut Painter<'_>, area: Rect, notice: &WatchNotice) {
-    // A question may leave only a few rows.
-    let room = usize::from(
-        area.height
-            .saturating_sub(ROWS_ABOVE)
-            .clamp(3, MAX_ROWS)
-            .min(area.height),
-    );
-    let rows = room.saturating_sub(1);
-    let mark = format!(" {} ", paint.glyphs.mark(ColourRole::Error));
-    let wrapped = |lead: &str, text: &str, role| {
-        let width = area.width.saturating_sub(cells(lead.width() + 1));
-        let lines = wrap_words(text, (width, width), rows + 1, paint.glyphs.ellipsis);
-        paint.hanging_lines(&paint.span(lead, role), lines, role)
-    };
-    let (title, more, mut lines): (_, _, Vec<Line<'_>>) = match notice {
-        WatchNotice::Mistake(text) => {
-            let lines = text.lines().flat_map(|line| match line.trim_start() {
-                "" | "|" => Vec::new(),
-                // A quoted line and the marks below it must keep their columns.
-                rest if is_quoted(rest) => {
-                    vec![Line::from(vec![Span::raw("   "), Span::raw(line)])]
-                }
-                rest if rest.starts_with("error") => wrapped(&mark, rest, ColourRole::Error),
-                rest => wrapped(
-                    &" ".repeat(3 + line.len() - rest.len()),
-                    rest,
-                    ColourRole::Text,
-                ),
-            });
-            let title = "The file has a mistake: this is the last good run";
-            (title, "`laggard check` shows all", lines.collect())
-        }
-        WatchNotice::Problems(problems) => {
-            let lines = problems
-                .iter()
-                .flat_map(|problem| wrapped(&mark, problem, ColourRole::Error));
-            (
-                "Played again, with problems (Esc closes)",
-                "and more",
-                lines.take(rows + 1).collect(),
-            )
-        }
-    };
-    if lines.len() > rows {
-        lines.truncate(rows.saturating_sub(1));
-        lines.push(paint.span_line(
-            format!("   {} {more}", paint.glyphs.ellipsis),
-            ColourRole::Dim,
-        ));
-    }
-    paint.bottom_panel(area, cells(room.min(lines.len() + 1)), title, &lines);
+pub(crate) struct WatchNoticePanel<'a> {
+    title: &'static str,
+    lines: Vec<Line<'a>>,
+    styles: Styles<'a>,
 }
 
-/// True for `12 | text` and `| ^^^`.
+impl<'a> WatchNoticePanel<'a> {
+    /// Lays the notice out in at most `room`.
+    pub(crate) fn new(notice: &'a WatchNotice, room: Size, styles: Styles<'a>) -> Self {
+        let rows = usize::from(room.height.min(MAX_HEIGHT).saturating_sub(1));
+        let wrapped = |lead: &str, text: &str, role: ColourRole| -> Vec<Line<'a>> {
+            let indent = lead.chars().count();
+            let width = room.width.saturating_sub(cells(indent));
+            let lines = wrap_words(text, (width, width), rows + 1, "…")
+                .into_iter()
+                .enumerate();
+            let line = |(index, text): (usize, String)| {
+                let lead = if index == 0 { lead } else { "" };
+                Line::from(styles.span(format!("{lead:indent$}{text}"), role))
+            };
+            lines.map(line).collect()
+        };
+        let mut lines = Vec::new();
+        let (title, more) = match notice {
+            WatchNotice::Mistake(text) => {
+                for line in text.lines() {
+                    match line.trim_start() {
+                        "" | "|" => {}
+                        // A quoted line and the marks below it must keep their columns.
+                        rest if is_quoted(rest) => lines.push(Line::from(format!("  {line}"))),
+                        rest if rest.starts_with("error") => {
+                            lines.extend(wrapped("× ", rest, ColourRole::Trouble))
+                        }
+                        rest => {
+                            let indent = " ".repeat(2 + line.len() - rest.len());
+                            lines.extend(wrapped(&indent, rest, ColourRole::Text));
+                        }
+                    }
+                }
+                (
+                    "The file has a mistake: this is the last good run",
+                    "`laggard check` shows all",
+                )
+            }
+            WatchNotice::Problems(problems) => {
+                for problem in problems.iter().take(rows + 1) {
+                    lines.extend(wrapped("× ", problem, ColourRole::Trouble));
+                }
+                ("Played again, with problems (Esc closes)", "and more")
+            }
+        };
+        if lines.len() > rows {
+            lines.truncate(rows.saturating_sub(1));
+            lines.push(styles.span(format!("  … {more}"), ColourRole::Dim).into());
+        }
+        Self {
+            title,
+            lines,
+            styles,
+        }
+    }
+
+    pub(crate) fn height(&self) -> u16 {
+        cells(self.lines.len() + 1)
+    }
+}
+
+impl Widget for WatchNoticePanel<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let block = Block::new()
+            .borders(Borders::TOP)
+            .border_style(self.styles.style(ColourRole::Border))
+            .title_style(Color::Reset)
+            .title(
+                self.styles
+                    .span(format!("{} ", self.title), ColourRole::Title),
+            );
+        Paragraph::new(self.lines).block(block).render(area, buffer);
+    }
+}
+
+/// Returns true for `12 | text` and `| ^^^`.
 fn is_quoted(line: &str) -> bool {
     line.trim_start_matches(|c: char| c.is_ascii_digit() || c == ' ')
         .starts_with('|')

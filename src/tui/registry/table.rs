@@ -88,7 +88,7 @@ macro_rules! actions {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Action {
             $(#[doc = $doc] $action $(($data))?,)*
-            /// Show a view that has a key of its own, or leave it again.
+            /// Show a view. Only the tab bar asks for this.
             Show(View),
         }
 
@@ -234,8 +234,8 @@ actions! {
         "Show the next view.",
     PreviousView "previous-view" Views Hidden "previous view" =>
         "Show the previous view.",
-    NextLayout "layout" Views Hidden "layout" =>
-        "Arrange the cluster view in another way: grid, ring, a box for each zone.",
+    JoinPage "join" Views Hidden "join" =>
+        "How a class joins by phone, and its participants.",
     Knobs "knobs" Views Shown "knobs", Main: key('K') =>
         "Show every setting that can be turned live: arrows choose and turn, Enter types.",
     Closer "closer" Views Hidden "closer" =>
@@ -251,7 +251,7 @@ actions! {
     Names "names" Views Hidden "names" also "privacy participants" =>
         "Put numbers for the names of all who joined by phone, wherever they stand on the screen, or show them again.",
     Big "big" Views Hidden "big", Main: key('b') =>
-        "The big mode for projectors, or back: sentences, answers and values in large letters, one view at a time.",
+        "The big mode for projectors, or back: the picture gets all rows.",
     Copy "copy" Program Hidden "copy", Choice Help: Control('y') =>
         "Copy what is chosen to the terminal's clipboard: the explanation, the replica's line, the event or operation; in a list, Ctrl-Y copies its line.",
     CopyCommand "copy-command" Program Hidden "share" =>
@@ -313,27 +313,8 @@ actions! {
         "Pause, or run again.",
 }
 
-/// Every action, then the views that have a key.
-pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| {
-    ACTIONS
-        .iter()
-        .copied()
-        .chain(View::KEYS.iter().copied().map(view_entry))
-        .collect()
-});
-
-fn view_entry((view, name, doc, _): crate::tui::views::ViewKeyBinding) -> ActionEntry {
-    ActionEntry {
-        action: Action::Show(view),
-        name,
-        group: ActionGroup::Views,
-        keys: &[],
-        label: name,
-        also: "",
-        hint: HintVisibility::Hidden,
-        doc,
-    }
-}
+/// Every action.
+pub static TABLE: LazyLock<Vec<ActionEntry>> = LazyLock::new(|| ACTIONS.to_vec());
 
 impl Action {
     /// The action of another key of its range. Replicas count from 1, answers from 0.

@@ -40,9 +40,6 @@ fn a_frame_writes_nothing_while_the_clock_stands() {
 /// Bytes of each frame of ordinary motion in a view: writes under way between six replicas, drawn every 50 ms.
 fn frames(keys: &str, view: View, (width, height): (u16, u16)) -> Vec<usize> {
     let mut stage = Stage::after(6, keys);
-    if view == View::Compare {
-        stage.keys("Vread level all⏎");
-    }
     stage.ui.view = view;
     stage.screen.resize(Size::new(width, height));
     stage.show();
@@ -71,10 +68,8 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
         .into_iter()
         .flat_map(|(keys, what)| beside(keys, what))
         .collect();
-    all.extend(
-        [(":layout⏎", "as a ring"), (":fog⏎", "in fog")]
-            .map(|(keys, what)| (View::Cluster, keys, what)),
-    );
+    all.push((View::Replicas, ":fog⏎", "in fog"));
+    all.push((View::Replicas, "Vread level all⏎", "beside another run"));
     for (view, keys, what) in all.into_iter().step_by(every(8)) {
         for size in [(80, 24), (200, 55)] {
             let bytes = frames(keys, view, size);
@@ -96,9 +91,6 @@ fn a_frame_writes_nothing_in_any_view_while_the_clock_stands() {
     for keys in [" ", "w| ", "2pw1w|||Pg|||||||||| "] {
         for view in View::ALL {
             let mut stage = Stage::after(3, keys);
-            if view == View::Compare {
-                stage.keys("Vread level all⏎");
-            }
             stage.ui.view = view;
             for (width, height) in TIERS {
                 stage.screen.resize(Size::new(width, height));

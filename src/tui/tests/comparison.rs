@@ -28,10 +28,10 @@ fn a_key_compares_and_ends_it() {
         Overlay::Choice(ListKind::Compare, _)
     ));
     stage.keys("read level all⏎");
-    assert_eq!(stage.ui.view, View::Compare);
+    assert_eq!(stage.ui.view, View::Replicas);
     assert!(stage.snapshot().comparison.is_some());
     stage.act(KeymapLayer::Main, Action::Compare);
-    assert_eq!(stage.ui.view, View::Cluster);
+    assert_eq!(stage.ui.view, View::Replicas);
     assert!(stage.snapshot().comparison.is_none());
 }
 
@@ -97,7 +97,7 @@ fn the_other_side_goes_on_where_this_one_has_nothing_more_to_do() {
 fn an_abandoned_future_stands_beside_the_line() {
     let mut stage = Stage::after(3, "w|| ,,2w|:branches⏎");
     stage.keys("beside⏎");
-    assert_eq!(stage.ui.view, View::Compare);
+    assert_eq!(stage.ui.view, View::Replicas);
     let kind = stage
         .snapshot()
         .comparison
@@ -108,13 +108,4 @@ fn an_abandoned_future_stands_beside_the_line() {
         "{kind:?}"
     );
     assert!(stage.text(120, 36).contains("branch, parted at"));
-}
-
-#[test]
-fn without_anything_beside_it_tab_leaves_the_view_out_and_it_says_how_to_begin() {
-    // Every view but that one, and back at the first.
-    let mut stage = Stage::after(3, &"⇥".repeat(View::ALL.len() - 1));
-    assert_eq!(stage.ui.view, View::Cluster);
-    stage.ui.view = View::Compare;
-    assert!(stage.text(80, 24).contains("V chooses a setting"));
 }

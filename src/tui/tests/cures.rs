@@ -56,7 +56,7 @@ fn the_commands_of_the_user_are_played_under_a_thousand_seeds_and_enter_shows_th
         );
     }
     stage.keys("⏎");
-    assert_eq!(stage.ui.view, View::Compare);
+    assert_eq!(stage.ui.view, View::Replicas);
     assert!(
         stage
             .text(200, 55)

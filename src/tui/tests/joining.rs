@@ -41,7 +41,7 @@ fn who_joins_acts_and_has_a_lane_and_is_gone_where_the_run_goes_back() {
     assert_eq!(stage.status(), "you act as ann");
     stage.keys("w|");
     assert!(names_ann(&mut stage));
-    stage.ui.view = View::SpaceTime;
+    stage.ui.view = View::Timeline;
     let text = stage.text(120, 40);
     assert!(has_her_lane(&text), "{text}");
     stage.obey(vec![Effect::Request(LaboratoryRequest::SeekTime(

@@ -107,7 +107,7 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
     stage.keys("e");
     assert_eq!(
         (stage.ui.view, stage.ui.side_panel),
-        (View::Cluster, SidePanel::Explanation)
+        (View::Replicas, SidePanel::Explanation)
     );
     assert!(
         stage.text(80, 24).contains("lon is STALE"),
@@ -176,7 +176,7 @@ fn a_filter_is_heard_while_it_is_typed_and_dropped_by_escape() {
     stage.keys("⎋");
     assert!(!stage.ui.views.operations.table.is_filtered() && stage.ui.view == View::Operations);
     stage.keys("⎋");
-    assert_eq!(stage.ui.view, View::Cluster);
+    assert_eq!(stage.ui.view, View::Replicas);
     stage.keys("/k");
     stage.act(KeymapLayer::Prompt, Action::Complete);
     assert_eq!(stage.ui.views.operations.table.filter_text(), "key:");

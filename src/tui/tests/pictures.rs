@@ -246,8 +246,8 @@ pub(super) fn arrangements(stage: &Stage) -> Vec<(View, ClusterLayout)> {
     let grid = View::ALL.map(|view| (view, ClusterLayout::Grid));
     grid.into_iter()
         .chain([
-            (View::Cluster, ClusterLayout::Ring),
-            (View::Cluster, ClusterLayout::Zones),
+            (View::Replicas, ClusterLayout::Ring),
+            (View::Replicas, ClusterLayout::Zones),
         ])
         .collect()
 }
@@ -275,7 +275,7 @@ fn shown(stage: &Stage) -> String {
         (Overlay::Question, _) => "a question".into(),
         (Overlay::None, _) if ui.fog == FogMode::Replica => "fog".into(),
         (Overlay::None, _) if ui.fog == FogMode::Client => "fog of a client".into(),
-        (Overlay::None, View::Cluster) => format!("{} of {replicas}", ui.options.layout.name()),
+        (Overlay::None, View::Replicas) => format!("{} of {replicas}", ui.options.layout.name()),
         (Overlay::None, view) => view.name().into(),
     }
 }
@@ -298,7 +298,7 @@ fn the_screen_looks_right() {
     }
     let views = View::ALL
         .into_iter()
-        .filter(|view| *view != View::Cluster)
+        .filter(|view| *view != View::Replicas)
         .map(View::name);
     let clusters = [
         "grid of 3",

@@ -261,7 +261,7 @@ fn escape_leads_back_to_the_cluster() {
         stage.keys("⎋⎋⎋");
         assert_eq!(
             (stage.ui.layer(), stage.ui.view),
-            (KeymapLayer::Main, View::Cluster),
+            (KeymapLayer::Main, View::Replicas),
             "{keys:?}"
         );
     }

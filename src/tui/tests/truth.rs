@@ -61,7 +61,7 @@ fn every_card_tile_and_cell_tells_whether_its_replica_is_fresh_stale_in_conflict
         if !is_run || !matches!(stage.ui.overlay, Overlay::None) || stage.ui.fog != FogMode::Off {
             continue;
         }
-        stage.ui.view = View::Cluster;
+        stage.ui.view = View::Replicas;
         for layout in ClusterLayout::ALL {
             stage.ui.options.layout = layout;
             for (width, height) in [(80, 24), (120, 36), (200, 55)] {

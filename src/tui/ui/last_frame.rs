@@ -8,13 +8,11 @@ use crate::tui::{
     views::{LaneLayout, View},
 };
 
-use super::ClusterLayout;
-
 #[derive(Debug, Default)]
 pub(crate) struct LastFrame {
     pub(crate) size: Size,
-    /// Columns of cards: Up and Down move by this number of replicas.
-    pub(crate) columns: usize,
+    /// The position of the text cursor while the user types.
+    pub(crate) cursor: Option<Position>,
     /// By replica.
     pub(crate) cards: Vec<Rect>,
     pub(crate) hints: Vec<(Rect, Action)>,
@@ -41,40 +39,23 @@ impl LastFrame {
             .map(|(_, view)| *view)
     }
 
-    /// The replica, of `count`, that an arrow key leads to from replica `from`. On a ring and among zones it is the one with the
-    /// nearest card in that direction; where there is none, Left and Right go round the replicas in their order.
-    pub(crate) fn neighbour(
-        &self,
-        from: usize,
-        count: usize,
-        arrow: Action,
-        layout: ClusterLayout,
-    ) -> usize {
-        let columns = self.columns.max(1);
-        let (in_grid, in_order) = match arrow {
-            Action::Left => (
-                from.saturating_sub(1),
-                Some((from + count.saturating_sub(1)) % count.max(1)),
-            ),
-            Action::Right => (from + 1, Some((from + 1) % count.max(1))),
-            Action::Up => (from.checked_sub(columns).unwrap_or(from), None),
-            _ => (
-                if from + columns < count {
-                    from + columns
-                } else {
-                    from
-                },
-                None,
-            ),
-        };
-        let next = match layout {
-            ClusterLayout::Ring => in_order.or_else(|| self.nearest_card(from, arrow)),
-            ClusterLayout::Zones if from < self.cards.len() => {
-                self.nearest_card(from, arrow).or(in_order)
-            }
-            ClusterLayout::Zones | ClusterLayout::Grid => None,
-        };
-        next.unwrap_or(in_grid.min(count.saturating_sub(1)))
+    /// Returns the replica, of `count`, that an arrow key leads to from replica `from`: the one with
+    /// the nearest card in that direction. Where there is none, Left and Right follow the order of
+    /// the replicas, unless all cards stand in one row.
+    pub(crate) fn neighbour(&self, from: usize, count: usize, arrow: Action) -> usize {
+        if let Some(nearest) = self.nearest_card(from, arrow) {
+            return nearest;
+        }
+        let is_one_row = self.cards.len() == count
+            && self
+                .cards
+                .iter()
+                .all(|card| !card.is_empty() && card.y == self.cards[0].y);
+        match arrow {
+            Action::Left if !is_one_row => from.saturating_sub(1),
+            Action::Right if !is_one_row => (from + 1).min(count.saturating_sub(1)),
+            _ => from,
+        }
     }
 
     fn nearest_card(&self, from: usize, arrow: Action) -> Option<usize> {
@@ -83,7 +64,7 @@ impl LastFrame {
             let [x, y, width, height] = [card.x, card.y, card.width, card.height].map(i32::from);
             (x + width / 2, 2 * y + height)
         };
-        let start = middle(self.cards.get(from)?);
+        let start = middle(self.cards.get(from).filter(|card| !card.is_empty())?);
         let distance = |(index, card)| {
             let (x, y) = middle(card);
             let (right, down) = (x - start.0, y - start.1);
@@ -98,6 +79,7 @@ impl LastFrame {
         self.cards
             .iter()
             .enumerate()
+            .filter(|(_, card)| !card.is_empty())
             .filter_map(distance)
             .min()
             .map(|(_, index)| index)

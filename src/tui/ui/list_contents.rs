@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-use super::{ClusterLayout, ListChoice, ListEntry, Motion, UiOptions};
+use super::{ListChoice, ListEntry, Motion, UiOptions};
 
 /// Every action that a layer can lead to, under the headings of their groups.
 pub(crate) fn action_entries(layer: KeymapLayer) -> Vec<ListEntry> {
@@ -132,7 +132,6 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
         |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));
     let mut entries: Vec<ListEntry> = actions.collect();
     entries.extend(View::ALL.map(|view| named(ListChoice::View(view), "view", view.name())));
-    entries.extend(ClusterLayout::ALL.map(|it| named(ListChoice::Layout(it), "layout", it.name())));
     entries.extend(ThemeKind::ALL.map(|kind| named(ListChoice::Theme(kind), "theme", kind.name())));
     entries.extend(Motion::ALL.map(|motion| {
         named(

@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-use super::{ClusterLayout, CommandPlan, Motion, Toggle};
+use super::{CommandPlan, Motion, Toggle};
 
 #[derive(Debug, Clone)]
 pub(crate) struct ListEntry {
@@ -59,7 +59,6 @@ pub(crate) enum ListChoice {
     /// Puts the replica on the other side in the partition editor.
     OtherSide(NodeId),
     View(View),
-    Layout(ClusterLayout),
     Theme(ThemeKind),
     Motion(Motion),
     Remote(Toggle),

@@ -13,7 +13,6 @@ use crate::{
 type HeadingFunction = fn(&Ui, &Snapshot, (u16, &str)) -> String;
 
 pub(crate) struct ViewDefinition {
-    pub(crate) dock: Dock,
     /// Takes the width and the usual keys, which a view may replace. Called after `draw`. A view without a heading takes the
     /// whole screen below the headline.
     pub(crate) heading: Option<HeadingFunction>,
@@ -30,7 +29,6 @@ pub(crate) struct ViewDefinition {
 
 impl ViewDefinition {
     pub(crate) const DEFAULT: Self = Self {
-        dock: Dock::AlwaysShown,
         heading: None,
         draw: |_, _, _, _| {},
         on_action: |_, _, _| None,
@@ -38,19 +36,4 @@ impl ViewDefinition {
         on_scroll: Ui::scroll_events,
         copy: |ui, snapshot| Some(panels::selected_replica_summary(ui, snapshot)),
     };
-}
-
-/// The place of a view on a wide screen, which always shows the cluster, the details and the events.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Dock {
-    /// The wide screen shows it anyway.
-    AlwaysShown,
-    /// Below the cluster, beside the events.
-    Below,
-    /// Below the cluster, instead of the events.
-    Across,
-    /// Instead of the details.
-    Beside,
-    /// Instead of everything.
-    FullScreen,
 }

@@ -31,11 +31,10 @@ use crate::{
     },
 };
 
-use super::definition::{Dock, ViewDefinition};
+use super::definition::ViewDefinition;
 pub(crate) use state::JoinViewState;
 
-pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    dock: Dock::FullScreen,
+pub(crate) const VIEW: ViewDefinition = ViewDefinition {
     draw,
     on_action: act,
     copy: |ui, _| {

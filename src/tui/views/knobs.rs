@@ -17,15 +17,14 @@ use crate::{
     tui::{
         knobs::{Knob, KnobDirection, KnobResult, KnobState},
         registry::{self, Action},
-        ui::{Effect, PromptKind, Ui, View, request_from_key},
+        ui::{Effect, PromptKind, SidePanel, Ui, request_from_key},
     },
 };
 
-use super::definition::{Dock, ViewDefinition};
+use super::definition::ViewDefinition;
 pub(crate) use state::KnobsViewState;
 
-pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    dock: Dock::Beside,
+pub(crate) const VIEW: ViewDefinition = ViewDefinition {
     heading: Some(|ui, _, (width, _)| title(width, ui)),
     draw: |paint, area, ui, snapshot| draw(paint, area, ui, snapshot),
     on_action: |ui, action, snapshot| {
@@ -175,12 +174,7 @@ impl Ui {
                 .first()
                 .map_or(*selected, |(first, _)| *first);
         }
-        self.view = if self.view == View::Knobs {
-            View::Cluster
-        } else {
-            View::Knobs
-        };
-        Vec::new()
+        self.toggle_side_panel(SidePanel::Settings)
     }
 
     fn select_knob(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {

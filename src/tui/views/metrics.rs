@@ -24,10 +24,9 @@ use crate::{
     tui::scale::{format_per_mille, round_up},
 };
 
-use super::definition::{Dock, ViewDefinition};
+use super::definition::ViewDefinition;
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    dock: Dock::Below,
     heading: Some(|ui, _, (_, keys)| ui.title_with_keys("metrics", keys)),
     draw: |paint, area, _, snapshot| draw(paint, area, snapshot),
     ..ViewDefinition::DEFAULT

@@ -12,11 +12,10 @@ use crate::{
     },
 };
 
-use super::definition::{Dock, ViewDefinition};
+use super::definition::ViewDefinition;
 pub(crate) use state::{OperationRows, OperationsViewState};
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    dock: Dock::Across,
     heading: Some(|ui, snapshot, _| title(ui, snapshot)),
     draw: |paint, area, ui, snapshot| ui.views.operations.rows = draw(paint, area, ui, snapshot),
     on_action: Ui::on_table_action,
@@ -218,7 +217,7 @@ impl Ui {
     fn explain_operation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let effects = self.go_to_operation(snapshot);
         if !effects.is_empty() {
-            self.view = View::Cluster;
+            self.view = View::Replicas;
             self.side_panel = SidePanel::Explanation;
         }
         effects

@@ -25,13 +25,12 @@ use crate::{
     },
 };
 
-use super::definition::{Dock, ViewDefinition};
+use super::definition::ViewDefinition;
 pub(crate) use lane_layout::{LaneLayout, SpaceTimeViewState};
 use lane_layout::{MAX_GAP, MAX_ZOOM};
 pub(crate) use lanes::{DiagramContext, time_span};
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    dock: Dock::Below,
     heading: Some(|ui, snapshot, (_, keys)| ui.title_with_keys(&title(ui, snapshot), keys)),
     draw: |paint, area, ui, snapshot| ui.frame.lanes = draw(paint, area, ui, snapshot),
     on_action: |ui, action, snapshot| {

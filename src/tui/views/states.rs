@@ -1,14 +1,15 @@
-//! The state of each view.
+//! The state of each view and page.
 
-use super::table::each_view;
+use super::{
+    compare::CompareViewState, join::JoinViewState, knobs::KnobsViewState,
+    operations::OperationsViewState, space_time::SpaceTimeViewState,
+};
 
-macro_rules! states {
-    ($(#[doc = $doc:literal] $view:ident $module:ident $name:literal $(keeps $state:ident)? $(key $key:literal)?,)*) => {
-        #[derive(Debug, Default)]
-        pub(crate) struct ViewStates {
-            $($(pub(crate) $module: super::$module::$state,)?)*
-        }
-    };
+#[derive(Debug, Default)]
+pub(crate) struct ViewStates {
+    pub(crate) space_time: SpaceTimeViewState,
+    pub(crate) operations: OperationsViewState,
+    pub(crate) knobs: KnobsViewState,
+    pub(crate) join: JoinViewState,
+    pub(crate) compare: CompareViewState,
 }
-
-each_view!(states);

@@ -2,6 +2,8 @@
 
 #[derive(Debug, Default)]
 pub(crate) struct JoinViewState {
+    /// True while the page takes the screen.
+    pub(crate) is_open: bool,
     /// The index of the shown address. It may exceed the number of addresses.
     pub(crate) address: usize,
     /// The index of the selected participant or session, the newest first.

@@ -1,0 +1,250 @@
+//! The two rows at the top: the title and the clock, then the rules of the cluster and its latency.
+//!
+//! ```text
+//! A bad day on the network  milk, key 1 of 3                      running  5.2 s
+//! 5 copies · write waits for 3 · read asks 1 · loss 20%        latency - 0.4 s +
+//! ```
+
+mod rules;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Rect},
+    text::{Line, Span},
+    widgets::{StatefulWidget, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    base::SimDuration,
+    lab::{Snapshot, Speed},
+    net::LatencyDistribution,
+    sentences::short_duration,
+    terminal::paint::{ColourRole, cells, clip},
+    tui::{
+        registry::{self, Action},
+        ui::{LastFrame, Toggle, Ui},
+    },
+};
+
+use rules::Rules;
+
+/// The columns between the left and the right part of a row.
+const GAP: u16 = 2;
+/// The title keeps this many columns before the key or the step gets any.
+const MIN_TITLE_WIDTH: usize = 14;
+const MAX_KEY_WIDTH: usize = 16;
+/// From this width on, the address of the server stands beside the clock.
+const MIN_WIDTH_FOR_ADDRESS: u16 = 70;
+
+/// The header. An area of one row gets only the title and the clock.
+pub(super) struct Header<'a> {
+    ui: &'a Ui,
+    snapshot: &'a Snapshot,
+}
+
+impl<'a> Header<'a> {
+    pub(super) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
+        Self { ui, snapshot }
+    }
+
+    fn span(&self, text: impl Into<String>, role: ColourRole) -> Span<'static> {
+        self.ui.styles().span(text.into(), role)
+    }
+
+    /// Returns the title with the step and the key, shortened to `width` columns.
+    fn title(&self, width: u16) -> Line<'static> {
+        let width = usize::from(width);
+        let title = &self.snapshot.scenario.title;
+        let places = self.places();
+        let fits_beside = |title_width: usize| {
+            places
+                .iter()
+                .find(|place| title_width + 2 + place.width() <= width)
+        };
+        let place = fits_beside(title.width()).or_else(|| {
+            places
+                .last()
+                .filter(|place| MIN_TITLE_WIDTH + 2 + place.width() <= width)
+        });
+        let place = place.map_or_else(String::new, |place| format!("  {place}"));
+        let title = clip(title, width - place.width(), "…");
+        Line::from(vec![
+            self.span(title, ColourRole::Title),
+            self.span(place, ColourRole::Dim),
+        ])
+    }
+
+    /// Returns the step of the script and the shown key, in ever shorter forms.
+    fn places(&self) -> Vec<String> {
+        let (said, prompts) = self.snapshot.script.prompt_counts;
+        let step = (said > 0).then(|| format!("{said}/{prompts}"));
+        let keys = self.snapshot.view.keys.len();
+        if keys < 2 {
+            return step.into_iter().collect();
+        }
+        let name = clip(
+            self.snapshot.key_name(self.snapshot.focus),
+            MAX_KEY_WIDTH,
+            "…",
+        );
+        let number = self.snapshot.focus.index() + 1;
+        let forms = [format!("{name}, key {number} of {keys}"), name];
+        match step {
+            Some(step) => forms.map(|key| format!("{step}  {key}")).into(),
+            None => forms.into(),
+        }
+    }
+
+    /// Returns the right part of the first row. An exported frame has only the time.
+    fn clock(&self, width: u16) -> Line<'static> {
+        let mut line = Line::default();
+        if self.ui.export.is_none() {
+            if let Some(address) = self.address()
+                && width >= MIN_WIDTH_FOR_ADDRESS
+            {
+                line += self.span(format!("{address}  "), ColourRole::Text);
+            }
+            if self.ui.options.remote == Toggle::On {
+                line += self.span("REMOTE  ", ColourRole::Accent);
+            }
+            line += self.span(format!("{}  ", self.clock_state()), ColourRole::Dim);
+        }
+        let now = SimDuration(self.snapshot.view.position.at.0);
+        line + self.span(clock_text(now), ColourRole::Title)
+    }
+
+    fn clock_state(&self) -> String {
+        let snapshot = self.snapshot;
+        let state = match (snapshot.is_in_past(), snapshot.is_running()) {
+            (false, false) => "paused",
+            (false, true) => "running",
+            (true, false) => "past",
+            (true, true) => "replaying",
+        };
+        if snapshot.speed == Speed::NORMAL && snapshot.actual_speed.is_none() {
+            return state.to_owned();
+        }
+        format!("{state} {}", snapshot.speed_text())
+    }
+
+    /// Returns the address at which the cluster is served.
+    fn address(&self) -> Option<&str> {
+        let addresses = &self.ui.options.server.as_ref()?.addresses;
+        let index = self.ui.views.join.address.checked_rem(addresses.len())?;
+        Some(&addresses[index])
+    }
+
+    /// Draws the latency at the right end of `area`, between the keys that change it. Returns the rest of the row.
+    fn render_latency(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) -> Rect {
+        let Some(latency) = latency_text(self.snapshot) else {
+            return area;
+        };
+        let layer = self.ui.base_layer();
+        let has_keys =
+            self.ui.export.is_none() && registry::key_in(layer, Action::LessLatency).is_some();
+        let mut line = Line::from(self.span("latency ", ColourRole::Dim));
+        if has_keys {
+            line += self.span("- ", ColourRole::Accent);
+        }
+        line += self.span(latency, ColourRole::Text);
+        if has_keys {
+            line += self.span(" +", ColourRole::Accent);
+        }
+        let [rest, place] = split_right(area, &line);
+        line.render(place, buffer);
+        if has_keys && !self.ui.overlay.is_open() {
+            let columns = [
+                Constraint::Length(7),
+                Constraint::Length(3),
+                Constraint::Fill(1),
+                Constraint::Length(2),
+            ];
+            let [_, less, _, more] = Layout::horizontal(columns).areas(place);
+            frame.hints.push((less, Action::LessLatency));
+            frame.hints.push((more, Action::MoreLatency));
+        }
+        rest
+    }
+}
+
+impl StatefulWidget for Header<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let mut rows = area.rows();
+        let Some(first) = rows.next() else { return };
+        let clock = self.clock(area.width);
+        let [left, right] = split_right(first, &clock);
+        self.title(left.width).render(left, buffer);
+        clock.render(right, buffer);
+
+        let Some(second) = rows.next() else { return };
+        let mut rules = Rules::of(self.snapshot, &self.ui.selection);
+        let mut rest = second;
+        match &self.snapshot.comparison {
+            Some(comparison) => {
+                rules.keep_common(&Rules::of(&comparison.other, &self.ui.selection))
+            }
+            None => rest = self.render_latency(second, buffer, frame),
+        }
+        self.span(rules.text(rest.width.into()), ColourRole::Dim)
+            .render(rest, buffer);
+    }
+}
+
+/// Divides a row so that `right` fits at its right end.
+fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
+    let columns = [
+        Constraint::Fill(1),
+        Constraint::Length(cells(right.width())),
+    ];
+    Layout::horizontal(columns).spacing(GAP).areas(row)
+}
+
+/// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump while it runs.
+fn clock_text(now: SimDuration) -> String {
+    if now < SimDuration::secs(1) {
+        return short_duration(now);
+    }
+    let tenths = now.0.saturating_add(50_000_000) / 100_000_000;
+    let seconds = tenths / 10;
+    match seconds {
+        0..600 => format!("{seconds}.{} s", tenths % 10),
+        600..3600 => format!("{} min {:02} s", seconds / 60, seconds % 60),
+        _ => format!("{} h {:02} min", seconds / 3600, seconds / 60 % 60),
+    }
+}
+
+/// Returns the typical delay of the links, or the range of these delays. A single replica has no links.
+fn latency_text(snapshot: &Snapshot) -> Option<String> {
+    if snapshot.view.replicas.len() < 2 {
+        return None;
+    }
+    let network = snapshot.run.simulation().network();
+    let mut delays = Vec::new();
+    for profile in network.profiles() {
+        match &profile.delay {
+            LatencyDistribution::Uniform { min, max } => delays.extend([*min, *max]),
+            other => delays.push(other.typical()),
+        }
+    }
+    let shortest = delays.iter().min()?.scaled(network.latency_percent);
+    let longest = delays.iter().max()?.scaled(network.latency_percent);
+    Some(range_text(shortest, longest))
+}
+
+/// Returns `2–3 s`, `50 ms–2 s`, or one duration if both look the same.
+fn range_text(shortest: SimDuration, longest: SimDuration) -> String {
+    let from = short_duration(shortest);
+    let to = short_duration(longest);
+    if from == to {
+        return to;
+    }
+    match (from.split_once(' '), to.split_once(' ')) {
+        (Some((number, unit)), Some((_, other_unit))) if unit == other_unit => {
+            format!("{number}–{to}")
+        }
+        _ => format!("{from}–{to}"),
+    }
+}

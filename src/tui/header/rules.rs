@@ -1,0 +1,284 @@
+//! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    action::{
+        ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind,
+        WritePropagation,
+    },
+    base::ZoneId,
+    check::pluralize,
+    data::ValueKind,
+    lab::Snapshot,
+    protocol::{
+        leaderless::policy::ReadTargets,
+        primary::policy::{PrimaryPolicy, ReadPreference},
+        sql::policy::SqlPolicy,
+    },
+    scenario::systems::DatabaseSystem,
+    sentences::short_duration,
+    terminal::paint::{clip, join},
+    tui::ui::Selection,
+};
+
+const SEPARATOR: &str = " · ";
+
+/// The statements about a cluster, in the order in which they are shown.
+pub(super) struct Rules(Vec<Rule>);
+
+#[derive(PartialEq, Eq)]
+struct Rule {
+    long: String,
+    /// The form for a narrow row. It is empty if the rule is left out there.
+    short: String,
+}
+
+/// The level that applies to the next read or write.
+struct Level {
+    level: ConsistencyLevel,
+    /// "write", or "Ann's write" or "this write" if the level is not the cluster's.
+    subject: String,
+}
+
+impl Rules {
+    pub(super) fn of(snapshot: &Snapshot, selection: &Selection) -> Self {
+        let settings = &snapshot.view.settings;
+        let mut rules = Self(Vec::new());
+        if let Some(system) = snapshot.scenario.system {
+            rules.add(system_name(system), "");
+        }
+        match settings.kind(snapshot.focus) {
+            ValueKind::GrowCounter | ValueKind::Counter => rules.add("a counter", ""),
+            ValueKind::Set => rules.add("a set", ""),
+            ValueKind::Value | ValueKind::Register(_) => {}
+        }
+        let write = Level::of(OperationKind::Write, snapshot, selection);
+        let read = Level::of(OperationKind::Read, snapshot, selection);
+        if let Some(sql) = settings.sql() {
+            rules.add_sql(sql);
+        } else if let Some(primary) = settings.primary() {
+            rules.add_primary(primary, &write, &read, snapshot, selection);
+        } else if settings.leaderless().is_some() {
+            rules.add_leaderless(settings, &write, &read, snapshot.zone_of(selection.replica));
+        } else {
+            rules.add("a chain", "a chain");
+            rules.add("writes enter at the head", "");
+            rules.add("the tail answers", "");
+        }
+        rules.add_loss(snapshot);
+        rules
+    }
+
+    /// Keeps only what is also true of the other run of a comparison.
+    pub(super) fn keep_common(&mut self, other: &Self) {
+        self.0.retain(|rule| other.0.contains(rule));
+        self.0.insert(
+            0,
+            Rule {
+                long: "two runs on one clock".into(),
+                short: "two runs".into(),
+            },
+        );
+    }
+
+    /// Returns the fullest form that fits `width` columns.
+    pub(super) fn text(&self, width: usize) -> String {
+        let long = join(self.0.iter().map(|rule| &rule.long), SEPARATOR);
+        let essential = || self.0.iter().filter(|rule| !rule.short.is_empty());
+        let shorter = join(essential().map(|rule| &rule.long), SEPARATOR);
+        if let Some(text) = [long, shorter]
+            .into_iter()
+            .find(|text| text.width() <= width)
+        {
+            return text;
+        }
+        let mut parts: Vec<&str> = essential().map(|rule| rule.short.as_str()).collect();
+        while parts.len() > 1 && parts.join(SEPARATOR).width() > width {
+            parts.pop();
+        }
+        clip(&parts.join(SEPARATOR), width, "…")
+    }
+
+    fn add(&mut self, long: impl Into<String>, short: impl Into<String>) {
+        self.0.push(Rule {
+            long: long.into(),
+            short: short.into(),
+        });
+    }
+
+    fn add_leaderless(
+        &mut self,
+        settings: &ClusterSettings,
+        write: &Level,
+        read: &Level,
+        zone: Option<ZoneId>,
+    ) {
+        let copies = match (settings.per_zone.len(), settings.copies) {
+            (2..=4, _) => format!("{} copies", join(&settings.per_zone, " + ")),
+            (_, 1) => "1 copy".to_owned(),
+            (_, copies) => format!("{copies} copies"),
+        };
+        self.add(copies, format!("N {}", settings.copies));
+        if settings.propagation == WritePropagation::Gossip
+            && let Some(gossip) = settings.anti_entropy
+        {
+            let every = short_duration(gossip.every);
+            self.add(format!("writes spread by gossip, every {every}"), "gossip");
+            if read.level == ConsistencyLevel::One {
+                return;
+            }
+        } else {
+            let (long, short) = count_text(settings, write.level, zone);
+            self.add(
+                format!("{} waits for {long}", write.subject),
+                format!("W {short}"),
+            );
+        }
+        // Under read repair, the answers that a read does not wait for have an effect, too.
+        let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
+            && settings.protocol.has_read_repair();
+        let verb = if asks_more { "waits for" } else { "asks" };
+        let (long, short) = count_text(settings, read.level, zone);
+        self.add(
+            format!("{} {verb} {long}", read.subject),
+            format!("R {short}"),
+        );
+    }
+
+    fn add_primary(
+        &mut self,
+        policy: &PrimaryPolicy,
+        write: &Level,
+        read: &Level,
+        snapshot: &Snapshot,
+        selection: &Selection,
+    ) {
+        if let Some(freshness) = read.level.freshness() {
+            self.add("write waits for a majority", "W majority");
+            let name = freshness.to_string().replace('_', " ");
+            self.add(format!("{}: {name}", read.subject), format!("R {name}"));
+            return;
+        }
+        let settings = &snapshot.view.settings;
+        let by_level = settings
+            .block_for(write.level, snapshot.zone_of(selection.replica))
+            .count;
+        let count = settings
+            .protocol
+            .write_quorum(selection.replica)
+            .unwrap_or(by_level);
+        let awaited = match count {
+            0 | 1 => "the primary only".to_owned(),
+            count => count.to_string(),
+        };
+        self.add(
+            format!("{} waits for {awaited}", write.subject),
+            format!("W {count}"),
+        );
+        match policy.reads_from {
+            ReadPreference::Primary => self.add("the primary answers reads", ""),
+            ReadPreference::Any => self.add("any replica answers reads", ""),
+        }
+    }
+
+    fn add_sql(&mut self, policy: &SqlPolicy) {
+        let follower = policy.follower_name();
+        match policy.synchronous_standbys() {
+            0 => self.add("asynchronous", "asynchronous"),
+            count => {
+                let followers = pluralize(count.into(), follower);
+                self.add(format!("commit waits for {followers}"), "synchronous");
+            }
+        }
+        match policy.reads_from {
+            ReadPreference::Primary => self.add("the primary answers reads", ""),
+            ReadPreference::Any => self.add(format!("reads may go to a {follower}"), ""),
+        }
+    }
+
+    fn add_loss(&mut self, snapshot: &Snapshot) {
+        match snapshot.view.links.loss {
+            Some(loss) if loss.is_never() => {}
+            Some(loss) => self.add(format!("loss {loss}"), format!("loss {loss}")),
+            None if snapshot.view.replicas.len() > 1 => self.add("lossy links", "loss"),
+            None => {}
+        }
+    }
+}
+
+impl Level {
+    /// Returns the level that the latest command asked for, else that of the selected client, else the cluster's.
+    fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {
+        let settings = &snapshot.view.settings;
+        let client = snapshot.scenario.client(selection.client);
+        let (noun, of_cluster, of_client) = if kind == OperationKind::Read {
+            (
+                "read",
+                settings.read_level,
+                client.and_then(|client| client.read_level),
+            )
+        } else {
+            (
+                "write",
+                settings.write_level,
+                client.and_then(|client| client.write_level),
+            )
+        };
+        let latest = snapshot.run.log()[..snapshot.run.applied_commands()].last();
+        if let Some(Command::Submit(operation)) = latest.map(|logged| &logged.command)
+            && operation.action.kind() == kind
+            && let Some(level) = operation.level
+            && level != of_client.unwrap_or(of_cluster)
+        {
+            return Self {
+                level,
+                subject: format!("this {noun}"),
+            };
+        }
+        match of_client {
+            Some(level) if level != of_cluster => {
+                let name = snapshot.client_name(selection.client);
+                Self {
+                    level,
+                    subject: format!("{name}'s {noun}"),
+                }
+            }
+            _ => Self {
+                level: of_cluster,
+                subject: noun.to_owned(),
+            },
+        }
+    }
+}
+
+/// Returns the replicas that a level counts, in a long and a short form.
+fn count_text(
+    settings: &ClusterSettings,
+    level: ConsistencyLevel,
+    zone: Option<ZoneId>,
+) -> (String, String) {
+    let required = settings.block_for(level, zone);
+    let count = required.count;
+    match required.counted {
+        CountedReplicas::All => (count.to_string(), count.to_string()),
+        CountedReplicas::Zone(_) => (format!("{count} local"), format!("{count} local")),
+        CountedReplicas::EachZone => ("a quorum in each zone".into(), level.to_string()),
+        CountedReplicas::AllAndHints => ("1 or a hint".into(), level.to_string()),
+    }
+}
+
+fn system_name(system: DatabaseSystem) -> &'static str {
+    match system {
+        DatabaseSystem::Dynamo => "Dynamo",
+        DatabaseSystem::Cassandra => "Cassandra",
+        DatabaseSystem::Riak => "Riak",
+        DatabaseSystem::Redis => "Redis",
+        DatabaseSystem::Mongodb => "MongoDB",
+        DatabaseSystem::Dynamodb | DatabaseSystem::DynamodbGlobal => "DynamoDB",
+        DatabaseSystem::Couchdb => "CouchDB",
+        DatabaseSystem::Cosmos => "Cosmos DB",
+        DatabaseSystem::Postgres => "PostgreSQL",
+        DatabaseSystem::Mariadb => "MariaDB",
+    }
+}

@@ -1,0 +1,106 @@
+//! The tab bar, which names the views. A click on a name shows that view.
+//!
+//! ```text
+//!  Replicas  Timeline  Events  Operations  Metrics  ──────────────────────── Tab
+//!  Replicas  1/5 ─────────────────── Tab
+//! ```
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Rect},
+    widgets::{Block, Borders, StatefulWidget, Tabs, Widget},
+};
+
+use crate::{
+    terminal::{
+        paint::{ColourRole, cells},
+        theme::Styles,
+    },
+    tui::{
+        registry::Action,
+        ui::{LastFrame, View},
+    },
+};
+
+const KEY: &str = "Tab";
+
+pub(super) struct TabBar<'a> {
+    pub(super) current: View,
+    pub(super) styles: Styles<'a>,
+}
+
+impl TabBar<'_> {
+    /// Returns the name of a view between blanks, or between brackets if no background can mark it as the current one.
+    fn label(&self, view: View) -> String {
+        if view == self.current && !self.styles.has_fills() {
+            format!("[{}]", view.title())
+        } else {
+            format!(" {} ", view.title())
+        }
+    }
+}
+
+impl StatefulWidget for TabBar<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let mut selected = View::ALL
+            .iter()
+            .position(|view| *view == self.current)
+            .unwrap_or(0);
+        let mut tabs: Vec<(String, Action)> = View::ALL
+            .map(|view| (self.label(view), Action::Show(view)))
+            .into();
+        let width =
+            |tabs: &[(String, Action)]| cells(tabs.iter().map(|(label, _)| label.len()).sum());
+        if width(&tabs) + cells(KEY.len()) + 2 > area.width {
+            let place = format!(" {}/{}", selected + 1, View::ALL.len());
+            tabs = vec![
+                (self.label(self.current), Action::NextView),
+                (place, Action::NextView),
+            ];
+            selected = 0;
+        }
+        let columns = [
+            Constraint::Length(width(&tabs)),
+            Constraint::Fill(1),
+            Constraint::Length(cells(KEY.len())),
+        ];
+        let [names, rule, key] = Layout::horizontal(columns).spacing(1).areas(area);
+
+        let places = Layout::horizontal(
+            tabs.iter()
+                .map(|(label, _)| Constraint::Length(cells(label.len()))),
+        )
+        .split(names);
+        frame.hints.extend(
+            places
+                .iter()
+                .zip(&tabs)
+                .map(|(place, (_, action))| (*place, *action)),
+        );
+        frame.hints.push((key, Action::NextView));
+
+        let titles = tabs.into_iter().enumerate().map(|(index, (label, _))| {
+            let role = if index == selected {
+                ColourRole::Title
+            } else {
+                ColourRole::Dim
+            };
+            self.styles.span(label, role)
+        });
+        Tabs::new(titles)
+            .select(selected)
+            .highlight_style(self.styles.style(ColourRole::Raised))
+            .divider("")
+            .padding("", "")
+            .render(names, buffer);
+        Block::new()
+            .borders(Borders::TOP)
+            .border_style(self.styles.style(ColourRole::Border))
+            .render(rule, buffer);
+        self.styles
+            .span(KEY, ColourRole::Accent)
+            .render(key, buffer);
+    }
+}

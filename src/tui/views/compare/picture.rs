@@ -1,0 +1,296 @@
+//! Two runs side by side on one clock: this run, and an abandoned branch of it or the same seed with another setting.
+//!
+//! ```text
+//!  read level ONE                      │    read level QUORUM
+//! 1 ams       2 lon       3 nyc        │   1 ams       2 lon       3 nyc
+//! ░░░ 150 ░░░ ░░░ 150 ░░░ ░░░ 100 ░░░  │   ░░░ 150 ░░░ ░░░ 150 ░░░ ░░░ 100 ░░░
+//! stale reads                       1  │   stale reads                       0
+//! ```
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::Line,
+    widgets::{Block, Borders, Paragraph, Row, StatefulWidget, Table, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    action::OperationKind,
+    base::SimDuration,
+    check::pluralize,
+    lab::{Comparison, ComparisonKind, Snapshot},
+    sentences::short_duration,
+    sim::OperationOutcome,
+    terminal::paint::{ColourRole, cells, clip},
+    tui::{cluster::ClusterPicture, ui::Ui},
+};
+
+/// The runs are stacked if their cards would get fewer columns side by side.
+const MIN_CARD_WIDTH: usize = 11;
+/// More replicas than this are tiles, which fit any width.
+const MAX_CARDS: usize = 6;
+/// The columns between the two runs, with the line in their middle.
+const GUTTER: u16 = 5;
+/// The figures give way until the picture of a run has these rows: clients, names and low cards.
+const MIN_PICTURE_HEIGHT: u16 = 7;
+
+/// Both runs of a comparison. Its state receives the cards of this run.
+pub(crate) struct ComparisonPicture<'a> {
+    ui: &'a Ui,
+    sides: [Side<'a>; 2],
+    notes: Vec<String>,
+}
+
+/// One of the two runs.
+struct Side<'a> {
+    snapshot: &'a Snapshot,
+    title: String,
+    figures: Vec<Figure>,
+}
+
+#[derive(PartialEq, Eq)]
+struct Figure {
+    name: &'static str,
+    value: String,
+    is_trouble: bool,
+}
+
+impl<'a> ComparisonPicture<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, comparison: &'a Comparison) -> Self {
+        let [title, other_title] = titles(ui, snapshot, comparison);
+        let [figures, other_figures] = telling_figures(snapshot, &comparison.other);
+        let sides = [
+            Side {
+                snapshot,
+                title,
+                figures,
+            },
+            Side {
+                snapshot: &comparison.other,
+                title: other_title,
+                figures: other_figures,
+            },
+        ];
+        Self {
+            ui,
+            sides,
+            notes: notes(comparison),
+        }
+    }
+
+    fn render_side(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+        let styles = self.ui.styles();
+        let blank = u16::from(area.height >= 14);
+        let spare = area.height.saturating_sub(1 + blank + MIN_PICTURE_HEIGHT);
+        let figure_rows = cells(side.figures.len()).min(spare);
+        let [title, _, picture, figures] =
+            Layout::vertical([Length(1), Length(blank), Fill(1), Length(figure_rows)]).areas(area);
+
+        let text = clip(&side.title, usize::from(area.width.saturating_sub(2)), "…");
+        let label = styles.span(format!(" {text} "), ColourRole::Title);
+        label
+            .patch_style(styles.style(ColourRole::Raised))
+            .render(title, buffer);
+        StatefulWidget::render(
+            ClusterPicture::new(side.snapshot, styles),
+            picture,
+            buffer,
+            cards,
+        );
+
+        let rows = side.figures.iter().map(|figure| {
+            let role = if figure.is_trouble {
+                ColourRole::Trouble
+            } else {
+                ColourRole::Title
+            };
+            let value = Line::from(styles.span(figure.value.clone(), role)).right_aligned();
+            Row::new([Line::from(styles.span(figure.name, ColourRole::Dim)), value])
+        });
+        let value_width = side
+            .figures
+            .iter()
+            .map(|figure| figure.value.width())
+            .max()
+            .unwrap_or(0);
+        Widget::render(
+            Table::new(rows, [Fill(1), Length(cells(value_width))]),
+            figures,
+            buffer,
+        );
+    }
+}
+
+impl StatefulWidget for ComparisonPicture<'_> {
+    type State = Vec<Rect>;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
+        let styles = self.ui.styles();
+        let note_rows = cells(self.notes.len()).min(area.height / 6);
+        let [area, notes] = Layout::vertical([Fill(1), Length(note_rows)]).areas(area);
+        let note = |text: &String| {
+            Line::from(styles.span(clip(text, area.width.into(), "…"), ColourRole::Dim))
+        };
+        Paragraph::new(self.notes.iter().map(note).collect::<Vec<_>>()).render(notes, buffer);
+
+        let half = area.width.saturating_sub(GUTTER) / 2;
+        let replicas = self
+            .sides
+            .iter()
+            .map(|side| side.snapshot.view.replicas.len())
+            .max()
+            .unwrap_or(1);
+        let needed = replicas.min(MAX_CARDS) * (MIN_CARD_WIDTH + 1) - 1;
+        // Both runs get the same size, and so the same arrangement.
+        let areas = if usize::from(half) >= needed {
+            let [left, gutter, right] =
+                Layout::horizontal([Length(half), Fill(1), Length(half)]).areas(area);
+            let [_, line] = Layout::horizontal([Length(GUTTER / 2), Fill(1)]).areas(gutter);
+            Block::new()
+                .borders(Borders::LEFT)
+                .border_style(styles.style(ColourRole::Border))
+                .render(line, buffer);
+            [left, right]
+        } else {
+            let half = area.height.saturating_sub(1) / 2;
+            let [top, _, bottom] =
+                Layout::vertical([Length(half), Fill(1), Length(half)]).areas(area);
+            [top, bottom]
+        };
+        self.render_side(&self.sides[0], areas[0], buffer, cards);
+        self.render_side(&self.sides[1], areas[1], buffer, &mut Vec::new());
+    }
+}
+
+/// Returns the titles of this run and of the other one.
+fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
+    match (&comparison.kind, ui.views.compare) {
+        (ComparisonKind::Branch { fork_point, .. }, _) => {
+            let forked = short_duration(SimDuration(fork_point.at.0));
+            ["this run".into(), format!("the branch from {forked}")]
+        }
+        (
+            ComparisonKind::Changed {
+                change: Some(change),
+                ..
+            },
+            _,
+        ) => ["this run".into(), format!("with {change}")],
+        (ComparisonKind::Changed { change: None, .. }, Some(knob)) => {
+            let name = knob.name().trim_start();
+            [snapshot, &comparison.other].map(|run| match knob.state(run) {
+                Ok(state) => format!("{name} {}", state.value),
+                Err(_) => format!("no {name}"),
+            })
+        }
+        (ComparisonKind::Changed { change: None, .. }, None) => {
+            ["this run".into(), "the other run".into()]
+        }
+    }
+}
+
+/// Returns the figures of both runs, first those in which the runs differ. A figure that is zero in both is left out,
+/// except for stale reads.
+fn telling_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
+    const MAX_FIGURES: usize = 4;
+    let is_blank = |figure: &Figure| {
+        figure.name != "stale reads" && matches!(figure.value.as_str(), "0" | "none yet")
+    };
+    let mut pairs: Vec<(Figure, Figure)> = figures(this).into_iter().zip(figures(other)).collect();
+    pairs.retain(|(here, there)| !is_blank(here) || !is_blank(there));
+    pairs.sort_by_key(|(here, there)| here == there);
+    pairs.truncate(MAX_FIGURES);
+    let (here, there) = pairs.into_iter().unzip();
+    [here, there]
+}
+
+fn figures(snapshot: &Snapshot) -> [Figure; 6] {
+    let tally = &snapshot.tally;
+    let trouble = |name, count: u64| Figure {
+        name,
+        value: count.to_string(),
+        is_trouble: count > 0,
+    };
+    let plain = |name, value| Figure {
+        name,
+        value,
+        is_trouble: false,
+    };
+    [
+        trouble("stale reads", tally.stale_reads),
+        trouble(
+            "lost writes",
+            snapshot.lost_writes().iter().map(|(_, lost)| lost).sum(),
+        ),
+        trouble("failed requests", tally.refused + tally.timed_out),
+        plain("slowest read", slowest(snapshot, OperationKind::Read)),
+        plain("slowest write", slowest(snapshot, OperationKind::Write)),
+        plain("messages", tally.sent.to_string()),
+    ]
+}
+
+/// Returns the longest time that a successful operation of this kind took, unless an open one has waited longer.
+fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
+    let now = snapshot.view.position.at;
+    let mut answered = None;
+    let mut open = None;
+    for operation in snapshot.operations.operations.iter() {
+        if (operation.act.verb() == "read") != (kind == OperationKind::Read) {
+            continue;
+        }
+        let began = operation.invoked.at.at;
+        match operation.returned {
+            Some(returned)
+                if operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(OperationOutcome::is_ok) =>
+            {
+                answered = answered.max(Some(returned.at.at.since(began)));
+            }
+            Some(_) => {}
+            None => open = open.max(Some(now.since(began))),
+        }
+    }
+    match answered {
+        _ if open.is_some() && open >= answered => "still waits".into(),
+        Some(duration) => short_duration(duration),
+        None => "none yet".into(),
+    }
+}
+
+/// Returns what the user must know to read the other run correctly.
+fn notes(comparison: &Comparison) -> Vec<String> {
+    let mut notes = Vec::new();
+    match &comparison.kind {
+        ComparisonKind::Branch { branch_end, .. } => {
+            if comparison.other.view.position.at > branch_end.at {
+                let end = short_duration(SimDuration(branch_end.at.0));
+                notes.push(format!(
+                    "The branch ended at {end}, and runs on without commands."
+                ));
+            }
+        }
+        ComparisonKind::Changed { refused, .. } => {
+            if comparison.waiting > 0 {
+                let commands = pluralize(comparison.waiting as u64, "command");
+                notes.push(format!(
+                    "The other run takes longer, and has {commands} still to come."
+                ));
+            }
+            match refused.as_slice() {
+                [] => {}
+                [only] => notes.push(format!("The other run refused {only}")),
+                [.., last] => notes.push(format!(
+                    "The other run refused {} commands, last {last}",
+                    refused.len()
+                )),
+            }
+        }
+    }
+    notes
+}
