@@ -21,7 +21,7 @@ mod typing;
 use super::{
     registry::{self, Action, ActionGroup},
     ui::{
-        ActionResult, CommandPlan, Effect, FogMode, ListKind, Overlay, PromptKind, SidePanel, Ui,
+        ActionResult, CommandPlan, Effect, FogMode, ListKind, PromptKind, SidePanel, Ui,
         WatchNotice, next_removal, next_write, palette_entries, preset_entries, session_entries,
         track_entries,
     },

@@ -11,12 +11,11 @@ mod summary_page;
 mod watch_notice;
 
 pub(super) use details::{
-    detail_lines, draw_details, draw_details_panel, selected_replica_details,
-    selected_replica_summary,
+    detail_lines, draw_details_panel, selected_replica_details, selected_replica_summary,
 };
 pub(super) use footer::{
-    draw_events, draw_help_hint, draw_key_hints, draw_status_line, draw_warning, event_glyph,
-    events_title, status_text,
+    draw_events, draw_key_hints, draw_status_line, draw_warning, event_glyph, events_title,
+    status_text,
 };
 pub(super) use header::{advice_rows, draw_advice, sentence_rows};
 pub(super) use overlay::draw_overlay;
