@@ -22,7 +22,6 @@ pub mod find;
 mod fog;
 pub mod game;
 mod header;
-pub mod history;
 mod knobs;
 mod lesson_menu;
 mod letters;

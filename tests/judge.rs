@@ -292,8 +292,6 @@ fn sequential_consistency_is_judged_of_all_keys_together() {
         &[&["-"][..], &sequential].concat(),
         &late.replace(":info", ":ok"),
     );
-    let refused = refused(&[&[file, "--screen"][..], &sequential].concat(), b"");
-    assert!(refused.contains("leave out --screen"), "{refused}");
 }
 
 /// A history that takes the search of one key longer than a few steps.
@@ -443,27 +441,4 @@ fn the_help_states_the_budgets_and_the_exit_status() {
     ] {
         assert!(help.contains(part), "the help lacks {part}");
     }
-}
-
-#[test]
-fn the_screen_needs_a_terminal_and_no_json() {
-    let file = "assets/histories/stale-read.edn";
-    let output = judge(&[file, "--model", "register", "--screen"], b"");
-    let errors = String::from_utf8(output.stderr).expect("UTF-8");
-    assert_eq!(
-        (output.status.code(), output.stdout.len()),
-        (Some(2), 0),
-        "{errors}"
-    );
-    assert!(
-        errors.contains("there is no terminal to draw on; without --screen"),
-        "{errors}"
-    );
-    let output = judge(&[file, "--model", "register", "--screen", "--json"], b"");
-    assert_eq!(output.status.code(), Some(2));
-    let malformed = refused(
-        &["-", "--model", "register", "--screen"],
-        b"[0 :invoke :read nil]\n[0 :ok",
-    );
-    assert!(malformed.contains("standard input:2:"), "{malformed}");
 }

@@ -1,10 +1,7 @@
-//! `laggard judge`: judges a history recorded elsewhere. Prints the verdict with its evidence, or opens the
-//! screen. `histories` reads the file, and `check` judges it.
+//! `laggard judge`: judges a history recorded elsewhere. Prints the verdict with its evidence.
+//! `histories` reads the file, and `check` judges it.
 
 mod judge_report;
-mod screen;
-
-use std::sync::Arc;
 
 use super::{
     args::JudgeArgs,
@@ -19,15 +16,10 @@ use crate::{
     histories::{self, HistoryParseError, MAX_BYTES},
     scenario::problem::quoted,
     system::read_limited,
-    tui::history::ImportedHistory,
 };
 use judge_report::JudgeReport;
 
 pub(super) fn judge(args: &JudgeArgs) -> CliResult {
-    if args.screen && args.consistency == ConsistencyCheck::Sequential {
-        return Err("error: the screen shows key by key what is linearizable, and sequential consistency is judged of all keys \
-             together\nhelp: leave out --screen, and the verdict is printed".into());
-    }
     let name = if args.history == "-" {
         "standard input"
     } else {
@@ -56,15 +48,6 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
         memory: (args.memory as usize) << 20,
     };
     let threads = thread_count(None);
-    if args.screen {
-        let imported = ImportedHistory {
-            name: name.to_owned(),
-            format,
-            skipped,
-            history: Arc::new(history),
-        };
-        return screen::run(imported, budget, threads, &args.appearance);
-    }
     let (history, judged) = match args.consistency {
         ConsistencyCheck::Linearizable => {
             let judged = decide(&history, budget, threads);

@@ -2,7 +2,6 @@
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use super::appearance_args::AppearanceArgs;
 use crate::{
     check::{history::ObjectModel, linear::ConsistencyCheck},
     histories::HistoryFormat,
@@ -20,10 +19,6 @@ another; real time between processes does not count. It may take the whole budge
 The keys race: each is searched with 50,000 steps (or 8 an operation), then with 8 times as many, and so on up to
 --steps; the first round that finds a violation is the last. What a budget ends is unknown, never guessed. A file may have 256 MiB and 2,000,000
 events.
-
-With --screen the file is read first, and refused as ever if it is malformed; then its operations are shown while they
-are judged: ] and [ go from violation to violation, n through what shows one, / filters, Enter explains, ? has every
-key. Leaving ends with the verdict's status, 3 if it was not waited for.
 
 Exit status: 0 every key holds, 1 a key is violated, 2 the file is malformed, 3 it could not be told.";
 
@@ -58,15 +53,8 @@ pub(super) struct JudgeArgs {
     pub(super) memory: u32,
 
     /// As one JSON object
-    #[arg(long, conflicts_with = "screen")]
-    pub(super) json: bool,
-
-    /// On the screen: every operation, the first violation chosen and marked
     #[arg(long)]
-    pub(super) screen: bool,
-
-    #[command(flatten, next_help_heading = "With --screen")]
-    pub(super) appearance: AppearanceArgs,
+    pub(super) json: bool,
 }
 
 const MODELS: [(ObjectModel, &str, &str); 5] = [

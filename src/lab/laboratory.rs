@@ -169,7 +169,6 @@ impl Laboratory {
             verdicts: super::snapshot::verdicts_on_demand(run, self.judge.clone()),
             notification: self.notification.clone(),
             comparison,
-            condition_lane: self.tracker.as_ref().map(|tracker| tracker.lane.clone()),
             luck_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),
             ..instant
         }
@@ -324,7 +323,6 @@ impl Laboratory {
             Request::Explain(about) => self.diagnoses.explained = about,
             Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
             Request::ToggleLuckCurve => self.toggle_luck_survey(),
-            Request::Track(condition) => self.track(condition),
             Request::Reload(..) if IS_WEB_PAGE => {}
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
             Request::Load(scenario, seed) => {

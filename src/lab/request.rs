@@ -9,7 +9,7 @@ use crate::{
     scenario::Scenario,
 };
 
-use super::{AwaitedEvent, CommandSource, CompareWith, Speed, TrackedCondition};
+use super::{AwaitedEvent, CommandSource, CompareWith, Speed};
 
 #[derive(Debug, Clone)]
 pub enum LaboratoryRequest {
@@ -63,8 +63,6 @@ pub enum LaboratoryRequest {
     TryCures,
     /// Finds out when the explained anomaly was decided, or else the last one; or ends that.
     ToggleLuckCurve,
-    /// Records when this condition was true, or none.
-    Track(Option<TrackedCondition>),
     /// Shows another run beside the line, or none.
     Comparison(Option<CompareWith>),
     /// Publishes a snapshot, for an animation between two events.
@@ -78,10 +76,10 @@ pub enum LaboratoryRequest {
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
-        use LaboratoryRequest::{CancelReplay, Explain, Frame, ToggleLuckCurve, Track, TryCures};
+        use LaboratoryRequest::{CancelReplay, Explain, Frame, ToggleLuckCurve, TryCures};
         !matches!(
             self,
-            CancelReplay | Frame | Explain(_) | TryCures | ToggleLuckCurve | Track(_)
+            CancelReplay | Frame | Explain(_) | TryCures | ToggleLuckCurve
         )
     }
 }

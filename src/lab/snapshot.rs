@@ -28,9 +28,8 @@ use crate::{
 };
 
 use super::{
-    CannotTravel, ConditionLane, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand,
-    Notification, ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline,
-    ToldRead,
+    CannotTravel, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand, Notification,
+    ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline, ToldRead,
     chart::SpaceTimeDiagram,
     diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
     explanation::preview_deliveries,
@@ -101,7 +100,6 @@ pub struct Snapshot {
     pub notification: Notification,
     /// Another run at the same instant, if a request asked for it.
     pub comparison: Option<Arc<Comparison>>,
-    pub condition_lane: Option<ConditionLane>,
     pub luck_curve: Option<LuckCurve>,
 }
 
@@ -294,7 +292,6 @@ impl Snapshot {
             breakpoint: None,
             notification: Notification::default(),
             comparison: None,
-            condition_lane: None,
             luck_curve: None,
             run,
         }

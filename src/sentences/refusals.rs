@@ -104,10 +104,6 @@ pub enum Refusal {
     NoMatch,
     #[error("this property was not broken: there is no moment to go to")]
     NothingBroken,
-    #[error("{0} needs a run with replicas and a clock; this is a history from elsewhere")]
-    NeedsRun(&'static str),
-    #[error("only a history from elsewhere has evidence to go through")]
-    NeedsHistory,
     #[error("{key} does nothing here; {help} shows every key")]
     UnknownKey { key: char, help: String },
     #[error("there is no earlier session: nothing to resume")]

@@ -23,11 +23,11 @@ use super::{
     ui::{
         ActionResult, CommandPlan, Effect, FogMode, ListKind, PromptKind, SidePanel, Ui,
         WatchNotice, next_removal, next_write, palette_entries, preset_entries, session_entries,
-        track_entries,
+        verdict_entries,
     },
     views,
 };
-use crate::{action::KeyOperation, lab::Snapshot, sentences::Refusal};
+use crate::{action::KeyOperation, lab::Snapshot};
 
 impl Ui {
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
@@ -143,16 +143,13 @@ impl Ui {
             MarkMoment => self.toggle_mark(snapshot)?,
             LuckCurve => self.toggle_luck_curve(),
             TurningPoint => self.go_to_turning_point(snapshot)?,
-            Track => self.open_list(ListKind::Track, track_entries(selection, snapshot)),
             Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | Reveal => {
                 self.on_question_action(action, snapshot)?
             }
-            NextEvidence | PreviousEvidence => return Err(Refusal::NeedsHistory),
             Inspect if self.offers_cures(snapshot) => self.open_cures(snapshot),
             Explain => self.toggle_explanation(snapshot),
             Inspect => self.toggle_side_panel(SidePanel::Inspector),
             Filter => self.open_filter(),
-            Closer | Wider => self.zoom(action, snapshot),
             Compare => self.compare(snapshot),
             Knobs => self.toggle_knobs(snapshot),
             NextView | PreviousView => self.cycle_view(action),
@@ -164,7 +161,7 @@ impl Ui {
             Names => self.toggle_names(),
             Big => self.toggle_big(),
             Help => self.open_help(snapshot),
-            Verdicts => self.open_list(ListKind::Verdicts, self.verdict_entries(snapshot)),
+            Verdicts => self.open_list(ListKind::Verdicts, verdict_entries(self.glyphs, snapshot)),
             Session => self.open_list(
                 ListKind::Session,
                 session_entries(selection, self.glyphs, snapshot),

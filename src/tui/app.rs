@@ -73,9 +73,9 @@ struct App {
 }
 
 impl App {
-    /// Offers to resume the last session. An imported history is no session.
+    /// Offers to resume the last session.
     fn new(mut ui: Ui, actor: ActorHandle, watcher: Option<PresetWatcher>) -> Self {
-        let folder = JournalFolder::of_user().filter(|_| ui.history().is_none());
+        let folder = JournalFolder::of_user();
         let resumer = SessionResumer::new(folder.as_ref(), &mut ui);
         let screen = Screen::new(input::size());
         let bookmark = BookmarkWriter::new();
@@ -175,11 +175,7 @@ impl App {
                 recording.write_frame(bytes, snapshot)
             });
         }
-        let judges = self
-            .ui
-            .history()
-            .is_some_and(|history| history.history_verdict().is_none());
-        let moves = judges || is_animated(snapshot);
+        let moves = is_animated(snapshot);
         let next_frame = self
             .next_frame
             .or_else(|| Some(now() + self.ui.options.motion.frame_interval()?));
@@ -226,8 +222,6 @@ impl App {
                     Err(_) => return Err(io::Error::other("the network actor has stopped")),
                 },
                 Ok(()) = class.changed() => return Ok(None),
-                // The actor may share the thread, and has its turn first.
-                () = tokio::task::yield_now(), if ui.views.operations.is_searching() => return Ok(None),
                 // The actor answers with a snapshot, which is drawn then.
                 () = sleep_until(*next_frame) => {
                     *next_frame = None;
@@ -383,11 +377,6 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
             return ui.refuse_action(Refusal::VoteOver(name));
         }
         return ui.on_action(action, snapshot);
-    }
-    if layer == KeymapLayer::History
-        && let Some(entry) = lookup(KeymapLayer::Main, key).and_then(registry::entry)
-    {
-        return ui.refuse_action(Refusal::NeedsRun(entry.name));
     }
     let Some(typed) = registry::typed_char(key) else {
         return Vec::new();

@@ -25,7 +25,7 @@ use crate::{
 
 use super::{
     registry::{self, Action},
-    ui::{Overlay, PromptKind, SidePanel},
+    ui::{Overlay, SidePanel},
 };
 pub use state::Repl;
 pub(super) use state::print_status;
@@ -85,7 +85,6 @@ impl Repl {
             ReplCommand::Quit | ReplCommand::Act(Action::Quit, _) => return ControlFlow::Break(()),
             ReplCommand::Status => {
                 print_status(&snapshot, &self.ui, say);
-                self.print_lane(say);
             }
             ReplCommand::Help => words::print_help(say),
             ReplCommand::Knobs => state::print_knobs(&snapshot, say),
@@ -101,11 +100,6 @@ impl Repl {
                     self.pick(node, &snapshot);
                 }
                 self.run_action(Action::Explain, "", &snapshot, say);
-            }
-            ReplCommand::Act(Action::Track, words)
-                if words.contains("holds") || words.contains("lacks") =>
-            {
-                self.accept(PromptKind::Track, words, &snapshot, say);
             }
             ReplCommand::Act(action, arguments) => {
                 self.run_action(action, arguments, &snapshot, say);

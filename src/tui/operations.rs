@@ -15,7 +15,5 @@ mod table;
 
 pub(super) use browser::{FILTER_BATCH, TableState};
 pub(super) use live::RunRows;
-pub(super) use row::{
-    CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow, truncated,
-};
+pub(super) use row::RowSource;
 pub(super) use table::{RowAreas, draw};

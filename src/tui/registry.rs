@@ -34,21 +34,6 @@ pub fn typed_char(event: KeyEvent) -> Option<char> {
     KeyPress::of(event)?.typed_char()
 }
 
-/// True if help for a layer lists the action. An imported history and the laboratory share only the layers of overlays.
-pub fn is_relevant(entry: &ActionEntry, layer: KeymapLayer) -> bool {
-    match layer {
-        KeymapLayer::History => entry.is_bound_in(layer) || entry.group == ActionGroup::Typing,
-        _ => {
-            entry.keys.is_empty()
-                || entry
-                    .keys
-                    .iter()
-                    .flat_map(|(bound, _)| *bound)
-                    .any(|bound| *bound != KeymapLayer::History)
-        }
-    }
-}
-
 pub fn entry(action: Action) -> Option<&'static ActionEntry> {
     TABLE.iter().find(|entry| entry.action.is_kind_of(action))
 }

@@ -10,7 +10,6 @@ mod first_minutes;
 mod fog;
 mod forecasts;
 mod gallery;
-mod histories;
 mod hold;
 mod joining;
 mod keys;

@@ -10,8 +10,7 @@
 //! ```
 
 use crate::{
-    base::SimTime,
-    lab::{ConditionLane, LaneValue, Snapshot, diagnosis::LuckCurve},
+    lab::{Snapshot, diagnosis::LuckCurve},
     terminal::paint::{ColourRole, Painter, Position, Rect, RemainingArea, cells, wrap},
 };
 
@@ -22,18 +21,11 @@ use super::{
 
 /// The columns before the scale and before the texts.
 const INDENT: u16 = 3;
-/// The lane of a condition and its legend.
-pub(super) const CONDITION_ROWS: u16 = 2;
 /// From this height of the screen on, the curve has four rows instead of two.
 const TALL_SCREEN: u16 = 44;
 
 /// The rows that the lanes need. A question hides them, because they could answer it.
 pub(super) fn height(screen: Rect, snapshot: &Snapshot) -> u16 {
-    let lane = if snapshot.condition_lane.is_some() {
-        CONDITION_ROWS
-    } else {
-        0
-    };
     let curve = snapshot
         .luck_curve
         .as_ref()
@@ -41,7 +33,7 @@ pub(super) fn height(screen: Rect, snapshot: &Snapshot) -> u16 {
     if snapshot.has_question() {
         0
     } else {
-        lane + curve.unwrap_or(0)
+        curve.unwrap_or(0)
     }
 }
 
@@ -52,16 +44,6 @@ pub(super) fn draw(paint: &mut Painter<'_>, area: Rect, scale: TimeScale, snapsh
         width: row.width.saturating_sub(INDENT),
         ..row
     };
-    if let Some(lane) = &snapshot.condition_lane {
-        draw_lane(paint, rows.take_top(1), scale, (lane, snapshot.end.at));
-        let (whole, part) = (paint.glyphs.block, paint.glyphs.levels[3]);
-        let legend = format!(
-            "  {whole} true  {part} for part of the time  {} for another",
-            main_key(Action::Track)
-        );
-        let line = paint.mixed_line(&[(&lane.label, ColourRole::Text), (&legend, ColourRole::Dim)]);
-        paint.line(indented(rows.take_top(1)), 0, &line);
-    }
     if let Some(curve) = &snapshot.luck_curve {
         draw_curve(paint, rows.take_top(curve_height(screen)), scale, curve);
         for (text, role) in caption(curve, screen) {
@@ -95,38 +77,6 @@ fn caption(curve: &LuckCurve, screen: Rect) -> Vec<(String, ColourRole)> {
         .into_iter()
         .flat_map(rows)
         .collect()
-}
-
-/// Dots stand for the time that the tracker has not reached yet.
-fn draw_lane(
-    paint: &mut Painter<'_>,
-    row: Rect,
-    scale: TimeScale,
-    (lane, end): (&ConditionLane, SimTime),
-) {
-    let mut values: Vec<Option<LaneValue>> = vec![None; usize::from(scale.area.width)];
-    for (from, to, value) in lane.periods().filter(|(from, ..)| *from <= end) {
-        for column in scale.column(from)..=scale.column(to.min(end)) {
-            let known = &mut values[usize::from(column - scale.area.x)];
-            *known = Some(if known.is_none_or(|known| known == value) {
-                value
-            } else {
-                LaneValue::Mixed
-            });
-        }
-    }
-    for (column, value) in (scale.area.x..=scale.column(end))
-        .zip(values)
-        .filter(|_| row.height > 0)
-    {
-        let (glyph, role) = match value {
-            Some(LaneValue::True) => (paint.glyphs.block, ColourRole::Advice),
-            Some(LaneValue::Mixed) => (paint.glyphs.levels[3], ColourRole::Advice),
-            Some(LaneValue::False) => continue,
-            None => (paint.glyphs.dot, ColourRole::Dim),
-        };
-        paint.cell(Position::new(column, row.y), glyph, paint.style(role));
-    }
 }
 
 /// A column shows the lowest share of its time, so that a rise at the very start is visible. Only all runs fill it.

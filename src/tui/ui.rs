@@ -55,7 +55,7 @@ use crate::{
 };
 
 pub use super::views::View;
-use super::{history::HistoryViewer, registry::KeymapLayer, views::ViewStates};
+use super::{registry::KeymapLayer, views::ViewStates};
 pub(super) use admin_list::admin_entries;
 pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
 pub use effect::Effect;
@@ -81,7 +81,7 @@ pub(super) use question_panel::{
 pub(super) use selection::Selection;
 pub(super) use session_editor::{badges, session_entries};
 pub(super) use status_area::{StatusArea, StatusLine};
-pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request, track_entries};
+pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_colours::ColourAssignment;
 pub(super) use value_shapes::preset_values;
@@ -175,18 +175,6 @@ impl Ui {
         }
     }
 
-    /// Shows an imported history in place of a run.
-    #[must_use]
-    pub fn with_history(mut self, history: HistoryViewer) -> Self {
-        self.view = View::Operations;
-        self.views.operations.open_history(history);
-        self
-    }
-
-    pub(crate) fn history(&self) -> Option<&HistoryViewer> {
-        self.views.operations.imported.as_ref()
-    }
-
     /// Forgets what belonged to the last preset.
     pub(crate) fn reset(&mut self) {
         self.class.reset();
@@ -262,7 +250,6 @@ impl Ui {
     /// The layer below an overlay.
     pub(crate) fn base_layer(&self) -> KeymapLayer {
         match self.options.remote {
-            _ if self.history().is_some() => KeymapLayer::History,
             Toggle::On => KeymapLayer::Remote,
             Toggle::Off if self.view == View::Operations => KeymapLayer::Operations,
             Toggle::Off => KeymapLayer::Main,

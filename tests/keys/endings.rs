@@ -1,9 +1,8 @@
 //! Keys that end the program or stop it, in every layer.
 
 use super::{
-    KeymapLayer::{self, Choice, Help, History, Main, Prompt, Question},
+    KeymapLayer::{self, Choice, Help, Main, Prompt, Question},
     Opens,
-    history::STALE,
     laboratory::TWO_KEYS,
     question::ASKS,
 };
@@ -19,7 +18,7 @@ pub(crate) struct Ending {
 
 const BOTH: &[&str] = &["q", "Ctrl-C"];
 
-pub(crate) static ENDINGS: [Ending; 6] = [
+pub(crate) static ENDINGS: [Ending; 5] = [
     Ending {
         layer: Main,
         opens: Opens::Preset(TWO_KEYS),
@@ -53,13 +52,6 @@ pub(crate) static ENDINGS: [Ending; 6] = [
         opens: Opens::Preset(ASKS),
         keys: "n",
         up: "PREDICT",
-        quits: BOTH,
-    },
-    Ending {
-        layer: History,
-        opens: Opens::History(STALE),
-        keys: "",
-        up: "VIOLATED",
         quits: BOTH,
     },
 ];

@@ -125,8 +125,6 @@ scenes!(
                 &["no turning point"]
             ),
             close(":luck-curve⏎", &["the commands alone"]),
-            shows(Main, "track", ":track", &["when was it true?"]),
-            close("⎋", &["when was it true?"]),
             shows(Main, "undo", "u", &["undone, and the old future kept"]),
             shows(Main, "redo", ":redo", &["done again:"]),
             shows(

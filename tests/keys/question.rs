@@ -29,8 +29,6 @@ scenes!(
             shows(Question, "fewer-hands", "-", &["five", " 1"]),
             shows(Question, "help", "?", &["Help: type to search"]),
             close("⎋", &["Help: type to search"]),
-            lead(":versions⏎", &["versions of color"]),
-            close("⎋", &["versions of color"]),
             lead(":matrix⏎", &["version vectors of color"]),
             close("⎋", &["version vectors of"]),
             lead(":join⏎", &["Nobody can join yet"]),

@@ -23,8 +23,6 @@ pub(crate) enum Opens {
     /// The same, with a presenter's remote.
     Remote(&'static str),
     BuiltIn(&'static str),
-    /// A history from elsewhere with this text, which breaks a promise.
-    History(&'static str),
 }
 
 /// One row of a scene.
@@ -138,7 +136,6 @@ macro_rules! scenes {
 }
 
 pub(crate) mod endings;
-mod history;
 mod inside;
 mod laboratory;
 mod presenting;
@@ -154,7 +151,6 @@ fn pressed() -> impl Iterator<Item = (KeymapLayer, &'static str, &'static str)> 
         inside::SCENES,
         typing::SCENES,
         question::SCENES,
-        history::SCENES,
         presenting::SCENES,
     ];
     let rows = all.into_iter().flatten().flat_map(|scene| scene.rows);

@@ -19,16 +19,7 @@ scenes!(
             shows(Main, "verdicts", ":verdicts", &["Verdicts,"]),
             close("⎋", &["Verdicts,"]),
             shows(Main, "next-view", "Tab", &["space-time, 10s across"]),
-            shows(Main, "closer", ":closer", &["space-time, 5s across"]),
-            shows(Main, "wider", ":wider", &["space-time, 10s across"]),
             hides(Main, "previous-view", ":previous-view", &["space-time,"]),
-            shows(
-                Main,
-                "versions",
-                ":versions",
-                &["versions of color, 20s across"]
-            ),
-            hides(Main, "versions", ":versions", &["versions of color"]),
             shows(Main, "matrix", ":matrix", &["version vectors of color"]),
             hides(Main, "matrix", ":matrix", &["version vectors of"]),
             shows(Main, "join", ":join", &["Nobody can join yet"]),

@@ -96,13 +96,6 @@ fn arguments(opens: Opens, folder: &Path) -> (Vec<&'static str>, &'static str) {
             (vec!["preset.yaml", "--motion", "off", "--remote"], "RUN")
         }
         Opens::BuiltIn(name) => (vec![name, "--motion", "off"], "RUN"),
-        Opens::History(text) => {
-            file("history.edn", text);
-            (
-                vec!["judge", "history.edn", "--model", "register", "--screen"],
-                "VIOLATED",
-            )
-        }
     }
 }
 
@@ -171,7 +164,7 @@ fn every_layer_can_be_left_for_the_shell_for_good_or_for_a_while() {
                 !t.alternate() && t.text().trim_end().ends_with("ready>")
             });
             pty.send("echo left with $?.\n");
-            let status = u8::from(matches!(ending.opens, Opens::History(_)));
+            let status = 0;
             let left = format!("left with {status}.");
             pty.wait(&left, |t| !t.alternate() && shows(t, &[&left]));
             pty.send("clear\n");

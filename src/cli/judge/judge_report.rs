@@ -137,7 +137,7 @@ impl JudgeReport<'_> {
     }
 }
 
-pub(super) fn verdict_exit_code(sum: OverallVerdict) -> u8 {
+fn verdict_exit_code(sum: OverallVerdict) -> u8 {
     match sum {
         OverallVerdict::Holds => 0,
         OverallVerdict::Violated => 1,

@@ -1,27 +1,18 @@
-//! What the screen draws under the timeline: the lane of a condition, and the curve of an anomaly. Both advance in slices.
+//! The luck curve of an anomaly, which advances in slices.
 
-use crate::lab::{
-    StatusMessage, TrackedCondition, condition_lane::ConditionTracker, diagnosis::LuckSurvey,
-};
+use crate::lab::{StatusMessage, diagnosis::LuckSurvey};
 
 use super::state::Laboratory;
 
-/// More steps than the line makes between two snapshots, so that the lane catches up.
-const TRACKER_SLICE: usize = 30_000;
 const SURVEY_SLICE: usize = 10_000;
 
 impl Laboratory {
-    /// Completes the lane and the curve.
+    /// Completes the curve.
     pub fn finish_lanes(&mut self) {
         self.advance_lanes();
         while self.has_unfinished_lane() {
             self.advance_lanes();
         }
-    }
-
-    pub(super) fn track(&mut self, condition: Option<TrackedCondition>) {
-        self.tracker =
-            condition.and_then(|condition| ConditionTracker::new(condition, &self.timeline));
     }
 
     /// Starts the curve of the explained anomaly, else of the last one. Ends a curve, unless another anomaly is explained.
@@ -52,18 +43,12 @@ impl Laboratory {
     }
 
     pub(super) fn advance_lanes(&mut self) {
-        if let Some(tracker) = &mut self.tracker {
-            tracker.follow(&self.timeline, TRACKER_SLICE);
-        }
         if let Some(survey) = &mut self.survey {
             survey.advance(SURVEY_SLICE);
         }
     }
 
     pub(super) fn has_unfinished_lane(&self) -> bool {
-        self.tracker
-            .as_ref()
-            .is_some_and(|tracker| tracker.is_behind)
-            || self.survey.as_ref().is_some_and(|survey| !survey.is_over())
+        self.survey.as_ref().is_some_and(|survey| !survey.is_over())
     }
 }

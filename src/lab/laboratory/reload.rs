@@ -268,19 +268,6 @@ impl Laboratory {
         if old.lesson_comparison.is_none() && self.lesson_comparison.is_none() {
             self.compare_with(old.comparison.as_ref().and_then(ComparisonRun::difference));
         }
-        // A condition names replicas, clients and keys by their places.
-        let [names, old_names] = [&self.timeline, &old.timeline].map(|line| {
-            let (simulation, view) = (line.simulation(), line.simulation().view());
-            let clients = view.clients.into_iter().map(|client| client.name);
-            let replicas = view.replicas.into_iter().map(|replica| replica.name);
-            (
-                simulation.keys().to_vec(),
-                clients.collect::<Vec<_>>(),
-                replicas.collect::<Vec<_>>(),
-            )
-        });
-        let tracker = old.tracker.as_ref().filter(|_| names == old_names);
-        self.track(tracker.map(|tracker| tracker.condition.clone()));
         let Some(awaited) = old.awaited_by_script() else {
             return self.set_clock(old.clock);
         };

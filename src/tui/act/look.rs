@@ -10,7 +10,7 @@ use crate::{
         registry::{self, Action},
         ui::{
             Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Toggle,
-            Ui, View, action_entries, glossary_entries, verdict_entries,
+            Ui, View, action_entries, glossary_entries,
         },
     },
 };
@@ -20,16 +20,9 @@ impl Ui {
         self.open_overlay(Overlay::list(kind, entries))
     }
 
-    pub(super) fn verdict_entries(&self, snapshot: &Snapshot) -> Vec<ListEntry> {
-        match self.history() {
-            Some(history) => history.key_entries(self.glyphs),
-            None => verdict_entries(self.glyphs, snapshot),
-        }
-    }
-
     /// Keys and the glossary. In a lesson the glossary comes first.
     pub(super) fn open_help(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let keys = action_entries(self.base_layer());
+        let keys = action_entries();
         let terms = glossary_entries(&visible_text(self, snapshot));
         let parts = if snapshot.scenario.lesson.is_some() {
             [terms, keys]

@@ -2,7 +2,7 @@
 
 use crate::{
     lab::{Snapshot, StepFocus},
-    tui::ui::{ListKind, Overlay, Ui, View, message_entries, session_entries},
+    tui::ui::{ListKind, Overlay, Ui, View, message_entries, session_entries, verdict_entries},
 };
 
 impl Ui {
@@ -12,7 +12,6 @@ impl Ui {
         self.selection.on_snapshot(snapshot);
         self.status.on_snapshot(snapshot);
         self.scroll_events(0, snapshot);
-        self.apply_verdict();
         self.refilter(snapshot);
         self.refresh_lists(snapshot);
         self.refresh_cures(snapshot);
@@ -30,7 +29,7 @@ impl Ui {
         let entries = match kind {
             ListKind::Messages if has_previews() => message_entries(snapshot),
             ListKind::Session => session_entries(&self.selection, self.glyphs, snapshot),
-            ListKind::Verdicts => self.verdict_entries(snapshot),
+            ListKind::Verdicts => verdict_entries(self.glyphs, snapshot),
             _ => return,
         };
         let Some(list) = self.overlay.list_of(kind) else {

@@ -148,22 +148,11 @@ impl Ui {
                 self.selection.replica = node;
                 request(LaboratoryRequest::SeekAnomaly(at))
             }
-            ListChoice::HistoryKey(key) => self.go_to_key(key),
-            ListChoice::Until(it) if kind == ListKind::Track => {
-                request(LaboratoryRequest::Track(it))
-            }
             ListChoice::Until(condition) => request(stop_request(condition)),
-            ListChoice::UntilTyped => {
-                let prompt = if kind == ListKind::Track {
-                    PromptKind::Track
-                } else {
-                    PromptKind::Until
-                };
-                self.open_prompt(
-                    prompt,
-                    format!("{} holds ", self.selection.replica_name(snapshot)),
-                )
-            }
+            ListChoice::UntilTyped => self.open_prompt(
+                PromptKind::Until,
+                format!("{} holds ", self.selection.replica_name(snapshot)),
+            ),
             ListChoice::Message(id) => self.open_message_faults(id, snapshot)?,
             ListChoice::Plan(action, plan) => self.execute(action, plan, snapshot),
             ListChoice::Promotion(method) => self.promote_by(method, snapshot),

@@ -14,8 +14,8 @@ use std::{cell::Cell, mem, sync::Arc};
 use crate::{
     check::Verdict,
     lab::{
-        CommandSource, Laboratory, LaboratoryRequest, LaneValue, LessonPrompt, RequestResult,
-        Snapshot, TimePrecision,
+        CommandSource, Laboratory, LaboratoryRequest, LessonPrompt, RequestResult, Snapshot,
+        TimePrecision,
     },
     latencies::find_preset,
     sentences::LUCK_OFFER,
@@ -36,8 +36,6 @@ use super::state::{LineOutput, Repl};
 const MAX_STEPS: usize = 2_000_000;
 /// Steps without a printed event, such as a message sent, that `step` passes over.
 const MAX_SILENT_STEPS: usize = 256;
-/// Periods of a tracked condition that are printed.
-const MAX_PERIODS: usize = 5;
 
 impl Repl {
     pub(super) fn run_effects(&mut self, effects: Vec<Effect>, say: LineOutput<'_>) {
@@ -76,14 +74,6 @@ impl Repl {
         match request {
             LaboratoryRequest::Comparison(_) => say("side by side is for the screen"),
             LaboratoryRequest::Step => self.step(say),
-            LaboratoryRequest::Track(None) => {
-                self.run_request(request, say);
-                say("no condition is tracked any more");
-            }
-            LaboratoryRequest::Track(_) => {
-                self.run_request(request, say);
-                self.print_lane(say);
-            }
             LaboratoryRequest::ToggleLuckCurve => self.print_luck_curve(say),
             request => self.run_request(request, say),
         }
@@ -106,33 +96,6 @@ impl Repl {
             say(LUCK_OFFER);
         }
         self.run_request(LaboratoryRequest::Explain(None), say);
-    }
-
-    /// Prints the last periods in which the tracked condition was true.
-    pub(super) fn print_lane(&mut self, say: LineOutput<'_>) {
-        self.laboratory.finish_lanes();
-        let Some(lane) = self.snapshot().condition_lane.clone() else {
-            return;
-        };
-        let text = |(from, to, value)| match value {
-            LaneValue::False => None,
-            LaneValue::True if from == to => Some(format!("at {from}")),
-            LaneValue::True => Some(format!("from {from} to {to}")),
-            LaneValue::Mixed => Some(format!("at times from {from} to {to}")),
-        };
-        let periods: Vec<String> = lane.periods().filter_map(text).collect();
-        let (earlier, last) = periods.split_at(periods.len().saturating_sub(MAX_PERIODS));
-        let start = if earlier.is_empty() {
-            "true"
-        } else {
-            "true earlier, and"
-        };
-        let when = if last.is_empty() {
-            "never true".into()
-        } else {
-            format!("{start} {}", last.join(", "))
-        };
-        say(&format!("{}: {when}", lane.label));
     }
 
     /// Prints the curve of the last anomaly. There is no picture to hide, so a curve gives way to the new one.

@@ -181,8 +181,7 @@ pub(super) fn describe_name_conflicts(snapshot: &Snapshot) -> Option<String> {
 /// Why an action has no use without a screen and a clock, or while a question is open.
 pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<String> {
     use Action::{
-        Close, Copy, Help, Inspect, NextEvidence, Palette, PreviousEvidence, Record, Redraw,
-        Resume, Screenshot, Suspend,
+        Close, Copy, Help, Inspect, Palette, Record, Redraw, Resume, Screenshot, Suspend,
     };
     let entry = registry::entry(action)?;
     let name = entry.name;
@@ -197,7 +196,7 @@ pub(super) fn why_unavailable(action: Action, layer: KeymapLayer) -> Option<Stri
         (_, ActionGroup::Views | ActionGroup::Typing | ActionGroup::Remote)
         | (
             Inspect | Close | Help | Palette | Redraw | Suspend | Screenshot | Record | Resume
-            | Copy | NextEvidence | PreviousEvidence,
+            | Copy,
             _,
         ) => Some(format!(
             "{name} is for the screen; help tells what can be said here"

@@ -17,9 +17,6 @@ use crate::{
 /// The answer to the last key, or the totals of the run.
 pub(crate) fn draw_status_line(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
     let line = match (&ui.status.line, &snapshot.run_until) {
-        (None, _) if let Some(history) = ui.history() => {
-            paint.span_line(history.describe_outcomes(), ColourRole::Dim)
-        }
         _ if let Some(replay) = &snapshot.replay_status => {
             paint.span_line(format!("   {replay} (any key stops)"), ColourRole::Text)
         }

@@ -47,12 +47,10 @@ fn list_title(paint: &Painter<'_>, kind: ListKind, ui: &Ui, snapshot: &Snapshot)
         ListKind::SecondReplica(_) => "The link to which replica? A number or Enter",
         ListKind::Preset => "Presets: Enter opens",
         ListKind::Branch => "Branches: Enter goes over; this line stays as a branch",
-        ListKind::Verdicts if ui.history().is_some() => "Keys: type to search, Enter goes there",
         ListKind::Verdicts => &format!(
             "Verdicts, {here} of {known} anomalies so far: Enter goes there, e then explains"
         ),
         ListKind::RunUntil => "Run until …",
-        ListKind::Track => "A lane under the timeline: when was it true?",
         ListKind::Messages => "Messages on their way: Enter picks one",
         ListKind::Promotion => "How does it become the primary?",
         ListKind::Admin => &format!("Administer {server}: Enter does it"),

@@ -120,8 +120,6 @@ choices! {
         Question,
         /// The table of operations. Its keys come before those of `Main`.
         Operations,
-        /// The operations of an imported history.
-        History,
         /// A presenter's remote. Its few keys come before those of `Main`.
         Remote,
         /// A question to the class, while a remote is in use.
@@ -135,12 +133,7 @@ impl KeymapLayer {
         match self {
             Self::Operations | Self::Remote => Some(Self::Main),
             Self::RemoteQuestion => Some(Self::Question),
-            Self::Main
-            | Self::Prompt
-            | Self::Choice
-            | Self::Help
-            | Self::Question
-            | Self::History => None,
+            Self::Main | Self::Prompt | Self::Choice | Self::Help | Self::Question => None,
         }
     }
 }

@@ -120,18 +120,18 @@ actions! {
         "Say why the selected replica or the last read is stale, and what will fix it. Down and Up scroll a long answer.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause, or run again.",
-    Help "help" Program Shown "help", Main Question History: key('?'); Prompt Choice: Key(F(1)) =>
+    Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
         "Show, search and run every action.",
     Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
         "Pick a replica by its number.",
     Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
-        "Pick the replica to the left, move left, turn the chosen knob down, or go back in the space-time view.",
-    Down "down" Move Hidden "down", Main History: Key(Down); Prompt Choice Help: Key(Down) =>
+        "Pick the replica to the left, move left, turn the chosen knob down, or go to the previous event in the Timeline.",
+    Down "down" Move Hidden "down", Main: Key(Down); Prompt Choice Help: Key(Down) =>
         "Pick the replica below, or move down.",
-    Up "up" Move Hidden "up", Main History: Key(Up); Prompt Choice Help: Key(Up) =>
+    Up "up" Move Hidden "up", Main: Key(Up); Prompt Choice Help: Key(Up) =>
         "Pick the replica above, or move up.",
     Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
-        "Pick the replica to the right, move right, turn the chosen knob up, or go on in the space-time view.",
+        "Pick the replica to the right, move right, turn the chosen knob up, or go to the next event in the Timeline.",
     Client "client" Move Shown "client", Main: key('i') =>
         "Pick the next client. If the preset names only one, add a second.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
@@ -140,15 +140,11 @@ actions! {
         "Show the next key of the data.",
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
-    Inspect "inspect" Move Aside "explain", Main History: Key(Enter) =>
-        "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen knob, light up causal past and future in the space-time view, or copy the admin code in the join view.",
-    NextEvidence "next-evidence" Move Shown "evidence", History: key('n') =>
-        "Go to the next operation that shows the violation (of a history from elsewhere).",
-    PreviousEvidence "previous-evidence" Move Hidden "last evidence", History: key('N') =>
-        "Go to the operation before, of those that show the violation.",
-    Filter "filter" Views Aside "filter", Main History: key('/') =>
+    Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
+        "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen knob, highlight the causal past in the Timeline, or copy the admin code in the join view.",
+    Filter "filter" Views Aside "filter", Main: key('/') =>
         "Show only the operations with these words: client:bob key:cart kind:read outcome:unknown stale.",
-    Close "close" Move Aside "close", Main Prompt Choice Help Question History: Key(Esc); Help: Key(F(1)) =>
+    Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
         "Close what is open.",
     WriteTyped "write-typed" Data Hidden "write …", Main: key('W') =>
         "Write with a value, key, level and client of your own.",
@@ -211,7 +207,7 @@ actions! {
     Branches "branches" Time Hidden "branches" =>
         "List the branches and marks of the session; Enter goes there.",
     MarkMoment "mark" Time Hidden "mark" =>
-        "Mark this moment, on the timeline bar and in the list of branches; at a mark, take it away.",
+        "Mark this moment, on the time axis and in the list of branches; at a mark, take it away.",
     NextAnomaly "next-anomaly" Time Aside "next violation" =>
         "Go to the next thing that goes wrong: a stale read, a broken guarantee, a lost write.",
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
@@ -220,8 +216,6 @@ actions! {
         "When was it decided? Draw how often the explained or last anomaly returns with other luck from each moment; run it again to hide the curve.",
     TurningPoint "turning-point" Time Hidden "turning point" =>
         "Go to the turning point of that curve: the step at which it rises most.",
-    Track "track" Time Hidden "track" also "eye watch" =>
-        "Keep an eye on a condition: a lane under the timeline shows when it was true. The same list removes the lane.",
     TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
         "Go on with the preset's story, to its next sentence or question; on the way there, do not wait.",
     TellBack "tell-back" Time Hidden "go back", Main Question: key('N') =>
@@ -238,10 +232,6 @@ actions! {
         "How a class joins by phone, and its participants.",
     Knobs "knobs" Views Shown "knobs", Main: key('K') =>
         "Show every setting that can be turned live: arrows choose and turn, Enter types.",
-    Closer "closer" Views Hidden "closer" =>
-        "Draw less time in the space-time view, in more detail.",
-    Wider "wider" Views Hidden "wider" =>
-        "Draw more time in the space-time view.",
     Fog "fog" Views Hidden "fog of war" =>
         "Fog of war: only what the selected replica can know, from what it was told; again: only what the client can know, from its answers; again: everything.",
     Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
@@ -270,10 +260,10 @@ actions! {
         "Record the screen as an asciicast (2, or 3 by --cast v3 or the palette) in the working directory; run it again to stop.",
     Redraw "redraw" Program Hidden "redraw" =>
         "Draw the whole screen again.",
-    Suspend "suspend" Program Hidden "suspend", Main Prompt Choice Help Question History: Control('z') =>
+    Suspend "suspend" Program Hidden "suspend", Main Prompt Choice Help Question: Control('z') =>
         "Return to the shell; `fg` comes back.",
     Quit "quit" Program Shown "quit" also "exit",
-        Main Question History: key('q'), Control('c'); Prompt Choice Help: Control('c') =>
+        Main Question: key('q'), Control('c'); Prompt Choice Help: Control('c') =>
         "Quit.",
     Accept "accept" Typing Shown "accept", Prompt Choice Help: Key(Enter) =>
         "Accept the line, choose the entry, or run the action.",
@@ -285,13 +275,13 @@ actions! {
         "Erase the character under the cursor.",
     EraseAll "erase-all" Typing Hidden "erase all", Prompt Choice Help: Control('u') =>
         "Erase the line.",
-    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Operations History: Key(Home) =>
+    ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Operations: Key(Home) =>
         "Go to the beginning of the line or list.",
-    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Operations History: Key(End) =>
+    ToLast "to-last" Typing Hidden "last", Prompt Choice Help Operations: Key(End) =>
         "Go to the end of the line or list.",
-    PageUp "page-up" Typing Hidden "page up", Choice Help Operations History: Key(PageUp) =>
+    PageUp "page-up" Typing Hidden "page up", Choice Help Operations: Key(PageUp) =>
         "Move up a page.",
-    PageDown "page-down" Typing Hidden "page down", Choice Help Operations History: Key(PageDown) =>
+    PageDown "page-down" Typing Hidden "page down", Choice Help Operations: Key(PageDown) =>
         "Move down a page.",
     Answer(u8 = 0) "answer" Question Shown "answer", Question: Range('a', 'e') =>
         "Answer the question.",

@@ -11,7 +11,6 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use crate::{
     action::{NodeStatus, SessionGuarantee},
     base::NodeId,
-    check::history::ObjectModel,
     scenario::Scenario,
     sentences::Refusal,
     tui::{
@@ -22,7 +21,6 @@ use crate::{
 };
 
 use super::{
-    histories::judged,
     pictures::{crowded, monitored},
     stage::{Stage, favourite_colour},
 };
@@ -43,7 +41,6 @@ fn open(opens: Opens) -> Stage {
             stage
         }
         Opens::BuiltIn(name) => Stage::new(Scenario::find(name).expect("built in")),
-        Opens::History(text) => judged(text, ObjectModel::Register, ""),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The lanes under the timeline, by their keys.
+//! The luck curve under the ribbons, by its keys.
 
 use super::stage::Stage;
 use crate::{
@@ -6,16 +6,6 @@ use crate::{
     sentences::{LuckFinding, Refusal},
     terminal::theme::ASCII,
 };
-
-/// The row below the timeline bar.
-fn first_lane(stage: &mut Stage) -> String {
-    let text = stage.text(80, 24);
-    let bar = stage.ui.frame.timebar.expect("a bar").area;
-    text.lines()
-        .nth(usize::from(bar.y) + 1)
-        .expect("a row")
-        .to_owned()
-}
 
 fn with_curve(mut stage: Stage) -> Stage {
     while matches!(
@@ -30,39 +20,6 @@ fn with_curve(mut stage: Stage) -> Stage {
         stage.frame();
     }
     stage
-}
-
-#[test]
-fn a_lane_reaches_back_to_the_beginning_follows_an_undo_and_can_be_removed() {
-    let mut stage = Stage::after(3, "|w||| :track⏎⏎");
-    let lane = first_lane(&mut stage);
-    let parts: Vec<&str> = lane.split_whitespace().collect();
-    assert!(
-        parts.len() == 2 && parts[0].starts_with('█') && parts[1].ends_with('█'),
-        "{lane}"
-    );
-    assert!(stage.ui.frame.cards[0].height > 1, "the cards stay");
-    stage.keys("u");
-    assert!(
-        first_lane(&mut stage)
-            .trim()
-            .chars()
-            .all(|cell| cell == '█')
-    );
-    stage.keys(":track⏎⏎");
-    assert_eq!(stage.snapshot().condition_lane, None);
-}
-
-#[test]
-fn an_instant_is_visible_and_a_key_may_be_younger_than_the_run() {
-    let mut stage = Stage::after(3, "|w|2r:track⏎stale read⏎");
-    assert_eq!(first_lane(&mut stage).trim(), "▄");
-    stage.keys("Wtea key=drink⏎ | :track⏎typed⏎:next-theme⏎ea ▲e:copy⏎=drink⏎");
-    assert!(
-        first_lane(&mut stage).trim().starts_with("▄█"),
-        "{}",
-        stage.text(80, 24)
-    );
 }
 
 #[test]
@@ -81,8 +38,8 @@ fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_it
 }
 
 #[test]
-fn both_lanes_are_drawn_at_any_size_in_big_mode_and_in_ascii() {
-    let mut stage = with_curve(Stage::after(3, "w|2re:luck-curve⏎:track⏎⏎"));
+fn the_curve_is_drawn_at_any_size_in_big_mode_and_in_ascii() {
+    let mut stage = with_curve(Stage::after(3, "w|2re:luck-curve⏎"));
     stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoTurningPoint));
     for keys in ["", "e", "b", "⇥"] {

@@ -27,7 +27,12 @@ fn rows(stage: &mut Stage, width: u16, height: u16) -> Vec<String> {
 }
 
 fn chosen(stage: &Stage) -> Option<usize> {
-    stage.ui.views.operations.selected(&stage.snapshot())
+    stage
+        .ui
+        .views
+        .operations
+        .table
+        .selected(&crate::tui::operations::RunRows::of(&stage.snapshot()))
 }
 
 #[test]

@@ -8,7 +8,6 @@ use crate::{
         PrimaryPolicy, Protocol, TombstoneRules,
     },
     base::{NodeId, SimDuration},
-    check::history::ObjectModel,
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{ClientSpec, PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
@@ -16,9 +15,7 @@ use crate::{
 };
 
 use super::{
-    State, class,
-    histories::{BAD, judged, unjudged},
-    some,
+    State, class, some,
     stage::{Stage, favourite_colour},
     stages,
 };
@@ -158,10 +155,6 @@ pub(super) fn states() -> Vec<State> {
         ("knobs-primary", with(monitored(), "K►")),
         ("knobs", Stage::after(3, "wK▼►►|")),
         ("space-time", Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
-        (
-            "versions",
-            Stage::after(3, "w||||||2pw1w|||P||||3c|3C:versions⏎")
-        ),
         ("matrix", Stage::after(3, "w||||||2pw1w|:matrix⏎")),
         ("matrix-nothing-yet", Stage::after(3, ":matrix⏎")),
         ("metrics", Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥⇥")),
@@ -206,43 +199,12 @@ pub(super) fn states() -> Vec<State> {
         ("big-down", Stage::after(5, "bwc2z|")),
         ("big-many", Stage::after(64, "bw||5")),
     ];
-    all.extend(class::states().into_iter().chain(of_histories()));
+    all.extend(class::states());
     all
 }
 
-fn of_histories() -> Vec<State> {
-    let bad = |keys| judged(BAD, ObjectModel::CasRegister, keys);
-    stages![
-        ("history", bad("")),
-        ("history-explained", bad("⏎")),
-        ("history-filtered", bad("/kind:read")),
-        ("history-keys", bad(":verdicts⏎")),
-        ("history-help", bad("?")),
-        ("history-judging", unjudged(BAD, ObjectModel::CasRegister)),
-        (
-            "history-holds",
-            judged(
-                "[0 :invoke :read nil]\n[0 :ok :read nil]\n",
-                ObjectModel::Register,
-                ""
-            )
-        ),
-        (
-            "history-unknown",
-            judged(
-                "[0 :invoke :write 1]\n[0 :ok :write 1]\n",
-                ObjectModel::Register,
-                ""
-            )
-        ),
-    ]
-}
-
-/// Each view, and the cluster in each of its layouts; a history from elsewhere has one.
-pub(super) fn arrangements(stage: &Stage) -> Vec<(View, ClusterLayout)> {
-    if stage.ui.history().is_some() {
-        return vec![(stage.ui.view, stage.ui.options.layout)];
-    }
+/// Each view, and the cluster in each of its layouts.
+pub(super) fn arrangements(_stage: &Stage) -> Vec<(View, ClusterLayout)> {
     let grid = View::ALL.map(|view| (view, ClusterLayout::Grid));
     grid.into_iter()
         .chain([
@@ -261,7 +223,7 @@ fn kept_sizes(name: &str) -> &'static [(u16, u16)] {
         // The plain cluster, time, and the cluster with the most in it.
         "start" | "space-time" | "siblings" => &TIERS,
         // A table has a time axis only on a wide screen.
-        "operations" | "history" => &TIERS[2..3],
+        "operations" => &TIERS[2..3],
         _ => &TIERS[1..2],
     }
 }

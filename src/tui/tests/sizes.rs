@@ -16,7 +16,6 @@ use crate::{
 
 use super::{
     State, every,
-    histories::hostile,
     pictures::{arrangements, crowded, states},
     some,
     stage::{Stage, favourite_colour},
@@ -157,7 +156,6 @@ fn hard_to_draw() -> Vec<State> {
         ("the links' line", Stage::after(3, ":link-faults⏎")),
         ("a knob's line", Stage::after(3, "K▼▼⏎")),
         ("a filter", Stage::after(3, "w2r/kind:")),
-        ("a hostile history", hostile()),
         ("nothing matches", Stage::after(3, "?xyzzy")),
         ("a wide filter", Stage::after(3, "?千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),
     ]);

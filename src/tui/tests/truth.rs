@@ -57,8 +57,7 @@ fn every_card_tile_and_cell_tells_whether_its_replica_is_fresh_stale_in_conflict
         ColourRole::Crashed,
     ];
     for (name, mut stage) in some(states(), 2) {
-        let is_run = stage.ui.history().is_none();
-        if !is_run || !matches!(stage.ui.overlay, Overlay::None) || stage.ui.fog != FogMode::Off {
+        if !matches!(stage.ui.overlay, Overlay::None) || stage.ui.fog != FogMode::Off {
             continue;
         }
         stage.ui.view = View::Replicas;

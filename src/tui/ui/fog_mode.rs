@@ -64,7 +64,6 @@ impl FogMode {
             | Action::PreviousAnomaly
             | Action::LuckCurve
             | Action::TurningPoint => "what went wrong",
-            Action::Track => "the timeline",
             Action::Filter => "the operations of others",
             _ => return None,
         };

@@ -12,15 +12,15 @@ use crate::{
     },
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
-        registry::{self, Action, ActionEntry, ActionGroup, KeymapLayer},
+        registry::{self, Action, ActionEntry, ActionGroup},
         views::View,
     },
 };
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
 
-/// Every action that a layer can lead to, under the headings of their groups.
-pub(crate) fn action_entries(layer: KeymapLayer) -> Vec<ListEntry> {
+/// Every action, under the headings of their groups.
+pub(crate) fn action_entries() -> Vec<ListEntry> {
     let entry = |entry: &ActionEntry| {
         ListEntry::new(
             ListChoice::Action(entry.action),
@@ -29,8 +29,7 @@ pub(crate) fn action_entries(layer: KeymapLayer) -> Vec<ListEntry> {
         )
     };
     let of_group = |group: ActionGroup| {
-        let relevant = registry::group(group).filter(|entry| registry::is_relevant(entry, layer));
-        with_heading(group.name(), relevant.map(entry).collect())
+        with_heading(group.name(), registry::group(group).map(entry).collect())
     };
     ActionGroup::ALL.into_iter().flat_map(of_group).collect()
 }

@@ -1,9 +1,10 @@
 //! A line of a list, and what choosing it means.
 
 use crate::{
-    action::{AdminOrder, ClientChange, PromotionMethod},
+    action::{AdminOrder, ClientChange, Condition, PromotionMethod},
     base::{MessageId, NodeId, RunPosition},
-    lab::{CompareWith, TrackedCondition},
+    check::AnomalyKind,
+    lab::{AwaitedEvent, CompareWith},
     scenario::terms::GlossaryTerm,
     sentences::Refusal,
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
@@ -35,16 +36,14 @@ pub(crate) enum ListChoice {
     Session(ClientChange),
     /// Whether `w` and `r` go to the selected replica or follow the client's route.
     ToggleRouting,
-    /// The index of a key of an imported history.
-    HistoryKey(usize),
     /// Choosing it only says why it does nothing. The list stays open.
     Refused(Refusal),
     /// A preset.
     Name(String),
     /// A moment to go to, and the replica to select there.
     Moment(RunPosition, NodeId),
-    /// What the clock runs until, or what the lane under the timeline shows. `None` ends that.
-    Until(Option<TrackedCondition>),
+    /// What the clock runs until. `None` ends that.
+    Until(Option<StopCondition>),
     /// The same for a value of a replica, which the user types next.
     UntilTyped,
     /// The number of a marked moment.
@@ -129,4 +128,13 @@ impl ListEntry {
             _ => match_rank(wanted, &self.label, &text),
         }
     }
+}
+
+/// What the clock may run until.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum StopCondition {
+    State(Condition),
+    Event(AwaitedEvent),
+    /// An anomaly of this kind, or of any.
+    Anomaly(Option<AnomalyKind>),
 }

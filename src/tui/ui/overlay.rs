@@ -25,8 +25,6 @@ pub(crate) enum ListKind {
     Session,
     Verdicts,
     RunUntil,
-    /// The condition of the lane under the timeline.
-    Track,
     Messages,
     MessageFault,
     Promotion,

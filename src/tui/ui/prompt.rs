@@ -18,8 +18,6 @@ pub(crate) enum PromptKind {
     Filter,
     /// What a replica must hold before the clock stops.
     Until,
-    /// The same for the lane under the timeline.
-    Track,
 }
 
 #[derive(Debug, Clone)]
@@ -66,12 +64,8 @@ impl PromptKind {
                 &[],
                 "words, or client:bob key:cart kind:read outcome:unknown; Enter keeps it, Esc drops it",
             ),
-            Self::Until | Self::Track => (
-                if self == Self::Until {
-                    "run until"
-                } else {
-                    "track"
-                },
+            Self::Until => (
+                "run until",
                 &["key"],
                 "REPLICA holds VALUE, or REPLICA lacks VALUE; key=K; Tab goes through known values",
             ),
@@ -162,7 +156,7 @@ impl Prompt {
                 .map(|level| format!("level={level}"))
                 .into(),
             Some(_) => Vec::new(),
-            None if matches!(self.kind, PromptKind::Until | PromptKind::Track) => {
+            None if self.kind == PromptKind::Until => {
                 match before.split_whitespace().collect::<Vec<_>>().as_slice() {
                     [] => replicas().collect(),
                     [_] => ["holds", "lacks"].map(str::to_owned).to_vec(),

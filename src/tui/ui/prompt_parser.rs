@@ -14,7 +14,7 @@ use crate::{
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
     base::{ClientId, KeyId, NodeId},
     data::Value,
-    lab::{LaboratoryRequest, Snapshot, TrackedCondition},
+    lab::{LaboratoryRequest, Snapshot},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     scenario::units,
     tui::{
@@ -40,11 +40,6 @@ impl Prompt {
             PromptKind::Filter => return Ok(Vec::new()),
             PromptKind::Until => {
                 return request(LaboratoryRequest::RunUntil(condition()?, snapshot.focus));
-            }
-            PromptKind::Track => {
-                return request(LaboratoryRequest::Track(Some(TrackedCondition::State(
-                    condition()?,
-                ))));
             }
             PromptKind::Write => (
                 Action::WriteTyped,

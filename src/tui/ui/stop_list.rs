@@ -1,22 +1,22 @@
-//! What the clock may run until, and what a lane under the timeline may show.
+//! What the clock may run until.
 
 use crate::{
     action::Condition,
     check::AnomalyKind,
-    lab::{
-        AwaitedEvent, LaboratoryRequest, Snapshot,
-        TrackedCondition::{self, Anomaly, Event, State},
-    },
+    lab::{AwaitedEvent, LaboratoryRequest, Snapshot},
 };
 
-use super::{ListChoice, ListEntry, Selection};
+use super::{
+    ListChoice, ListEntry, Selection,
+    list_entry::StopCondition::{self, Anomaly, Event, State},
+};
 
-fn entry(condition: TrackedCondition, label: &str, text: impl Into<String>) -> ListEntry {
+fn entry(condition: StopCondition, label: &str, text: impl Into<String>) -> ListEntry {
     ListEntry::new(ListChoice::Until(Some(condition)), label, text)
 }
 
 /// Runs until the condition of an entry holds. Without one, anomalies no longer stop the clock.
-pub(crate) fn stop_request(condition: Option<TrackedCondition>) -> LaboratoryRequest {
+pub(crate) fn stop_request(condition: Option<StopCondition>) -> LaboratoryRequest {
     match condition {
         Some(State(state)) => LaboratoryRequest::RunThrough(state),
         Some(Event(event)) => LaboratoryRequest::RunTo(event),
@@ -54,23 +54,6 @@ pub(crate) fn stop_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<Li
     ];
     entries.extend(events.map(|event| entry(Event(event), "until", event.to_string())));
     entries.extend(anomaly_stop_entries());
-    entries
-}
-
-/// The same conditions for the lane under the timeline. If there is a lane, the first entry removes it.
-pub(crate) fn track_entries(selection: &Selection, snapshot: &Snapshot) -> Vec<ListEntry> {
-    let mut entries = stop_entries(selection, snapshot);
-    entries.retain(|entry| entry.choice != ListChoice::Until(None));
-    entries
-        .iter_mut()
-        .filter(|entry| entry.label == "until")
-        .for_each(|entry| entry.label = "when".into());
-    if snapshot.condition_lane.is_some() {
-        entries.insert(
-            0,
-            ListEntry::new(ListChoice::Until(None), "off", "remove the lane"),
-        );
-    }
     entries
 }
 

@@ -1,19 +1,25 @@
 //! The operations view: the table, and below it an explanation of the selected operation.
 
-mod state;
-
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
     terminal::paint::{Painter, Position, Rect, RemainingArea, cells, join},
     tui::{
-        operations::{self, FILTER_BATCH, RowAreas, RowSource as _, RunRows},
+        operations::{self, FILTER_BATCH, RowAreas, RowSource as _, RunRows, TableState},
         registry::Action,
         ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
     },
 };
 
 use super::definition::ViewDefinition;
-pub(crate) use state::{OperationRows, OperationsViewState};
+
+#[derive(Debug, Default)]
+pub(crate) struct OperationsViewState {
+    pub(crate) table: TableState,
+    /// True if a panel below the table explains the selected operation.
+    pub(crate) is_explaining: bool,
+    /// The positions of the rows in the last picture.
+    pub(crate) rows: RowAreas,
+}
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
     heading: Some(|ui, snapshot, _| title(ui, snapshot)),
@@ -21,16 +27,13 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
     on_action: Ui::on_table_action,
     on_click: Ui::click_operation,
     on_scroll: |ui, by, snapshot| {
-        let OperationsViewState {
-            table, imported, ..
-        } = &mut ui.views.operations;
-        table.move_selection(OperationRows::of(imported.as_ref(), snapshot).rows(), by);
+        let OperationsViewState { table, .. } = &mut ui.views.operations;
+        table.move_selection(&RunRows::of(snapshot), by);
     },
     copy: |ui, snapshot| {
         let state = &ui.views.operations;
-        let index = state.selected(snapshot)?;
-        let lines = state
-            .shown(snapshot)
+        let index = state.table.selected(&RunRows::of(snapshot))?;
+        let lines = RunRows::of(snapshot)
             .describe(Some(index))
             .into_iter()
             .map(|(line, _)| line);
@@ -43,14 +46,11 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
     let state = &ui.views.operations;
     let table = &state.table;
     let kept = &snapshot.operations.operations;
-    let (count, forgotten) = match &state.imported {
-        Some(imported) => (imported.rows.count(), 0),
-        None => (kept.len(), kept.forgotten()),
-    };
+    let (count, forgotten) = (kept.len(), kept.forgotten());
     if table.is_filtered() {
-        let (shown, typed) = (state.shown(snapshot), table.filter_text());
-        let found = table.count(shown.rows());
-        return match table.progress(shown.rows()) {
+        let (shown, typed) = (RunRows::of(snapshot), table.filter_text());
+        let found = table.count(&shown);
+        return match table.progress(&shown) {
             Some(percent) => {
                 format!("operations /{typed}: {found} so far, {percent}% looked through")
             }
@@ -66,7 +66,13 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
         (String::new(), "")
     } else {
         (
-            format!("{} of ", state.selected(snapshot).map_or(0, |at| at + 1)),
+            format!(
+                "{} of ",
+                state
+                    .table
+                    .selected(&RunRows::of(snapshot))
+                    .map_or(0, |at| at + 1)
+            ),
             "; End: newest",
         )
     };
@@ -76,38 +82,29 @@ fn title(ui: &Ui, snapshot: &Snapshot) -> String {
 
 /// Returns the positions of the rows.
 fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -> RowAreas {
-    let searches = ui.views.operations.is_searching();
     let OperationsViewState {
         table,
         is_explaining,
-        imported,
         ..
     } = &mut ui.views.operations;
-    let shown = OperationRows::of(imported.as_ref(), snapshot);
+    let shown = RunRows::of(snapshot);
     let mut rest = RemainingArea(area);
     if *is_explaining {
-        let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(shown.rows())));
+        let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(&shown)));
         let max = (area.height * 3 / 5)
             .max(2)
             .min(area.height.saturating_sub(3));
         let mut below = RemainingArea(rest.take_bottom(cells(lines.len() + 1).min(max)));
-        let title = match shown {
-            OperationRows::Run(_) => {
-                "the chosen operation (Enter again: go there, e: why, Esc closes)"
-            }
-            OperationRows::Imported(_) => "the chosen operation (Esc closes)",
-        };
+        let title = "the chosen operation (Enter again: go there, e: why, Esc closes)";
         paint.rule(below.take_top(1), title);
         paint.lines(below.0, &lines);
     }
-    let nothing = if shown.rows().count() == 0 {
+    let nothing = if shown.count() == 0 {
         "nobody has read or written yet: w writes, r reads"
-    } else if searches {
-        "still looking"
     } else {
         "nothing matches; / changes the filter, Esc drops it"
     };
-    operations::draw(paint, rest.0, shown.rows(), table, nothing)
+    operations::draw(paint, rest.0, &shown, table, nothing)
 }
 
 impl Ui {
@@ -127,11 +124,10 @@ impl Ui {
         let OperationsViewState {
             table,
             is_explaining,
-            imported,
             ..
         } = &mut self.views.operations;
-        let shown = OperationRows::of(imported.as_ref(), snapshot);
-        let rows = shown.rows();
+        let shown = RunRows::of(snapshot);
+        let rows = &shown;
         match action {
             Action::Up => table.move_selection(rows, -1),
             Action::Down => table.move_selection(rows, 1),
@@ -142,55 +138,11 @@ impl Ui {
             Action::Inspect if !*is_explaining => *is_explaining = true,
             Action::Close if *is_explaining => *is_explaining = false,
             Action::Close if table.is_filtered() => table.set_filter(""),
-            _ if imported.is_some() => return self.handle_history_action(action),
             Action::Inspect => return Some(self.go_to_operation(snapshot)),
             Action::Explain => return Some(self.explain_operation(snapshot)),
             _ => return None,
         }
         Some(Vec::new())
-    }
-
-    /// Handles an action that only an imported history has.
-    fn handle_history_action(&mut self, action: Action) -> Option<Vec<Effect>> {
-        let OperationsViewState {
-            table,
-            is_explaining,
-            imported,
-            ..
-        } = &mut self.views.operations;
-        let imported = imported.as_mut()?;
-        let here = table.selected(&imported.rows);
-        let jump = match action {
-            Action::NextAnomaly => imported.find_violation(here, 1),
-            Action::PreviousAnomaly => imported.find_violation(here, -1),
-            Action::NextEvidence => imported.find_evidence(here, 1),
-            Action::PreviousEvidence => imported.find_evidence(here, -1),
-            Action::Close => Err("nothing is open; q quits".into()),
-            Action::Inspect => {
-                *is_explaining = false;
-                return Some(Vec::new());
-            }
-            _ => return None,
-        };
-        let (row, status) = match jump {
-            Ok(found) => found,
-            Err(why) => return Some(self.refuse_action(why)),
-        };
-        table.select(&imported.rows, row);
-        Some(self.done(status))
-    }
-
-    /// Selects a key of an imported history.
-    pub(crate) fn go_to_key(&mut self, object: usize) -> Vec<Effect> {
-        let OperationsViewState {
-            table, imported, ..
-        } = &mut self.views.operations;
-        if let Some(imported) = imported
-            && let Some(row) = imported.find_key(object)
-        {
-            table.select(&imported.rows, row);
-        }
-        Vec::new()
     }
 
     /// Goes to the end of the selected operation.
@@ -248,38 +200,10 @@ impl Ui {
 
     /// Filters the next batch of rows. The operations of a run change, so the filter starts again with the first.
     pub(crate) fn refilter(&mut self, snapshot: &Snapshot) {
-        let OperationsViewState {
-            table, imported, ..
-        } = &mut self.views.operations;
+        let OperationsViewState { table, .. } = &mut self.views.operations;
         if self.view == View::Operations && table.is_filtered() {
-            if imported.is_none() {
-                table.restart_filter();
-            }
-            table.filter_more_rows(
-                OperationRows::of(imported.as_ref(), snapshot).rows(),
-                FILTER_BATCH,
-            );
-        }
-    }
-
-    /// Shows the verdict on a history when it is known. Selects the first violation, unless the user has moved the selection.
-    pub(crate) fn apply_verdict(&mut self) {
-        let OperationsViewState {
-            table,
-            imported: Some(imported),
-            ..
-        } = &mut self.views.operations
-        else {
-            return;
-        };
-        if !imported.mark_rows() {
-            return;
-        }
-        let untouched = table.selected(&imported.rows) == Some(0) && !table.is_filtered();
-        match imported.violation_row() {
-            Some(row) if untouched => table.select(&imported.rows, row),
-            Some(_) => self.status.show("violated: ] goes to what shows it"),
-            None => {}
+            table.restart_filter();
+            table.filter_more_rows(&RunRows::of(snapshot), FILTER_BATCH);
         }
     }
 
@@ -289,21 +213,16 @@ impl Ui {
         at: Position,
         snapshot: &Snapshot,
     ) -> Option<Vec<Effect>> {
-        let OperationsViewState {
-            table,
-            rows,
-            imported,
-            ..
-        } = &mut self.views.operations;
+        let OperationsViewState { table, rows, .. } = &mut self.views.operations;
         let index = rows
             .iter()
             .find(|(row, _)| row.contains(at))
             .map(|(_, index)| *index)?;
-        let shown = OperationRows::of(imported.as_ref(), snapshot);
-        if table.selected(shown.rows()) == Some(index) {
+        let shown = RunRows::of(snapshot);
+        if table.selected(&shown) == Some(index) {
             return self.on_table_action(Action::Inspect, snapshot);
         }
-        table.select(shown.rows(), index);
+        table.select(&shown, index);
         Some(Vec::new())
     }
 }

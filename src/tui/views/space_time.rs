@@ -26,8 +26,8 @@ use crate::{
 };
 
 use super::definition::ViewDefinition;
+use lane_layout::MAX_GAP;
 pub(crate) use lane_layout::{LaneLayout, SpaceTimeViewState};
-use lane_layout::{MAX_GAP, MAX_ZOOM};
 pub(crate) use lanes::{DiagramContext, time_span};
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
@@ -239,19 +239,6 @@ impl Ui {
                 .into_iter()
                 .collect(),
         )
-    }
-
-    pub(crate) fn zoom(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
-        let by = if action == Action::Closer { -1 } else { 1 };
-        let zoom = (self.views.space_time.zoom + by).clamp(-MAX_ZOOM, MAX_ZOOM);
-        if zoom == self.views.space_time.zoom {
-            return self.refuse_action("no further");
-        }
-        self.views.space_time.zoom = zoom;
-        self.done(format!(
-            "{} of time across the space-time view",
-            time_span(self, snapshot)
-        ))
     }
 }
 
