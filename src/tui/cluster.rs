@@ -1,254 +1,59 @@
-//! The cluster view: a card for each replica, network partitions, and the messages in flight. With many replicas the cards
-//! shrink to tiles and the tiles to single cells.
+//! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
-//! Three layouts arrange the cards and route the messages: rows ([`card_layout`]), the [`ring`], and a box for each of the
-//! [`zones`].
+//! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
+//! [`row`] of cards, a [`grid`] of low cards, or tiles.
 
+mod band;
+mod canvas;
 mod card;
-mod card_layout;
-mod motion;
-mod ring;
-mod zones;
-
-use std::collections::BTreeMap;
-
-use unicode_width::UnicodeWidthStr;
+mod chips;
+mod clients;
+mod counter_sums;
+mod fog_cards;
+mod grid;
+mod key_view;
+mod labels;
+mod lanes;
+mod letters;
+mod quorum;
+mod row;
+mod scene;
+mod strip;
+mod wires;
 
 use ratatui::{
     buffer::Buffer,
-    layout::Size,
+    layout::{Rect, Size},
     widgets::{StatefulWidget, Widget},
 };
 
 use crate::{
-    base::{KeyId, MessageId, NodeId, ZoneId},
-    check::pluralize,
-    lab::Snapshot,
-    terminal::paint::{ColourRole, Painter, Rect, join, narrowed},
+    base::{KeyId, MessageId, NodeId},
+    lab::{Observer, Snapshot},
     terminal::theme::Styles,
 };
 
-use super::ui::{ClusterLayout, Ui};
-pub(super) use card::{
-    CardContext, answer_text, draw_frame, status_word, summary_line, summary_lines, value_spans,
-};
-pub(super) use card_layout::CardLayout;
-use card_layout::{CardSize, LayoutGeometry, ZoneBox};
-pub(super) use motion::{by_priority, has_arrived, index_on_path, label as message_label};
+use chips::MessageNote;
+use grid::CardGrid;
+use row::CardRow;
+use scene::{Placement, Scene, SceneOptions};
 
-/// Draws the cluster. Returns its layout.
-pub(super) fn draw(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) -> CardLayout {
-    // Ring and zones have a line that explains them.
-    let note_height = u16::from(ui.options.layout != ClusterLayout::Grid && area.height > 4);
-    let room = Rect {
-        height: area.height - note_height,
-        ..area
-    };
-    let (mut layout, mut fallback) = choose_layout(ui.options.layout, snapshot, room);
-    // Tiles and cells have no room for words: a line below them describes the selected replica.
-    if !layout.size.has_frame() && room.height > 2 {
-        let row = room.height - 1;
-        (layout, fallback) = choose_layout(
-            ui.options.layout,
-            snapshot,
-            Rect {
-                height: row,
-                ..room
-            },
-        );
-        let line = summary_line(paint, CardContext::selected(ui, snapshot), area.width);
-        paint.line(area, row, &line);
-        let [fresh, stale] =
-            [ColourRole::Fresh, ColourRole::Stale].map(|role| paint.glyphs.mark(role));
-        let keys = if ui.export.is_none() {
-            "  arrows pick "
-        } else {
-            " "
-        };
-        let legend = format!("{fresh} fresh  {stale} stale{keys}");
-        if line.width() + legend.width() + 4 <= usize::from(area.width) {
-            paint.text_right(area, row, &legend, ColourRole::Dim);
-        }
-    }
-    if note_height > 0 {
-        let note = match fallback {
-            Some(why) => describe_fallback(why, layout.size, snapshot),
-            None if ui.options.layout == ClusterLayout::Ring => describe_preference_lists(snapshot),
-            None => describe_traffic(snapshot),
-        };
-        paint.text(
-            area,
-            area.height - 1,
-            paint.clip(&note, area.width.into()),
-            ColourRole::Dim,
-        );
-    }
-    draw_background(paint, &layout, snapshot);
-    if layout.shows_messages() {
-        motion::draw(paint, &layout, snapshot);
-    }
-    for index in 0..layout.cards.len() {
-        card::draw(
-            paint,
-            &layout,
-            CardContext {
-                ui,
-                snapshot,
-                node: NodeId::at(index),
-            },
-        );
-    }
-    layout.note_hidden(paint, snapshot.view.replicas.len());
-    layout
-}
+/// On a narrower screen the cards are stacked.
+const MIN_ROW_SCREEN_WIDTH: u16 = 60;
+const MAX_STACKED_REPLICAS: usize = 8;
+/// With more replicas than this, and no more owners of the key, only the owners get cards.
+const MAX_OWNER_CARDS: usize = 6;
+/// The rows of the whole picture, and of the picture with doubled cards.
+const HEIGHT: u16 = 15;
+const DOUBLED_HEIGHT: u16 = 23;
+/// From this size of the body on, the cards are doubled.
+const DOUBLING_SIZE: Size = Size::new(174, 41);
 
-/// Falls back to rows, with the reason, if the chosen layout has too little room or nothing to show.
-fn choose_layout(
-    chosen: ClusterLayout,
-    snapshot: &Snapshot,
-    area: Rect,
-) -> (CardLayout, Option<&'static str>) {
-    let count = snapshot.view.replicas.len();
-    let has_zones = snapshot.view.zones.iter().any(Option::is_some);
-    let (layout, why) = match chosen {
-        ClusterLayout::Grid => return (CardLayout::new(count, area), None),
-        ClusterLayout::Ring => (ring::layout(count, area), "too little room for a ring"),
-        ClusterLayout::Zones if has_zones => (
-            zones::layout(&snapshot.view.zones, area),
-            "too little room for boxes of zones",
-        ),
-        ClusterLayout::Zones => (None, "no replica stands in a zone"),
-    };
-    layout.map_or_else(
-        || (CardLayout::new(count, area), Some(why)),
-        |layout| (layout, None),
-    )
-}
-
-/// The line of the ring, or the frames of the zones.
-fn draw_background(paint: &mut Painter<'_>, layout: &CardLayout, snapshot: &Snapshot) {
-    match &layout.geometry {
-        LayoutGeometry::Rows => {}
-        LayoutGeometry::Ring(ellipse) => {
-            let style = paint.style(ColourRole::Border);
-            // Thinner than the trail of a message.
-            for cell in ellipse
-                .line()
-                .into_iter()
-                .step_by(4)
-                .filter(|cell| layout.area.contains(*cell))
-            {
-                paint.cell(cell, paint.glyphs.dot, style);
-            }
-        }
-        LayoutGeometry::Zones(boxes) => {
-            for zone in boxes {
-                draw_zone_frame(paint, zone, snapshot);
-            }
-        }
-    }
-}
-
-fn draw_zone_frame(paint: &mut Painter<'_>, zone: &ZoneBox, snapshot: &Snapshot) {
-    let (frame, style) = (paint.glyphs.frame, paint.style(ColourRole::Border));
-    paint.outline(zone.area, &frame, style);
-    let edge = narrowed(zone.area);
-    let title = format!(
-        " {} ",
-        paint.clip(zone_name(snapshot, zone.zone), usize::from(edge.width / 2))
-    );
-    let free = usize::from(edge.width).saturating_sub(title.width() + 1);
-    paint.text(edge, 0, title, ColourRole::Title);
-    let replicas = zone.members.len();
-    let counts = [
-        format!(" {} ", pluralize(replicas as u64, "replica")),
-        format!(" {replicas} "),
-    ];
-    if let Some(count) = counts.into_iter().find(|count| count.len() <= free) {
-        paint.text_right(edge, 0, &count, ColourRole::Dim);
-    }
-}
-
-fn zone_name(snapshot: &Snapshot, zone: Option<ZoneId>) -> &str {
-    let Some(zone) = zone else { return "no zone" };
-    let first = snapshot.view.zones.iter().position(|of| *of == Some(zone));
-    first
-        .and_then(|first| snapshot.view.replicas[first].zone.as_deref())
-        .unwrap_or_default()
-}
-
-fn describe_fallback(why: &str, size: CardSize, snapshot: &Snapshot) -> String {
-    let shown = match size {
-        CardSize::Large | CardSize::Medium | CardSize::Small => "rows of cards",
-        CardSize::Tile => "rows of tiles",
-        CardSize::Cell => "a heat map",
-    };
-    format!(
-        " {why}: {} replicas as {shown}",
-        snapshot.view.replicas.len()
-    )
-}
-
-/// `preference list of cart: fra, par, sfo; then ams, lon`. Several rings are separated by bars.
-fn describe_preference_lists(snapshot: &Snapshot) -> String {
-    if snapshot.preference.is_empty() {
-        return " clockwise as listed; no ring places keys here: replicas follow a leader".into();
-    }
-    if snapshot
-        .preference
-        .iter()
-        .flatten()
-        .all(|(_, holds)| *holds)
-    {
-        let replicas = snapshot.view.replicas.len();
-        return format!(" clockwise in ring order; N is {replicas}: every replica holds every key");
-    }
-    let names = |ring: &[(NodeId, bool)], wanted: bool| {
-        let nodes = ring.iter().filter(|(_, holds)| *holds == wanted);
-        join(nodes.map(|(node, _)| snapshot.replica_name(*node)), ", ")
-    };
-    let list = |ring: &Vec<(NodeId, bool)>| match (names(ring, true), names(ring, false)) {
-        (holding, others) if holding.is_empty() => format!("none of {others}"),
-        (holding, others) if others.is_empty() => holding,
-        (holding, others) => format!("{holding}; then {others}"),
-    };
-    let lists = join(snapshot.preference.iter().map(list), "  |  ");
-    format!(
-        " preference list of {}: {lists}",
-        snapshot.key_name(snapshot.focus)
-    )
-}
-
-/// `on their way: eu → us 3, us → eu 1, within eu 2`.
-fn describe_traffic(snapshot: &Snapshot) -> String {
-    let mut counts: BTreeMap<(bool, Option<ZoneId>, Option<ZoneId>), usize> = BTreeMap::new();
-    for message in &snapshot.view.messages {
-        let (from, to) = (snapshot.zone_of(message.from), snapshot.zone_of(message.to));
-        *counts.entry((from == to, from, to)).or_default() += 1;
-    }
-    if counts.is_empty() {
-        return " nothing is on its way".into();
-    }
-    let name = |zone: &Option<ZoneId>| zone_name(snapshot, *zone);
-    let parts = counts
-        .iter()
-        .map(|((is_within, from, to), count)| match is_within {
-            true => format!("within {} {count}", name(from)),
-            false => format!("{} → {} {count}", name(from), name(to)),
-        });
-    format!(" on their way: {}", join(parts, ", "))
-}
-
-/// The picture of the cluster: clients, replicas, messages and partitions.
+/// The picture of the cluster. As a stateful widget it reports the place of each replica.
 pub(crate) struct ClusterPicture<'a> {
     snapshot: &'a Snapshot,
     styles: Styles<'a>,
-    selected: Option<NodeId>,
+    options: SceneOptions,
 }
 
 impl<'a> ClusterPicture<'a> {
@@ -256,25 +61,42 @@ impl<'a> ClusterPicture<'a> {
         Self {
             snapshot,
             styles,
-            selected: None,
+            options: SceneOptions::default(),
         }
     }
 
     /// Returns the rows that the picture wants of a body of this size.
     pub(crate) fn preferred_height(size: Size) -> u16 {
-        size.height.min(15)
+        if size.width >= DOUBLING_SIZE.width && size.height >= DOUBLING_SIZE.height {
+            DOUBLED_HEIGHT
+        } else if size.width < MIN_ROW_SCREEN_WIDTH {
+            size.height
+        } else {
+            size.height.min(HEIGHT)
+        }
     }
 
+    /// Marks the replica that keys act on, and shows the key of each replica.
     pub(crate) fn selected(mut self, node: NodeId) -> Self {
-        self.selected = Some(node);
+        self.options.selected = Some(node);
         self
     }
 
-    pub(crate) fn keys(self, _keys: Vec<KeyId>) -> Self {
+    /// Draws a row of cards for each of these keys.
+    pub(crate) fn keys(mut self, keys: Vec<KeyId>) -> Self {
+        self.options.keys = keys;
         self
     }
 
-    pub(crate) fn message_note(self, _message: MessageId, _note: String) -> Self {
+    /// Writes a note beside the chip of a message.
+    pub(crate) fn message_note(mut self, message: MessageId, text: String) -> Self {
+        self.options.note = Some(MessageNote { message, text });
+        self
+    }
+
+    /// Shows only what an observer knows.
+    pub(crate) fn fog(mut self, observer: Observer) -> Self {
+        self.options.observer = Some(observer);
         self
     }
 }
@@ -283,16 +105,15 @@ impl StatefulWidget for ClusterPicture<'_> {
     type State = Vec<Rect>;
 
     fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
-        let mut ui = Ui::new(self.styles.theme, self.styles.glyphs);
-        ui.selection.replica = self.selected.unwrap_or_default();
-        let shapes = ui.assign_shapes(self.snapshot);
-        let paint = &mut Painter {
-            buffer,
-            theme: &ui.theme,
-            glyphs: ui.glyphs,
-            shapes: &shapes,
-        };
-        *cards = draw(paint, area, &ui, self.snapshot).cards;
+        let area = area.intersection(buffer.area);
+        *cards = vec![Rect::ZERO; self.snapshot.view.replicas.len()];
+        if area.is_empty() {
+            return;
+        }
+        let scene = Scene::new(self.snapshot, self.styles, self.options);
+        for place in draw_scene(&scene, area, buffer) {
+            cards[place.node.index()] = place.area;
+        }
     }
 }
 
@@ -300,4 +121,26 @@ impl Widget for ClusterPicture<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         StatefulWidget::render(self, area, buffer, &mut Vec::new());
     }
+}
+
+/// Draws the first arrangement that fits. Returns the places of the replicas.
+fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
+    let all: Vec<NodeId> = scene.snapshot.node_ids().collect();
+    let is_owner = |node: &NodeId| scene.views.iter().any(|view| view.is_owner(*node));
+    let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
+    let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
+    let nodes = if has_few_owners { &owners } else { &all };
+    if buffer.area.width < MIN_ROW_SCREEN_WIDTH
+        && nodes.len() <= MAX_STACKED_REPLICAS
+        && let Some(stack) = CardGrid::stack(scene, nodes, area)
+    {
+        return stack.draw(buffer);
+    }
+    if let Some(row) = CardRow::new(scene, nodes, area) {
+        return row.draw(buffer);
+    }
+    if let Some(grid) = CardGrid::rows(scene, nodes, area) {
+        return grid.draw(buffer);
+    }
+    Vec::new()
 }

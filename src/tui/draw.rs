@@ -36,11 +36,11 @@ use crate::{
 
 use super::{
     cluster::ClusterPicture,
-    fog,
+    fog::FogPicture,
     header::Header,
     panels,
     tab_bar::TabBar,
-    ui::{FogMode, LastFrame, Overlay, SidePanel, SummaryPage, Ui, View},
+    ui::{LastFrame, Overlay, SidePanel, SummaryPage, Ui, View},
     views::{self, ComparisonPicture, definition},
 };
 
@@ -212,8 +212,13 @@ impl Canvas<'_> {
     }
 
     fn draw_replicas_tab(&mut self, area: Rect) {
-        if self.ui.fog != FogMode::Off {
-            return self.paint(|paint, ui, snapshot| fog::draw(paint, area, ui, snapshot));
+        if let Some(observer) = self.ui.fog.observer(&self.ui.selection) {
+            let picture = FogPicture {
+                ui: self.ui,
+                snapshot: self.snapshot,
+                observer,
+            };
+            return picture.render(area, self.buffer, &mut self.frame.cards);
         }
         if let Some(comparison) = &self.snapshot.comparison {
             let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);

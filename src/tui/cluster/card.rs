@@ -1,258 +1,394 @@
-//! One replica: name, value, version, freshness, status. [`text`] has the words.
-//!
-//! ```text
-//! ╔ 2 lon ════════ europe ╗   large and medium: zone above, siblings and a wrong clock below left,
-//! ║ ▲ green            w1 ║   the attached clients below right
-//! ║ ▯ STALE -1 612ms      ║
-//! ║ [ams:1]               ║   ╭ 2 lon ── w1 ╮
-//! ╚ clock 2s ahead ═ bob ═╝   │ ▲ green     │   small: version above, state and a badge below
-//!                             ╰ ▯ STALE -1 ─╯
-//! ```
-//!
-//! A client's last answer from this replica stands beside the client's name: `bob: green`.
+//! One replica as a block in the colour of its value, with its version in the footer.
 
-mod badges;
-mod context;
-mod text;
-
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Margin, Rect},
+    style::{Modifier, Style},
+    text::{Line, Span},
+    widgets::{Block, BorderType, Clear, Paragraph, Widget},
+};
 use unicode_width::UnicodeWidthStr;
 
-use crate::terminal::paint::{
-    ColourRole, Line, Painter, Rect, Span, inside, narrowed, spans_width,
+use crate::terminal::{
+    paint::{cells, clip, wrap_words},
+    theme::{ColourRole, Styles},
 };
 
-use super::card_layout::{CardLayout, CardSize, LayoutGeometry};
-pub(crate) use badges::answer_text;
-use badges::{badges, clients_line, describe_last_answer, fit_badges, min_width, tile_badges};
-use text::{describe_upstream, member_line, state, traffic, unconfirmed, vector};
+use super::{
+    canvas::first_fitting,
+    labels::Fields,
+    letters::{BlockLetters, LetterSize},
+};
 
-pub(crate) use context::CardContext;
-pub(crate) use text::{status_word, summary_line, summary_lines, value_spans};
+/// The most siblings that get a band each.
+const MAX_BANDS: usize = 3;
+/// The most badges on one card.
+const MAX_BADGES: usize = 2;
+/// From this width on, the footer spells out `version`.
+const WIDE_CARD: u16 = 20;
 
-/// Draws a replica into its place in the layout.
-pub(super) fn draw(paint: &mut Painter<'_>, layout: &CardLayout, ctx: CardContext<'_>) {
-    let area = layout.cards[ctx.node.index()];
-    match layout.size {
-        CardSize::Large | CardSize::Medium | CardSize::Small => {
-            draw_framed(paint, area, layout.size, ctx);
+/// What a card shows of one key at one replica.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Card {
+    /// The full text of the value, which decides the colour. Empty for a grey card.
+    pub(super) colour: String,
+    pub(super) face: Face,
+    /// The forms of the version, the longest first.
+    pub(super) version: Vec<String>,
+    /// The forms of a note beside the version, the longest first.
+    pub(super) note: Vec<String>,
+    /// Rows above the footer, such as a waiting hint. Each has its forms, the longest first.
+    pub(super) badges: Vec<Vec<Line<'static>>>,
+    pub(super) is_crashed: bool,
+}
+
+/// The part of a card above its footer.
+#[derive(Debug, Clone, Default)]
+pub(super) enum Face {
+    /// A value, which may be drawn in block letters.
+    Value(String),
+    /// A word about a value that is not there, such as `nothing`.
+    Absent(&'static str),
+    Fields(Fields),
+    Siblings(Vec<Sibling>),
+    Set(Vec<SetElement>),
+    /// The viewer is not to know the value.
+    #[default]
+    Unknown,
+    /// The replica is none of the key's owners.
+    NoCopy,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Sibling {
+    pub(super) colour: String,
+    pub(super) text: String,
+    pub(super) version: String,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct SetElement {
+    pub(super) text: String,
+    /// A change that has not reached all replicas.
+    pub(super) change: Option<SetChange>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SetChange {
+    Added,
+    Removed,
+}
+
+impl Card {
+    /// Returns the rows for the value in a card of `height` rows.
+    pub(super) fn face_height(&self, height: u16) -> u16 {
+        height.saturating_sub(1 + self.badge_rows(height))
+    }
+
+    fn badge_rows(&self, height: u16) -> u16 {
+        cells(self.badges.len().min(MAX_BADGES)).min(height.saturating_sub(2))
+    }
+
+    /// Returns the value in one line.
+    fn summary(&self) -> String {
+        match &self.face {
+            Face::Value(text) => text.clone(),
+            Face::Absent(word) => (*word).to_owned(),
+            Face::Fields(fields) => joined(fields.differing.iter().map(|(_, it)| it), ", "),
+            Face::Siblings(siblings) => joined(siblings.iter().map(|it| &it.text), " | "),
+            Face::Set(elements) => {
+                let present = elements
+                    .iter()
+                    .filter(|it| it.change != Some(SetChange::Removed));
+                format!("{{{}}}", joined(present.map(|it| &it.text), ", "))
+            }
+            Face::Unknown => "?".to_owned(),
+            Face::NoCopy => "no copy".to_owned(),
         }
-        CardSize::Tile => draw_tile(paint, area, &layout.geometry, ctx),
-        CardSize::Cell => draw_cell(paint, area, ctx),
+    }
+
+    fn short_version(&self) -> &str {
+        self.version.last().map_or("", String::as_str)
     }
 }
 
-/// The frame of a card with its name. That of the selected replica stands out. Returns the columns of the name.
-pub(crate) fn draw_frame(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) -> usize {
-    let (frame, role) = if ctx.is_selected() {
-        (paint.glyphs.selected_frame, ColourRole::Title)
-    } else {
-        (paint.glyphs.frame, ColourRole::Border)
-    };
-    paint.outline(area, &frame, paint.style(role));
-    let name = format!(
-        " {} ",
-        paint.clip(
-            &ctx.numbered_name(),
-            usize::from(area.width).saturating_sub(4)
-        )
-    );
-    paint.text(narrowed(area), 0, &name, ColourRole::Title);
-    name.width()
+fn joined<'a>(texts: impl Iterator<Item = &'a String>, separator: &str) -> String {
+    texts
+        .map(String::as_str)
+        .collect::<Vec<_>>()
+        .join(separator)
 }
 
-fn draw_framed(paint: &mut Painter<'_>, area: Rect, size: CardSize, ctx: CardContext<'_>) {
-    paint.clear(area);
-    let edge = narrowed(area);
-    let free = usize::from(edge.width).saturating_sub(draw_frame(paint, area, ctx));
-    if let Some(text) = top_edge_text(paint, size, free, ctx) {
-        paint.text_right(edge, 0, &format!(" {text} "), ColourRole::Dim);
-    }
-    let bottom = Rect {
-        y: area.bottom().saturating_sub(1),
-        height: 1,
-        ..edge
-    };
-    if size == CardSize::Small {
-        draw_small_bottom_edge(paint, bottom, ctx);
-    } else {
-        draw_bottom_edge(paint, bottom, size, ctx);
-    }
-    let area = narrowed(inside(area));
-    let mut first = area;
-    if size != CardSize::Small {
-        first.width = paint.text_right(area, 0, &text::version(ctx), ColourRole::Dim);
-        first.width -= u16::from(first.width < area.width);
-    }
-    let held = value_spans(paint, ctx, first.width.into());
-    paint.line(first, 0, &Line::from(held));
-    for (row, line) in (1..).zip(body_lines(paint, size, area.width.into(), ctx)) {
-        paint.line(area, row, &line);
+/// Draws a [`Card`].
+pub(super) struct CardWidget<'a> {
+    pub(super) card: &'a Card,
+    pub(super) styles: Styles<'a>,
+    /// `None` draws the value in bold text.
+    pub(super) letters: Option<LetterSize>,
+}
+
+impl Widget for CardWidget<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let area = area.intersection(buffer.area);
+        if area.is_empty() {
+            return;
+        }
+        let badge_rows = self.card.badge_rows(area.height);
+        let [face, badges, footer] = area.layout(&Layout::vertical([
+            Constraint::Fill(1),
+            Constraint::Length(badge_rows),
+            Constraint::Length(1),
+        ]));
+        if self.card.is_crashed {
+            self.render_crashed(area, buffer);
+        } else if let Face::Siblings(siblings) = &self.card.face {
+            self.render_siblings(siblings, area, buffer);
+        } else if area.height == 1 {
+            self.render_one_row(area, buffer);
+        } else {
+            self.render_background(area, buffer);
+            self.render_face(face, buffer);
+            self.render_footer(footer, buffer);
+        }
+        if !matches!(self.card.face, Face::Siblings(_)) {
+            self.render_badges(badges, buffer);
+        }
     }
 }
 
-/// The zone or the version, in the `free` columns beside the name. A medium card without a zone has the monitored lag of a
-/// SQL standby there.
-fn top_edge_text(
-    paint: &Painter<'_>,
-    size: CardSize,
-    free: usize,
-    ctx: CardContext<'_>,
-) -> Option<String> {
-    let right = match size {
-        CardSize::Small => text::version(ctx),
-        _ => ctx.replica().zone.as_deref().unwrap_or_default().to_owned(),
-    };
-    let right = (free >= 5 && !right.is_empty()).then(|| paint.clip(&right, free - 3));
-    let sql = ctx.sql().filter(|_| size == CardSize::Medium);
-    right.or_else(|| text::first_fitting(sql?.lag_forms(), free.saturating_sub(2)))
+impl CardWidget<'_> {
+    fn is_filled(&self) -> bool {
+        !matches!(self.card.face, Face::NoCopy) && self.styles.is_filled(&self.card.colour)
+    }
+
+    fn fill(&self) -> Style {
+        if matches!(self.card.face, Face::NoCopy) {
+            self.styles.style(ColourRole::Dim)
+        } else {
+            self.styles.fill(&self.card.colour)
+        }
+    }
+
+    fn render_background(&self, area: Rect, buffer: &mut Buffer) {
+        if self.is_filled() || area.height < 3 {
+            buffer.set_style(area, self.fill());
+        } else {
+            Block::bordered()
+                .border_type(BorderType::Rounded)
+                .border_style(self.fill())
+                .render(area, buffer);
+        }
+    }
+
+    fn render_face(&self, area: Rect, buffer: &mut Buffer) {
+        let word = match &self.card.face {
+            Face::Value(text) => Some(text.as_str()),
+            Face::Unknown => Some("?"),
+            _ => None,
+        };
+        let style = self.fill();
+        if let (Some(word), Some(size)) = (word, self.letters) {
+            return BlockLetters { word, size, style }.render(area, buffer);
+        }
+        let mut inner = area.inner(Margin::new(1, 0));
+        if !self.is_filled() && inner.height > 1 {
+            [_, inner] = inner.layout(&Layout::vertical([
+                Constraint::Length(1),
+                Constraint::Fill(1),
+            ]));
+        }
+        let rows = usize::from(inner.height);
+        let lines = match &self.card.face {
+            Face::Fields(fields) if rows > 1 => field_lines(fields, inner),
+            Face::Set(elements) if (1..=rows).contains(&elements.len()) => {
+                set_lines(elements, inner.width)
+            }
+            _ => wrap_words(&self.card.summary(), (inner.width, inner.width), rows, "…")
+                .into_iter()
+                .map(|text| Line::styled(text, Modifier::BOLD).centered())
+                .collect(),
+        };
+        let area = inner.centered_vertically(Constraint::Length(cells(lines.len())));
+        Paragraph::new(lines).style(style).render(area, buffer);
+    }
+
+    fn render_footer(&self, area: Rect, buffer: &mut Buffer) {
+        if self.is_filled() {
+            buffer.set_style(area, self.styles.footer(&self.card.colour));
+        }
+        let inner = area.inner(Margin::new(1, 0));
+        let room = usize::from(inner.width);
+        let forms = &self.card.version;
+        let skipped = if area.width < WIDE_CARD { 1 } else { 0 };
+        let mut versions = forms.iter().skip(skipped).chain(forms.last());
+        let version = versions
+            .find(|it| it.width() <= room)
+            .map_or("", String::as_str);
+        Line::styled(version, Modifier::BOLD).render(inner, buffer);
+        let fits = |note: &&String| version.width() + 1 + note.width() <= room;
+        if let Some(note) = self.card.note.iter().find(fits) {
+            let plain = Style::new().remove_modifier(Modifier::BOLD);
+            Line::from(Span::styled(note, plain))
+                .right_aligned()
+                .render(inner, buffer);
+        }
+    }
+
+    fn render_badges(&self, area: Rect, buffer: &mut Buffer) {
+        let area = area.inner(Margin::new(1, 0));
+        for (row, forms) in area.rows().zip(&self.card.badges) {
+            Clear.render(row, buffer);
+            if let Some(line) = first_fitting(forms.iter().cloned(), row.width) {
+                line.centered().render(row, buffer);
+            }
+        }
+    }
+
+    fn render_one_row(&self, area: Rect, buffer: &mut Buffer) {
+        let row = LabelledRow {
+            text: &self.card.summary(),
+            version: self.card.short_version(),
+            style: self.fill(),
+            is_filled: self.is_filled(),
+        };
+        row.render(area, buffer);
+    }
+
+    /// Draws a band for each sibling: one below the other, or side by side in a low card.
+    fn render_siblings(&self, siblings: &[Sibling], area: Rect, buffer: &mut Buffer) {
+        let is_low = area.height < 2;
+        let room = if is_low { area.width / 8 } else { area.height };
+        let room = usize::from(room).max(1);
+        let shown = if siblings.len() <= room.min(MAX_BANDS) {
+            siblings.len()
+        } else {
+            (room - 1).clamp(1, MAX_BANDS)
+        };
+        let more = siblings.len() - shown;
+        let mut constraints = vec![Constraint::Fill(1); shown];
+        if more > 0 {
+            constraints.push(Constraint::Length(if is_low { 3 } else { 1 }));
+        }
+        let layout = if is_low {
+            Layout::horizontal(constraints)
+        } else {
+            Layout::vertical(constraints)
+        };
+        let bands = layout.split(area);
+        for (sibling, band) in siblings.iter().take(shown).zip(bands.iter()) {
+            let style = self.styles.fill(&sibling.colour);
+            buffer.set_style(*band, style);
+            let row = LabelledRow {
+                text: &sibling.text,
+                version: &sibling.version,
+                style,
+                is_filled: self.styles.is_filled(&sibling.colour),
+            };
+            row.render(band.centered_vertically(Constraint::Length(1)), buffer);
+        }
+        if let Some(rest) = bands.get(shown) {
+            let text = if is_low {
+                format!("+{more}")
+            } else {
+                format!(" +{more} more")
+            };
+            Line::styled(text, self.styles.fill("")).render(*rest, buffer);
+        }
+    }
+
+    /// Draws a dashed outline around what the disk holds.
+    fn render_crashed(&self, area: Rect, buffer: &mut Buffer) {
+        let outline = Block::bordered()
+            .border_type(BorderType::LightDoubleDashed)
+            .border_style(self.styles.style(ColourRole::Trouble));
+        let mut inner = area;
+        if area.height > 2 {
+            inner = outline.inner(area);
+            outline.render(area, buffer);
+        }
+        let has_version = !matches!(self.card.face, Face::Absent(_) | Face::Siblings(_));
+        let version = if has_version {
+            self.card.short_version()
+        } else {
+            ""
+        };
+        let room = usize::from(inner.width).saturating_sub(version.width() + 3);
+        let label = format!("{} {version}", clip(&self.card.summary(), room, "…"));
+        let mut lines = vec![Line::from(
+            self.styles.chip(&self.card.colour, label.trim()),
+        )];
+        if inner.height > 1 && !matches!(self.card.face, Face::NoCopy) {
+            lines.insert(0, Line::from(self.styles.span("on disk", ColourRole::Dim)));
+        }
+        let place = inner.centered_vertically(Constraint::Length(cells(lines.len())));
+        Paragraph::new(lines).centered().render(place, buffer);
+    }
 }
 
-/// State and badges.
-fn draw_small_bottom_edge(paint: &mut Painter<'_>, edge: Rect, ctx: CardContext<'_>) {
-    // Always the short form.
-    let line = padded(state(paint, ctx, 0));
-    let room = usize::from(edge.width).saturating_sub(line.width() + 3);
-    let badges = fit_badges(&badges(ctx, CardSize::Small), room);
-    if !badges.is_empty() {
-        paint.text_right(edge, 0, &format!(" {badges} "), ColourRole::Advice);
-    }
-    paint.line(edge, 0, &line);
+/// One row with a value on the left and its version on the right.
+struct LabelledRow<'a> {
+    text: &'a str,
+    version: &'a str,
+    style: Style,
+    is_filled: bool,
 }
 
-/// Badges and clients.
-fn draw_bottom_edge(paint: &mut Painter<'_>, edge: Rect, size: CardSize, ctx: CardContext<'_>) {
-    let mut free = usize::from(edge.width);
-    let badges = badges(ctx, size);
-    let beside = |badges: usize| free.saturating_sub(2 + if badges == 0 { 0 } else { badges + 3 });
-    // An answer has a shorter form, a name has none.
-    let (all, few) = (
-        beside(fit_badges(&badges, free).width()),
-        beside(min_width(&badges)),
-    );
-    let room = if describe_last_answer(paint, ctx, all).is_some() {
-        all
-    } else {
-        few
-    };
-    let line = padded(clients_line(paint, ctx, room));
-    if line.width() > 0 {
-        free = usize::from(paint.line_right(edge, 0, &line));
-    }
-    let badges = fit_badges(&badges, free.saturating_sub(3));
-    if !badges.is_empty() {
-        paint.text(edge, 0, format!(" {badges} "), ColourRole::Advice);
+impl Widget for LabelledRow<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        buffer.set_style(area, self.style);
+        if !self.is_filled {
+            Line::from("[").render(area, buffer);
+            Line::from("]").right_aligned().render(area, buffer);
+        }
+        let inner = area.inner(Margin::new(1, 0));
+        let room = usize::from(inner.width).saturating_sub(self.version.width() + 1);
+        Line::from(Span::styled(clip(self.text, room, "…"), Modifier::BOLD)).render(inner, buffer);
+        Line::from(self.version)
+            .right_aligned()
+            .render(inner, buffer);
     }
 }
 
-/// With a blank on each side, unless there is nothing.
-fn padded(mut spans: Vec<Span<'static>>) -> Line<'static> {
-    if !spans.is_empty() {
-        spans.insert(0, Span::raw(" "));
-        spans.push(Span::raw(" "));
+fn field_lines(fields: &Fields, area: Rect) -> Vec<Line<'static>> {
+    let width = usize::from(area.width);
+    let rows = usize::from(area.height);
+    let names = fields.differing.iter().map(|(name, _)| name.width());
+    let name_width = names.max().unwrap_or(0).min(width / 2);
+    let value_width = width.saturating_sub(name_width + 1);
+    let mut lines = Vec::new();
+    for (name, value) in fields.differing.iter().take(rows) {
+        let name = clip(name, name_width, "…");
+        let padding = " ".repeat(name_width + 1 - name.width());
+        let value = Span::styled(clip(value, value_width, "…"), Modifier::BOLD);
+        lines.push(Line::from(vec![Span::raw(name + &padding), value]));
     }
-    Line::from(spans)
-}
-
-/// The lines below the value.
-fn body_lines(
-    paint: &Painter<'_>,
-    size: CardSize,
-    width: usize,
-    ctx: CardContext<'_>,
-) -> Vec<Line<'static>> {
-    if !matches!(size, CardSize::Large | CardSize::Medium) {
-        return Vec::new();
-    }
-    let doubt = unconfirmed(ctx).map(|text| paint.span_line(text, ColourRole::Error));
-    let member = doubt
-        .or_else(|| member_line(paint, ctx, width))
-        .unwrap_or_else(|| vector(paint, ctx, width));
-    let mut lines = vec![Line::from(state(paint, ctx, width)), member];
-    if size == CardSize::Large {
-        let upstream =
-            || Some(paint.span_line(describe_upstream(paint, ctx, width)?, ColourRole::Dim));
-        let clock = text::clock(paint, ctx).or_else(upstream);
-        lines.extend([clock.unwrap_or_default(), traffic(paint, ctx, width)]);
+    if fields.equal > 0 && lines.len() < rows {
+        let noun = if fields.equal == 1 { "field" } else { "fields" };
+        lines.push(Line::from(clip(
+            &format!("+ {} equal {noun}", fields.equal),
+            width,
+            "…",
+        )));
     }
     lines
 }
 
-/// `12▮▲ green`: number, state, value. `12▮▒▲ green`: a partition separates it from the selected replica. `12▮▲ green PRIMARY
-/// h3`: badges, where the value leaves room. On a ring and in a zone the name replaces the number.
-fn draw_tile(paint: &mut Painter<'_>, area: Rect, geometry: &LayoutGeometry, ctx: CardContext<'_>) {
-    let role = if ctx.is_selected() {
-        ColourRole::Selected
-    } else {
-        ColourRole::Dim
+fn set_lines(elements: &[SetElement], width: u16) -> Vec<Line<'static>> {
+    let room = usize::from(width).saturating_sub(2);
+    let line = |element: &SetElement| {
+        let (sign, modifier, word) = match element.change {
+            None => ("  ", Modifier::BOLD, ""),
+            Some(SetChange::Added) => ("+ ", Modifier::BOLD, "added"),
+            Some(SetChange::Removed) => ("- ", Modifier::CROSSED_OUT, "removed"),
+        };
+        let text = clip(&element.text, room, "…");
+        let rest = room - text.width();
+        let word = if word.len() < rest { word } else { "" };
+        Line::from(vec![
+            Span::raw(sign),
+            Span::styled(text, modifier),
+            Span::raw(format!("{word:>rest$}")),
+        ])
     };
-    let width = usize::from(area.width);
-    let head = match geometry {
-        LayoutGeometry::Rows => format!("{:>2}", ctx.node.index() + 1),
-        _ => paint.clip(&ctx.replica().name, width.saturating_sub(5).min(8)),
-    };
-    let mut spans = vec![paint.span(head, role), state_mark(paint, ctx)];
-    if ctx.snapshot.view.sides.len() > 1 {
-        spans.push(text::partition(paint, ctx));
-    }
-    spans.extend(value_spans(
-        paint,
-        ctx,
-        width.saturating_sub(spans_width(&spans)),
-    ));
-    let badges = fit_badges(
-        &tile_badges(ctx),
-        width.saturating_sub(spans_width(&spans) + 1),
-    );
-    if !badges.is_empty() {
-        spans.push(paint.span(format!(" {badges}"), ColourRole::Advice));
-    }
-    paint.line(area, 0, &Line::from(spans));
-}
-
-/// A glyph for status and freshness.
-fn state_mark(paint: &Painter<'_>, ctx: CardContext<'_>) -> Span<'static> {
-    match status_word(ctx.snapshot, ctx.node) {
-        Some((role, _)) => paint.mark(role),
-        None if ctx.snapshot.has_question() => Span::raw(" "),
-        None => paint.mark(ColourRole::Fresh),
-    }
-}
-
-fn draw_cell(paint: &mut Painter<'_>, area: Rect, ctx: CardContext<'_>) {
-    let role = if ctx.is_selected() {
-        ColourRole::Selected
-    } else {
-        ColourRole::Dim
-    };
-    let (shape, style) = match ctx
-        .versions()
-        .first()
-        .map(|version| version.value.to_string())
-    {
-        Some(text) => (paint.shape(&text), paint.theme.value(&text)),
-        None => (paint.glyphs.dot, paint.style(role)),
-    };
-    let shape = Span::styled(
-        shape,
-        if ctx.is_selected() {
-            paint.style(role)
-        } else {
-            style
-        },
-    );
-    let mark = state_mark(paint, ctx);
-    let spans = match area.width {
-        0 | 1 if status_word(ctx.snapshot, ctx.node).is_some() => vec![mark],
-        0 | 1 => vec![shape],
-        2 | 3 => vec![shape, mark],
-        width => {
-            let wide = usize::from(width) - 3;
-            vec![
-                paint.span(format!("{:>wide$}", ctx.node.index() + 1), role),
-                shape,
-                mark,
-            ]
-        }
-    };
-    paint.line(area, 0, &Line::from(spans));
+    elements.iter().map(line).collect()
 }

@@ -17,7 +17,6 @@ use crate::{
         Buffer, ColourRole, Line, Painter, Rect, Span, join, spans_width, wrap, wrap_words,
     },
     tui::{
-        cluster::{CardContext, summary_line},
         outage_label::{OutageLabel, describe_messages},
         sql_status::SqlStatus,
         ui::{SidePanel, Ui, badges},
@@ -506,8 +505,7 @@ pub(crate) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
     if ui.side_panel == SidePanel::Inspector {
         return selected_replica_details(ui, snapshot);
     }
-    let ctx = CardContext::selected(ui, snapshot);
-    let line = lines_to_text(ui, |paint| vec![summary_line(paint, ctx, COPY_WIDTH)]);
+    let line = selected_replica_details(ui, snapshot).1;
     (
         format!(
             "the line of {}",

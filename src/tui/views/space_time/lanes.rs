@@ -18,7 +18,6 @@ use crate::{
     sim::NodeStatus,
     terminal::paint::{ColourRole, Line, Painter, Position, Rect, Span, bold, cells},
     tui::{
-        cluster::{CardContext, value_spans},
         outage_label::OutageLabel,
         panels::event_glyph,
         scale::{round_down, round_up},
@@ -214,15 +213,12 @@ pub(crate) fn draw_current_value(
         width: area.width - 1,
         ..area
     };
-    let card = CardContext {
-        ui: ctx.ui,
-        snapshot: ctx.snapshot,
-        node,
-    };
-    paint.line(
+    let held = ctx.snapshot.run.simulation().held(node, ctx.snapshot.focus);
+    paint.text(
         inner,
         0,
-        &Line::from(value_spans(paint, card, inner.width.into())),
+        crate::sentences::values_text(held),
+        ColourRole::Text,
     );
 }
 

@@ -1,0 +1,149 @@
+//! The band below a row of cards. It shows what decides at this moment, and the messages in flight.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Rect},
+    text::Line,
+    widgets::Widget,
+};
+
+use crate::{
+    base::{NodeId, SimTime},
+    sentences::short_duration,
+    sim::NodeStatus,
+    terminal::theme::ColourRole,
+};
+
+use super::{
+    canvas::Canvas,
+    counter_sums::CounterSums,
+    lanes::Lanes,
+    quorum::{Bracket, Quorums, READ_BRACKET_HEIGHT, draw_read},
+    scene::{Placement, Scene},
+    wires::Wires,
+};
+
+/// A write to more replicas than this would need too many wires.
+const MAX_WIRED_REPLICAS: usize = 4;
+
+pub(super) struct Band<'a> {
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) quorums: &'a Quorums<'a>,
+    pub(super) cards: &'a [Placement],
+    /// The column of each wall.
+    pub(super) walls: &'a [u16],
+}
+
+impl Widget for Band<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        if area.is_empty() || self.scene.is_foggy() {
+            return;
+        }
+        if self.quorums.read.is_some() {
+            let [bracket, rest] = split_top(area, READ_BRACKET_HEIGHT);
+            draw_read(self.scene, self.quorums, self.cards, bracket, buffer);
+            return self.lanes().render(rest, buffer);
+        }
+        let mut area = area;
+        if let Some(sums) = CounterSums::new(self.scene, self.cards)
+            && sums.height() + 2 <= area.height
+        {
+            let [top, rest] = split_top(area, sums.height());
+            sums.render(top, buffer);
+            area = rest;
+        }
+        match Wires::new(self.scene, self.cards, self.walls, area.height) {
+            Some(wires) if !self.needs_lanes() => wires.render(area, buffer),
+            _ => self.lanes().render(area, buffer),
+        }
+        self.draw_convergence(area, buffer);
+    }
+}
+
+impl Band<'_> {
+    fn lanes(&self) -> Lanes<'_> {
+        Lanes {
+            scene: self.scene,
+            cards: self.cards,
+        }
+    }
+
+    /// Returns true where wires would come and go all the time, or could not show an obstacle.
+    fn needs_lanes(&self) -> bool {
+        let snapshot = self.scene.snapshot;
+        let shown_of = |side: &Vec<NodeId>| {
+            self.cards
+                .iter()
+                .filter(|it| side.contains(&it.node))
+                .count()
+        };
+        let has_obstacle = |card: &Placement| {
+            snapshot.replica(card.node).status == NodeStatus::Frozen
+                || !self.scene.cut_senders(card.node).is_empty()
+        };
+        snapshot.run.simulation().workload_running()
+            || snapshot
+                .view
+                .sides
+                .iter()
+                .any(|side| shown_of(side) > MAX_WIRED_REPLICAS)
+            || self.cards.iter().any(has_obstacle)
+    }
+
+    /// Draws a bracket below all cards once a write has reached them all.
+    fn draw_convergence(&self, area: Rect, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let snapshot = scene.snapshot;
+        let ledger = snapshot.run.ledger();
+        let is_calm = scene.chips.is_empty()
+            && snapshot.view.partitions.is_empty()
+            && snapshot.dropped_messages.is_empty()
+            && self.cards.iter().all(|card| snapshot.is_up(card.node));
+        let was_written = ledger.records(scene.focus().key()).next().is_some();
+        let Some(since) = ledger.converged_since else {
+            return;
+        };
+        if !is_calm
+            || !was_written
+            || snapshot.has_question()
+            || area.height < 3
+            || self.cards.len() < 2
+        {
+            return;
+        }
+        let owners = self.cards.iter().map(|card| card.node);
+        let members: Vec<NodeId> = owners
+            .filter(|node| scene.focus().is_owner(*node))
+            .collect();
+        let bracket = Bracket {
+            members: &members,
+            cards: self.cards,
+            corners: ["╰", "╯"],
+        };
+        let Some((left, right)) = bracket.span() else {
+            return;
+        };
+        let mut canvas = Canvas::new(area, buffer);
+        bracket.draw(&mut canvas, area.y + 1, ColourRole::Border, scene.styles);
+        let centre = left.midpoint(right);
+        canvas.put(
+            centre,
+            area.y + 1,
+            scene.styles.span("┬", ColourRole::Border),
+        );
+        let text = format!(
+            "converged at {}",
+            short_duration(since.since(SimTime::ZERO))
+        );
+        let line = Line::from(scene.styles.span(text, ColourRole::Dim));
+        canvas.put(canvas.centred_on(centre, line.width()), area.y + 2, line);
+    }
+}
+
+/// Divides an area into its first `rows` and the rest.
+pub(super) fn split_top(area: Rect, rows: u16) -> [Rect; 2] {
+    area.layout(&Layout::vertical([
+        Constraint::Length(rows),
+        Constraint::Fill(1),
+    ]))
+}

@@ -1,0 +1,147 @@
+//! Free placement of text and lines inside an area. Whatever would leave the area is cut off.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+    style::{Color, Modifier, Style},
+    text::{Line, Span},
+};
+
+use crate::terminal::paint::cells;
+
+const UP: usize = 1;
+const DOWN: usize = 2;
+const LEFT: usize = 4;
+const RIGHT: usize = 8;
+
+/// The glyph for each sum of directions.
+const JUNCTIONS: [&str; 16] = [
+    " ", "│", "│", "│", "─", "╯", "╮", "┤", "─", "╰", "╭", "├", "─", "┴", "┬", "┼",
+];
+
+pub(super) struct Canvas<'a> {
+    pub(super) buffer: &'a mut Buffer,
+    pub(super) area: Rect,
+}
+
+impl<'a> Canvas<'a> {
+    pub(super) fn new(area: Rect, buffer: &'a mut Buffer) -> Self {
+        Self {
+            area: area.intersection(buffer.area),
+            buffer,
+        }
+    }
+
+    pub(super) fn put<'t>(&mut self, x: u16, y: u16, text: impl Into<Line<'t>>) {
+        if self.area.contains(Position::new(x, y)) {
+            self.buffer
+                .set_line(x, y, &text.into(), self.area.right() - x);
+        }
+    }
+
+    /// Draws a line of text unless it would be cut off or touch something. Returns true if it did.
+    pub(super) fn put_if_free(&mut self, x: u16, y: u16, text: &Line<'_>) -> bool {
+        let width = cells(text.width());
+        let place = Rect::new(x, y, width, 1);
+        if self.area.intersection(place) != place {
+            return false;
+        }
+        let with_margin = Rect::new(x.saturating_sub(1), y, width + 2, 1).intersection(self.area);
+        let is_free = with_margin.positions().all(|at| self.is_blank(at));
+        if is_free {
+            self.buffer.set_line(x, y, text, width);
+        }
+        is_free
+    }
+
+    /// Draws one sign unless that would break into a text.
+    pub(super) fn put_behind_text(&mut self, x: u16, y: u16, sign: Span<'_>) {
+        let is_text = |x: u16| {
+            let at = Position::new(x, y);
+            self.area.contains(at)
+                && !self.is_blank(at)
+                && !JUNCTIONS[1..].contains(&self.buffer[at].symbol())
+        };
+        let is_between_words = is_text(x.saturating_sub(1)) && is_text(x + 1);
+        if !is_text(x) && !is_between_words {
+            self.put(x, y, sign);
+        }
+    }
+
+    /// Returns the column at which a text of `width` is centred on `x`, as far as the area allows.
+    pub(super) fn centred_on(&self, x: u16, width: usize) -> u16 {
+        let width = cells(width);
+        x.saturating_sub(width / 2)
+            .min(self.area.right().saturating_sub(width))
+            .max(self.area.left())
+    }
+
+    fn is_blank(&self, at: Position) -> bool {
+        let cell = &self.buffer[at];
+        cell.symbol() == " "
+            && cell.bg == Color::Reset
+            && !cell.modifier.contains(Modifier::REVERSED)
+    }
+
+    /// Draws a line through `corners`, each in the row or the column of the one before. It joins
+    /// the lines that it meets, and passes behind text.
+    pub(super) fn path(&mut self, corners: &[Position], style: Style) {
+        let Some(mut at) = corners.first().copied() else {
+            return;
+        };
+        let mut came_from = 0;
+        for corner in &corners[1..] {
+            while at != *corner {
+                let (next, forth, back) = step_towards(at, *corner);
+                self.join(at, came_from | forth, style);
+                at = next;
+                came_from = back;
+            }
+        }
+        self.join(at, if came_from == 0 { UP } else { came_from }, style);
+    }
+
+    fn join(&mut self, at: Position, directions: usize, style: Style) {
+        if !self.area.contains(at) {
+            return;
+        }
+        let is_blank = self.is_blank(at);
+        let cell = &mut self.buffer[at];
+        let present = JUNCTIONS.iter().rposition(|it| *it == cell.symbol());
+        if let Some(present) = present
+            && (present != 0 || is_blank)
+        {
+            cell.set_symbol(JUNCTIONS[present | directions])
+                .set_style(style);
+        }
+    }
+}
+
+/// Returns the next cell, the direction to it, and the direction back.
+fn step_towards(from: Position, to: Position) -> (Position, usize, usize) {
+    let Position { x, y } = from;
+    if to.x > x {
+        (Position::new(x + 1, y), RIGHT, LEFT)
+    } else if to.x < x {
+        (Position::new(x - 1, y), LEFT, RIGHT)
+    } else if to.y > y {
+        (Position::new(x, y + 1), DOWN, UP)
+    } else {
+        (Position::new(x, y - 1), UP, DOWN)
+    }
+}
+
+/// Returns the middle column of an area.
+pub(super) fn middle(area: Rect) -> u16 {
+    area.x + area.width / 2
+}
+
+/// Returns the first of `forms` that has at most `width` columns.
+pub(super) fn first_fitting<'t>(
+    forms: impl IntoIterator<Item = Line<'t>>,
+    width: u16,
+) -> Option<Line<'t>> {
+    forms
+        .into_iter()
+        .find(|form| form.width() <= usize::from(width))
+}

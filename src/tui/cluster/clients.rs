@@ -1,0 +1,459 @@
+//! The clients above the cards, each with its last operation and the answer.
+
+use ratatui::{
+    layout::Position,
+    text::{Line, Span},
+};
+
+use crate::{
+    action::{Command, KeyOperation, RoutingPolicy, SessionMechanism},
+    base::{NodeId, OperationId},
+    check::run_history::RunOperation,
+    data::{CrdtUpdate, KeyState, Value},
+    lab::Snapshot,
+    sim::{ClientView, OperationOutcome},
+    terminal::{
+        paint::{cells, clip},
+        theme::{ColourRole, Styles},
+    },
+};
+
+use super::{
+    canvas::Canvas,
+    key_view::{KeyView, colour_of, short_version},
+};
+
+/// The number of recent operations among which the clients' last ones are sought.
+const SEARCHED_OPERATIONS: usize = 64;
+/// The most siblings of an answer that get a chip.
+const MAX_ANSWER_CHIPS: usize = 2;
+const MAX_NAME_WIDTH: usize = 12;
+/// The free columns between two lines.
+const GAP: u16 = 2;
+
+/// How much of an operation a line says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Detail {
+    Full,
+    /// Without the replicas that were asked.
+    Brief,
+    /// Without the verb, too.
+    Bare,
+}
+
+impl Detail {
+    const ALL: [Self; 3] = [Self::Full, Self::Brief, Self::Bare];
+}
+
+/// The line of a client at one replica.
+#[derive(Debug, Clone)]
+pub(super) struct ClientLine {
+    pub(super) node: NodeId,
+    /// `None` for the names of clients that have done nothing yet.
+    pub(super) operation: Option<OperationId>,
+    /// The line at each [`Detail`].
+    pub(super) forms: [Line<'static>; 3],
+    /// True if a load balancer chose the replica.
+    pub(super) is_balanced: bool,
+}
+
+/// Returns the operations of the shown keys, the newest first.
+pub(super) fn recent_operations(
+    views: &[KeyView],
+) -> impl Iterator<Item = (&KeyView, &RunOperation)> {
+    let operations = views[0].snapshot.operations.operations.iter().rev();
+    operations
+        .take(SEARCHED_OPERATIONS)
+        .filter_map(|operation| {
+            let view = views.iter().find(|view| view.key() == operation.key)?;
+            Some((view, operation))
+        })
+}
+
+/// Returns at most one line for each replica, the newest first.
+///
+/// A client appears with its last read and its last write. An older one would look like the
+/// present answer.
+///
+/// `skipped` is an operation that is drawn elsewhere.
+pub(super) fn client_lines(
+    views: &[KeyView],
+    skipped: Option<OperationId>,
+    styles: Styles<'_>,
+) -> Vec<ClientLine> {
+    let snapshot = &views[0].snapshot;
+    let mut lines: Vec<ClientLine> = Vec::new();
+    let mut seen = Vec::new();
+    for (view, operation) in recent_operations(views) {
+        let kind = (operation.client, operation.act.is_read());
+        if seen.contains(&kind) {
+            continue;
+        }
+        seen.push(kind);
+        if skipped == Some(operation.op) {
+            continue;
+        }
+        if let Some(line) = operation_line(view, operation, styles)
+            && lines.iter().all(|other| other.node != line.node)
+        {
+            lines.push(line);
+        }
+    }
+    for (client, view) in snapshot.view.active_clients() {
+        let is_idle = seen.iter().all(|(other, _)| *other != client);
+        if is_idle && !is_balanced(view) && lines.iter().all(|line| line.node != view.node) {
+            let name = clip(&snapshot.client_name(client), MAX_NAME_WIDTH, "…");
+            lines.push(ClientLine {
+                node: view.node,
+                operation: None,
+                forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
+                is_balanced: false,
+            });
+        }
+    }
+    lines
+}
+
+pub(super) fn operation_line(
+    view: &KeyView,
+    operation: &RunOperation,
+    styles: Styles<'_>,
+) -> Option<ClientLine> {
+    let node = *operation.contacts.last()?;
+    let words = OperationWords {
+        view,
+        operation,
+        node,
+        styles,
+    };
+    Some(ClientLine {
+        node,
+        operation: Some(operation.op),
+        forms: Detail::ALL.map(|detail| words.line(detail)),
+        is_balanced: went_through_balancer(&view.snapshot, operation),
+    })
+}
+
+/// Returns true if a load balancer chooses the replicas for this client.
+pub(super) fn is_balanced(client: &ClientView) -> bool {
+    matches!(
+        client.policy.route,
+        RoutingPolicy::RoundRobin | RoutingPolicy::Random | RoutingPolicy::Sticky
+    )
+}
+
+/// A command that names a replica passes the balancer by.
+fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool {
+    let client = snapshot.view.clients.get(operation.client.index());
+    if !client.is_some_and(is_balanced) {
+        return false;
+    }
+    let invoked = operation.invoked.at.at;
+    let commands = snapshot.run.log()[..snapshot.run.applied_commands()]
+        .iter()
+        .rev();
+    let mut recent = commands.take_while(|logged| logged.at.at >= invoked);
+    !recent.any(|logged| match &logged.command {
+        Command::Submit(asked) => {
+            logged.at.at == invoked
+                && asked.client == operation.client
+                && asked.node == operation.contacts.first().copied()
+        }
+        _ => false,
+    })
+}
+
+struct OperationWords<'a> {
+    view: &'a KeyView,
+    operation: &'a RunOperation,
+    /// The replica that answers.
+    node: NodeId,
+    styles: Styles<'a>,
+}
+
+impl OperationWords<'_> {
+    fn line(&self, detail: Detail) -> Line<'static> {
+        let is_faded = self.is_outdated();
+        let role = |role| if is_faded { ColourRole::Dim } else { role };
+        let name = self.view.snapshot.client_name(self.operation.client);
+        let mut parts = vec![
+            self.styles
+                .span(clip(&name, MAX_NAME_WIDTH, "…"), role(ColourRole::Title)),
+        ];
+        let chips = self.chips(detail, is_faded);
+        if detail != Detail::Bare || chips.is_empty() {
+            parts.push(
+                self.styles
+                    .span(self.verb(is_faded), role(ColourRole::Text)),
+            );
+        }
+        parts.extend(chips);
+        for (word, word_role) in self.outcome() {
+            if !is_faded || word != "STALE" {
+                parts.push(self.styles.span(word, role(word_role)));
+            }
+        }
+        if detail != Detail::Bare {
+            parts.extend(
+                self.token()
+                    .map(|token| self.styles.span(token, ColourRole::Dim)),
+            );
+        }
+        if detail == Detail::Full {
+            parts.extend(
+                self.responders()
+                    .map(|text| self.styles.span(text, ColourRole::Dim)),
+            );
+        }
+        let mut line = Line::default();
+        for part in parts {
+            if !line.spans.is_empty() {
+                line.push_span(" ");
+            }
+            line.push_span(part);
+        }
+        line
+    }
+
+    fn verb(&self, is_faded: bool) -> &'static str {
+        let (present, past) = match &*self.operation.act {
+            KeyOperation::Read if is_faded => ("reads", "had read"),
+            KeyOperation::Read => ("reads", "read"),
+            KeyOperation::Write { value, .. } if value.is_tombstone() => ("deletes", "deleted it"),
+            KeyOperation::Write { .. } => ("writes", "wrote"),
+            KeyOperation::Update(CrdtUpdate::Add(_)) => ("adds", "added"),
+            KeyOperation::Update(CrdtUpdate::Remove(_)) => ("removes", "removed"),
+            KeyOperation::Update(_) => ("counts", "counted"),
+        };
+        if self
+            .operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok)
+        {
+            past
+        } else {
+            present
+        }
+    }
+
+    fn chips(&self, detail: Detail, is_faded: bool) -> Vec<Span<'static>> {
+        let width = match detail {
+            Detail::Full => 16,
+            Detail::Brief => 12,
+            Detail::Bare => 8,
+        };
+        let chip = |value: &Value| {
+            let label = self.view.labels.short(value, width);
+            if is_faded {
+                self.styles.faded_chip(&colour_of(value), label)
+            } else {
+                self.styles.chip(&colour_of(value), label)
+            }
+        };
+        let plain = |text: &str| Span::raw(clip(text, width, "…"));
+        match (&*self.operation.act, &self.operation.answer) {
+            (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::new(),
+            (KeyOperation::Write { value, .. }, _) => vec![chip(value)],
+            (KeyOperation::Update(CrdtUpdate::Add(it) | CrdtUpdate::Remove(it)), _) => {
+                vec![plain(&it.to_string())]
+            }
+            (KeyOperation::Update(update), _) => vec![plain(&update.to_string())],
+            (KeyOperation::Read, Some(OperationOutcome::Found(found))) => {
+                let versions = found.versions();
+                if versions.iter().all(|it| it.value.is_tombstone()) {
+                    return vec![self.styles.grey_chip("nothing")];
+                }
+                let shown = versions.iter().take(MAX_ANSWER_CHIPS);
+                let mut chips: Vec<_> = shown.map(|it| chip(&it.value)).collect();
+                if versions.len() > chips.len() {
+                    chips.push(plain(&format!("+{}", versions.len() - chips.len())));
+                }
+                chips
+            }
+            (KeyOperation::Read, _) => Vec::new(),
+        }
+    }
+
+    /// Returns the words after the value: `OK`, `STALE`, `1 of 3`.
+    fn outcome(&self) -> Vec<(String, ColourRole)> {
+        let operation = self.operation;
+        let snapshot = &self.view.snapshot;
+        let trouble = |word: &str| (word.to_owned(), ColourRole::Trouble);
+        let count = |some: usize, all: u16| (format!("{some} of {all}"), ColourRole::Dim);
+        let mut words = match &operation.answer {
+            None if snapshot.view.settings.protocol.has_no_leader() && operation.required > 1 => {
+                vec![count(operation.answered.len(), operation.required)]
+            }
+            None => vec![("and waits".to_owned(), ColourRole::Dim)],
+            Some(OperationOutcome::Found(_))
+                if operation.staleness.is_some() && !snapshot.has_question() =>
+            {
+                vec![trouble("STALE")]
+            }
+            Some(OperationOutcome::Found(_)) => Vec::new(),
+            Some(OperationOutcome::Written(_)) => vec![("OK".to_owned(), ColourRole::Text)],
+            Some(OperationOutcome::Waited {
+                replicas, wanted, ..
+            }) => vec![
+                ("OK".to_owned(), ColourRole::Text),
+                count(usize::from(*replicas), *wanted),
+            ],
+            Some(OperationOutcome::TimedOut { .. }) => vec![trouble("TIMEOUT")],
+            Some(outcome) if outcome.is_refusal() => vec![trouble("REFUSED")],
+            Some(_) => vec![trouble("NO ANSWER")],
+        };
+        if self.is_lost() {
+            words.push(trouble("LOST"));
+        }
+        words
+    }
+
+    fn is_lost(&self) -> bool {
+        let snapshot = &self.view.snapshot;
+        let write = self.operation.write();
+        write.is_some()
+            && !snapshot.has_question()
+            && snapshot.losses.iter().any(|loss| Some(loss.write) == write)
+    }
+
+    /// Returns the replicas that made a quorum: `via ams+lon`.
+    fn responders(&self) -> Option<String> {
+        let snapshot = &self.view.snapshot;
+        let is_done = self
+            .operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok);
+        let answered = &self.operation.answered;
+        if !is_done || !snapshot.view.settings.protocol.has_no_leader() || answered.len() < 2 {
+            return None;
+        }
+        let names: Vec<&str> = answered
+            .iter()
+            .map(|it| snapshot.replica_name(*it))
+            .collect();
+        Some(format!("via {}", names.join("+")))
+    }
+
+    /// Returns the version that the client's session token demands, beside its last operation.
+    fn token(&self) -> Option<String> {
+        let snapshot = &self.view.snapshot;
+        let client = snapshot.view.clients.get(self.operation.client.index())?;
+        if client.policy.mechanism != SessionMechanism::Token || client.policy.guarantees.is_empty()
+        {
+            return None;
+        }
+        let operations = snapshot.operations.operations.iter().rev();
+        let mut own = operations.filter(|it| it.client == self.operation.client);
+        if own.next()?.op != self.operation.op {
+            return None;
+        }
+        let required = &client.required_versions;
+        let (_, writes) = required.iter().find(|(key, _)| *key == self.view.key())?;
+        Some(format!(
+            "· token {}",
+            short_version(snapshot, *writes.iter().max()?)
+        ))
+    }
+
+    /// Returns true if the replica has moved on since its answer.
+    fn is_outdated(&self) -> bool {
+        let snapshot = &self.view.snapshot;
+        if snapshot.hidden_replica() == Some(self.node) || self.is_lost() {
+            return false;
+        }
+        let held = self.view.held(self.node);
+        let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());
+        let is_ahead_of = |state: &KeyState| {
+            held.versions()
+                .iter()
+                .any(|it| !state.reflects(it, conflicts))
+        };
+        match (&self.operation.answer, &self.operation.accepted) {
+            (Some(OperationOutcome::Found(found)), _) => is_ahead_of(found),
+            (Some(_), Some(accepted)) => {
+                held.as_crdt().is_none()
+                    && !held.contains(&accepted.version)
+                    && held.reflects(&accepted.version, conflicts)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// A line, and the column that its stem points at.
+pub(super) struct AnchoredLine<'a> {
+    pub(super) line: &'a ClientLine,
+    pub(super) anchor: u16,
+}
+
+/// Draws as many lines as fit into the first row of `canvas`, with stems down to its last row.
+/// `lines` has the newest first, and the oldest are left out first. Returns the number drawn.
+pub(super) fn draw_lines(
+    canvas: &mut Canvas<'_>,
+    lines: &[AnchoredLine<'_>],
+    styles: Styles<'_>,
+) -> usize {
+    let area = canvas.area;
+    if area.is_empty() {
+        return 0;
+    }
+    // The mere names of idle clients are no reason to shorten an answer.
+    let answers = lines
+        .iter()
+        .filter(|it| it.line.operation.is_some())
+        .count();
+    for count in (1..=lines.len()).rev() {
+        let shown = &lines[..count];
+        let details = if count > answers {
+            2
+        } else {
+            Detail::ALL.len()
+        };
+        for detail in 0..details {
+            let Some(columns) = place_lines(canvas, shown, detail) else {
+                continue;
+            };
+            for (it, x) in shown.iter().zip(columns) {
+                canvas.put(x, area.y, it.line.forms[detail].clone());
+                if area.height > 1 {
+                    let stem = [area.y + 1, area.bottom() - 1].map(|y| Position::new(it.anchor, y));
+                    canvas.path(&stem, styles.style(ColourRole::Border));
+                }
+            }
+            return count;
+        }
+    }
+    0
+}
+
+/// Returns the first column of each line, so that no two touch and each stands over its anchor.
+fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -> Option<Vec<u16>> {
+    let widths: Vec<u16> = lines
+        .iter()
+        .map(|it| cells(it.line.forms[detail].width()))
+        .collect();
+    let mut order: Vec<usize> = (0..lines.len()).collect();
+    order.sort_by_key(|index| lines[*index].anchor);
+    let mut columns = vec![0; lines.len()];
+    let mut free_from = canvas.area.left();
+    for &index in &order {
+        let centred = canvas.centred_on(lines[index].anchor, widths[index].into());
+        columns[index] = centred.max(free_from);
+        free_from = columns[index].saturating_add(widths[index] + GAP);
+    }
+    let mut free_until = canvas.area.right();
+    for &index in order.iter().rev() {
+        let anchor = lines[index].anchor;
+        let x = columns[index]
+            .min(anchor)
+            .min(free_until.checked_sub(widths[index])?);
+        if x < canvas.area.left() || x + widths[index] <= anchor {
+            return None;
+        }
+        columns[index] = x;
+        free_until = x.saturating_sub(GAP);
+    }
+    Some(columns)
+}

@@ -1,0 +1,113 @@
+//! The sums from which each replica of a counter computes its value.
+
+use std::collections::BTreeMap;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Margin, Rect},
+    text::Line,
+    widgets::Widget,
+};
+
+use crate::{
+    base::NodeId,
+    data::{CrdtUpdate, Value, ValueKind, Version},
+    terminal::{paint::cells, theme::ColourRole},
+};
+
+use super::{
+    canvas::first_fitting,
+    scene::{Placement, Scene},
+};
+
+/// The rows below each card: one for each replica that has counted.
+pub(super) const SUM_ROWS: u16 = 2;
+
+pub(super) struct CounterSums<'a> {
+    scene: &'a Scene<'a>,
+    cards: &'a [Placement],
+    /// The updates by the replica that accepted them.
+    updates: BTreeMap<NodeId, Vec<&'a Version>>,
+}
+
+pub(super) fn is_counter(scene: &Scene<'_>) -> bool {
+    let kind = scene.snapshot.view.settings.kind(scene.focus().key());
+    matches!(kind, ValueKind::Counter | ValueKind::GrowCounter) && scene.views.len() == 1
+}
+
+impl<'a> CounterSums<'a> {
+    /// Returns `None` unless the key is a counter whose updates are all remembered.
+    pub(super) fn new(scene: &'a Scene<'a>, cards: &'a [Placement]) -> Option<Self> {
+        let view = scene.focus();
+        let records = || scene.snapshot.run.ledger().records(view.key());
+        if !is_counter(scene) || records().count() != view.update_count() {
+            return None;
+        }
+        let mut updates: BTreeMap<NodeId, Vec<&Version>> = BTreeMap::new();
+        for record in records() {
+            updates
+                .entry(record.coordinator)
+                .or_default()
+                .push(&record.version);
+        }
+        Some(Self {
+            scene,
+            cards,
+            updates,
+        })
+    }
+
+    pub(super) fn height(&self) -> u16 {
+        cells(self.updates.len())
+    }
+
+    /// Returns the increments and decrements among `updates` that a replica has: `+1 -4`.
+    fn sums(&self, updates: &[&Version], node: NodeId) -> String {
+        let state = self.scene.focus().held(node).as_crdt();
+        let mut added = 0;
+        let mut taken = 0;
+        for version in updates {
+            if let Value::Update(update) = &version.value
+                && state.is_some_and(|state| state.seen().covers(version.dot))
+            {
+                match **update {
+                    CrdtUpdate::Increment(amount) => added += u64::from(amount),
+                    CrdtUpdate::Decrement(amount) => taken += u64::from(amount),
+                    CrdtUpdate::Add(_) | CrdtUpdate::Remove(_) => {}
+                }
+            }
+        }
+        match (added, taken) {
+            (0, 0) => "?".to_owned(),
+            (_, 0) => format!("+{added}"),
+            (0, _) => format!("-{taken}"),
+            _ => format!("+{added} -{taken}"),
+        }
+    }
+}
+
+impl Widget for CounterSums<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let snapshot = self.scene.snapshot;
+        for card in self.cards {
+            if snapshot.hidden_replica() == Some(card.node)
+                || !self.scene.focus().is_owner(card.node)
+            {
+                continue;
+            }
+            let column = Rect::new(card.area.x, area.y, card.area.width, area.height);
+            for (row, (origin, updates)) in
+                column.inner(Margin::new(1, 0)).rows().zip(&self.updates)
+            {
+                let sums = Line::from(self.sums(updates, card.node)).right_aligned();
+                let name = snapshot.replica_name(*origin);
+                let labels = [format!("counted at {name}"), name.to_owned()];
+                let labels =
+                    labels.map(|it| Line::from(self.scene.styles.span(it, ColourRole::Dim)));
+                first_fitting(labels, row.width.saturating_sub(cells(sums.width() + 1)))
+                    .render(row, buffer);
+                sums.render(row, buffer);
+            }
+        }
+    }
+}

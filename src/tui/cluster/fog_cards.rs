@@ -1,0 +1,98 @@
+//! Cards in the fog of war. Each shows what its replica told the observer last, or `?`.
+
+use ratatui::text::Line;
+
+use crate::{
+    base::{NodeId, SimTime},
+    lab::{LastKnownState, Observer, ReportKind},
+    sentences::short_duration,
+    terminal::theme::{ColourRole, Styles},
+};
+
+use super::{
+    card::{Card, Face},
+    key_view::KeyView,
+};
+
+/// Returns the card of each replica as far as `observer` knows it.
+pub(super) fn fog_cards(view: &KeyView, observer: Observer, styles: Styles<'_>) -> Vec<Card> {
+    let snapshot = &view.snapshot;
+    let Ok(knowledge) = snapshot.knowledge(observer) else {
+        return snapshot.node_ids().map(|_| Card::default()).collect();
+    };
+    let fog = Fog {
+        view,
+        observer,
+        is_complete: knowledge.is_complete,
+        styles,
+    };
+    let known = snapshot.node_ids().zip(&knowledge.replicas);
+    known.map(|(node, known)| fog.card(node, known)).collect()
+}
+
+struct Fog<'a> {
+    view: &'a KeyView,
+    observer: Observer,
+    /// False if the observer's early messages are forgotten.
+    is_complete: bool,
+    styles: Styles<'a>,
+}
+
+impl Fog<'_> {
+    fn card(&self, node: NodeId, known: &LastKnownState) -> Card {
+        let snapshot = &self.view.snapshot;
+        let mut card = match &known.report {
+            Some(report) => self.view.card_of_state(&report.held),
+            None => Card::default(),
+        };
+        let mut notes = self.report_note(known);
+        if let Observer::Replica(own) = self.observer {
+            if own == node && snapshot.is_up(own) {
+                card = self.view.card_of_state(self.view.held(own));
+                notes = vec!["itself".to_owned()];
+            } else if own == node {
+                notes = vec!["does not run".to_owned()];
+            }
+            if !self.view.is_owner(node) {
+                card.face = Face::NoCopy;
+                card.version.clear();
+            }
+            if snapshot.is_up(own) && snapshot.replica(own).believes_down.contains(&node) {
+                notes = vec!["believed down".to_owned(), "down?".to_owned()];
+            }
+        }
+        // The number of all updates of a counter or a set is more than the observer can know.
+        if snapshot.view.settings.is_crdt(self.view.key()) {
+            card.version.clear();
+        }
+        let line = |note: String| Line::from(self.styles.span(note, ColourRole::Text));
+        card.badges = vec![notes.into_iter().map(line).collect()];
+        card
+    }
+
+    /// Returns the forms of the note on when the observer last heard from a replica.
+    fn report_note(&self, known: &LastKnownState) -> Vec<String> {
+        let is_client = matches!(self.observer, Observer::Client(_));
+        if let Some(report) = &known.report {
+            let verb = match report.kind {
+                ReportKind::Holds => "said",
+                ReportKind::Answers => "read",
+                ReportKind::Acknowledges => "took it",
+            };
+            return self.dated(verb, report.at);
+        }
+        let never = match known.last_message_at {
+            Some(at) if is_client => return self.dated("answered", at),
+            Some(at) => return self.dated("heard", at),
+            None if is_client => "no answer from it",
+            None if self.is_complete => "never heard from",
+            None => "silent lately",
+        };
+        vec![never.to_owned(), "silent".to_owned()]
+    }
+
+    fn dated(&self, verb: &str, at: SimTime) -> Vec<String> {
+        let age = short_duration(self.view.snapshot.view.position.at.since(at));
+        vec![format!("{verb} {age} ago"), format!("{age} ago"), age]
+    }
+}

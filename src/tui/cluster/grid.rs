@@ -1,0 +1,252 @@
+//! The arrangement in several rows: low cards by zone or side, or one stack on a narrow screen.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect},
+    text::Line,
+};
+
+use crate::{
+    base::NodeId,
+    terminal::{
+        paint::{cells, clip},
+        theme::ColourRole,
+    },
+};
+
+use super::{
+    canvas::{Canvas, first_fitting},
+    chips::Chip,
+    lanes::{arrival_forms, arrivals},
+    scene::{Placement, Scene},
+};
+
+const MIN_CARD_WIDTH: u16 = 15;
+const MAX_CARD_HEIGHT: u16 = 6;
+/// The columns on the right of a stack, for its wires.
+const WIRE_COLUMNS: u16 = 10;
+const MAX_WIRES: usize = 2;
+
+pub(super) struct CardGrid<'a> {
+    scene: &'a Scene<'a>,
+    area: Rect,
+    /// Each with the row of its name.
+    cards: Vec<Placement>,
+    dividers: Vec<Divider>,
+    is_stack: bool,
+}
+
+/// A row above a group of cards.
+struct Divider {
+    y: u16,
+    /// The name of a zone; `None` for a wall.
+    zone: Option<String>,
+}
+
+struct Group {
+    nodes: Vec<NodeId>,
+    is_behind_wall: bool,
+    zone: Option<String>,
+}
+
+impl<'a> CardGrid<'a> {
+    /// Arranges the cards one below the other; `None` if they do not fit.
+    pub(super) fn stack(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
+        let groups = groups(scene, nodes, false);
+        let cards = Rect::new(
+            area.x,
+            area.y,
+            area.width.checked_sub(WIRE_COLUMNS)?,
+            area.height,
+        );
+        let grid = Self::arrange(scene, &groups, cards, 1)?;
+        Some(Self {
+            area,
+            is_stack: true,
+            ..grid
+        })
+    }
+
+    /// Arranges the cards in rows; `None` if they do not fit.
+    pub(super) fn rows(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
+        let most = usize::from((area.width + 1) / (MIN_CARD_WIDTH + 1)).max(1);
+        [scene.has_zones(), false].into_iter().find_map(|by_zone| {
+            let groups = groups(scene, nodes, by_zone);
+            let largest = groups.iter().map(|group| group.nodes.len()).max()?;
+            let columns = largest.div_ceil(largest.div_ceil(most));
+            let grid = Self::arrange(scene, &groups, area, columns)?;
+            (grid.cards[0].area.height > 2).then_some(grid)
+        })
+    }
+
+    fn arrange(scene: &'a Scene<'a>, groups: &[Group], area: Rect, columns: usize) -> Option<Self> {
+        let rows: usize = groups
+            .iter()
+            .map(|it| it.nodes.len().div_ceil(columns))
+            .sum();
+        let dividers: usize = groups
+            .iter()
+            .map(|it| usize::from(it.is_behind_wall) + usize::from(it.zone.is_some()))
+            .sum();
+        let pitch = area
+            .height
+            .checked_sub(cells(dividers))?
+            .checked_div(cells(rows))?;
+        let gap = u16::from(pitch > 4);
+        let height = (pitch - gap).min(MAX_CARD_HEIGHT + 1);
+        let width = ((area.width + 1) / cells(columns)).checked_sub(1)?;
+        if height < 2 || width < MIN_CARD_WIDTH {
+            return None;
+        }
+        let mut grid = Self {
+            scene,
+            area,
+            cards: Vec::new(),
+            dividers: Vec::new(),
+            is_stack: false,
+        };
+        let mut y = area.y;
+        for group in groups {
+            if group.is_behind_wall {
+                grid.dividers.push(Divider { y, zone: None });
+                y += 1;
+            }
+            if group.zone.is_some() {
+                grid.dividers.push(Divider {
+                    y,
+                    zone: group.zone.clone(),
+                });
+                y += 1;
+            }
+            for row in group.nodes.chunks(columns) {
+                for (column, &node) in (0..).zip(row) {
+                    let area = Rect::new(area.x + column * (width + 1), y, width, height);
+                    grid.cards.push(Placement { node, area });
+                }
+                y += height + gap;
+            }
+        }
+        Some(grid)
+    }
+
+    /// Draws the picture. Returns the place of each replica.
+    pub(super) fn draw(self, buffer: &mut Buffer) -> Vec<Placement> {
+        let scene = self.scene;
+        let has_wires = self.is_stack && self.wired_chips().count() <= MAX_WIRES;
+        let mut bodies = Vec::new();
+        for &Placement { node, area } in &self.cards {
+            let name = Rect { height: 1, ..area };
+            let client = scene
+                .clients
+                .iter()
+                .find(|line| line.node == node && line.operation.is_some());
+            let mut remarks: Vec<Line<'static>> = Vec::new();
+            if let Some(client) = client {
+                remarks.extend(client.forms.iter().skip(1).cloned());
+            }
+            if let Some(chip) = arrivals(scene, node).next()
+                && !has_wires
+            {
+                remarks.extend(arrival_forms(scene, chip, "▼ "));
+            }
+            scene.draw_name(Placement { node, area: name }, remarks, buffer);
+            let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
+            bodies.push(Placement { node, area });
+        }
+        scene.draw_cards(scene.focus(), &bodies, buffer);
+        let mut canvas = Canvas::new(self.area, buffer);
+        for divider in &self.dividers {
+            self.draw_divider(&mut canvas, divider);
+        }
+        if has_wires {
+            self.draw_wires(&mut canvas, &bodies);
+        }
+        self.cards
+    }
+
+    fn draw_divider(&self, canvas: &mut Canvas<'_>, divider: &Divider) {
+        let styles = self.scene.styles;
+        let Rect { x, width, .. } = self.area;
+        let (rule, role, label) = match &divider.zone {
+            Some(zone) => (
+                "─",
+                ColourRole::Border,
+                Some(styles.span(zone, ColourRole::Title).into()),
+            ),
+            None => (
+                "━",
+                ColourRole::Trouble,
+                first_fitting(self.scene.wall_labels(), width),
+            ),
+        };
+        canvas.put(x, divider.y, styles.span(rule.repeat(width.into()), role));
+        if let Some(mut label) = label {
+            label.push_span(" ");
+            canvas.put(x, divider.y, label);
+        }
+    }
+
+    fn wired_chips(&self) -> impl Iterator<Item = &Chip> {
+        self.scene
+            .chips
+            .iter()
+            .filter(|chip| !chip.message.is_blocked())
+    }
+
+    /// Draws a wire for each message on the right of a stack, the shortest next to the cards.
+    fn draw_wires(&self, canvas: &mut Canvas<'_>, cards: &[Placement]) {
+        let styles = self.scene.styles;
+        let card_of = |node| {
+            cards
+                .iter()
+                .find(|card| card.node == node)
+                .map(|card| card.area)
+        };
+        let mut wires: Vec<(&Chip, Rect, Rect)> = self
+            .wired_chips()
+            .filter_map(|chip| Some((chip, card_of(chip.message.from)?, card_of(chip.message.to)?)))
+            .collect();
+        wires.sort_by_key(|(_, from, to)| from.y.abs_diff(to.y));
+        let mut chips = Vec::new();
+        for (index, (chip, from, to)) in (0..).zip(wires) {
+            let edge = from.right();
+            let x = edge + 3 + 4 * index;
+            let start = from.y + from.height / 2;
+            let end = to.y + to.height / 2;
+            canvas.put(edge, end, styles.span("◄", ColourRole::Dim));
+            let corners = [(edge, start), (x, start), (x, end), (edge, end)].map(Position::from);
+            canvas.path(&corners, styles.style(ColourRole::Border));
+            let covered = 1 + chip.covered(
+                start.abs_diff(end).saturating_sub(2),
+                self.scene.snapshot.view.position.at,
+            );
+            let y = if end > start {
+                start + covered
+            } else {
+                start - covered
+            };
+            chips.push((chip, Position::new(x - 1, y)));
+        }
+        for (chip, at) in chips {
+            let label = chip.label(&self.scene.views);
+            let text = clip(label.forms.last().map_or("", String::as_str), 2, "…");
+            canvas.put(at.x, at.y, label.span(&text, styles));
+        }
+    }
+}
+
+fn groups(scene: &Scene<'_>, nodes: &[NodeId], by_zone: bool) -> Vec<Group> {
+    let mut groups = Vec::new();
+    let is_together =
+        |one: &NodeId, other: &NodeId| !by_zone || scene.zone_name(*one) == scene.zone_name(*other);
+    for (side_index, side) in scene.sides(nodes).iter().enumerate() {
+        for (index, zone) in side.chunk_by(is_together).enumerate() {
+            groups.push(Group {
+                nodes: zone.to_vec(),
+                is_behind_wall: side_index > 0 && index == 0,
+                zone: by_zone.then(|| scene.zone_name(zone[0]).to_owned()),
+            });
+        }
+    }
+    groups
+}

@@ -1,0 +1,339 @@
+//! One key of a snapshot, and the cards that show it.
+
+use ratatui::text::Line;
+
+use crate::{
+    base::{KeyId, NodeId, SimDuration, WriteId},
+    data::{CrdtState, CrdtUpdate, KeyState, Value, Version},
+    lab::{ReplicaFreshness, Snapshot},
+    sentences::short_duration,
+    sim::NodeStatus,
+    terminal::{
+        paint::clip,
+        theme::{ColourRole, Styles},
+    },
+};
+
+use super::{
+    card::{Card, Face, SetChange, SetElement, Sibling},
+    labels::ValueLabels,
+};
+
+/// The columns of a value in a note or a badge.
+const NOTE_VALUE_WIDTH: usize = 8;
+
+/// A snapshot whose answers are about one key.
+pub(super) struct KeyView {
+    pub(super) snapshot: Snapshot,
+    pub(super) labels: ValueLabels,
+}
+
+/// Returns the text that decides the colour of a value. A deleted value is grey.
+pub(super) fn colour_of(value: &Value) -> String {
+    if value.is_tombstone() {
+        String::new()
+    } else {
+        value.to_string()
+    }
+}
+
+/// Returns the version that a write made, while the ledger remembers it.
+pub(super) fn find_version(snapshot: &Snapshot, write: WriteId) -> Option<&Version> {
+    let ledger = snapshot.run.ledger();
+    if let Some(record) = ledger.find(write) {
+        return Some(&record.version);
+    }
+    let keys = snapshot.run.simulation().key_ids();
+    keys.filter_map(|key| ledger.initial_version(key))
+        .find(|version| version.id == write)
+}
+
+/// Returns `v2`, or nothing for a write that is forgotten.
+pub(super) fn short_version(snapshot: &Snapshot, write: WriteId) -> String {
+    let number = snapshot.version_number(write);
+    number.map_or_else(String::new, |number| format!("v{number}"))
+}
+
+impl KeyView {
+    pub(super) fn new(snapshot: &Snapshot, key: KeyId) -> Self {
+        let snapshot = snapshot.with_focus(key);
+        Self {
+            labels: ValueLabels::of(&snapshot, snapshot.focus),
+            snapshot,
+        }
+    }
+
+    pub(super) fn key(&self) -> KeyId {
+        self.snapshot.focus
+    }
+
+    pub(super) fn held(&self, node: NodeId) -> &KeyState {
+        self.snapshot.run.simulation().held(node, self.key())
+    }
+
+    pub(super) fn is_owner(&self, node: NodeId) -> bool {
+        self.snapshot.replica(node).owns[self.key().index()]
+    }
+
+    /// Returns the card of a replica as the observer of the whole run sees it.
+    pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
+        if self.snapshot.hidden_replica() == Some(node) {
+            return Card::default();
+        }
+        let mut card = if self.is_owner(node) {
+            Card {
+                note: self.note(node),
+                ..self.card_of_state(self.held(node))
+            }
+        } else {
+            Card {
+                face: Face::NoCopy,
+                ..Card::default()
+            }
+        };
+        card.is_crashed = self.snapshot.replica(node).status == NodeStatus::Crashed;
+        card.badges = self.badges(node, styles);
+        card
+    }
+
+    /// Returns a card with the value and the version of a state.
+    pub(super) fn card_of_state(&self, held: &KeyState) -> Card {
+        if let Some(state) = held.as_crdt() {
+            return self.crdt_card(state);
+        }
+        match held.versions() {
+            [] => Card {
+                face: Face::Absent("nothing"),
+                version: vec!["no version".to_owned(), "-".to_owned()],
+                ..Card::default()
+            },
+            [version] => Card {
+                colour: colour_of(&version.value),
+                face: self.face(&version.value),
+                version: vec![
+                    format!("version {}", version.number),
+                    format!("v{}", version.number),
+                ],
+                ..Card::default()
+            },
+            versions => {
+                let sibling = |version: &Version| Sibling {
+                    colour: colour_of(&version.value),
+                    text: self.labels.text(&version.value),
+                    version: format!("v{}", version.number),
+                };
+                Card {
+                    face: Face::Siblings(versions.iter().map(|it| sibling(it)).collect()),
+                    ..Card::default()
+                }
+            }
+        }
+    }
+
+    fn face(&self, value: &Value) -> Face {
+        if value.is_tombstone() {
+            return Face::Absent("deleted");
+        }
+        match self.labels.fields(value) {
+            Some(fields) => Face::Fields(fields),
+            None => Face::Value(self.labels.text(value)),
+        }
+    }
+
+    fn crdt_card(&self, state: &CrdtState) -> Card {
+        let records = || self.snapshot.run.ledger().records(self.key());
+        let missing = records().filter(|it| !state.seen().covers(it.version.dot));
+        let total = self.update_count();
+        let seen = total.saturating_sub(missing.count());
+        let noun = if total == 1 { "update" } else { "updates" };
+        let value = &state.as_version().value;
+        let face = match value {
+            Value::Set(elements) => Face::Set(self.set_elements(elements, state)),
+            _ => self.face(value),
+        };
+        Card {
+            colour: colour_of(value),
+            face,
+            version: vec![
+                format!("has {seen} of {total} {noun}"),
+                format!("{seen}/{total}"),
+            ],
+            ..Card::default()
+        }
+    }
+
+    /// Returns the number of updates of a counter or a set, forgotten ones included.
+    pub(super) fn update_count(&self) -> usize {
+        let ledger = self.snapshot.run.ledger();
+        let initial = ledger.initial_version(self.key()).map_or(0, |it| it.number);
+        let newest = ledger.records(self.key()).last();
+        newest.map_or(0, |it| it.version.number.saturating_sub(initial) as usize)
+    }
+
+    /// Lists the elements of a set, and marks the changes that some replica has yet to receive.
+    fn set_elements(&self, elements: &[Value], state: &CrdtState) -> Vec<SetElement> {
+        let element = |value: &Value, change| SetElement {
+            text: value.to_string(),
+            change,
+        };
+        let mut listed: Vec<SetElement> = elements.iter().map(|it| element(it, None)).collect();
+        for record in self.snapshot.run.ledger().records(self.key()) {
+            let Value::Update(update) = &record.version.value else {
+                continue;
+            };
+            if record.consistent.is_some() || !state.seen().covers(record.version.dot) {
+                continue;
+            }
+            match &**update {
+                CrdtUpdate::Add(value) => {
+                    if let Some(index) = elements.iter().position(|it| it == value) {
+                        listed[index].change = Some(SetChange::Added);
+                    }
+                }
+                CrdtUpdate::Remove(value) if !elements.contains(value) => {
+                    listed.push(element(value, Some(SetChange::Removed)));
+                }
+                _ => {}
+            }
+        }
+        listed.sort_by(|one, other| one.text.cmp(&other.text));
+        listed.dedup_by(|one, other| one.text == other.text);
+        listed
+    }
+
+    /// Returns the forms of the most important note on a replica's version.
+    fn note(&self, node: NodeId) -> Vec<String> {
+        let snapshot = &self.snapshot;
+        let held = self.held(node);
+        let term = snapshot.replica(node).member.as_ref().map(|it| it.term);
+        let term_note = term.map(|term| vec![format!("term {term}")]);
+        if held.as_crdt().is_some() {
+            return Vec::new();
+        }
+        if self.has_rival_primaries() {
+            return term_note.unwrap_or_default();
+        }
+        match snapshot.freshness(node) {
+            ReplicaFreshness::Hidden => return Vec::new(),
+            ReplicaFreshness::InConflict => return vec!["conflict".to_owned()],
+            ReplicaFreshness::Stale(stale) if stale.versions > 0 => {
+                return vec![format!("{} behind", stale.versions), "behind".to_owned()];
+            }
+            ReplicaFreshness::Stale(_) => return vec!["behind".to_owned()],
+            ReplicaFreshness::Fresh => {}
+        }
+        let unconfirmed = &snapshot.convergence.unconfirmed;
+        if held
+            .versions()
+            .iter()
+            .any(|it| unconfirmed.contains(&it.id))
+        {
+            return vec!["unconfirmed".to_owned(), "no OK".to_owned()];
+        }
+        if let Some(lost) = self.value_lost_at(node) {
+            return vec![format!("was {}", self.labels.short(lost, NOTE_VALUE_WIDTH))];
+        }
+        if term > Some(1) {
+            term_note.unwrap_or_default()
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Returns true if two members of one replica set both believe that they are its primary.
+    fn has_rival_primaries(&self) -> bool {
+        let view = &self.snapshot.view;
+        let leaders = view.replicas.iter().filter(|replica| {
+            replica.member.is_some() && replica.role_label.as_ref().is_some_and(|it| it.is_leader)
+        });
+        view.settings.regions().is_none() && leaders.count() > 1
+    }
+
+    /// Returns the value of a lost write that this replica had accepted, while it holds the winner.
+    fn value_lost_at(&self, node: NodeId) -> Option<&Value> {
+        let loss = self
+            .snapshot
+            .losses
+            .iter()
+            .rfind(|it| it.key == self.key())?;
+        let (winner, ..) = loss.dropped_for?;
+        let record = self.snapshot.run.ledger().record(loss.key, loss.write)?;
+        let was_held =
+            record.coordinator == node && record.reflected(node) == Some(record.accepted.at);
+        let holds_winner = self.held(node).contains_id(winner);
+        (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
+    }
+
+    fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
+        let snapshot = &self.snapshot;
+        let replica = snapshot.replica(node);
+        let text = |text: String| styles.span(text, ColourRole::Text);
+        let mut badges = Vec::new();
+        for hint in &replica.hints {
+            let target = snapshot.replica_name(hint.target);
+            let leads = [
+                format!("hint for {target} "),
+                format!("hint→{} ", clip(target, 3, "…")),
+                "hint".to_owned(),
+            ];
+            badges.extend(self.write_badge(hint.write, &leads, styles));
+        }
+        for waiting in &replica.held_back {
+            let leads = ["holds back ".to_owned(), "waits".to_owned()];
+            badges.extend(self.write_badge(waiting.write, &leads, styles));
+        }
+        let suspected = replica.believes_down.iter().find(|it| snapshot.is_up(**it));
+        if let Some(other) = suspected
+            && snapshot.is_up(node)
+        {
+            let name = snapshot.replica_name(*other);
+            let forms = [
+                format!("thinks {name} is down"),
+                format!("{name} down?"),
+                "down?".to_owned(),
+            ];
+            badges.push(forms.map(|form| Line::from(text(form))).into());
+        }
+        if replica.skew != 0 {
+            let amount = short_duration(SimDuration(replica.skew.unsigned_abs()));
+            let (word, sign) = if replica.skew > 0 {
+                ("ahead", '+')
+            } else {
+                ("behind", '-')
+            };
+            let forms = [
+                format!("clock {amount} {word}"),
+                format!("clock {sign}{amount}"),
+                format!("{sign}{amount}"),
+            ];
+            badges.push(
+                forms
+                    .map(|form| Line::from(styles.span(form, ColourRole::Trouble)))
+                    .into(),
+            );
+        }
+        badges
+    }
+
+    /// Returns the forms of a badge with a write of this key: each of `leads`, and the write's chip.
+    fn write_badge(
+        &self,
+        write: WriteId,
+        leads: &[String],
+        styles: Styles<'_>,
+    ) -> Option<Vec<Line<'static>>> {
+        let version = find_version(&self.snapshot, write).filter(|it| it.key == self.key())?;
+        let colour = colour_of(&version.value);
+        let labels = [
+            self.labels.short(&version.value, NOTE_VALUE_WIDTH),
+            format!("v{}", version.number),
+        ];
+        let mut forms = Vec::new();
+        for lead in leads {
+            for label in &labels {
+                forms.push(styles.span(lead, ColourRole::Text) + styles.chip(&colour, label));
+            }
+        }
+        Some(forms)
+    }
+}

@@ -1,0 +1,157 @@
+//! Short texts for the values of a key. Of long values they keep the part that differs.
+
+use serde_json::{Map, Value as Json};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    base::KeyId,
+    data::{CrdtUpdate, Value},
+    lab::Snapshot,
+    terminal::{paint::clip, theme::compact_value},
+};
+
+/// The number of recent writes that are compared.
+const COMPARED_WRITES: usize = 8;
+/// A shorter beginning that all values share is not worth leaving out.
+const MIN_SHARED_PREFIX: usize = 12;
+
+/// What the values of one key have in common.
+#[derive(Debug, Default)]
+pub(super) struct ValueLabels {
+    /// The distinct values that replicas hold or that were written lately.
+    values: Vec<Value>,
+    /// The fields of JSON objects that are equal in all values.
+    equal_fields: Vec<String>,
+    /// The whole words with which all values begin.
+    shared_prefix: String,
+}
+
+/// The fields of a JSON object that are worth showing.
+#[derive(Debug, Clone)]
+pub(super) struct Fields {
+    pub(super) differing: Vec<(String, String)>,
+    pub(super) equal: usize,
+}
+
+impl ValueLabels {
+    pub(super) fn of(snapshot: &Snapshot, key: KeyId) -> Self {
+        let ledger = snapshot.run.ledger();
+        let simulation = snapshot.run.simulation();
+        let mut values: Vec<&Value> = ledger.records(key).map(|it| &it.version.value).collect();
+        values.reverse();
+        values.extend(ledger.initial_version(key).map(|version| &version.value));
+        values.truncate(COMPARED_WRITES);
+        for node in simulation.node_ids() {
+            let held = simulation.held(node, key).versions();
+            values.extend(held.iter().map(|version| &version.value));
+        }
+        values.retain(|value| !matches!(value, Value::Tombstone | Value::Update(_)));
+        values.sort();
+        values.dedup();
+        let texts: Vec<String> = values.iter().map(ToString::to_string).collect();
+        Self {
+            values: values.into_iter().cloned().collect(),
+            equal_fields: equal_fields(&texts),
+            shared_prefix: shared_prefix(&texts).to_owned(),
+        }
+    }
+
+    /// Returns the texts that cards may have to show in block letters.
+    pub(super) fn words(&self) -> Vec<String> {
+        self.values.iter().map(|value| self.text(value)).collect()
+    }
+
+    /// Returns a value without the parts that all values share.
+    pub(super) fn text(&self, value: &Value) -> String {
+        let text = match value {
+            Value::Tombstone => return "deleted".to_owned(),
+            Value::Update(update) => return update_text(update),
+            _ => value.to_string(),
+        };
+        if let Some(fields) = self.fields(value) {
+            let values: Vec<String> = fields.differing.into_iter().map(|(_, it)| it).collect();
+            return values.join(", ");
+        }
+        match text.strip_prefix(&self.shared_prefix) {
+            Some(rest) if !self.shared_prefix.is_empty() => format!("…{rest}"),
+            _ => compact_value(&text).into_owned(),
+        }
+    }
+
+    /// Returns [`Self::text`] in at most `width` columns.
+    pub(super) fn short(&self, value: &Value, width: usize) -> String {
+        clip(&self.text(value), width, "…")
+    }
+
+    /// Returns the fields of a JSON object that has several.
+    pub(super) fn fields(&self, value: &Value) -> Option<Fields> {
+        let Value::Text(text) = value else {
+            return None;
+        };
+        let object = parse_object(text).filter(|object| object.len() > 1)?;
+        let count = object.len();
+        let differing: Vec<(String, String)> = object
+            .into_iter()
+            .filter(|(name, _)| !self.equal_fields.contains(name))
+            .map(|(name, value)| (name, field_text(value)))
+            .collect();
+        Some(Fields {
+            equal: count - differing.len(),
+            differing,
+        })
+    }
+}
+
+fn update_text(update: &CrdtUpdate) -> String {
+    match update {
+        CrdtUpdate::Add(element) => format!("+ {element}"),
+        CrdtUpdate::Remove(element) => format!("- {element}"),
+        CrdtUpdate::Increment(_) | CrdtUpdate::Decrement(_) => update.to_string(),
+    }
+}
+
+fn field_text(value: Json) -> String {
+    match value {
+        Json::String(text) if !text.contains(char::is_control) => text,
+        other => other.to_string(),
+    }
+}
+
+fn parse_object(text: &str) -> Option<Map<String, Json>> {
+    if !text.starts_with('{') {
+        return None;
+    }
+    serde_json::from_str(text).ok()
+}
+
+fn equal_fields(texts: &[String]) -> Vec<String> {
+    let objects: Vec<_> = texts.iter().filter_map(|text| parse_object(text)).collect();
+    let [first, others @ ..] = &objects[..] else {
+        return Vec::new();
+    };
+    let equal: Vec<String> = first
+        .iter()
+        .filter(|(name, value)| others.iter().all(|other| other.get(*name) == Some(value)))
+        .map(|(name, _)| name.clone())
+        .collect();
+    // Each value keeps at least one field.
+    if objects.iter().any(|object| object.len() == equal.len()) {
+        return Vec::new();
+    }
+    equal
+}
+
+fn shared_prefix(texts: &[String]) -> &str {
+    let [first, _, ..] = texts else {
+        return "";
+    };
+    if first.starts_with('{') {
+        return "";
+    }
+    let word_ends = first.match_indices(' ').map(|(index, _)| &first[..=index]);
+    let shared = word_ends.take_while(|prefix| texts.iter().all(|text| text.starts_with(prefix)));
+    shared
+        .last()
+        .filter(|prefix| prefix.width() >= MIN_SHARED_PREFIX)
+        .unwrap_or_default()
+}

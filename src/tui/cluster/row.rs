@@ -1,0 +1,401 @@
+//! The arrangement with all cards in one row.
+//!
+//! ```text
+//! eu ──────────────────────   us ─────────   zones
+//!      ╭─── load balancer ────────╮          balancer
+//! Ann wrote green OK     Ben read blue       clients
+//!      │                          │          stems, or the bracket of a write
+//! 1 oslo       2 lima     ┃   3 tokyo        names
+//! ░░░░░░░░░░   ░░░░░░░░░░ ┃   ░░░░░░░░░░     cards, for each shown key
+//!      ╰── v2 ► ──╯       ┃                  band
+//! ```
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Position, Rect},
+    text::Line,
+    widgets::Widget,
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    base::NodeId,
+    terminal::{
+        paint::{cells, clip},
+        theme::ColourRole,
+    },
+};
+
+use super::{
+    band::Band,
+    canvas::{Canvas, middle},
+    clients::{AnchoredLine, ClientLine, client_lines, draw_lines, is_balanced},
+    counter_sums::{SUM_ROWS, is_counter},
+    quorum::{Bracket, Quorums, write_remark},
+    scene::{Placement, Scene},
+    strip::{STRIP_HEIGHT, Strip, strip_cells},
+};
+
+const MIN_CARD_WIDTH: u16 = 11;
+/// A single card is no wider than one of two.
+const MAX_CARD_WIDTH: u16 = 96;
+const MAX_KEY_WIDTH: usize = 9;
+/// The rows of a card, and the fewest that still hold block letters.
+const CARD_HEIGHT: u16 = 8;
+const LOW_CARD_HEIGHT: u16 = 6;
+const BAND_HEIGHT: u16 = 4;
+
+/// The rows of each part, from the top.
+#[derive(Debug, Default, Clone, Copy)]
+struct Heights {
+    zones: u16,
+    balancer: u16,
+    clients: u16,
+    stems: u16,
+    strip: u16,
+    names: u16,
+    /// The rows of the cards of all keys.
+    cards: u16,
+}
+
+pub(super) struct CardRow<'a> {
+    scene: &'a Scene<'a>,
+    area: Rect,
+    /// The columns of each card, from left to right.
+    columns: Vec<Placement>,
+    /// The column of each wall.
+    walls: Vec<u16>,
+}
+
+impl<'a> CardRow<'a> {
+    /// Arranges a card for each of `nodes`; `None` if the cards would be too narrow.
+    pub(super) fn new(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
+        let sides = scene.sides(nodes);
+        let count = cells(nodes.len());
+        let wall_count = cells(sides.len().saturating_sub(1));
+        let key_width = key_column_width(scene);
+        let room = area.width.saturating_sub(key_width);
+        let gap = match room / count.max(1) {
+            0..=16 => 1,
+            17..=22 => 2,
+            _ => 3,
+        };
+        let wall_gap = if gap == 1 { 3 } else { 5 };
+        let gaps = (count.checked_sub(1)? - wall_count) * gap + wall_count * wall_gap;
+        let width = (room.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
+        // A partition may narrow the cards a little, so that it does not change the arrangement.
+        if (room + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
+            return None;
+        }
+        let mut x = area.x + key_width + (room - gaps - width * count) / 2;
+        let mut columns = Vec::new();
+        let mut walls = Vec::new();
+        for side in sides {
+            if !columns.is_empty() {
+                walls.push(x - gap + wall_gap / 2);
+                x += wall_gap - gap;
+            }
+            for node in side {
+                let area = Rect::new(x, area.y, width, area.height);
+                columns.push(Placement { node, area });
+                x += width + gap;
+            }
+        }
+        Some(Self {
+            scene,
+            area,
+            columns,
+            walls,
+        })
+    }
+
+    fn has_strip(&self) -> bool {
+        self.columns.len() < self.scene.snapshot.view.replicas.len()
+    }
+
+    /// Gives out the rows, to the most important part first.
+    fn heights(&self) -> Heights {
+        let scene = self.scene;
+        let snapshot = scene.snapshot;
+        let keys = cells(scene.views.len());
+        let mut left = self.area.height;
+        let mut take = |rows: u16| {
+            let taken = if rows <= left { rows } else { 0 };
+            left -= taken;
+            taken
+        };
+        let mut heights = Heights {
+            cards: take(keys),
+            names: take(1),
+            ..Heights::default()
+        };
+        heights.cards += take(keys);
+        heights.clients = take(1);
+        heights.cards += take(1) + take(1);
+        if self.has_strip() {
+            heights.strip = take(STRIP_HEIGHT);
+        }
+        // Two rows for messages come before block letters, which need a card of six rows.
+        let mut band = take(2);
+        if keys == 1 {
+            heights.cards += take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
+        } else {
+            heights.cards += take(keys);
+        }
+        if snapshot
+            .view
+            .active_clients()
+            .any(|(_, it)| is_balanced(it))
+            && !scene.is_foggy()
+        {
+            heights.balancer = take(1);
+        }
+        if band > 0 {
+            band += take(1);
+        }
+        heights.stems = take(1);
+        if scene.has_zones() {
+            heights.zones = take(1);
+        }
+        take(BAND_HEIGHT - band);
+        if snapshot.scenario.workload.is_some() || is_counter(scene) {
+            take(SUM_ROWS);
+        }
+        let most = (self.columns[0].area.width / 3 + 2).clamp(CARD_HEIGHT, 2 * CARD_HEIGHT);
+        while heights.cards < most.max(5 * keys) && take(1) == 1 {
+            heights.cards += 1;
+        }
+        heights
+    }
+
+    fn in_rows(&self, rows: Rect) -> Vec<Placement> {
+        let place = |column: &Placement| Placement {
+            node: column.node,
+            area: column.area.intersection(rows),
+        };
+        self.columns.iter().map(place).collect()
+    }
+
+    /// Draws the picture. Returns the place of each replica.
+    pub(super) fn draw(&self, buffer: &mut Buffer) -> Vec<Placement> {
+        let scene = self.scene;
+        let heights = self.heights();
+        let [zones, balancer, clients, strip, names, cards, band] =
+            self.area.layout(&Layout::vertical([
+                Constraint::Length(heights.zones),
+                Constraint::Length(heights.balancer),
+                Constraint::Length(heights.clients + heights.stems),
+                Constraint::Length(heights.strip),
+                Constraint::Length(heights.names),
+                Constraint::Length(heights.cards),
+                Constraint::Fill(1),
+            ]));
+        let mut quorums = Quorums::of(scene);
+        if band.height < 2 {
+            quorums.read = None;
+        }
+        if heights.stems == 0 || self.has_strip() {
+            quorums.write = None;
+        }
+        let mut places = Vec::new();
+        if heights.strip > 0 {
+            places = strip_cells(scene.snapshot.view.replicas.len(), strip);
+            let owners: Vec<NodeId> = self.columns.iter().map(|it| it.node).collect();
+            Strip {
+                scene,
+                owners: &owners,
+            }
+            .render(strip, buffer);
+        }
+        let anchors = if places.is_empty() {
+            &self.columns
+        } else {
+            &places
+        };
+        self.draw_zones(zones, buffer);
+        let lines = self.draw_clients(&quorums, anchors, clients, buffer);
+        self.draw_balancer(&lines, anchors, balancer, buffer);
+        for place in self.in_rows(names) {
+            let mut remarks = Vec::new();
+            if quorums.is_in_both(place.node) {
+                remarks.extend(
+                    ["IN BOTH", "BOTH"].map(|it| scene.styles.span(it, ColourRole::Title).into()),
+                );
+            }
+            scene.draw_name(place, remarks, buffer);
+        }
+        self.draw_cards(cards, buffer);
+        let band_widget = Band {
+            scene,
+            quorums: &quorums,
+            cards: &self.in_rows(cards),
+            walls: &self.walls,
+        };
+        band_widget.render(band, buffer);
+        let top = if heights.strip > 0 {
+            names.y
+        } else {
+            self.area.y
+        };
+        let bottom = band.bottom().min(band.y + 2 * BAND_HEIGHT);
+        self.draw_walls(
+            Rect::new(self.area.x, top, self.area.width, bottom - top),
+            buffer,
+        );
+        places.extend(self.in_rows(names.union(cards)));
+        places
+    }
+
+    fn draw_zones(&self, row: Rect, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let mut canvas = Canvas::new(row, buffer);
+        let is_together = |one: &Placement, other: &Placement| {
+            let has_wall = self
+                .walls
+                .iter()
+                .any(|x| (one.area.x..other.area.x).contains(x));
+            !has_wall && scene.zone_name(one.node) == scene.zone_name(other.node)
+        };
+        for zone in self.columns.chunk_by(is_together) {
+            let left = zone[0].area.left();
+            let width = usize::from(zone[zone.len() - 1].area.right() - left);
+            let name = clip(scene.zone_name(zone[0].node), width, "…");
+            let rule = format!(" {}", "─".repeat(width.saturating_sub(name.width() + 1)));
+            let name = scene.styles.span(name, ColourRole::Title);
+            canvas.put(
+                left,
+                row.y,
+                name + scene.styles.span(rule, ColourRole::Border),
+            );
+        }
+    }
+
+    /// Draws the clients and the bracket of the write. Returns the lines that had room.
+    fn draw_clients(
+        &self,
+        quorums: &Quorums<'_>,
+        anchors: &[Placement],
+        area: Rect,
+        buffer: &mut Buffer,
+    ) -> Vec<ClientLine> {
+        let styles = self.scene.styles;
+        let mut canvas = Canvas::new(area, buffer);
+        let mut lines = self.scene.clients.clone();
+        if let Some(read) = quorums.read {
+            lines = client_lines(&self.scene.views, Some(read.op), styles);
+        }
+        if let Some(write) = quorums.write {
+            // The stem of another client would seem to belong to the bracket.
+            lines.retain(|line| line.operation.is_some());
+            for line in &mut lines {
+                if line.operation == Some(write.op) {
+                    line.forms[0] = line.forms[1].clone();
+                    line.forms[0].extend(write_remark(write, styles));
+                }
+            }
+            let bracket = Bracket {
+                members: &write.answered,
+                cards: &self.columns,
+                corners: ["╭", "╮"],
+            };
+            bracket.draw(&mut canvas, area.y + 1, ColourRole::Text, styles);
+        }
+        lines.retain(|line| anchor_of(anchors, line.node).is_some());
+        let anchored = |line| AnchoredLine {
+            line,
+            anchor: anchor_of(anchors, line.node).unwrap_or(area.x),
+        };
+        let anchored: Vec<AnchoredLine<'_>> = lines.iter().map(anchored).collect();
+        let drawn = draw_lines(&mut canvas, &anchored, styles);
+        lines.truncate(drawn);
+        lines
+    }
+
+    /// Draws the load balancer, with a line to each replica that it has just chosen.
+    fn draw_balancer(
+        &self,
+        lines: &[ClientLine],
+        anchors: &[Placement],
+        row: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let styles = self.scene.styles;
+        let mut canvas = Canvas::new(row, buffer);
+        let centre = middle(row);
+        let chosen = lines.iter().filter(|line| line.is_balanced);
+        let columns: Vec<u16> = chosen
+            .filter_map(|line| anchor_of(anchors, line.node))
+            .collect();
+        let label = styles.span(" load balancer ", ColourRole::Raised);
+        let start = canvas.centred_on(centre, label.width());
+        for x in columns {
+            let corners = [(centre, row.y), (x, row.y), (x, row.y + 1)].map(Position::from);
+            canvas.path(&corners, styles.style(ColourRole::Text));
+        }
+        canvas.put(start, row.y, label);
+    }
+
+    fn draw_cards(&self, area: Rect, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let keys = scene.views.len();
+        let spacing = u16::from(usize::from(area.height) >= 4 * keys - 1);
+        let height = (area.height + spacing) / cells(keys) - spacing.min(area.height);
+        let rows = Layout::vertical(vec![Constraint::Length(height); keys])
+            .spacing(spacing)
+            .split(area);
+        for (view, row) in scene.views.iter().zip(rows.iter()) {
+            scene.draw_cards(view, &self.in_rows(*row), buffer);
+            if keys > 1 {
+                let name = clip(scene.snapshot.key_name(view.key()), MAX_KEY_WIDTH, "…");
+                let y = row.y + row.height.saturating_sub(1) / 2;
+                Canvas::new(*row, buffer).put(row.x, y, scene.styles.span(name, ColourRole::Dim));
+            }
+        }
+    }
+
+    /// Draws each wall through the whole picture, behind text, with its name at the foot.
+    fn draw_walls(&self, area: Rect, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let mut canvas = Canvas::new(area, buffer);
+        for &x in &self.walls {
+            let labels = scene.wall_labels();
+            let word_width = labels.last().map_or(0, Line::width);
+            let start = canvas.centred_on(x, word_width);
+            for y in (area.top()..area.bottom()).rev() {
+                if labels
+                    .iter()
+                    .any(|label| canvas.put_if_free(start, y, label))
+                {
+                    break;
+                }
+            }
+            for y in area.top()..area.bottom() {
+                canvas.put_behind_text(x, y, scene.styles.span("┃", ColourRole::Trouble));
+            }
+        }
+    }
+}
+
+fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {
+    let place = places.iter().find(|place| place.node == node)?;
+    Some(middle(place.area))
+}
+
+/// Returns the columns left of the cards that name the keys; none for a single key.
+fn key_column_width(scene: &Scene<'_>) -> u16 {
+    if scene.views.len() == 1 {
+        return 0;
+    }
+    let names = scene
+        .views
+        .iter()
+        .map(|view| scene.snapshot.key_name(view.key()));
+    cells(
+        names
+            .map(UnicodeWidthStr::width)
+            .max()
+            .unwrap_or(0)
+            .min(MAX_KEY_WIDTH)
+            + 1,
+    )
+}

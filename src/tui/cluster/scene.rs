@@ -1,0 +1,303 @@
+//! Everything that the picture shows, before it is arranged.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Rect, Size},
+    style::Modifier,
+    text::{Line, Span},
+    widgets::Widget,
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    base::{KeyId, NodeId},
+    lab::{Observer, Snapshot},
+    sim::NodeStatus,
+    terminal::{
+        paint::{cells, clip},
+        theme::{ColourRole, Styles},
+    },
+    tui::outage_label::OutageLabel,
+};
+
+use super::{
+    canvas::first_fitting,
+    card::{Card, CardWidget, Face},
+    chips::{Chip, MessageNote, chips},
+    clients::{ClientLine, client_lines},
+    fog_cards::fog_cards,
+    key_view::KeyView,
+    letters::LetterSize,
+};
+
+/// What the caller of the picture has chosen.
+#[derive(Debug, Clone, Default)]
+pub(super) struct SceneOptions {
+    pub(super) selected: Option<NodeId>,
+    /// Empty for the keys that the snapshot suggests.
+    pub(super) keys: Vec<KeyId>,
+    pub(super) note: Option<MessageNote>,
+    /// The picture shows only what this observer knows.
+    pub(super) observer: Option<Observer>,
+}
+
+pub(super) struct Scene<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) styles: Styles<'a>,
+    pub(super) selected: Option<NodeId>,
+    pub(super) observer: Option<Observer>,
+    /// The shown keys; at least one.
+    pub(super) views: Vec<KeyView>,
+    pub(super) clients: Vec<ClientLine>,
+    pub(super) chips: Vec<Chip>,
+    /// By replica, in the fog.
+    known_cards: Vec<Card>,
+}
+
+/// The place of a replica's cards in the picture.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Placement {
+    pub(super) node: NodeId,
+    pub(super) area: Rect,
+}
+
+impl<'a> Scene<'a> {
+    pub(super) fn new(snapshot: &'a Snapshot, styles: Styles<'a>, options: SceneOptions) -> Self {
+        let keys = match options.observer {
+            Some(_) => vec![snapshot.focus],
+            None if options.keys.is_empty() => snapshot.shown_keys(),
+            None => options.keys,
+        };
+        let mut scene = Self {
+            snapshot,
+            styles,
+            selected: options.selected,
+            observer: options.observer,
+            views: keys
+                .into_iter()
+                .map(|key| KeyView::new(snapshot, key))
+                .collect(),
+            clients: Vec::new(),
+            chips: Vec::new(),
+            known_cards: Vec::new(),
+        };
+        if let Some(observer) = options.observer {
+            scene.known_cards = fog_cards(&scene.views[0], observer, styles);
+        } else {
+            scene.clients = client_lines(&scene.views, None, styles);
+            scene.chips = chips(snapshot, options.note.as_ref());
+        }
+        scene
+    }
+
+    pub(super) fn is_foggy(&self) -> bool {
+        self.observer.is_some()
+    }
+
+    /// Returns the view of the key that the user has chosen, or else of the first one.
+    pub(super) fn focus(&self) -> &KeyView {
+        let focus = self.views.iter().find(|it| it.key() == self.snapshot.focus);
+        focus.unwrap_or(&self.views[0])
+    }
+
+    pub(super) fn card(&self, view: &KeyView, node: NodeId) -> Card {
+        match self.known_cards.get(node.index()) {
+            Some(card) => card.clone(),
+            None => view.card(node, self.styles),
+        }
+    }
+
+    /// Returns `nodes` by the side of a partition, and within a side by zone. No side is empty.
+    pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
+        let mut sides = self.snapshot.view.sides.clone();
+        if self.is_foggy() {
+            sides = vec![nodes.to_vec()];
+        }
+        let zones = &self.snapshot.view.zones;
+        for side in &mut sides {
+            side.retain(|node| nodes.binary_search(node).is_ok());
+            side.sort_by_cached_key(|node| zones.iter().position(|it| *it == zones[node.index()]));
+        }
+        sides.retain(|side| !side.is_empty());
+        sides
+    }
+
+    pub(super) fn has_zones(&self) -> bool {
+        let zones = &self.snapshot.view.zones;
+        zones.iter().any(|zone| *zone != zones[0])
+    }
+
+    pub(super) fn zone_name(&self, node: NodeId) -> &str {
+        self.snapshot
+            .replica(node)
+            .zone
+            .as_deref()
+            .unwrap_or("no zone")
+    }
+
+    /// Returns the replicas whose messages do not reach `node`, although no wall stands between them.
+    pub(super) fn cut_senders(&self, node: NodeId) -> Vec<NodeId> {
+        let view = &self.snapshot.view;
+        if view.partitions.is_empty() || self.is_foggy() {
+            return Vec::new();
+        }
+        let side = view.sides.iter().find(|side| side.contains(&node));
+        let neighbours = side.into_iter().flatten().copied();
+        neighbours
+            .filter(|from| self.snapshot.blocks(*from, node))
+            .collect()
+    }
+
+    /// Returns the words on a wall, the longest first.
+    pub(super) fn wall_labels(&self) -> Vec<Line<'static>> {
+        let word = self.styles.span("PARTITION", ColourRole::Trouble);
+        let view = &self.snapshot.view;
+        let stopped: u64 = view.partitions.iter().map(|it| it.dropped).sum();
+        let mut labels = vec![Line::from(word.clone())];
+        if stopped > 0 && view.sides.len() == 2 && !self.snapshot.has_question() {
+            let count = self
+                .styles
+                .span(format!(" × {stopped} stopped"), ColourRole::Dim);
+            labels.insert(0, word + count);
+        }
+        labels
+    }
+
+    /// Draws the cards of one key, all with letters of one size.
+    pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
+        let cards: Vec<Card> = placements
+            .iter()
+            .map(|it| self.card(view, it.node))
+            .collect();
+        let mut room = Size::new(u16::MAX, u16::MAX);
+        let mut words = view.labels.words();
+        for (card, placement) in cards.iter().zip(placements) {
+            room.width = room.width.min(placement.area.width);
+            room.height = room.height.min(card.face_height(placement.area.height));
+            if let Face::Value(word) = &card.face {
+                words.push(word.clone());
+            }
+        }
+        words.push("?".to_owned());
+        // An outline takes the first row, and ASCII has no half blocks.
+        if !self.styles.has_fills() && room.height < 7 || self.styles.glyphs.is_ascii() {
+            room = Size::ZERO;
+        }
+        let letters = LetterSize::largest(&words, room);
+        for (card, placement) in cards.iter().zip(placements) {
+            let styles = self.styles;
+            CardWidget {
+                card,
+                styles,
+                letters,
+            }
+            .render(placement.area, buffer);
+        }
+    }
+
+    /// Draws a replica's number and name. On the right stands its fault, or else the first of
+    /// `remarks` that fits, or else its role.
+    pub(super) fn draw_name(
+        &self,
+        placement: Placement,
+        remarks: Vec<Line<'static>>,
+        buffer: &mut Buffer,
+    ) {
+        let Placement { node, area } = placement;
+        let mut forms = self.fault(node);
+        forms.extend(remarks);
+        forms.extend(self.role(node));
+        let mut name = self.name(node, area.width);
+        let fault_width = self.fault(node).last().map_or(0, Line::width);
+        if fault_width > 0 && name.width() + fault_width >= usize::from(area.width) {
+            name = self.name(node, area.width.saturating_sub(cells(fault_width + 1)));
+        }
+        let free = area.width.saturating_sub(cells(name.width() + 1));
+        name.render(area, buffer);
+        if let Some(remark) = first_fitting(forms, free) {
+            remark.right_aligned().render(area, buffer);
+        }
+    }
+
+    fn name(&self, node: NodeId, width: u16) -> Line<'static> {
+        let is_selected = self.selected == Some(node);
+        // Only the first nine replicas have a key, and only a picture with a selection has keys.
+        let has_key = self.selected.is_some() && node.index() < 9;
+        let mut lead = if has_key {
+            format!("{} ", node.index() + 1)
+        } else {
+            String::new()
+        };
+        if is_selected {
+            lead.insert_str(0, if width >= 14 { " ► " } else { "►" });
+        }
+        let room = usize::from(width).saturating_sub(lead.width());
+        let mut name = clip(self.snapshot.replica_name(node), room, "…");
+        if is_selected && width >= 14 && name.width() < room {
+            name.push(' ');
+        }
+        let mut spans = [
+            self.styles.span(lead, ColourRole::Accent),
+            Span::styled(name, Modifier::BOLD),
+        ];
+        if is_selected {
+            for span in &mut spans {
+                span.style = span.style.patch(self.styles.style(ColourRole::Raised));
+            }
+        }
+        Line::from(spans.to_vec())
+    }
+
+    fn fault(&self, node: NodeId) -> Vec<Line<'static>> {
+        if self.is_foggy() {
+            return Vec::new();
+        }
+        let replica = self.snapshot.replica(node);
+        let senders = self.cut_senders(node);
+        let words = match OutageLabel::of_replica(replica) {
+            _ if replica.status == NodeStatus::Crashed => vec!["CRASHED", "DOWN"],
+            Some(outage) => vec![outage.large],
+            None if senders.is_empty() => Vec::new(),
+            None if senders
+                .iter()
+                .any(|other| self.snapshot.blocks(node, *other)) =>
+            {
+                vec!["LINK CUT", "CUT"]
+            }
+            None => vec!["ONE-WAY", "CUT"],
+        };
+        let line = |word| Line::from(self.styles.span(word, ColourRole::Trouble));
+        words.into_iter().map(line).collect()
+    }
+
+    fn role(&self, node: NodeId) -> Vec<Line<'static>> {
+        if self.is_foggy() {
+            return Vec::new();
+        }
+        let dim = |text: &str| Line::from(self.styles.span(text, ColourRole::Dim));
+        if let Some(role) = &self.snapshot.replica(node).role_label {
+            let colour = if role.is_leader {
+                ColourRole::Title
+            } else {
+                ColourRole::Dim
+            };
+            let forms = std::iter::once(&role.name).chain(&role.short);
+            return forms
+                .map(|form| Line::from(self.styles.span(&**form, colour)))
+                .collect();
+        }
+        if self.snapshot.hidden_replica() == Some(node) {
+            return Vec::new();
+        }
+        let held = self.focus().held(node);
+        let hidden = held
+            .hidden_versions()
+            .iter()
+            .filter(|it| !it.value.is_tombstone());
+        match (held.versions().len(), hidden.count()) {
+            (0 | 1, 0) => Vec::new(),
+            (0 | 1, hidden) => vec![dim(&format!("+{hidden} hidden"))],
+            (siblings, _) => vec![dim(&format!("{siblings} siblings"))],
+        }
+    }
+}

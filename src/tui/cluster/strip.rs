@@ -1,0 +1,109 @@
+//! A strip of all replicas in ring order, for a key that only a few of them own.
+
+use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
+
+use crate::{
+    base::NodeId,
+    terminal::{
+        paint::{cells, clip},
+        theme::ColourRole,
+    },
+};
+
+use super::{
+    canvas::Canvas,
+    quorum::Bracket,
+    scene::{Placement, Scene},
+};
+
+/// The strip, and the bracket below the owners.
+pub(super) const STRIP_HEIGHT: u16 = 2;
+
+pub(super) struct Strip<'a> {
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) owners: &'a [NodeId],
+}
+
+/// Returns the place of each replica in the first row of `area`. Many replicas share a cell.
+pub(super) fn strip_cells(count: usize, area: Rect) -> Vec<Placement> {
+    let width = usize::from(area.width);
+    let pitch = width / count.max(1);
+    let cell_width = cells(if pitch > 2 { pitch - 1 } else { 1 });
+    let place = |index: usize| Placement {
+        node: NodeId::at(index),
+        area: Rect::new(area.x + cells(index * width / count), area.y, cell_width, 1),
+    };
+    (0..count).map(place).collect()
+}
+
+impl Widget for Strip<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let scene = self.scene;
+        let mut places = strip_cells(scene.snapshot.view.replicas.len(), area);
+        // Where replicas share a cell, the last one drawn is seen.
+        places.sort_by_key(|it| {
+            (
+                self.owners.contains(&it.node),
+                scene.selected == Some(it.node),
+            )
+        });
+        for place in &places {
+            let (text, style) = self.cell(*place);
+            let cell = place.area.intersection(area);
+            Line::styled(text, style).centered().render(cell, buffer);
+        }
+        let bracket = Bracket {
+            members: self.owners,
+            cards: &places,
+            corners: ["╰", "╯"],
+        };
+        let mut canvas = Canvas::new(area, buffer);
+        bracket.draw(&mut canvas, area.y + 1, ColourRole::Dim, scene.styles);
+        let Some((left, right)) = bracket.span() else {
+            return;
+        };
+        let label = Line::from(scene.styles.span("owners of the key", ColourRole::Dim));
+        let width = cells(label.width());
+        let beside = [right + 2, left.saturating_sub(width + 1)];
+        if !beside
+            .into_iter()
+            .any(|x| canvas.put_if_free(x, area.y + 1, &label))
+        {
+            canvas.put(
+                canvas.centred_on(left.midpoint(right), label.width()),
+                area.y + 1,
+                label,
+            );
+        }
+    }
+}
+
+impl Strip<'_> {
+    fn cell(&self, place: Placement) -> (String, Style) {
+        let scene = self.scene;
+        let styles = scene.styles;
+        let node = place.node;
+        let width = usize::from(place.area.width);
+        let name = scene.snapshot.replica_name(node);
+        let label = |lead: &str| match width {
+            0..=2 if lead.is_empty() => "·".to_owned(),
+            0..=2 => lead.to_owned(),
+            _ => clip(&format!("{lead}{name}"), width, "…"),
+        };
+        if !scene.snapshot.is_up(node) && !scene.is_foggy() {
+            return (label("×"), styles.style(ColourRole::Trouble));
+        }
+        let text = label(if scene.selected == Some(node) {
+            "►"
+        } else {
+            ""
+        });
+        if self.owners.contains(&node) {
+            (text, styles.fill(&scene.card(scene.focus(), node).colour))
+        } else if scene.selected == Some(node) {
+            (text, styles.style(ColourRole::Accent))
+        } else {
+            (text, styles.style(ColourRole::Dim))
+        }
+    }
+}
