@@ -28,6 +28,7 @@ mod observer_knowledge;
 mod paused_snapshot;
 mod question_outcome;
 mod quiescence;
+mod related_keys;
 mod reload_plan;
 mod request;
 mod saved;

@@ -6,12 +6,15 @@ use crate::{
     sim::{NodeStatus, ReplicaView},
 };
 
-use super::Snapshot;
+use super::{Snapshot, related_keys::related_key};
 
 impl Snapshot {
     /// Returns the keys that get a row of cards each.
     pub fn shown_keys(&self) -> Vec<KeyId> {
-        vec![self.focus]
+        let mut keys = vec![self.focus];
+        keys.extend(related_key(&self.run, self.focus));
+        keys.sort();
+        keys
     }
 
     /// Returns the place of a write among the versions of its key. The initial value is version 1.

@@ -240,8 +240,9 @@ impl Canvas<'_> {
     }
 
     fn draw_cluster(&mut self, area: Rect) {
-        let picture = ClusterPicture::new(self.snapshot, self.ui.styles())
-            .selected(self.ui.selection.replica);
+        let snapshot = self.ui.calm_picture.shown(self.snapshot);
+        let picture =
+            ClusterPicture::new(snapshot, self.ui.styles()).selected(self.ui.selection.replica);
         StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
     }
 

@@ -15,6 +15,7 @@ mod joining;
 mod keys;
 mod lanes;
 mod operations;
+mod picture_laws;
 pub(crate) mod pictures;
 mod presenter;
 mod prompts;

@@ -19,6 +19,7 @@
 //! ```
 
 mod admin_list;
+mod calm_picture;
 mod command_plan;
 mod effect;
 mod explanation_panel;
@@ -57,6 +58,7 @@ use crate::{
 pub use super::views::View;
 use super::{registry::KeymapLayer, views::ViewStates};
 pub(super) use admin_list::admin_entries;
+use calm_picture::CalmPicture;
 pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
 pub use effect::Effect;
 pub(super) use effect::{ActionResult, request_from_key};
@@ -118,6 +120,7 @@ pub struct Ui {
     pub(crate) glyphs: &'static Glyphs,
     pub(crate) shapes: ShapeAssignment,
     pub(crate) colours: ColourAssignment,
+    pub(crate) calm_picture: CalmPicture,
     pub(crate) options: UiOptions,
     /// Set while a picture is drawn for a file or a page: it has no keys and no advice.
     pub(crate) export: Option<ExportLayout>,
@@ -210,7 +213,9 @@ impl Ui {
 
     /// Gives colours to the values that the next frame shows.
     pub(crate) fn assign_colours(&mut self, snapshot: &Snapshot) {
-        self.colours.update(snapshot, &snapshot.shown_keys());
+        if self.calm_picture.update(snapshot) {
+            self.colours.update(snapshot, &snapshot.shown_keys());
+        }
     }
 
     pub(crate) fn styles(&self) -> Styles<'_> {

@@ -219,16 +219,23 @@ impl CardWidget<'_> {
         let inner = area.inner(Margin::new(1, 0));
         let room = usize::from(inner.width);
         let forms = &self.card.version;
-        let skipped = if area.width < WIDE_CARD { 1 } else { 0 };
+        let skipped = usize::from(area.width < WIDE_CARD);
         let mut versions = forms.iter().skip(skipped).chain(forms.last());
         let version = versions
             .find(|it| it.width() <= room)
             .map_or("", String::as_str);
-        Line::styled(version, Modifier::BOLD).render(inner, buffer);
+        // On an outline, blanks part the words from the line.
+        let padding = if self.is_filled() || area.width < WIDE_CARD {
+            ""
+        } else {
+            " "
+        };
+        Line::from(Span::styled(format!("{version}{padding}"), Modifier::BOLD))
+            .render(inner, buffer);
         let fits = |note: &&String| version.width() + 1 + note.width() <= room;
         if let Some(note) = self.card.note.iter().find(fits) {
             let plain = Style::new().remove_modifier(Modifier::BOLD);
-            Line::from(Span::styled(note, plain))
+            Line::from(Span::styled(format!("{padding}{note}"), plain))
                 .right_aligned()
                 .render(inner, buffer);
         }

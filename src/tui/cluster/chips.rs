@@ -14,6 +14,8 @@ use crate::{
 use super::key_view::{KeyView, colour_of, find_version};
 
 const MAX_VALUE_WIDTH: usize = 12;
+/// More chips than this would fill the lanes.
+const CROWD: usize = 20;
 
 /// The player's move on a message, which is drawn beside its chip.
 #[derive(Debug, Clone)]
@@ -74,6 +76,21 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         )
     });
     chips
+}
+
+/// Among many messages, only the writes of the shown keys keep their chips.
+pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView]) {
+    if chips.len() <= CROWD {
+        return;
+    }
+    chips.retain(|chip| {
+        let message = &chip.message;
+        let version = message
+            .carries
+            .and_then(|it| find_version(&views[0].snapshot, it));
+        let is_shown = version.is_some_and(|it| views.iter().any(|view| view.key() == it.key));
+        is_shown && message.kind != MessageKind::ReadReply || chip.note.is_some()
+    });
 }
 
 fn carries_data(kind: MessageKind) -> bool {

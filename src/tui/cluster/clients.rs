@@ -57,6 +57,13 @@ pub(super) struct ClientLine {
     pub(super) is_balanced: bool,
 }
 
+/// The operations whose quorums are drawn.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct BracketedOperations {
+    pub(super) write: Option<OperationId>,
+    pub(super) read: Option<OperationId>,
+}
+
 /// Returns the operations of the shown keys, the newest first.
 pub(super) fn recent_operations(
     views: &[KeyView],
@@ -75,22 +82,24 @@ pub(super) fn recent_operations(
 /// A client appears with its last read and its last write. An older one would look like the
 /// present answer.
 ///
-/// `skipped` is an operation that is drawn elsewhere.
+/// The writer with a bracket keeps its line, and the reader with a bracket is drawn elsewhere.
 pub(super) fn client_lines(
     views: &[KeyView],
-    skipped: Option<OperationId>,
+    bracketed: BracketedOperations,
     styles: Styles<'_>,
 ) -> Vec<ClientLine> {
     let snapshot = &views[0].snapshot;
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut seen = Vec::new();
-    for (view, operation) in recent_operations(views) {
+    let mut operations: Vec<_> = recent_operations(views).collect();
+    operations.sort_by_key(|(_, operation)| Some(operation.op) != bracketed.write);
+    for (view, operation) in operations {
         let kind = (operation.client, operation.act.is_read());
         if seen.contains(&kind) {
             continue;
         }
         seen.push(kind);
-        if skipped == Some(operation.op) {
+        if bracketed.read == Some(operation.op) {
             continue;
         }
         if let Some(line) = operation_line(view, operation, styles)
@@ -182,10 +191,14 @@ impl OperationWords<'_> {
         ];
         let chips = self.chips(detail, is_faded);
         if detail != Detail::Bare || chips.is_empty() {
-            parts.push(
-                self.styles
-                    .span(self.verb(is_faded), role(ColourRole::Text)),
-            );
+            let verb = self.verb(is_faded);
+            // The client of a preset without clients is called "you".
+            let verb = if name == "You" {
+                verb.trim_end_matches('s')
+            } else {
+                verb
+            };
+            parts.push(self.styles.span(verb, role(ColourRole::Text)));
         }
         parts.extend(chips);
         for (word, word_role) in self.outcome() {
@@ -285,7 +298,7 @@ impl OperationWords<'_> {
             None if snapshot.view.settings.protocol.has_no_leader() && operation.required > 1 => {
                 vec![count(operation.answered.len(), operation.required)]
             }
-            None => vec![("and waits".to_owned(), ColourRole::Dim)],
+            None => vec![("…".to_owned(), ColourRole::Dim)],
             Some(OperationOutcome::Found(_))
                 if operation.staleness.is_some() && !snapshot.has_question() =>
             {

@@ -6,12 +6,14 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     base::KeyId,
     data::{CrdtUpdate, Value},
-    lab::Snapshot,
+    lab::{Snapshot, offers},
     terminal::{paint::clip, theme::compact_value},
 };
 
 /// The number of recent writes that are compared.
 const COMPARED_WRITES: usize = 8;
+/// Letters are sized for this many likely values, so that they do not change size with a write.
+const UPCOMING_VALUES: usize = 2;
 /// A shorter beginning that all values share is not worth leaving out.
 const MIN_SHARED_PREFIX: usize = 12;
 
@@ -20,6 +22,8 @@ const MIN_SHARED_PREFIX: usize = 12;
 pub(super) struct ValueLabels {
     /// The distinct values that replicas hold or that were written lately.
     values: Vec<Value>,
+    /// The values that the user or the script is likely to write next.
+    upcoming: Vec<Value>,
     /// The fields of JSON objects that are equal in all values.
     equal_fields: Vec<String>,
     /// The whole words with which all values begin.
@@ -51,6 +55,7 @@ impl ValueLabels {
         let texts: Vec<String> = values.iter().map(ToString::to_string).collect();
         Self {
             values: values.into_iter().cloned().collect(),
+            upcoming: offers(snapshot, key, UPCOMING_VALUES),
             equal_fields: equal_fields(&texts),
             shared_prefix: shared_prefix(&texts).to_owned(),
         }
@@ -58,7 +63,8 @@ impl ValueLabels {
 
     /// Returns the texts that cards may have to show in block letters.
     pub(super) fn words(&self) -> Vec<String> {
-        self.values.iter().map(|value| self.text(value)).collect()
+        let values = self.values.iter().chain(&self.upcoming);
+        values.map(|value| self.text(value)).collect()
     }
 
     /// Returns a value without the parts that all values share.

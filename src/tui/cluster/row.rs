@@ -29,7 +29,9 @@ use crate::{
 use super::{
     band::Band,
     canvas::{Canvas, middle},
-    clients::{AnchoredLine, ClientLine, client_lines, draw_lines, is_balanced},
+    clients::{
+        AnchoredLine, BracketedOperations, ClientLine, client_lines, draw_lines, is_balanced,
+    },
     counter_sums::{SUM_ROWS, is_counter},
     quorum::{Bracket, Quorums, write_remark},
     scene::{Placement, Scene},
@@ -281,8 +283,12 @@ impl<'a> CardRow<'a> {
         let styles = self.scene.styles;
         let mut canvas = Canvas::new(area, buffer);
         let mut lines = self.scene.clients.clone();
-        if let Some(read) = quorums.read {
-            lines = client_lines(&self.scene.views, Some(read.op), styles);
+        if quorums.write.is_some() || quorums.read.is_some() {
+            let bracketed = BracketedOperations {
+                write: quorums.write.map(|it| it.op),
+                read: quorums.read.map(|it| it.op),
+            };
+            lines = client_lines(&self.scene.views, bracketed, styles);
         }
         if let Some(write) = quorums.write {
             // The stem of another client would seem to belong to the bracket.

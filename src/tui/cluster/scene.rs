@@ -23,8 +23,8 @@ use crate::{
 use super::{
     canvas::first_fitting,
     card::{Card, CardWidget, Face},
-    chips::{Chip, MessageNote, chips},
-    clients::{ClientLine, client_lines},
+    chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
+    clients::{BracketedOperations, ClientLine, client_lines},
     fog_cards::fog_cards,
     key_view::KeyView,
     letters::LetterSize,
@@ -84,8 +84,9 @@ impl<'a> Scene<'a> {
         if let Some(observer) = options.observer {
             scene.known_cards = fog_cards(&scene.views[0], observer, styles);
         } else {
-            scene.clients = client_lines(&scene.views, None, styles);
+            scene.clients = client_lines(&scene.views, BracketedOperations::default(), styles);
             scene.chips = chips(snapshot, options.note.as_ref());
+            keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
         }
         scene
     }
@@ -242,6 +243,9 @@ impl<'a> Scene<'a> {
         ];
         if is_selected {
             for span in &mut spans {
+                if !self.styles.has_fills() {
+                    span.style.fg = None;
+                }
                 span.style = span.style.patch(self.styles.style(ColourRole::Raised));
             }
         }

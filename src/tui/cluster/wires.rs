@@ -25,6 +25,7 @@ pub(super) struct Wires<'a> {
     cards: &'a [Placement],
     /// The shortest first.
     wires: Vec<Wire<'a>>,
+    has_wall: bool,
 }
 
 struct Wire<'a> {
@@ -105,6 +106,7 @@ impl<'a> Wires<'a> {
             scene,
             cards,
             wires,
+            has_wall: !walls.is_empty(),
         })
     }
 
@@ -196,7 +198,9 @@ impl Widget for Wires<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let styles = self.scene.styles;
         let mut canvas = Canvas::new(area, buffer);
-        let spacing = if 2 * cells(self.wires.len()) <= area.height {
+        // The last row is for the name of a wall.
+        let rows = area.height.saturating_sub(u16::from(self.has_wall));
+        let spacing = if 2 * cells(self.wires.len()) <= rows {
             2
         } else {
             1

@@ -1,0 +1,49 @@
+//! Finds the second key of a story, such as the post that a reply answers.
+
+use crate::{base::KeyId, check::run_history::RunOperation, sim::OperationOutcome};
+
+use super::Timeline;
+
+/// The number of recent operations in which a write relates two keys.
+const RECENT_OPERATIONS: usize = 8;
+
+/// Returns a key whose order of arrival matters together with `key`.
+///
+/// Two keys are related while a recent write of one followed its client's operation on the other,
+/// and that operation's version had not reached all replicas. The write may then overtake it.
+pub(super) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
+    let simulation = timeline.simulation();
+    if simulation.workload_running() || !simulation.settings().protocol.has_no_leader() {
+        return None;
+    }
+    let operations = timeline.history().operations.iter().rev();
+    let recent: Vec<&RunOperation> = operations.take(RECENT_OPERATIONS).collect();
+    for (index, write) in recent.iter().enumerate() {
+        let mut earlier = recent[index + 1..].iter();
+        let Some(cause) = earlier.find(|it| it.client == write.client) else {
+            continue;
+        };
+        let involves_key = (write.key == key) != (cause.key == key);
+        if involves_key && !write.act.is_read() && was_spreading(timeline, cause, write) {
+            return Some(if write.key == key {
+                cause.key
+            } else {
+                write.key
+            });
+        }
+    }
+    None
+}
+
+/// Returns true if the version that `cause` read or wrote was still spreading when `write` began.
+fn was_spreading(timeline: &Timeline, cause: &RunOperation, write: &RunOperation) -> bool {
+    let version = match &cause.answer {
+        Some(OperationOutcome::Found(found)) => found.newest(),
+        _ => cause.write(),
+    };
+    let record = version.and_then(|version| timeline.ledger().record(cause.key, version));
+    record.is_some_and(|it| {
+        it.consistent
+            .is_none_or(|since| since > write.invoked.at.at)
+    })
+}

@@ -1,0 +1,331 @@
+//! Laws of the cluster's picture, over all presets, their steps, and several sizes.
+
+use std::sync::Arc;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Position, Rect, Size},
+    style::Color,
+    widgets::StatefulWidget,
+};
+use regex_lite::Regex;
+
+use crate::{
+    base::{NodeId, RunPosition, SimTime},
+    data::Value,
+    lab::{self, Snapshot, paused_snapshot},
+    scenario::{Scenario, builtin_presets},
+    terminal::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE},
+    tui::{cluster::ClusterPicture, ui::Ui},
+};
+
+use super::{
+    every,
+    stage::{Stage, rows},
+};
+
+/// The picture's share of screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and of other tabs.
+const SIZES: [Size; 6] = [
+    Size::new(78, 15),
+    Size::new(38, 17),
+    Size::new(58, 11),
+    Size::new(114, 15),
+    Size::new(194, 23),
+    Size::new(78, 2),
+];
+const PALETTE_SIZE: usize = 6;
+
+struct Picture<'a> {
+    snapshot: &'a Snapshot,
+    ui: &'a Ui,
+    buffer: Buffer,
+    /// By replica, with the row of its name.
+    cards: Vec<Rect>,
+}
+
+impl<'a> Picture<'a> {
+    fn draw(snapshot: &'a Snapshot, ui: &'a Ui, size: Size) -> Self {
+        let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
+        let mut cards = Vec::new();
+        let picture = ClusterPicture::new(snapshot, ui.styles()).keys(vec![snapshot.focus]);
+        picture.render(buffer.area, &mut buffer, &mut cards);
+        Self {
+            snapshot,
+            ui,
+            buffer,
+            cards,
+        }
+    }
+
+    /// Returns the cards of running replicas that show one value, without their names.
+    fn plain_cards(&self) -> Vec<(NodeId, &Value, Rect)> {
+        let snapshot = self.snapshot;
+        let simulation = snapshot.run.simulation();
+        let mut cards = Vec::new();
+        for node in simulation.owners(snapshot.focus) {
+            let card = self.cards[node.index()];
+            let is_shown = snapshot.is_up(node) && snapshot.hidden_replica() != Some(node);
+            if let [version] = simulation.held(node, snapshot.focus).versions()
+                && is_shown
+                && card.height > 1
+            {
+                let body = Rect::new(card.x, card.y + 1, card.width, card.height - 1);
+                cards.push((node, &version.value, body));
+            }
+        }
+        cards
+    }
+
+    fn text_of(&self, area: Rect) -> String {
+        area.positions()
+            .map(|at| self.buffer[at].symbol())
+            .collect()
+    }
+
+    fn check_colours(&self) -> Result<(), String> {
+        let styles = self.ui.styles();
+        let mut cards = self.plain_cards();
+        cards.retain(|(_, value, _)| !value.is_tombstone());
+        let mut values: Vec<&Value> = cards.iter().map(|(_, value, _)| *value).collect();
+        values.sort();
+        values.dedup();
+        let colour = |area: &Rect| self.buffer[area.as_position()].bg;
+        for (_, value, area) in &cards {
+            if Some(colour(area)) == styles.fill("").bg {
+                if values.len() <= PALETTE_SIZE {
+                    return Err(format!("{value} is grey"));
+                }
+                continue;
+            }
+            for (_, other, other_area) in &cards {
+                if (value == other) != (colour(area) == colour(other_area)) {
+                    return Err(format!("the colours of {value} and {other} mislead"));
+                }
+            }
+        }
+        let amber = styles.style(ColourRole::Trouble).fg;
+        if self
+            .buffer
+            .content
+            .iter()
+            .any(|cell| Some(cell.bg) == amber)
+        {
+            return Err("something is filled with amber".to_owned());
+        }
+        Ok(())
+    }
+
+    fn check_versions(&self) -> Result<(), String> {
+        let snapshot = self.snapshot;
+        for (node, _, area) in self.plain_cards() {
+            let held = snapshot.run.simulation().held(node, snapshot.focus);
+            let number = held.versions()[0].number;
+            let pattern = match held.as_crdt() {
+                Some(_) => r"has \d+ of \d+|\d+/\d+".to_owned(),
+                None => format!(r"(v|version ){number}\b"),
+            };
+            let footer = self.text_of(area.rows().next_back().expect("a row"));
+            if !Regex::new(&pattern).expect("a pattern").is_match(&footer) {
+                return Err(format!("the footer {footer:?} lacks version {number}"));
+            }
+        }
+        Ok(())
+    }
+
+    /// A chip has a blank at each end. A chip that another one covers has lost one of them.
+    fn check_chips(&self) -> Result<(), String> {
+        let has_tiles = self.cards.iter().all(|card| card.height < 2);
+        if has_tiles {
+            return Ok(());
+        }
+        for row in self.buffer.area.rows() {
+            let cells: Vec<Position> = row.positions().collect();
+            for run in cells.chunk_by(|one, other| self.buffer[*one].bg == self.buffer[*other].bg) {
+                let is_on_card = |at: &Position| self.cards.iter().any(|card| card.contains(*at));
+                if self.buffer[run[0]].bg == Color::Reset || run.iter().any(is_on_card) {
+                    continue;
+                }
+                let text: String = run.iter().map(|at| self.buffer[*at].symbol()).collect();
+                if !text.starts_with(' ') || !text.ends_with(' ') {
+                    return Err(format!("the chip {text:?} is covered"));
+                }
+            }
+        }
+        for (_, _, area) in self.plain_cards() {
+            if self.text_of(area).contains(['►', '◄', '▲', '│', '─', '┃']) {
+                return Err("a chip or a wire lies on a card".to_owned());
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Calls `check` at each sentence of a preset, and at a moment between each two.
+fn for_each_moment(name: &str, mut check: impl FnMut(&Snapshot)) {
+    let scenario = Arc::new(Scenario::find(name).expect("built in"));
+    let report = lab::run(&scenario, scenario.seed, |_, _| {});
+    let mut playback = report.timeline.restarted();
+    for (position, said) in &report.said {
+        let now = playback.position().at;
+        let between = SimTime(now.0.midpoint(position.at.0));
+        if now < between && between < position.at {
+            playback.replay_to(&report.timeline, RunPosition::end_of_instant(between));
+            check(&paused_snapshot(&playback, scenario.focus, None));
+        }
+        playback.replay_to(&report.timeline, *position);
+        let last = playback.history().operations.last();
+        let key = last.map_or(scenario.focus, |operation| operation.key);
+        check(&paused_snapshot(&playback, key, Some(said.clone())));
+    }
+}
+
+#[test]
+fn colours_versions_and_chips_are_right_in_every_picture() {
+    let themes = [
+        Theme::new(ThemeKind::Dark, ColourDepth::True),
+        Theme::new(ThemeKind::Light, ColourDepth::Indexed),
+    ];
+    let mut checked_cards = 0;
+    for (name, _) in builtin_presets().step_by(every(3)) {
+        let mut ui = Ui::new(themes[0], &UNICODE);
+        for_each_moment(name, |snapshot| {
+            ui.colours.update(snapshot, &[snapshot.focus]);
+            for (size, theme) in SIZES.into_iter().zip(themes.into_iter().cycle()) {
+                ui.theme = theme;
+                let picture = Picture::draw(snapshot, &ui, size);
+                checked_cards += picture.plain_cards().len();
+                let results = [
+                    picture.check_colours(),
+                    picture.check_versions(),
+                    picture.check_chips(),
+                ];
+                if let Some(Err(why)) = results.into_iter().find(Result::is_err) {
+                    let text = rows(&picture.buffer).join("\n");
+                    panic!(
+                        "{name} at {}, {size}: {why}\n{text}",
+                        snapshot.view.position
+                    );
+                }
+            }
+        });
+    }
+    assert!(checked_cards > 1_000, "only {checked_cards} cards");
+}
+
+#[test]
+fn no_size_panics_and_nothing_is_drawn_outside_the_area() {
+    for (replicas, keys) in [
+        (1, "w·"),
+        (3, "2pw3w|·1z"),
+        (6, "w·2c3p"),
+        (9, "w2p·"),
+        (40, "w|2p·"),
+    ] {
+        let stage = Stage::after(replicas, keys);
+        let snapshot = stage.snapshot();
+        for width in (0..100).step_by(7) {
+            for height in 0..20 {
+                let area = Rect::new(2, 1, width, height);
+                let mut buffer = Buffer::empty(Rect::new(0, 0, width + 4, height + 2));
+                let blank = buffer.clone();
+                let picture = ClusterPicture::new(&snapshot, stage.ui.styles()).selected(NodeId(0));
+                picture.render(area, &mut buffer, &mut Vec::new());
+                let is_inside = |(x, y, _)| area.contains(Position::new(x, y));
+                assert!(
+                    blank.diff(&buffer).into_iter().all(is_inside),
+                    "{replicas} in {area}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_chip_has_covered_as_much_of_its_wire_as_of_its_latency() {
+    let column = |keys: &str| {
+        let text = Stage::after(2, keys).text(80, 24);
+        let wire = text
+            .lines()
+            .find(|line| line.contains("green v2 ►"))
+            .expect("a chip");
+        let ends = ['╰', 'g', '►', '╯'].map(|sign| wire.chars().position(|it| it == sign));
+        let [start, chip_start, chip_end, end] = ends.map(|it| it.expect("a whole wire"));
+        (chip_start - start).cast_signed() - (end - chip_end).cast_signed()
+    };
+    assert!(column("w·") < -15);
+    assert!(column("w|·").abs() <= 1);
+}
+
+#[test]
+fn an_answer_fades_when_its_replica_moves_on() {
+    let mut stage = Stage::after(3, "w2r");
+    let text = stage.text(80, 24);
+    assert!(text.contains("read  blue  STALE"), "{text}");
+    stage.keys(" |||");
+    let text = stage.text(80, 24);
+    assert!(
+        text.contains("had read  blue") && !text.contains("blue  STALE"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_wall_stands_between_the_sides_from_the_clients_to_the_wires() {
+    let text = Stage::after(3, "2p").text(80, 24);
+    let names = text
+        .lines()
+        .find(|line| line.contains("1 ams"))
+        .expect("names");
+    let order = ["ams", "nyc", "┃", "lon"].map(|word| names.find(word));
+    assert!(order.is_sorted() && order[0].is_some(), "{text}");
+    assert!(
+        text.matches('┃').count() >= 13 && text.contains("PARTITION"),
+        "{text}"
+    );
+}
+
+#[test]
+fn brackets_show_whether_a_read_overlaps_the_write() {
+    let mut seen = Vec::new();
+    for name in ["lesson-quorum", "lesson-timeouts", "cassandra-multi-dc"] {
+        let ui = Ui::new(Theme::default(), &UNICODE);
+        for_each_moment(name, |snapshot| {
+            let text = rows(&Picture::draw(snapshot, &ui, SIZES[0]).buffer).join("\n");
+            let overlaps = text.contains("BOTH");
+            let misses = text.contains("no overlap");
+            let is_stale = text
+                .lines()
+                .any(|it| it.contains("STALE") && it.contains("answered"));
+            assert!(!(overlaps && (misses || is_stale)), "{name}\n{text}");
+            seen.push((overlaps, misses));
+        });
+    }
+    assert!(seen.contains(&(true, false)) && seen.contains(&(false, true)));
+}
+
+#[test]
+fn a_reply_that_overtakes_its_post_shows_both_keys() {
+    let mut counts = Vec::new();
+    for_each_moment("comments", |snapshot| {
+        counts.push(snapshot.shown_keys().len())
+    });
+    assert_eq!(counts[0], 1);
+    assert!(counts.contains(&2), "{counts:?}");
+}
+
+#[test]
+fn the_cards_of_a_busy_cluster_change_twice_a_second_and_at_once_after_a_key() {
+    let preset = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/busy-screen.yaml");
+    let mut stage = Stage::new(Scenario::find(preset).expect("a preset"));
+    stage.wait(1_000);
+    let mut pictures = Vec::new();
+    for _ in 0..30 {
+        stage.wait(33);
+        stage.frame();
+        pictures.push(rows(&stage.buffer(80, 24))[3..18].to_vec());
+    }
+    pictures.dedup();
+    assert!((2..=3).contains(&pictures.len()), "{}", pictures.len());
+    stage.keys("p");
+    assert!(stage.text(80, 24).contains("PARTITION"));
+}

@@ -1,0 +1,61 @@
+//! Keeps the picture of a busy cluster still long enough to be read.
+//!
+//! Under a heavy workload the values on the cards change in every frame, and their colours would
+//! flash. So the picture shows one instant for a while. The clock and the ribbons go on.
+
+use std::time::Duration;
+
+use crate::lab::Snapshot;
+
+/// The wall time for which the picture shows one instant.
+const HOLD: Duration = Duration::from_millis(500);
+/// A cluster is busy if its clients ask more often than this during one [`HOLD`].
+const MAX_CALM_OPERATIONS: usize = 5;
+
+#[derive(Debug, Default)]
+pub(crate) struct CalmPicture {
+    held: Option<Snapshot>,
+}
+
+impl CalmPicture {
+    /// Takes the newest snapshot. Returns false if the picture stays as it is.
+    pub(crate) fn update(&mut self, snapshot: &Snapshot) -> bool {
+        if self
+            .held
+            .as_ref()
+            .is_some_and(|held| may_stand_for(held, snapshot))
+        {
+            return false;
+        }
+        self.held = is_busy(snapshot).then(|| snapshot.clone());
+        true
+    }
+
+    /// Returns the snapshot that the picture shows in place of `newest`.
+    pub(crate) fn shown<'a>(&'a self, newest: &'a Snapshot) -> &'a Snapshot {
+        match &self.held {
+            Some(held) if may_stand_for(held, newest) => held,
+            _ => newest,
+        }
+    }
+}
+
+fn is_busy(snapshot: &Snapshot) -> bool {
+    let now = snapshot.run.position().at;
+    let mut operations = snapshot.operations.operations.iter().rev();
+    let earlier = operations.nth(MAX_CALM_OPERATIONS);
+    snapshot.run.simulation().workload_running()
+        && earlier.is_some_and(|it| now.since(it.invoked.at.at) < snapshot.speed.virtual_span(HOLD))
+}
+
+/// Any command, and a stopped clock, show the present at once.
+fn may_stand_for(held: &Snapshot, newest: &Snapshot) -> bool {
+    let then = held.run.position().at;
+    let now = newest.run.position().at;
+    newest.is_running()
+        && newest.run.generation() == held.run.generation()
+        && newest.commands == held.commands
+        && newest.focus == held.focus
+        && then <= now
+        && now.since(then) < newest.speed.virtual_span(HOLD)
+}
