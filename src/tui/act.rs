@@ -14,6 +14,7 @@ mod lanes;
 mod lesson;
 mod look;
 mod mouse;
+mod settings;
 mod snapshot;
 mod time;
 mod typing;
@@ -90,6 +91,13 @@ impl Ui {
     #[expect(clippy::too_many_lines, reason = "one arm for each action")]
     fn dispatch(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
         use Action::*;
+        if self.side_panel == SidePanel::Settings
+            && !self.overlay.is_open()
+            && !self.views.join.is_open
+            && let Some(result) = self.on_settings_action(action, snapshot)
+        {
+            return result;
+        }
         // The table can be scrolled while its filter is typed.
         let scrolls = self.is_filtering() && matches!(action, Up | Down);
         if (scrolls || !self.overlay.is_open())
@@ -151,7 +159,7 @@ impl Ui {
             Inspect => self.toggle_side_panel(SidePanel::Inspector),
             Filter => self.open_filter(),
             Compare => self.compare(snapshot),
-            Knobs => self.toggle_knobs(snapshot),
+            Knobs => self.toggle_settings(),
             NextView | PreviousView => self.cycle_view(action),
             Show(view) => self.show_view(view),
             JoinPage => self.toggle_join_page(),
@@ -170,8 +178,8 @@ impl Ui {
             OpenPreset => self.open_list(ListKind::Preset, preset_entries()),
             Close => self.close(),
             Accept => self.accept(snapshot)?,
-            Complete | EraseBack | EraseForward | EraseAll | ToFirst | ToLast | PageUp
-            | PageDown => self.edit(action, snapshot)?,
+            Complete | EraseWord | WordLeft | WordRight | EraseBack | EraseForward | EraseAll
+            | ToFirst | ToLast | PageUp | PageDown => self.edit(action, snapshot)?,
             Copy => self.copy(snapshot)?,
             CopyCommand => self.copy_run(snapshot)?,
             Record => vec![Effect::ToggleRecording],

@@ -40,7 +40,7 @@ use super::{
     header::Header,
     panels,
     tab_bar::TabBar,
-    ui::{LastFrame, Overlay, SidePanel, SummaryPage, Ui, View},
+    ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
     views::{self, ComparisonPicture, definition},
 };
 
@@ -80,6 +80,7 @@ pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Pos
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Panel {
     Prompt,
+    List,
     Question,
     Settings,
     Explanation,
@@ -114,7 +115,9 @@ impl Canvas<'_> {
         } else {
             self.draw_laboratory(page);
         }
-        if matches!(self.ui.overlay, Overlay::Choice(..)) {
+        let is_over_page =
+            self.ui.summary_page != SummaryPage::Hidden || self.ui.views.join.is_open;
+        if matches!(self.ui.overlay, Overlay::Choice(kind, _) if kind.is_page() || is_over_page) {
             // What lies under a list takes no clicks.
             self.frame.hints.clear();
             self.draw_list(page);
@@ -150,7 +153,7 @@ impl Canvas<'_> {
     /// Draws the header, the body, and below it either a panel or the caption with the tab bar.
     fn draw_laboratory(&mut self, area: Rect) {
         let area = self.draw_header(area);
-        let panel = self.open_panel(area.width);
+        let panel = self.open_panel();
         let is_live = self.ui.export.is_none();
         let has_tab_bar = is_live && panel.is_none() && !self.ui.is_big();
         let [area, status, tab_bar] =
@@ -189,7 +192,7 @@ impl Canvas<'_> {
     fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
         let view = match panel {
             Some(Panel::Settings | Panel::Explanation | Panel::Details) => View::Replicas,
-            Some(Panel::Prompt | Panel::Question) | None => self.ui.view,
+            Some(Panel::Prompt | Panel::List | Panel::Question) | None => self.ui.view,
         };
         let has_cards_above = !matches!(view, View::Replicas | View::Timeline)
             && area.height >= LOW_CARDS + self.blank() + MIN_TAB_HEIGHT;
@@ -288,11 +291,14 @@ impl Canvas<'_> {
     }
 
     /// Returns the panel that is shown. A prompt comes first, and a side panel covers a question until it is closed.
-    fn open_panel(&self, width: u16) -> Option<Panel> {
+    fn open_panel(&self) -> Option<Panel> {
         if matches!(self.ui.overlay, Overlay::Prompt(_)) {
             return Some(Panel::Prompt);
         }
-        let has_question = panels::question_rows(self.ui, width) > 0;
+        if matches!(self.ui.overlay, Overlay::Choice(kind, _) if !kind.is_page()) {
+            return Some(Panel::List);
+        }
+        let has_question = panels::QuestionWidget::of(self.ui).is_some();
         match self.ui.side_panel {
             _ if has_question && matches!(self.ui.overlay, Overlay::Question) => {
                 Some(Panel::Question)
@@ -307,11 +313,13 @@ impl Canvas<'_> {
     /// Returns the rows that a panel wants, with its title. It gets fewer if the cards would vanish.
     fn panel_height(&mut self, panel: Panel, width: u16) -> u16 {
         match panel {
-            Panel::Prompt => 2,
+            Panel::Prompt => self.prompt_height(width),
 
-            Panel::Question => panels::question_rows(self.ui, width),
+            Panel::List => self.list_height(width),
 
-            Panel::Settings => 13,
+            Panel::Question => self.question_height(width),
+
+            Panel::Settings => panels::SettingsPanel::height(width),
 
             Panel::Explanation => self.old_details_height(width),
 
@@ -322,6 +330,7 @@ impl Canvas<'_> {
     fn draw_panel(&mut self, panel: Panel, area: Rect) {
         match panel {
             Panel::Prompt => self.draw_prompt(area),
+            Panel::List => self.draw_list(area),
             Panel::Question => self.draw_question(area),
             Panel::Settings => self.draw_settings(area),
             Panel::Explanation => self.draw_explanation(area),
@@ -329,17 +338,33 @@ impl Canvas<'_> {
         }
     }
 
+    fn prompt_height(&self, width: u16) -> u16 {
+        match &self.ui.overlay {
+            Overlay::Prompt(prompt) => panels::PromptPanel::new(prompt, self.ui).height(width),
+            _ => 0,
+        }
+    }
+
     fn draw_prompt(&mut self, area: Rect) {
-        self.frame.cursor =
-            self.paint(|paint, ui, snapshot| panels::draw_overlay(paint, area, ui, snapshot));
+        if let Overlay::Prompt(prompt) = &self.ui.overlay {
+            panels::PromptPanel::new(prompt, self.ui).render(area, self.buffer, &mut self.frame);
+        }
+    }
+
+    /// A question has blank rows only while it leaves half of the screen to the picture.
+    fn question_height(&self, width: u16) -> u16 {
+        let room = (self.buffer.area.height / 2).saturating_sub(2);
+        panels::QuestionWidget::of(self.ui).map_or(0, |question| question.height(width, room))
     }
 
     fn draw_question(&mut self, area: Rect) {
-        self.frame.choices = self.paint(|paint, ui, _| panels::draw_question(paint, area, ui));
+        if let Some(question) = panels::QuestionWidget::of(self.ui) {
+            question.render(area, self.buffer, &mut self.frame);
+        }
     }
 
     fn draw_settings(&mut self, area: Rect) {
-        self.draw_old_definition(&views::SETTINGS, area);
+        panels::SettingsPanel::new(self.ui, self.snapshot).render(area, self.buffer);
     }
 
     fn draw_explanation(&mut self, area: Rect) {
@@ -361,14 +386,39 @@ impl Canvas<'_> {
         )
     }
 
-    /// Draws help or a list over everything but the key line.
+    fn list_height(&self, width: u16) -> u16 {
+        let Overlay::Choice(kind, list) = &self.ui.overlay else {
+            return 0;
+        };
+        panels::ListPanel::new(*kind, list, self.ui, self.snapshot)
+            .height(width, self.buffer.area.height)
+    }
+
+    /// Draws the open list, or the first page of help.
     fn draw_list(&mut self, area: Rect) {
-        self.frame.cursor =
-            self.paint(|paint, ui, snapshot| panels::draw_overlay(paint, area, ui, snapshot));
+        let Overlay::Choice(kind, list) = &self.ui.overlay else {
+            return;
+        };
+        if *kind == ListKind::Cures
+            && let Some(ranking) = &self.snapshot.explanation.cures
+        {
+            let list = list.clone();
+            self.frame.cursor = self.paint(|paint, _, snapshot| {
+                panels::draw_cures(paint, area, (&list, ranking), snapshot)
+            });
+        } else if self.ui.overlay.shows_help_page() {
+            let styles = self.ui.styles();
+            panels::HelpPage { styles }.render(area, self.buffer);
+        } else {
+            let list = panels::ListPanel::new(*kind, list, self.ui, self.snapshot);
+            list.render(area, self.buffer, &mut self.frame);
+        }
     }
 
     fn draw_summary_page(&mut self, area: Rect) {
-        self.paint(|paint, ui, snapshot| panels::draw_summary_page(paint, area, ui, snapshot));
+        let [area, status] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        panels::SummaryWidget::new(self.ui, self.snapshot).render(area, self.buffer);
+        self.draw_status(status);
     }
 
     fn draw_join_page(&mut self, area: Rect) {

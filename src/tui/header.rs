@@ -18,10 +18,10 @@ use unicode_width::UnicodeWidthStr;
 use crate::{
     base::SimDuration,
     lab::{Snapshot, Speed},
-    net::LatencyDistribution,
     sentences::short_duration,
     terminal::paint::{ColourRole, cells, clip},
     tui::{
+        knobs::LatencyRange,
         registry::{self, Action},
         ui::{LastFrame, Toggle, Ui},
     },
@@ -221,30 +221,5 @@ fn latency_text(snapshot: &Snapshot) -> Option<String> {
     if snapshot.view.replicas.len() < 2 {
         return None;
     }
-    let network = snapshot.run.simulation().network();
-    let mut delays = Vec::new();
-    for profile in network.profiles() {
-        match &profile.delay {
-            LatencyDistribution::Uniform { min, max } => delays.extend([*min, *max]),
-            other => delays.push(other.typical()),
-        }
-    }
-    let shortest = delays.iter().min()?.scaled(network.latency_percent);
-    let longest = delays.iter().max()?.scaled(network.latency_percent);
-    Some(range_text(shortest, longest))
-}
-
-/// Returns `2–3 s`, `50 ms–2 s`, or one duration if both look the same.
-fn range_text(shortest: SimDuration, longest: SimDuration) -> String {
-    let from = short_duration(shortest);
-    let to = short_duration(longest);
-    if from == to {
-        return to;
-    }
-    match (from.split_once(' '), to.split_once(' ')) {
-        (Some((number, unit)), Some((_, other_unit))) if unit == other_unit => {
-            format!("{number}–{to}")
-        }
-        _ => format!("{from}–{to}"),
-    }
+    Some(LatencyRange::of(snapshot).to_string())
 }

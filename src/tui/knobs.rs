@@ -5,6 +5,7 @@ mod dial;
 mod links;
 mod repair;
 mod requests;
+mod restart;
 mod sql;
 
 use crate::{
@@ -20,8 +21,11 @@ use crate::{
 
 pub(super) use dial::{KnobDirection, KnobParser, KnobResult, KnobState, parse_duration};
 use dial::{fixed, leaderless, protocol, rule_state};
-pub(super) use links::parse_probability;
+pub(super) use links::{LatencyRange, parse_probability};
 pub(super) use requests::parse_level;
+pub(super) use restart::{
+    CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, parse_replica_count,
+};
 
 /// `Knob "name" state, parser;`
 macro_rules! knobs {

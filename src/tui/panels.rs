@@ -4,12 +4,16 @@ mod cures;
 mod details;
 mod footer;
 mod header;
-mod overlay;
+mod help;
+mod list;
+mod parts;
+mod prompt;
 mod question;
-
+mod settings;
 mod summary_page;
 mod watch_notice;
 
+pub(super) use cures::draw_cures;
 pub(super) use details::{
     detail_lines, draw_details_panel, selected_replica_details, selected_replica_summary,
 };
@@ -18,7 +22,10 @@ pub(super) use footer::{
     status_text,
 };
 pub(super) use header::{advice_rows, draw_advice, sentence_rows};
-pub(super) use overlay::draw_overlay;
-pub(super) use question::{draw_question, question_rows};
-pub(super) use summary_page::draw_summary_page;
+pub(super) use help::HelpPage;
+pub(super) use list::ListPanel;
+pub(super) use prompt::PromptPanel;
+pub(super) use question::QuestionWidget;
+pub(super) use settings::SettingsPanel;
+pub(super) use summary_page::SummaryWidget;
 pub(super) use watch_notice::WatchNoticePanel;

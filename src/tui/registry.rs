@@ -58,7 +58,9 @@ pub fn action_of_key(layer: KeymapLayer, key: &str) -> Option<Action> {
     }
     let offset = |chord: &KeyChord| match *chord {
         KeyChord::Range(..) => chord.offset_in_range(key.parse().ok()?),
-        KeyChord::Key(_) | KeyChord::Control(_) => (chord.to_string() == key).then_some(0),
+        KeyChord::Key(_) | KeyChord::Control(_) | KeyChord::ControlKey(_) => {
+            (chord.to_string() == key).then_some(0)
+        }
     };
     TABLE.iter().find_map(|it| {
         Some(

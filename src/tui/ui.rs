@@ -37,6 +37,7 @@ mod prompt_parser;
 mod question_panel;
 mod selection;
 mod session_editor;
+mod settings_state;
 mod status_area;
 mod stop_list;
 mod timeline_mark;
@@ -78,10 +79,11 @@ pub(super) use partition_editor::PartitionEditor;
 pub(super) use prompt::{Prompt, PromptKind};
 pub(super) use prompt_parser::find_replica;
 pub(super) use question_panel::{
-    ChoiceKind, QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
+    QuestionPanel, QuestionPhase, QuestionResult, Votes, correct_choice,
 };
 pub(super) use selection::Selection;
 pub(super) use session_editor::{badges, session_entries};
+pub(super) use settings_state::{SettingRow, SettingsState};
 pub(super) use status_area::{StatusArea, StatusLine};
 pub(super) use stop_list::{anomaly_stop_entries, stop_entries, stop_request};
 pub(super) use timeline_mark::TimelineMark;
@@ -101,6 +103,7 @@ pub struct Ui {
     pub(crate) overlay: Overlay,
     pub(crate) partition_editor: PartitionEditor,
     pub(crate) side_panel: SidePanel,
+    pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationPanel,
     /// How far the event list is scrolled back.
     pub(crate) scroll: usize,

@@ -5,7 +5,6 @@ mod compare;
 mod definition;
 mod events;
 mod join;
-mod knobs;
 mod metrics;
 mod operations;
 mod space_time;
@@ -17,7 +16,6 @@ use super::ui::{SidePanel, Ui};
 pub(super) use compare::{ComparisonPicture, branch_candidates};
 pub(super) use definition::ViewDefinition;
 pub(super) use join::VIEW as JOIN;
-pub(super) use knobs::VIEW as SETTINGS;
 pub(super) use space_time::LaneLayout;
 pub(super) use states::ViewStates;
 pub use table::View;
@@ -36,8 +34,6 @@ pub(super) fn definition(view: View) -> &'static ViewDefinition {
 pub(super) fn focused(ui: &Ui) -> &'static ViewDefinition {
     if ui.views.join.is_open {
         &JOIN
-    } else if ui.side_panel == SidePanel::Settings {
-        &SETTINGS
     } else if ui.side_panel == SidePanel::Closed {
         definition(ui.view)
     } else {

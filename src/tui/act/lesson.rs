@@ -142,7 +142,7 @@ impl Ui {
         match &snapshot.script.said {
             Some(LessonPrompt::Question { question, choices }) if is_new => {
                 self.class.ask(question, choices);
-                self.question.open(step, &snapshot.scenario.script);
+                self.question.open(step);
                 self.overlay = Overlay::Question;
             }
             Some(LessonPrompt::Question { .. }) => {}

@@ -8,7 +8,7 @@ use crate::{
     tui::{
         registry::Action,
         timebar,
-        ui::{Effect, Overlay, Ui, View},
+        ui::{Effect, Overlay, SidePanel, Ui, View},
         views::definition,
     },
 };
@@ -57,6 +57,9 @@ impl Ui {
     fn on_scroll(&mut self, by: isize, snapshot: &Snapshot) -> Vec<Effect> {
         if let Overlay::Choice(_, list) = &mut self.overlay {
             list.move_selection(by);
+            list.is_touched = true;
+        } else if self.side_panel == SidePanel::Settings {
+            self.choose_setting(by.signum(), snapshot);
         } else if !(self.view == View::Replicas && self.scroll_explanation(by)) {
             (definition(self.view).on_scroll)(self, by, snapshot);
         }

@@ -9,6 +9,7 @@ use crate::{
     sentences::Refusal,
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
+        knobs::{Restart, parse_replica_count},
         registry::Action,
         ui::{
             ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind, Toggle,
@@ -20,6 +21,9 @@ use crate::{
 impl Ui {
     /// Types into the open prompt or the filter of the open list.
     pub fn type_text(&mut self, text: &str, snapshot: &Snapshot) -> Vec<Effect> {
+        if self.overlay.shows_help_page() && text == "?" {
+            return self.close();
+        }
         match &mut self.overlay {
             Overlay::Prompt(prompt) => {
                 prompt.insert(text);
@@ -47,7 +51,19 @@ impl Ui {
         Vec::new()
     }
 
+    /// Returns true if the first page of help was open, and the full list is open now.
+    fn leave_help_page(&mut self) -> bool {
+        let was_on_page = self.overlay.shows_help_page();
+        if let Some(list) = self.overlay.list_of(ListKind::Help) {
+            list.is_touched = true;
+        }
+        was_on_page
+    }
+
     pub(super) fn edit(&mut self, action: Action, snapshot: &Snapshot) -> ActionResult {
+        if self.leave_help_page() && action != Action::ToLast {
+            return Ok(Vec::new());
+        }
         match &mut self.overlay {
             Overlay::Prompt(prompt) if action == Action::Complete => prompt.complete(snapshot),
             Overlay::Prompt(prompt) => prompt.edit_by(action),
@@ -104,7 +120,19 @@ impl Ui {
 
     /// Closes the prompt or list and does what it was for. After a refusal it is open again.
     pub(super) fn accept(&mut self, snapshot: &Snapshot) -> ActionResult {
+        if self.leave_help_page() {
+            return Ok(Vec::new());
+        }
         match mem::take(&mut self.overlay) {
+            Overlay::Prompt(prompt) if prompt.kind == PromptKind::Replicas => {
+                let count = parse_replica_count(prompt.text()).map_err(Refusal::from);
+                let result =
+                    count.and_then(|count| self.restart(Restart::Replicas(count), snapshot));
+                if result.is_err() {
+                    self.overlay = Overlay::Prompt(prompt);
+                }
+                result
+            }
             Overlay::Prompt(prompt) => prompt.effects(&self.selection, snapshot).map_err(|why| {
                 self.overlay = Overlay::Prompt(prompt);
                 why.into()

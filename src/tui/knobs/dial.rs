@@ -59,6 +59,8 @@ pub(crate) struct KnobState {
     pub(crate) meaning: String,
     /// The commands that set another value: every named choice from left to right, or the next values below and above.
     pub(crate) alternatives: Vec<Command>,
+    /// The names of all values from left to right, for the settings that show them in a row.
+    pub(crate) choices: Vec<String>,
     /// `None`: the end of the scale.
     down: Option<Command>,
     up: Option<Command>,
@@ -92,6 +94,14 @@ impl KnobState {
         }
     }
 
+    /// Adds the names of all values.
+    pub(super) fn with_choices(self, choices: impl IntoIterator<Item = String>) -> Self {
+        Self {
+            choices: choices.into_iter().collect(),
+            ..self
+        }
+    }
+
     /// A knob with these commands to turn it.
     pub(super) fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
         let alternatives = down.iter().chain(&up).cloned().collect();
@@ -99,6 +109,7 @@ impl KnobState {
             value: setting.value(),
             meaning: setting_meaning(setting),
             alternatives,
+            choices: Vec::new(),
             down,
             up,
             wrap: None,

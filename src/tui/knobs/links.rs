@@ -1,4 +1,6 @@
-//! What links do to messages: all links at once; the typed line of `L` knows single ones.
+//! What links do to messages: all links at once; the prompt of `:link-faults` knows single ones.
+
+use std::fmt;
 
 use crate::{
     action::{Command, SettingChange},
@@ -6,21 +8,25 @@ use crate::{
     lab::Snapshot,
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     scenario::units,
-    sentences::Setting,
+    sentences::{Setting, short_duration},
 };
 
 use super::{KnobParser, KnobResult, KnobState, dial::parse_duration};
 
-/// The latencies that `-` and `=` step through, in percent of the preset's.
+/// The latencies that `-` and `+` step through, in percent of the preset's.
 pub(crate) const LATENCY_STEPS: [u32; 15] = [
     1, 2, 5, 10, 20, 50, 70, 100, 150, 200, 300, 500, 1_000, 2_000, 5_000,
 ];
 
 pub(super) const LATENCY: KnobParser = KnobParser {
-    usage: "the same fixed delay on every link: 80ms, 2s",
+    usage: "the delay of every link in milliseconds, such as 80, or with a unit: 2s",
     parse: |text, snapshot| {
-        let span = parse_duration(text, "80ms")?;
-        // The factor still applies: the user sees the time that he types.
+        let span = if text.parse::<f64>().is_ok() {
+            parse_duration(&format!("{text}ms"), "80")?
+        } else {
+            parse_duration(text, "80ms")?
+        };
+        // The factor still applies: the user sees the typed time.
         let own = u128::from(span.0) * 100 / u128::from(snapshot.view.latency_percent.max(1));
         let own = u64::try_from(own).unwrap_or(u64::MAX / 2);
         Ok(set_all_links(LinkChange::Delay(
@@ -42,6 +48,51 @@ pub(super) const DUPLICATION: KnobParser = KnobParser {
         )?)))
     },
 };
+
+/// The usual delays of the fastest and the slowest link.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LatencyRange {
+    pub(crate) fastest: SimDuration,
+    pub(crate) slowest: SimDuration,
+}
+
+impl LatencyRange {
+    pub(crate) fn of(snapshot: &Snapshot) -> Self {
+        Self::at_percent(snapshot.view.latency_percent, snapshot)
+    }
+
+    /// Returns the range that the links have when their delays are scaled to `percent`.
+    pub(crate) fn at_percent(percent: u32, snapshot: &Snapshot) -> Self {
+        let mut delays = Vec::new();
+        for profile in snapshot.run.simulation().network().profiles() {
+            match &profile.delay {
+                LatencyDistribution::Uniform { min, max } => delays.extend([*min, *max]),
+                other => delays.push(other.typical()),
+            }
+        }
+        let scaled =
+            |delay: Option<&SimDuration>| delay.copied().unwrap_or_default().scaled(percent);
+        Self {
+            fastest: scaled(delays.iter().min()),
+            slowest: scaled(delays.iter().max()),
+        }
+    }
+}
+
+/// Writes `2–3 s`, `50 ms–2 s`, or one duration if both look the same.
+impl fmt::Display for LatencyRange {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let from = short_duration(self.fastest);
+        let to = short_duration(self.slowest);
+        match (from.split_once(' '), to.split_once(' ')) {
+            _ if from == to => out.write_str(&to),
+            (Some((number, unit)), Some((_, other_unit))) if unit == other_unit => {
+                write!(out, "{number}–{to}")
+            }
+            _ => write!(out, "{from}–{to}"),
+        }
+    }
+}
 
 fn set_all_links(change: LinkChange) -> Command {
     Command::SetLink {

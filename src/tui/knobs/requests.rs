@@ -114,9 +114,9 @@ pub(super) fn write_level(snapshot: &Snapshot) -> KnobResult {
     let settings = &snapshot.view.settings;
     let now = settings.write_level;
     let levels = available_levels(settings, OperationKind::Write);
-    KnobState::choices(level_setting(now, snapshot), &levels, now, |level| {
-        Command::Set(SettingChange::WriteLevel(level))
-    })
+    let set = |level| Command::Set(SettingChange::WriteLevel(level));
+    let state = KnobState::choices(level_setting(now, snapshot), &levels, now, set)?;
+    Ok(state.with_choices(levels.into_iter().map(level_name)))
 }
 
 pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
@@ -128,12 +128,17 @@ pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
         leaderless(snapshot)?;
         level_setting(now, snapshot)
     };
-    KnobState::choices(
-        setting,
-        &available_levels(settings, OperationKind::Read),
-        now,
-        |level| Command::Set(SettingChange::ReadLevel(level)),
-    )
+    let levels = available_levels(settings, OperationKind::Read);
+    let set = |level| Command::Set(SettingChange::ReadLevel(level));
+    let state = KnobState::choices(setting, &levels, now, set)?;
+    Ok(state.with_choices(levels.into_iter().map(level_name)))
+}
+
+fn level_name(level: ConsistencyLevel) -> String {
+    match level.freshness() {
+        Some(freshness) => Setting::Freshness(freshness).value(),
+        None => level.to_string(),
+    }
 }
 
 /// A level with what both promise, and how stale a read right after a write is expected to be.
@@ -159,12 +164,10 @@ pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
     leaderless(snapshot)?;
     let count = u16::try_from(snapshot.view.replicas.len()).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=count).collect();
-    KnobState::steps(
-        Setting::Copies(settings.copies, count),
-        &steps,
-        settings.copies,
-        |n| Command::Set(SettingChange::Copies(ReplicationFactor::InAll(n))),
-    )
+    let set = |copies| Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies)));
+    let setting = Setting::Copies(settings.copies, count);
+    let state = KnobState::steps(setting, &steps, settings.copies, set)?;
+    Ok(state.with_choices(steps.iter().map(u16::to_string)))
 }
 
 /// N of each zone: turned, every zone has one copy more, or one less; typed, each has its own.

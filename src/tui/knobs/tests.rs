@@ -8,6 +8,7 @@ use crate::{
         regions::stage as of_preset,
         stage::{Stage, favourite_colour},
     },
+    tui::ui::SettingRow,
 };
 
 use super::{Knob, KnobDirection};
@@ -87,7 +88,7 @@ fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
     for mut stage in stages() {
         stage.keys("K");
         for knob in Knob::ALL {
-            stage.ui.views.knobs = *knob;
+            stage.ui.settings.chosen = SettingRow::Live(*knob);
             for turn in [KnobDirection::Up, KnobDirection::Down] {
                 for _ in 0..20 {
                     let Ok(reading) = knob.state(&stage.snapshot()) else {
@@ -128,7 +129,7 @@ fn a_knob_that_goes_round_comes_back_to_where_it_was() {
     for mut stage in stages() {
         stage.keys("K");
         for knob in Knob::ALL.iter().filter(|knob| knob.parser().is_none()) {
-            stage.ui.views.knobs = *knob;
+            stage.ui.settings.chosen = SettingRow::Live(*knob);
             match knob.state(&stage.snapshot()) {
                 Ok(reading) if !reading.is_fixed() => {}
                 Ok(_) | Err(_) => continue,
@@ -166,12 +167,12 @@ fn what_is_typed_is_what_the_knob_shows() {
         (Knob::Duplication, "3%", "3%"),
     ] {
         let mut stage = Stage::after(5, "K");
-        stage.ui.views.knobs = knob;
+        stage.ui.settings.chosen = SettingRow::Live(knob);
         stage.keys(&format!("⏎{typed}⏎"));
         assert_eq!(value(&stage, knob), shows, "{}", stage.status());
     }
     let mut stage = Stage::after(5, "=K");
-    stage.ui.views.knobs = Knob::Latency;
+    stage.ui.settings.chosen = SettingRow::Live(Knob::Latency);
     stage.keys("⏎3s⏎");
     assert_eq!(
         stage.snapshot().view.links.delay,
@@ -189,7 +190,7 @@ fn a_knob_refuses_what_makes_no_sense_and_says_why() {
         (Knob::Loss, "120%", "100%"),
     ] {
         let mut stage = Stage::after(5, "K");
-        stage.ui.views.knobs = knob;
+        stage.ui.settings.chosen = SettingRow::Live(knob);
         stage.keys(&format!("⏎{typed}⏎"));
         assert!(
             stage.status().contains(says),

@@ -24,7 +24,7 @@ const DETAIL_ROWS: u16 = 4;
 
 /// Returns the position of the text cursor.
 #[expect(clippy::too_many_lines, reason = "one table")]
-pub(super) fn draw_cures(
+pub(crate) fn draw_cures(
     paint: &mut Painter<'_>,
     area: Rect,
     (list, ranking): (&FilterList, &CureRanking),

@@ -1,208 +1,251 @@
-//! The question to the class, below the picture: first with the votes, then also with the answer.
+//! The question to the class, below the cards: first with the votes, then also with the answer.
 
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    style::Style,
+    text::Line,
+    widgets::{Gauge, Paragraph, StatefulWidget, Widget},
+};
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
     classroom::participants::ClassQuestion,
-    scenario::PredictionChoice,
-    terminal::paint::{ColourRole, Line, Painter, Rect, Span, bold, cells, wrap},
-    tui::ui::{ChoiceKind, Overlay, QuestionPhase, Ui, Votes, correct_choice},
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+    tui::ui::{LastFrame, Overlay, QuestionPhase, Ui, Votes, correct_choice},
 };
 
-struct QuestionPanel {
-    title: String,
-    /// The question, if it does not fit into the title.
-    text: Vec<String>,
+use super::parts::{MARK, titled_rule, wrapped};
+
+/// The columns of the mark and the letter of a choice.
+const LETTER_WIDTH: u16 = 5;
+/// Short choices get this many columns, so that the bars keep their place.
+const USUAL_TEXT_WIDTH: u16 = 20;
+/// The bar of a choice gives way to its text, down to this width.
+const MIN_BAR_WIDTH: u16 = 6;
+/// The columns of a count, with the blank before it.
+const COUNT_WIDTH: u16 = 4;
+/// The columns of ` (first 123)`.
+const FIRST_COUNT_WIDTH: u16 = 12;
+const CORRECT: &str = "  (correct)";
+
+/// A question with its choices and their votes.
+pub(crate) struct QuestionWidget<'a> {
     question: ClassQuestion,
-    /// Lines below the choices.
-    below: Vec<(String, ColourRole)>,
+    phase: QuestionPhase,
+    /// The text at the right end of the title.
+    note: String,
+    marked: Option<usize>,
+    votes: Votes,
+    first_votes: Option<Votes>,
+    styles: Styles<'a>,
 }
 
-impl QuestionPanel {
-    /// `None`: there is no question, or its answer was closed.
-    fn of(ui: &Ui, width: u16) -> Option<Self> {
+/// The widths of the parts of a choice's row.
+#[derive(Clone, Copy)]
+struct Columns {
+    text: u16,
+    count: u16,
+}
+
+impl<'a> QuestionWidget<'a> {
+    /// Returns `None` if there is no question, or if the user has put it away.
+    pub(crate) fn of(ui: &'a Ui) -> Option<Self> {
         let class = ui.class.state();
-        let question = class.question.clone()?;
-        let (title, below) = match ui.question.phase {
+        let state = &ui.question;
+        let note = match state.phase {
             QuestionPhase::Open if matches!(ui.overlay, Overlay::Question) => {
-                let phones = class.present().count();
-                let voted = class
-                    .present()
-                    .filter(|participant| participant.vote.is_some())
-                    .count();
-                let voted = format!("{voted} of {phones} phones have voted");
-                let voted = Some((voted, ColourRole::Text)).filter(|_| phones > 0);
-                let below = voted
-                    .into_iter()
-                    .chain([(key_help(width), ColourRole::Dim)])
-                    .collect();
-                if ui.is_big() {
-                    // The question stands above the replicas.
-                    return Some(Self {
-                        title: "PREDICT".into(),
-                        text: Vec::new(),
-                        question,
-                        below,
-                    });
+                let voted = class.present().filter(|phone| phone.vote.is_some()).count();
+                match class.present().count() {
+                    0 => String::new(),
+                    phones => format!("{voted} of {phones} phones have voted"),
                 }
-                (format!("PREDICT: {}", question.text), below)
-            }
-            QuestionPhase::Locked => (
-                question.text.to_string(),
-                vec![("the run answers".into(), ColourRole::Text)],
-            ),
-            QuestionPhase::Answered => {
-                let result = ui
-                    .question
-                    .results
-                    .iter()
-                    .find(|result| Some(result.step) == ui.question.step);
-                let result =
-                    result.map_or_else(String::new, |result| format!("{}   ", result.describe()));
-                (
-                    question.text.to_string(),
-                    vec![(format!("{result}n: go on   e: why"), ColourRole::Text)],
-                )
             }
             QuestionPhase::Open | QuestionPhase::Closed => return None,
-        };
-        let is_short = title.width() + 4 < usize::from(width);
-        let text = if is_short {
-            Vec::new()
-        } else {
-            wrap(&question.text, width.saturating_sub(2))
-        };
-        let short_title = if ui.question.phase == QuestionPhase::Open {
-            "PREDICT"
-        } else {
-            "ANSWERED"
+            QuestionPhase::Locked => String::new(),
+            QuestionPhase::Answered => {
+                let mut results = state.results.iter();
+                let result = results.find(|result| Some(result.step) == state.step);
+                result.map_or_else(String::new, |result| result.describe())
+            }
         };
         Some(Self {
-            title: if is_short { title } else { short_title.into() },
-            text,
-            question,
-            below,
+            question: class.question.clone()?,
+            phase: state.phase,
+            note,
+            marked: state.marked.map(usize::from),
+            votes: state.votes(&class),
+            first_votes: state.first_votes,
+            styles: ui.styles(),
         })
     }
 
-    fn rows(&self) -> u16 {
-        cells(1 + self.text.len() + self.question.choices.len() + self.below.len())
+    /// Returns the rows that the panel wants. It has blank rows if it then takes at most `room`.
+    pub(crate) fn height(&self, width: u16, room: u16) -> u16 {
+        let tight = self.tight_height(width);
+        let choices = cells(self.question.choices.len());
+        let mut airy = [tight + 1 + choices, tight + 2, tight + 1].into_iter();
+        airy.find(|height| *height <= room).unwrap_or(tight)
     }
 
-    /// `▸[b] ▲ green        ▮▮▮▮▮▮ 6`: a choice with its votes. The correct one gets a mark when it is known.
-    fn choice_line(&self, paint: &Painter<'_>, width: u16, index: usize, ui: &Ui) -> Line<'static> {
-        const BARS: usize = 24;
-        let (choice, correct) = (
-            &self.question.choices[index],
-            correct_choice(&self.question),
-        );
-        let (votes, first_votes): (Votes, Option<Votes>) = (ui.votes(), ui.question.first_votes);
-        let is_marked = ui
-            .question
-            .marked
-            .is_some_and(|marked| usize::from(marked) == index);
-        let is_open = ui.question.phase == QuestionPhase::Open;
-        let count = votes.get(index).copied().unwrap_or(0);
-        let earlier =
-            first_votes.map_or_else(String::new, |votes| format!(" (first {})", votes[index]));
-        let max = votes
-            .iter()
-            .max()
-            .map_or(0, |max| usize::try_from(*max).unwrap_or(BARS));
-        let bars_width = if max > 0 || first_votes.is_some() {
-            BARS + 6 + earlier.len()
-        } else {
-            0
+    fn tight_height(&self, width: u16) -> u16 {
+        let columns = self.columns(width);
+        let choices = 0..self.question.choices.len();
+        let rows = choices.map(|index| self.choice_text(index, columns.text).len());
+        cells(1 + self.text(width).len() + rows.sum::<usize>())
+    }
+
+    fn title(&self) -> &'static str {
+        match self.phase {
+            QuestionPhase::Open | QuestionPhase::Closed => "What do you expect?",
+            QuestionPhase::Locked => "The run answers",
+            QuestionPhase::Answered => "The answer",
+        }
+    }
+
+    fn text(&self, width: u16) -> Vec<Line<'static>> {
+        wrapped(&self.question.text, width, ColourRole::Title, self.styles)
+    }
+
+    fn has_votes(&self) -> bool {
+        self.votes != Votes::default() || self.first_votes.is_some()
+    }
+
+    fn columns(&self, width: u16) -> Columns {
+        let room = width.saturating_sub(LETTER_WIDTH);
+        if !self.has_votes() {
+            return Columns {
+                text: room,
+                count: 0,
+            };
+        }
+        let count = match self.first_votes {
+            Some(_) => COUNT_WIDTH + FIRST_COUNT_WIDTH,
+            None => COUNT_WIDTH,
         };
-        let room = usize::from(width).saturating_sub(8 + bars_width);
-        let text = paint.clip(&choice.text, room);
-        let pad = " ".repeat(if bars_width > 0 {
-            room - text.width()
-        } else {
-            0
-        });
-        let selected = paint.glyphs.mark(ColourRole::Selected);
-        let (mark, style) = match correct {
-            Some(correct) if correct == index => (
-                paint.glyphs.check_marks.0,
-                bold(paint.style(ColourRole::Text)),
-            ),
-            Some(_) => (
-                if is_marked {
-                    paint.glyphs.check_marks.1
-                } else {
-                    " "
-                },
-                paint.style(ColourRole::Dim),
-            ),
-            None if is_marked && is_open => (selected, paint.style(ColourRole::Selected)),
-            None => (
-                if is_marked { selected } else { " " },
-                paint.theme.value(&choice.text),
-            ),
+        let widths = self.question.choices.iter().map(|it| it.text.width());
+        let widest = cells(widths.max().unwrap_or(0) + CORRECT.len() + 1);
+        let text = widest
+            .max(USUAL_TEXT_WIDTH)
+            .min(room.saturating_sub(count + MIN_BAR_WIDTH));
+        Columns { text, count }
+    }
+
+    fn choice_text(&self, index: usize, width: u16) -> Vec<Line<'static>> {
+        let mut text = self.question.choices[index].text.to_string();
+        let role = match correct_choice(&self.question) {
+            Some(correct) if correct == index => {
+                text += CORRECT;
+                ColourRole::Selected
+            }
+            Some(_) => ColourRole::Dim,
+            None => ColourRole::Title,
         };
-        let shape = if ui.question.choices == ChoiceKind::Statements {
-            " "
-        } else if PredictionChoice::FAILURES.contains(&&*choice.text) {
-            paint.glyphs.anomaly
-        } else {
-            paint.shape(&choice.text)
+        wrapped(&text, width.saturating_sub(1), role, self.styles)
+    }
+
+    fn render_choice(&self, index: usize, area: Rect, buffer: &mut Buffer) {
+        let columns = self.columns(area.width);
+        let widths = [
+            Length(LETTER_WIDTH),
+            Length(columns.text),
+            Fill(1),
+            Length(columns.count),
+        ];
+        let [letter, text, bar, count] = Layout::horizontal(widths).areas(area);
+
+        let is_wrong = correct_choice(&self.question).is_some_and(|correct| correct != index);
+        let mark = match self.marked {
+            // While hands are counted, the mark is no answer of the user.
+            Some(marked) if marked == index && is_wrong && !self.has_votes() => {
+                self.styles.span("× ", ColourRole::Trouble)
+            }
+            Some(marked) if marked == index && !is_wrong => {
+                self.styles.span(MARK, ColourRole::Accent)
+            }
+            _ => "  ".into(),
         };
-        // In a large class one bar stands for several votes.
-        let bars = usize::try_from(count).unwrap_or(BARS) * BARS / max.max(BARS);
-        let bar = paint.glyphs.meter.0.repeat(bars);
-        let count = if count > 0 {
-            format!(" {count}")
+        let key = self.question.choices[index].letter;
+        (mark + self.styles.span(key, ColourRole::Accent)).render(letter, buffer);
+        Paragraph::new(self.choice_text(index, columns.text)).render(text, buffer);
+
+        if self.has_votes() {
+            let [bar] = Layout::vertical([Length(1)]).areas(bar);
+            self.bar(index).render(bar, buffer);
+            self.count(index).render(count, buffer);
+        }
+    }
+
+    /// Returns a bar that shows the choice's share of all votes.
+    fn bar(&self, index: usize) -> Gauge<'static> {
+        let all: u32 = self.votes.iter().sum();
+        let votes = self.votes.get(index).copied().unwrap_or(0);
+        let track = if self.styles.has_fills() {
+            self.styles.style(ColourRole::Raised)
         } else {
-            String::new()
+            Style::new()
         };
-        Line::from(vec![
-            Span::raw(format!(" {mark}")),
-            paint.span(format!("[{}] ", choice.letter), ColourRole::Accent),
-            Span::styled(format!("{shape} {text}"), style),
-            Span::raw(format!("{pad} {bar}{count}{earlier}")),
+        let role = if correct_choice(&self.question) == Some(index) {
+            ColourRole::Text
+        } else {
+            ColourRole::Dim
+        };
+        Gauge::default()
+            .ratio(f64::from(votes) / f64::from(all.max(1)))
+            .label("")
+            .gauge_style(track.patch(self.styles.style(role)))
+    }
+
+    fn count(&self, index: usize) -> Line<'static> {
+        let of = |votes: Votes| votes.get(index).copied().unwrap_or(0);
+        let count = format!(" {:>3}", of(self.votes));
+        let mut line = Line::from(self.styles.span(count, ColourRole::Title));
+        if let Some(first) = self.first_votes {
+            let first = format!(" (first {})", of(first));
+            line.push_span(self.styles.span(first, ColourRole::Dim));
+        }
+        line
+    }
+}
+
+impl StatefulWidget for QuestionWidget<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let text = self.text(area.width);
+        let text_width = self.columns(area.width).text;
+        let heights: Vec<u16> = (0..self.question.choices.len())
+            .map(|index| cells(self.choice_text(index, text_width).len()))
+            .collect();
+        let spare = area.height.saturating_sub(self.tight_height(area.width));
+        let [rule, _, question, _, choices] = Layout::vertical([
+            Length(1),
+            Length(u16::from(spare >= 2)),
+            Length(cells(text.len())),
+            Length(u16::from(spare >= 1)),
+            Fill(1),
         ])
+        .areas(area);
+        let rows = Layout::vertical(heights.iter().copied())
+            .spacing(u16::from(usize::from(spare) > heights.len()))
+            .split(choices);
+
+        // On a phone the votes matter more than the title.
+        let fits = self.title().len() + self.note.width() + 2 < usize::from(area.width);
+        let title = if fits { self.title() } else { &self.note };
+        titled_rule(title, &self.note, area.width, self.styles).render(rule, buffer);
+        Paragraph::new(text).render(question, buffer);
+        for (index, row) in rows.iter().enumerate() {
+            self.render_choice(index, *row, buffer);
+        }
+        if self.phase == QuestionPhase::Open {
+            frame.choices = rows.to_vec();
+        }
     }
-}
-
-/// The longest hint that fits.
-fn key_help(width: u16) -> String {
-    let ways = [
-        "a-e: your answer   0-9 + -: the class's hands   v: second vote   n: see what happens",
-        "a-e: answer  0-9 + -: hands  v: second vote  n: see",
-        "a-e: answer  0-9: hands  n: see",
-    ];
-    ways.into_iter()
-        .find(|keys| keys.width() < usize::from(width))
-        .unwrap_or_default()
-        .into()
-}
-
-pub(crate) fn question_rows(ui: &Ui, width: u16) -> u16 {
-    QuestionPanel::of(ui, width).map_or(0, |panel| panel.rows())
-}
-
-/// Draws the question at the bottom of `area`. Returns the rows of its choices while a click can mark one.
-pub(crate) fn draw_question(paint: &mut Painter<'_>, area: Rect, ui: &Ui) -> Vec<Rect> {
-    let Some(panel) = QuestionPanel::of(ui, area.width) else {
-        return Vec::new();
-    };
-    let text = panel
-        .text
-        .iter()
-        .map(|line| paint.bold_span(format!(" {line}"), ColourRole::Text).into());
-    let choices =
-        (0..panel.question.choices.len()).map(|at| panel.choice_line(paint, area.width, at, ui));
-    let below = panel
-        .below
-        .iter()
-        .map(|(text, role)| paint.span_line(format!(" {text}"), *role));
-    let lines: Vec<Line<'_>> = text.chain(choices).chain(below).collect();
-    let below = paint.bottom_panel(area, panel.rows(), &panel.title, &lines);
-    let choices = if ui.question.is_open() {
-        panel.question.choices.len()
-    } else {
-        0
-    };
-    below.rows().skip(panel.text.len()).take(choices).collect()
 }

@@ -1,152 +1,155 @@
-//! The last page of a lesson: its rule, and a summary of the run. A reader understands the page without the lesson. And the
-//! last page of a course: all its rules.
+//! The last page of a lesson, with its rule and a summary of the run, and the last page of a
+//! course, with all its rules. A reader understands both pages without the lessons.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{Paragraph, Widget},
+};
 
 use crate::{
     check::pluralize,
     lab::Snapshot,
-    terminal::paint::{ColourRole, Line, Painter, Rect, cells, join, wrap},
+    scenario::file::Lesson,
+    terminal::{
+        paint::{cells, join, wrap},
+        theme::{ColourRole, Styles},
+    },
     tui::ui::{QuestionResult, SummaryPage, Ui},
 };
 
+use super::parts::{spaced, titled_rule, wrapped};
+
 /// Names of lessons up to this width stand in one column on every screen.
 const MIN_NAME_WIDTH: usize = 12;
+/// The columns of the word before each paragraph of a lesson's page.
+const HEADING_WIDTH: usize = 7;
+/// Longer lines are hard to read.
+const MAX_TEXT_WIDTH: u16 = 110;
 
-/// Draws the page over the picture, from the second row on.
-pub(crate) fn draw_summary_page(paint: &mut Painter<'_>, area: Rect, ui: &Ui, snapshot: &Snapshot) {
-    let lesson = match (&ui.summary_page, &snapshot.scenario.lesson) {
-        (SummaryPage::Course(rules), _) => return draw_course_page(paint, area, rules),
-        (SummaryPage::Shown, Some(lesson)) => lesson,
-        _ => return,
-    };
-    let page = draw_empty_page(
-        paint,
-        area,
-        &format!("{}: the end", snapshot.scenario.title),
-    );
-    let rule = wrap(&lesson.rule, page.width).into_iter();
-    let mut lines: Vec<Line<'_>> = rule
-        .map(|line| paint.bold_span(line, ColourRole::Text).into())
-        .collect();
-    let asked = ui
-        .question
-        .results
-        .iter()
-        .filter(|result| result.has_guesses())
-        .map(describe_question);
-    let asked = join(asked, ". ");
-    let goal = snapshot.scenario.goal.as_ref();
-    let words = (!lesson.terms.is_empty())
-        .then(|| format!("{} (? explains them)", lesson.terms.join(", ")));
-    let about = [
-        ("but", lesson.beyond.clone()),
-        ("words", words),
-        ("seen", Some(describe_run(snapshot))),
-        ("asked", Some(asked).filter(|asked| !asked.is_empty())),
-        ("now", Some(format!("You can predict {}.", lesson.predict))),
-        ("try", goal.map(|goal| goal.text.to_string())),
-    ];
-    let paragraphs = about.into_iter().filter_map(|(head, text)| {
-        let head = paint.span(format!("{head:<6}"), ColourRole::Dim);
-        Some(paint.hanging_lines(
-            &head,
-            wrap(&text?, page.width.saturating_sub(6)),
-            ColourRole::Text,
-        ))
-    });
-    let paragraphs: Vec<Vec<Line<'_>>> = paragraphs.collect();
-    // Empty lines give way before any text does.
-    let mut spare = usize::from(page.height)
-        .saturating_sub(2 + lines.len() + paragraphs.iter().map(Vec::len).sum::<usize>());
-    for paragraph in paragraphs {
-        lines.extend((spare > 0).then(Line::default));
-        spare = spare.saturating_sub(1);
-        lines.extend(paragraph);
+/// The page that [`Ui::summary_page`] asks for.
+pub(crate) struct SummaryWidget<'a> {
+    ui: &'a Ui,
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+}
+
+impl<'a> SummaryWidget<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
+        Self {
+            ui,
+            snapshot,
+            styles: ui.styles(),
+        }
     }
-    paint.lines(page, &lines);
-    let attempt = if goal.is_some() {
-        "Enter: try it   "
-    } else {
-        ""
-    };
-    let next = format!("{}   {attempt}N: back   Esc: away", ui.next_lesson_label());
-    paint.text(
-        page,
-        page.height.saturating_sub(1),
-        next,
-        ColourRole::Accent,
-    );
-}
 
-/// Clears the screen below its first row and draws the title. Returns the area for the text.
-fn draw_empty_page(paint: &mut Painter<'_>, area: Rect, title: &str) -> Rect {
-    let area = Rect {
-        y: area.y + 1,
-        height: area.height.saturating_sub(1),
-        ..area
-    };
-    paint.clear(area);
-    paint.rule(area, title);
-    Rect::new(
-        area.x + 3,
-        area.y + 2,
-        area.width.saturating_sub(6),
-        area.height.saturating_sub(3),
-    )
-}
+    fn render_lesson(&self, lesson: &Lesson, area: Rect, buffer: &mut Buffer) {
+        let scenario = &self.snapshot.scenario;
+        let title = format!("{}: the end", scenario.title);
+        titled_rule(&title, "", area.width, self.styles).render(area, buffer);
+        let page = text_area(area);
 
-/// Each rule in full if all of them fit, else its first sentence.
-fn draw_course_page(paint: &mut Painter<'_>, area: Rect, rules: &[(String, String)]) {
-    let page = draw_empty_page(paint, area, "The rules of the course");
-    let width_of = |name: &str| name.chars().count() + 2;
-    // A name that takes more than a sixth of the page indents only its own rule.
-    let widths = rules.iter().map(|(name, _)| width_of(name));
-    let column = widths
-        .filter(|width| *width <= usize::from(page.width / 6).max(MIN_NAME_WIDTH))
-        .max();
-    let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'_>> {
-        let lines = |(name, rule): &(String, String)| {
-            let name_width = width_of(name).max(column.unwrap_or(0));
-            let text_width = page.width.saturating_sub(cells(name_width));
-            let head = paint.span(format!("{name:<name_width$}"), ColourRole::Dim);
-            paint.hanging_lines(&head, wrap(shorten(rule), text_width), ColourRole::Text)
+        let results = self.ui.question.results.iter();
+        let asked = results.filter(|result| result.has_guesses());
+        let words = if lesson.terms.is_empty() {
+            String::new()
+        } else {
+            format!("{} (? explains them)", lesson.terms.join(", "))
         };
-        rules.iter().flat_map(lines).collect()
-    };
-    let room = usize::from(page.height.saturating_sub(1));
-    let mut lines = lines_of(|rule| rule);
-    if lines.len() > room {
-        lines = lines_of(|rule| rule.split_inclusive(". ").next().unwrap_or(rule));
+        let goal = scenario.goal.as_ref().map(|goal| goal.text.to_string());
+        let sections = [
+            ("But", lesson.beyond.clone().unwrap_or_default()),
+            ("Words", words),
+            ("Seen", describe_run(self.snapshot)),
+            ("Asked", join(asked.map(describe_question), ". ")),
+            ("Now", format!("You can predict {}.", lesson.predict)),
+            ("Try", goal.unwrap_or_default()),
+        ];
+        let rule = wrapped(&lesson.rule, page.width, ColourRole::Title, self.styles);
+        let mut paragraphs = vec![rule];
+        for (heading, text) in sections {
+            if !text.is_empty() {
+                paragraphs.push(self.paragraph(heading, HEADING_WIDTH, &text, page.width));
+            }
+        }
+        Paragraph::new(spaced(paragraphs, page.height)).render(page, buffer);
     }
-    let more = if lines.len() > room {
-        "   a larger window shows more"
-    } else {
-        ""
-    };
-    paint.lines(
-        Rect {
-            height: cells(room),
-            ..page
-        },
-        &lines,
-    );
-    paint.text(
-        page,
-        cells(room),
-        format!("the end of the course   Esc: away{more}"),
-        ColourRole::Accent,
-    );
+
+    /// Draws each rule in full if all of them fit, else its first sentence.
+    fn render_course(&self, rules: &[(String, String)], area: Rect, buffer: &mut Buffer) {
+        let page = text_area(area);
+        let width_of = |name: &str| name.chars().count() + 2;
+        // A name that takes more than a sixth of the page indents only its own rule.
+        let limit = usize::from(page.width / 6).max(MIN_NAME_WIDTH);
+        let widths = rules.iter().map(|(name, _)| width_of(name));
+        let column = widths.filter(|width| *width <= limit).max().unwrap_or(0);
+        let lines_of = |shorten: fn(&str) -> &str| -> Vec<Line<'static>> {
+            let paragraphs = rules.iter().map(|(name, rule)| {
+                self.paragraph(name, width_of(name).max(column), shorten(rule), page.width)
+            });
+            paragraphs.flatten().collect()
+        };
+        let room = usize::from(page.height);
+        let mut lines = lines_of(|rule| rule);
+        if lines.len() > room {
+            lines = lines_of(|rule| rule.split_inclusive(". ").next().unwrap_or(rule));
+        }
+        let note = if lines.len() > room {
+            "a larger window shows more"
+        } else {
+            "the end of the course"
+        };
+        titled_rule("The rules of the course", note, area.width, self.styles).render(area, buffer);
+        Paragraph::new(lines).render(page, buffer);
+    }
+
+    /// Returns `text` indented by `indent` columns, with `heading` before its first line.
+    fn paragraph(
+        &self,
+        heading: &str,
+        indent: usize,
+        text: &str,
+        width: u16,
+    ) -> Vec<Line<'static>> {
+        let mut heading = heading;
+        let mut lines = Vec::new();
+        for line in wrap(text, width.saturating_sub(cells(indent))) {
+            let head = format!("{heading:<indent$}");
+            lines.push(self.styles.span(head, ColourRole::Dim) + Span::raw(line));
+            heading = "";
+        }
+        lines
+    }
 }
 
-/// The last sentence of a question, the answer, and the votes.
+impl Widget for SummaryWidget<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        match (&self.ui.summary_page, &self.snapshot.scenario.lesson) {
+            (SummaryPage::Course(rules), _) => self.render_course(rules, area, buffer),
+            (SummaryPage::Shown, Some(lesson)) => self.render_lesson(lesson, area, buffer),
+            _ => {}
+        }
+    }
+}
+
+/// Returns the part of a page below its title.
+fn text_area(page: Rect) -> Rect {
+    let [_, below] = Layout::vertical([Length(2), Fill(1)]).areas(page);
+    let [text] = Layout::horizontal([Length(MAX_TEXT_WIDTH)]).areas(below);
+    text
+}
+
+/// Returns the last sentence of a question, the answer, and the votes.
 fn describe_question(result: &QuestionResult) -> String {
-    let question = result
-        .question
-        .rsplit_once(". ")
-        .map_or(&*result.question, |(_, question)| question);
-    format!("{question} {}: {}", result.answer, result.describe())
+    let last_sentence = result.question.rsplit(". ").next().unwrap_or_default();
+    format!("{last_sentence} {}: {}", result.answer, result.describe())
 }
 
-/// Answers and losses of the run.
+/// Returns a sentence about the answers and losses of the run.
 fn describe_run(snapshot: &Snapshot) -> String {
     let tally = &snapshot.tally;
     let lost: u64 = snapshot.lost_writes().iter().map(|(_, lost)| lost).sum();

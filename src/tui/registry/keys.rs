@@ -13,6 +13,8 @@ pub enum KeyChord {
     Key(KeyCode),
     /// A letter with Control, in lower case.
     Control(char),
+    /// A key that is no letter, with Control.
+    ControlKey(KeyCode),
     /// Characters that give the same action another number, both ends included.
     Range(char, char),
 }
@@ -34,6 +36,7 @@ impl KeyChord {
         let (code, modifiers) = match self {
             Self::Key(code) => (code, KeyModifiers::NONE),
             Self::Control(letter) => (KeyCode::Char(letter), KeyModifiers::CONTROL),
+            Self::ControlKey(code) => (code, KeyModifiers::CONTROL),
             Self::Range(..) => return self.offset_in_range(press.typed_char()?),
         };
         (press == KeyPress { code, modifiers }).then_some(0)
@@ -50,6 +53,7 @@ impl fmt::Display for KeyChord {
             Self::Key(KeyCode::F(number)) => write!(out, "F{number}"),
             Self::Key(code) => write!(out, "{code:?}"),
             Self::Control(letter) => write!(out, "Ctrl-{}", letter.to_ascii_uppercase()),
+            Self::ControlKey(code) => write!(out, "Ctrl-{code:?}"),
             Self::Range(first, last) => write!(out, "{first}-{last}"),
         }
     }

@@ -12,7 +12,7 @@ use crate::{
 
 use super::keys::{
     ActionGroup, HintVisibility,
-    KeyChord::{self, Control, Key, Range},
+    KeyChord::{self, Control, ControlKey, Key, Range},
     KeymapLayer, key,
 };
 
@@ -121,17 +121,17 @@ actions! {
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause, or run again.",
     Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
-        "Show, search and run every action.",
+        "Show one page of help. Behind it, search all actions and words.",
     Pick(u8 = 1) "pick" Move Shown "pick", Main: Range('1', '9') =>
         "Pick a replica by its number.",
     Left "left" Move Hidden "left", Main: Key(Left); Prompt: Key(Left) =>
-        "Pick the replica to the left, move left, turn the chosen knob down, or go to the previous event in the Timeline.",
+        "Pick the replica to the left, move left, lower the chosen setting, or go to the previous event in the Timeline.",
     Down "down" Move Hidden "down", Main: Key(Down); Prompt Choice Help: Key(Down) =>
         "Pick the replica below, or move down.",
     Up "up" Move Hidden "up", Main: Key(Up); Prompt Choice Help: Key(Up) =>
         "Pick the replica above, or move up.",
     Right "right" Move Hidden "right", Main: Key(Right); Prompt: Key(Right) =>
-        "Pick the replica to the right, move right, turn the chosen knob up, or go to the next event in the Timeline.",
+        "Pick the replica to the right, move right, raise the chosen setting, or go to the next event in the Timeline.",
     Client "client" Move Shown "client", Main: key('i') =>
         "Pick the next client. If the preset names only one, add a second.",
     Session "session" Move Hidden "session" also "consistency guarantees" =>
@@ -141,7 +141,7 @@ actions! {
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
-        "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen knob, highlight the causal past in the Timeline, or copy the admin code in the join view.",
+        "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen setting, highlight the causal past in the Timeline, or copy the admin code in the join view.",
     Filter "filter" Views Aside "filter", Main: key('/') =>
         "Show only the operations with these words: client:bob key:cart kind:read outcome:unknown stale.",
     Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
@@ -230,8 +230,8 @@ actions! {
         "Show the previous view.",
     JoinPage "join" Views Hidden "join" =>
         "How a class joins by phone, and its participants.",
-    Knobs "knobs" Views Shown "knobs", Main: key('K') =>
-        "Show every setting that can be turned live: arrows choose and turn, Enter types.",
+    Knobs "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
+        "Show the settings below the cards: Up and Down choose one, Left and Right change it, Enter types a value.",
     Fog "fog" Views Hidden "fog of war" =>
         "Fog of war: only what the selected replica can know, from what it was told; again: only what the client can know, from its answers; again: everything.",
     Compare "compare" Views Hidden "compare" also "versus", Main: key('V') =>
@@ -248,7 +248,7 @@ actions! {
         "Copy the link to this moment, or a command line that opens the run again.",
     Palette "palette" Program Hidden "palette", Main Question: key(':') =>
         "Run any action by its name, also one without a key; find views, themes and presets.",
-    OpenPreset "open-preset" Program Hidden "presets" also "load", Main: Control('o') =>
+    OpenPreset "open-preset" Program Hidden "presets" also "load", Main Help: Control('o') =>
         "Open a preset.",
     Save "save" Program Hidden "save" =>
         "Save the session up to now as a preset in the working directory: it replays identically.",
@@ -273,6 +273,12 @@ actions! {
         "Erase the character before the cursor.",
     EraseForward "erase-forward" Typing Hidden "erase forward", Prompt: Key(Delete) =>
         "Erase the character under the cursor.",
+    EraseWord "erase-word" Typing Hidden "erase word", Prompt: Control('w') =>
+        "Erase the word before the cursor.",
+    WordLeft "word-left" Typing Hidden "word left", Prompt: ControlKey(Left) =>
+        "Move the cursor to the previous word.",
+    WordRight "word-right" Typing Hidden "word right", Prompt: ControlKey(Right) =>
+        "Move the cursor to the next word.",
     EraseAll "erase-all" Typing Hidden "erase all", Prompt Choice Help: Control('u') =>
         "Erase the line.",
     ToFirst "to-first" Typing Hidden "first", Prompt Choice Help Operations: Key(Home) =>

@@ -66,14 +66,14 @@ fn time_runs_until_a_replica_holds_the_value_that_was_chosen() {
     stage.keys("or another⏎");
     assert!(
         matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.kind == PromptKind::Until
-            && prompt.text.starts_with("lon holds ")),
+            && prompt.text().starts_with("lon holds ")),
         "{:?}",
         stage.ui.overlay
     );
     // Tab goes through what is held somewhere.
     stage.keys("⇥⇥");
     assert!(
-        matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.text == "lon holds green")
+        matches!(&stage.ui.overlay, Overlay::Prompt(prompt) if prompt.text() == "lon holds green")
     );
     stage.keys("⏎");
     assert!(stage.snapshot().is_running(), "{}", stage.status());

@@ -17,7 +17,7 @@ use super::{
 
 fn typed(stage: &Stage) -> String {
     match &stage.ui.overlay {
-        Overlay::Prompt(prompt) => format!("{}|{}", prompt.text, prompt.cursor),
+        Overlay::Prompt(prompt) => format!("{}|{}", prompt.text(), prompt.input.cursor()),
         _ => String::new(),
     }
 }

@@ -270,6 +270,7 @@ pub(crate) fn key_event(layer: KeymapLayer, action: Action) -> KeyEvent {
     match chord {
         KeyChord::Key(code) => KeyEvent::new(code, KeyModifiers::NONE),
         KeyChord::Control(letter) => KeyEvent::new(KeyCode::Char(letter), KeyModifiers::CONTROL),
+        KeyChord::ControlKey(code) => KeyEvent::new(code, KeyModifiers::CONTROL),
         KeyChord::Range(first, _) => KeyEvent::new(KeyCode::Char(first), KeyModifiers::NONE),
     }
 }

@@ -11,7 +11,7 @@ use crate::{
     protocol::{primary::MemberRole, sql::SqlRole},
     sentences::{Refusal, overlap_text, ratio},
     tui::{
-        knobs::{Knob, KnobDirection},
+        knobs::{Knob, KnobDirection, LatencyRange},
         registry::{self, Action},
         sql_status::SqlStatus,
     },
@@ -152,7 +152,8 @@ impl CommandPlan {
         let Some(Command::Set(SettingChange::LatencyPercent(next))) = command else {
             return Err(Refusal::LatencyLimit(ratio(snapshot.view.latency_percent)));
         };
-        let text = format!("latency ×{}: for messages sent from now on", ratio(next));
+        let range = LatencyRange::at_percent(next, snapshot);
+        let text = format!("latency {range}, for messages sent from now on");
         Ok(Self::new(
             Command::Set(SettingChange::LatencyPercent(next)),
             text,

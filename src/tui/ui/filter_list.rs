@@ -12,6 +12,8 @@ pub(crate) struct FilterList {
     pub(crate) filter: String,
     /// An index into the filtered entries.
     pub(crate) selected: usize,
+    /// True once the user has typed or moved. Until then help shows its first page.
+    pub(crate) is_touched: bool,
 }
 
 impl FilterList {
@@ -24,6 +26,7 @@ impl FilterList {
             entries,
             filter: String::new(),
             selected,
+            is_touched: false,
         }
     }
 
@@ -61,6 +64,7 @@ impl FilterList {
     }
 
     pub(crate) fn type_text(&mut self, text: &str) {
+        self.is_touched = true;
         let room = MAX_FILTER_LENGTH.saturating_sub(self.filter.chars().count());
         self.filter
             .extend(text.chars().filter(|c| !c.is_control()).take(room));

@@ -40,6 +40,13 @@ pub(crate) enum ListKind {
     Copy,
 }
 
+impl ListKind {
+    /// Returns true if the list takes the whole screen. The others stand below the cards.
+    pub(crate) fn is_page(self) -> bool {
+        matches!(self, Self::Help | Self::Preset | Self::Cures)
+    }
+}
+
 impl Overlay {
     pub(crate) fn list(kind: ListKind, entries: Vec<ListEntry>) -> Self {
         Self::Choice(kind, FilterList::new(entries))
@@ -47,6 +54,11 @@ impl Overlay {
 
     pub(crate) fn is_open(&self) -> bool {
         !matches!(self, Self::None)
+    }
+
+    /// Returns true if help shows its first page, and not yet the full list.
+    pub(crate) fn shows_help_page(&self) -> bool {
+        matches!(self, Self::Choice(ListKind::Help, list) if !list.is_touched)
     }
 
     /// True if letters are text, not keys.

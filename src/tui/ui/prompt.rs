@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use tui_input::{Input, InputRequest};
+
 use crate::{
     lab::Snapshot,
     tui::{knobs::Knob, registry::Action},
@@ -14,6 +16,8 @@ pub(crate) enum PromptKind {
     Clock,
     Links,
     Knob(Knob),
+    /// The number of replicas of a new run.
+    Replicas,
     /// Words that operations must have.
     Filter,
     /// What a replica must hold before the clock stops.
@@ -23,9 +27,7 @@ pub(crate) enum PromptKind {
 #[derive(Debug, Clone)]
 pub(crate) struct Prompt {
     pub(crate) kind: PromptKind,
-    pub(crate) text: String,
-    /// In characters.
-    pub(crate) cursor: usize,
+    pub(crate) input: Input,
 }
 
 /// In bytes.
@@ -47,6 +49,11 @@ impl PromptKind {
                 "read",
                 &["key", "level", "by", "at"],
                 "key=K level=quorum by=CLIENT at=REPLICA",
+            ),
+            Self::Replicas => (
+                "replicas",
+                &[],
+                "a number; Enter discards this run and its story, and begins a new run",
             ),
             Self::Clock => ("clock", &[], "how far ahead: +2s, -300ms, 0"),
             Self::Links => (
@@ -89,43 +96,38 @@ impl Prompt {
     pub(crate) fn new(kind: PromptKind, text: String) -> Self {
         Self {
             kind,
-            cursor: text.chars().count(),
-            text,
+            input: Input::new(text),
         }
     }
 
-    fn byte_offset(&self, index: usize) -> usize {
-        self.text
-            .char_indices()
-            .nth(index)
-            .map_or(self.text.len(), |(at, _)| at)
+    pub(crate) fn text(&self) -> &str {
+        self.input.value()
     }
 
+    /// Inserts text at the cursor, without its control characters.
     pub(crate) fn insert(&mut self, text: &str) {
-        for c in text.chars().filter(|c| !c.is_control()) {
-            if self.text.len() < MAX_LENGTH {
-                self.text.insert(self.byte_offset(self.cursor), c);
-                self.cursor += 1;
+        for character in text.chars().filter(|character| !character.is_control()) {
+            if self.text().len() < MAX_LENGTH {
+                self.input.handle(InputRequest::InsertChar(character));
             }
         }
     }
 
     pub(crate) fn edit_by(&mut self, action: Action) {
-        match action {
-            Action::EraseBack if self.cursor > 0 => {
-                self.cursor -= 1;
-                self.text.remove(self.byte_offset(self.cursor));
-            }
-            Action::EraseForward if self.cursor < self.text.chars().count() => {
-                self.text.remove(self.byte_offset(self.cursor));
-            }
-            Action::EraseAll => *self = Self::new(self.kind, String::new()),
-            Action::ToFirst => self.cursor = 0,
-            Action::ToLast => self.cursor = self.text.chars().count(),
-            Action::Left => self.cursor = self.cursor.saturating_sub(1),
-            Action::Right => self.cursor = (self.cursor + 1).min(self.text.chars().count()),
-            _ => {}
-        }
+        let request = match action {
+            Action::EraseBack => InputRequest::DeletePrevChar,
+            Action::EraseForward => InputRequest::DeleteNextChar,
+            Action::EraseWord => InputRequest::DeletePrevWord,
+            Action::EraseAll => InputRequest::DeleteLine,
+            Action::ToFirst => InputRequest::GoToStart,
+            Action::ToLast => InputRequest::GoToEnd,
+            Action::Left => InputRequest::GoToPrevChar,
+            Action::Right => InputRequest::GoToNextChar,
+            Action::WordLeft => InputRequest::GoToPrevWord,
+            Action::WordRight => InputRequest::GoToNextWord,
+            _ => return,
+        };
+        self.input.handle(request);
     }
 
     /// Completes the word before the cursor: a setting, or after `=` the name of a replica, client or key. The next call goes
@@ -179,7 +181,9 @@ impl Prompt {
 
     /// The text before the word at the cursor, the word up to the cursor, and the rest.
     fn split_at_cursor(&self) -> (&str, &str, &str) {
-        let (typed, after) = self.text.split_at(self.byte_offset(self.cursor));
+        let text = self.text();
+        let cursor = text.char_indices().nth(self.input.cursor());
+        let (typed, after) = text.split_at(cursor.map_or(text.len(), |(offset, _)| offset));
         let (before, word) = typed.split_at(typed.rfind(' ').map_or(0, |space| space + 1));
         (before, word, after)
     }
@@ -193,11 +197,7 @@ impl Prompt {
         let following = || at.map(|at| &candidates[(at + 1) % candidates.len()]);
         if let Some(full) = longer.or_else(following) {
             let cursor = before.chars().count() + full.chars().count();
-            *self = Self {
-                kind: self.kind,
-                text: format!("{before}{full}{after}"),
-                cursor,
-            };
+            self.input = Input::new(format!("{before}{full}{after}")).with_cursor(cursor);
         }
     }
 }

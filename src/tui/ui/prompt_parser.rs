@@ -35,9 +35,10 @@ impl Prompt {
         snapshot: &Snapshot,
     ) -> Result<Vec<Effect>, String> {
         let request = |request| Ok(vec![Effect::Request(request)]);
-        let condition = || parse_condition(&self.text, snapshot);
+        let condition = || parse_condition(self.text(), snapshot);
         let (action, commands) = match self.kind {
-            PromptKind::Filter => return Ok(Vec::new()),
+            // The screen itself acts on these.
+            PromptKind::Filter | PromptKind::Replicas => return Ok(Vec::new()),
             PromptKind::Until => {
                 return request(LaboratoryRequest::RunUntil(condition()?, snapshot.focus));
             }
@@ -50,7 +51,7 @@ impl Prompt {
                 self.parse_operation(selection, snapshot)?,
             ),
             PromptKind::Clock => {
-                let offset = units::parse_signed_duration(self.text.trim())
+                let offset = units::parse_signed_duration(self.text().trim())
                     .map_err(|error| format!("{error}; for example +2s or -300ms"))?;
                 (
                     Action::SkewClock,
@@ -62,13 +63,13 @@ impl Prompt {
             }
             PromptKind::Links => (
                 Action::LinkFaults,
-                parse_link_changes(&self.text, snapshot)?,
+                parse_link_changes(self.text(), snapshot)?,
             ),
             PromptKind::Knob(knob) => {
-                let parser = knob.parser().ok_or("that knob is turned, not typed")?;
+                let parser = knob.parser().ok_or("the arrow keys change that setting")?;
                 (
                     Action::Knobs,
-                    vec![(parser.parse)(self.text.trim(), snapshot)?],
+                    vec![(parser.parse)(self.text().trim(), snapshot)?],
                 )
             }
         };
@@ -81,7 +82,7 @@ impl Prompt {
         snapshot: &Snapshot,
     ) -> Result<Vec<Command>, String> {
         let is_write = self.kind == PromptKind::Write;
-        let (rest, pairs) = split_arguments(&self.text, self.kind);
+        let (rest, pairs) = split_arguments(self.text(), self.kind);
         let mut operation = selection.operation(KeyOperation::Read, snapshot);
         let mut commands = Vec::new();
         for (name, value) in pairs {

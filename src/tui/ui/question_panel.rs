@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     classroom::participants::{AnswerState, ClassQuestion, ClassState},
     lab::Snapshot,
-    scenario::{PredictionChoice, ScriptStep, StepAction},
+    scenario::PredictionChoice,
     sentences::Refusal,
     tui::registry::{self, Action, ActionGroup},
 };
@@ -22,7 +22,6 @@ pub(crate) struct QuestionPanel {
     /// The script step that follows the question.
     pub(crate) step: Option<usize>,
     pub(crate) marked: Option<u8>,
-    pub(crate) choices: ChoiceKind,
     /// Votes by a show of hands. Votes by phone are in [`ClassState`].
     pub(crate) hands: Votes,
     /// True while the user types a number for the marked answer.
@@ -44,15 +43,6 @@ pub(crate) enum QuestionPhase {
     Closed,
 }
 
-/// Values have the signs that they have on the cards.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum ChoiceKind {
-    #[default]
-    Values,
-    /// A `judge` step answers the question.
-    Statements,
-}
-
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct QuestionResult {
     pub(crate) step: usize,
@@ -66,22 +56,11 @@ pub(crate) struct QuestionResult {
 
 impl QuestionPanel {
     /// `step` is the step of the script after the question.
-    pub(crate) fn open(&mut self, step: usize, script: &[ScriptStep]) {
-        let mut steps = script
-            .iter()
-            .skip(step)
-            .take_while(|step| !matches!(step.action, StepAction::Predict { .. }));
-        let is_judged = steps.any(|step| matches!(step.action, StepAction::Judge { .. }));
-        let choices = if is_judged {
-            ChoiceKind::Statements
-        } else {
-            ChoiceKind::Values
-        };
+    pub(crate) fn open(&mut self, step: usize) {
         let results = mem::take(&mut self.results);
         *self = Self {
             phase: QuestionPhase::Open,
             step: Some(step),
-            choices,
             results,
             ..Self::default()
         };

@@ -189,9 +189,9 @@ impl Ui {
     pub(crate) fn filter_as_typed(&mut self) {
         if let Overlay::Prompt(Prompt {
             kind: PromptKind::Filter,
-            text,
-            ..
+            input,
         }) = &self.overlay
+            && let text = input.value()
             && text != self.views.operations.table.filter_text()
         {
             self.views.operations.table.set_filter(text);

@@ -1,0 +1,135 @@
+//! Keys while the settings panel is open.
+
+use crate::{
+    lab::{LaboratoryRequest, Snapshot},
+    tui::{
+        knobs::{CONFLICT_RULES, Knob, KnobDirection, MAX_REPLICAS, Restart, conflict_rule},
+        registry::Action,
+        ui::{
+            ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
+            request_from_key,
+        },
+    },
+};
+
+impl Ui {
+    pub(super) fn toggle_settings(&mut self) -> Vec<Effect> {
+        self.settings.pending = None;
+        self.toggle_side_panel(SidePanel::Settings)
+    }
+
+    /// Returns `None` if the action does here what it does everywhere.
+    pub(super) fn on_settings_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<ActionResult> {
+        let by = match action {
+            Action::Up => -1,
+            Action::Down => 1,
+            Action::Left | Action::Right | Action::Inspect => 0,
+            _ => return None,
+        };
+        self.choose_setting(by, snapshot);
+        Some(match action {
+            Action::Left => self.turn_setting(KnobDirection::Down, snapshot),
+            Action::Right => self.turn_setting(KnobDirection::Up, snapshot),
+            Action::Inspect => self.enter_setting(snapshot),
+            _ => Ok(Vec::new()),
+        })
+    }
+
+    /// Moves the mark by a number of rows.
+    pub(super) fn choose_setting(&mut self, by: isize, snapshot: &Snapshot) {
+        let rows = SettingRow::all(snapshot);
+        let index = self.settings.index_in(&rows).saturating_add_signed(by);
+        let chosen = rows.get(index).or(rows.last()).copied().unwrap_or_default();
+        if chosen != self.settings.chosen {
+            self.settings = SettingsState {
+                chosen,
+                pending: None,
+            };
+        }
+    }
+
+    /// Restarts with the pending value, opens a prompt, or else turns to the next value.
+    fn enter_setting(&mut self, snapshot: &Snapshot) -> ActionResult {
+        if let Some(restart) = self.settings.pending {
+            return self.restart(restart, snapshot);
+        }
+        match self.settings.chosen {
+            SettingRow::Replicas => {
+                check_restart(Restart::Replicas(1), snapshot)?;
+                Ok(self.open_prompt(PromptKind::Replicas, ""))
+            }
+            SettingRow::Live(setting) if setting.parser().is_some() => {
+                Ok(self.open_prompt(PromptKind::Knob(setting), ""))
+            }
+            _ => self.turn_setting(KnobDirection::Cycle, snapshot),
+        }
+    }
+
+    fn turn_setting(&mut self, direction: KnobDirection, snapshot: &Snapshot) -> ActionResult {
+        let (current, choices): (Restart, Vec<Restart>) = match self.settings.chosen {
+            SettingRow::Live(setting) => return turn_live(setting, direction, snapshot),
+            SettingRow::Replicas => (
+                Restart::Replicas(snapshot.view.replicas.len()),
+                (1..=MAX_REPLICAS).map(Restart::Replicas).collect(),
+            ),
+            SettingRow::Conflicts => (
+                Restart::Conflicts(conflict_rule(snapshot).unwrap_or_default()),
+                CONFLICT_RULES.map(Restart::Conflicts).into(),
+            ),
+        };
+        check_restart(current, snapshot)?;
+        let shown = self.settings.pending.unwrap_or(current);
+        let index = choices.iter().position(|it| *it == shown).unwrap_or(0);
+        let next = match direction {
+            KnobDirection::Down => index.checked_sub(1),
+            KnobDirection::Up => Some(index + 1),
+            KnobDirection::Cycle => Some((index + 1) % choices.len()),
+        };
+        let next = next.and_then(|next| choices.get(next).copied());
+        let next = next.ok_or_else(|| "it goes no further that way".to_owned())?;
+        self.settings.pending = if next == current { None } else { Some(next) };
+        Ok(Vec::new())
+    }
+
+    /// Begins a new run. The settings panel stays open.
+    pub(super) fn restart(&mut self, restart: Restart, snapshot: &Snapshot) -> ActionResult {
+        let run = restart.plan(snapshot)?;
+        let chosen = self.settings.chosen;
+        // This also forgets the name of the preset, which no longer opens this run.
+        self.reset();
+        self.settings.chosen = chosen;
+        self.side_panel = SidePanel::Settings;
+        self.status
+            .show(format!("a new run with {}", restart.describe()));
+        let seed = run.scenario.seed;
+        let mut effects = vec![Effect::Request(LaboratoryRequest::Load(run.scenario, seed))];
+        for command in run.commands {
+            effects.extend(request_from_key(Action::Knobs, vec![command]));
+        }
+        Ok(effects)
+    }
+}
+
+fn check_restart(restart: Restart, snapshot: &Snapshot) -> Result<(), String> {
+    match restart.obstacle(&snapshot.scenario) {
+        Some(why) => Err(format!("this cannot change: {why}")),
+        None => Ok(()),
+    }
+}
+
+fn turn_live(setting: Knob, direction: KnobDirection, snapshot: &Snapshot) -> ActionResult {
+    let name = setting.name().trim_start();
+    let why = match setting.state(snapshot) {
+        Err(why) => format!("{name}: {why}"),
+        Ok(state) => match state.command_for(direction) {
+            Some(command) => return Ok(request_from_key(Action::Knobs, vec![command.clone()])),
+            None if state.is_fixed() => format!("{name}: it cannot change in this run"),
+            None => format!("{name}: it goes no further that way"),
+        },
+    };
+    Err(why.into())
+}

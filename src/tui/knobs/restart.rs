@@ -1,0 +1,267 @@
+//! The settings that a running simulation cannot change: the number of replicas and the conflict
+//! rule. Changing one rewrites the preset and begins a new run.
+//!
+//! The new preset has no script and no expectations, because their sentences and claims describe
+//! the old cluster.
+
+use std::{mem::discriminant, sync::Arc};
+
+use serde_yaml::Value;
+
+use crate::{
+    action::{Command, ReplicationFactor, SettingChange},
+    data::{ConflictResolution, ValueKind},
+    lab::Snapshot,
+    net::LinkSelector,
+    scenario::Scenario,
+    sim::Simulation,
+};
+
+/// The largest cluster that the settings make.
+pub(crate) const MAX_REPLICAS: usize = 1_000;
+
+/// The conflict rules that a preset can name, from left to right.
+pub(crate) const CONFLICT_RULES: [ConflictResolution; 3] = [
+    ConflictResolution::LastWriteWins,
+    ConflictResolution::Siblings,
+    ConflictResolution::Winner,
+];
+
+/// Names for new replicas, where the others have no numbers.
+const CITIES: [&str; 9] = [
+    "rome", "cairo", "perth", "quito", "delhi", "bern", "cork", "dakar", "seoul",
+];
+
+/// A change that begins a new run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Restart {
+    Replicas(usize),
+    Conflicts(ConflictResolution),
+}
+
+/// The run that a [`Restart`] begins.
+#[derive(Debug)]
+pub(crate) struct NewRun {
+    pub(crate) scenario: Arc<Scenario>,
+    /// Repeats the settings that were changed in the old run.
+    pub(crate) commands: Vec<Command>,
+}
+
+/// Returns the cluster's conflict rule, or `None` if it decides nothing for the shown key.
+pub(crate) fn conflict_rule(snapshot: &Snapshot) -> Option<ConflictResolution> {
+    let settings = &snapshot.view.settings;
+    if settings.protocol.conflicts().is_some() || settings.kind(snapshot.focus) != ValueKind::Value
+    {
+        return None;
+    }
+    Some(match settings.conflicts {
+        ConflictResolution::VectorSiblings => ConflictResolution::Siblings,
+        rule => rule,
+    })
+}
+
+/// Returns a conflict rule in words.
+pub(crate) fn conflict_rule_name(rule: ConflictResolution) -> &'static str {
+    match rule {
+        ConflictResolution::LastWriteWins => "last write wins",
+        ConflictResolution::Siblings | ConflictResolution::VectorSiblings => "siblings",
+        ConflictResolution::Winner => "winner",
+        ConflictResolution::LogOrder => "log order",
+    }
+}
+
+impl Restart {
+    /// Returns what the new run has: `4 replicas`, `the rule "siblings"`.
+    pub(crate) fn describe(self) -> String {
+        match self {
+            Self::Replicas(1) => "1 replica".to_owned(),
+            Self::Replicas(count) => format!("{count} replicas"),
+            Self::Conflicts(rule) => format!("the rule \"{}\"", conflict_rule_name(rule)),
+        }
+    }
+
+    /// Returns the reason why this run allows no change of this kind, whatever the new value is.
+    pub(crate) fn obstacle(self, scenario: &Scenario) -> Option<&'static str> {
+        let has_zones = scenario.replicas.iter().any(|spec| spec.zone.is_some());
+        if scenario.lesson.is_some() || scenario.goal.is_some() {
+            Some("the script of a lesson or challenge needs it as it is")
+        } else if scenario.text.is_empty() {
+            Some("this run has no preset to change")
+        } else if has_zones && matches!(self, Self::Replicas(_)) {
+            Some("the preset puts each replica into a zone, so change it in the file")
+        } else {
+            None
+        }
+    }
+
+    /// Returns the new run.
+    ///
+    /// # Errors
+    /// A sentence for the user, if the preset does not work with the change.
+    pub(crate) fn plan(self, snapshot: &Snapshot) -> Result<NewRun, String> {
+        let old = &snapshot.scenario;
+        let refuse = |why: &str| format!("no restart with {}: {why}", self.describe());
+        if let Some(why) = self.obstacle(old) {
+            return Err(refuse(why));
+        }
+        let mut preset: Value =
+            serde_yaml::from_str(&old.text).map_err(|error| refuse(&error.to_string()))?;
+        for key in ["about", "script", "expect", "play"] {
+            remove(&mut preset, key);
+        }
+        match self {
+            Self::Replicas(count) => resize(&mut preset, count, old),
+            Self::Conflicts(rule) => {
+                let cluster = &mut preset["cluster"];
+                cluster["conflicts"] = conflict_rule_name(rule).replace(' ', "_").into();
+                remove(cluster, "versions");
+            }
+        }
+        let text = serde_yaml::to_string(&preset).map_err(|error| refuse(&error.to_string()))?;
+        let mut scenario =
+            Scenario::from_text("the preset", text.as_bytes()).map_err(|errors| {
+                let errors = errors.to_string();
+                let first = errors.lines().next().unwrap_or_default();
+                refuse(first.trim_start_matches("error: "))
+            })?;
+        scenario.seed = snapshot.run.seed();
+        let scenario = Arc::new(scenario);
+        Ok(NewRun {
+            commands: kept_settings(snapshot, &scenario),
+            scenario,
+        })
+    }
+}
+
+/// Parses a typed number of replicas.
+pub(crate) fn parse_replica_count(text: &str) -> Result<usize, String> {
+    match text.trim().parse() {
+        Ok(count @ 1..=MAX_REPLICAS) => Ok(count),
+        _ => Err(format!("type a number from 1 to {MAX_REPLICAS}")),
+    }
+}
+
+fn remove(map: &mut Value, key: &str) {
+    if let Some(map) = map.as_mapping_mut() {
+        map.shift_remove(key);
+    }
+}
+
+/// Adds replicas at the end, or removes the last ones.
+fn resize(preset: &mut Value, count: usize, old: &Scenario) {
+    let mut names: Vec<String> = old.replicas.iter().map(|it| it.name.to_string()).collect();
+    let removed = names.split_off(count.min(names.len()));
+    let kept = names.len();
+    while names.len() < count {
+        names.push(new_name(&names));
+    }
+
+    let cluster = &mut preset["cluster"];
+    match cluster.get_mut("replicas").and_then(Value::as_sequence_mut) {
+        Some(replicas) => {
+            replicas.truncate(count);
+            replicas.extend(names[kept..].iter().map(|name| name.as_str().into()));
+        }
+        None => cluster["replicas"] = count.into(),
+    }
+    if old.settings.protocol.has_no_leader() {
+        // If every replica held the key, every replica still does.
+        let copies = usize::from(old.settings.copies);
+        let had_all = copies == old.replicas.len();
+        let copies = if had_all { count } else { copies.min(count) };
+        cluster["replication"]["leaderless"]["n"] = copies.into();
+    }
+
+    let links = preset.get_mut("network").and_then(|it| it.get_mut("links"));
+    if let Some(links) = links.and_then(Value::as_sequence_mut) {
+        links.retain(|link| !names_any(link, &removed));
+    }
+    if let Some(clients) = preset.get_mut("clients").and_then(Value::as_sequence_mut) {
+        for client in clients {
+            if client.get("at").is_some_and(|at| names_any(at, &removed)) {
+                client["at"] = names
+                    .last()
+                    .map_or(Value::Null, |name| name.as_str().into());
+            }
+        }
+    }
+}
+
+/// Returns true if one of `names` stands anywhere in `value`.
+fn names_any(value: &Value, names: &[String]) -> bool {
+    match value {
+        Value::String(text) => names.contains(text),
+        Value::Sequence(items) => items.iter().any(|item| names_any(item, names)),
+        Value::Mapping(map) => map.values().any(|item| names_any(item, names)),
+        _ => false,
+    }
+}
+
+/// Returns a free name that goes with the others: `db4` after `db3`, and else a city.
+fn new_name(names: &[String]) -> String {
+    let is_free = |name: &str| names.iter().all(|taken| taken != name);
+    let last = names.last().map_or("", String::as_str);
+    let mut stem = last.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    if stem == last {
+        if let Some(city) = CITIES.into_iter().find(|city| is_free(city)) {
+            return city.to_owned();
+        }
+        stem = "n";
+    }
+    let mut number = names.len() + 1;
+    while !is_free(&format!("{stem}{number}")) {
+        number += 1;
+    }
+    format!("{stem}{number}")
+}
+
+/// Returns the last change of each setting up to now, as far as the new cluster accepts it.
+fn kept_settings(snapshot: &Snapshot, scenario: &Arc<Scenario>) -> Vec<Command> {
+    let mut changes: Vec<Command> = Vec::new();
+    for logged in snapshot
+        .run
+        .log()
+        .iter()
+        .take(snapshot.run.applied_commands())
+    {
+        let is_setting = matches!(
+            logged.command,
+            Command::Set(_)
+                | Command::SetLink {
+                    scope: LinkSelector::All,
+                    ..
+                }
+        );
+        if is_setting {
+            changes.retain(|earlier| !is_replaced_by(earlier, &logged.command));
+            changes.push(logged.command.clone());
+        }
+    }
+    // A change of N back to all replicas must not keep the old number.
+    let old_count = snapshot.view.replicas.len();
+    changes.retain(|change| {
+        !matches!(change, Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies)))
+            if usize::from(*copies) == old_count && old_count != scenario.replicas.len())
+    });
+    let mut trial = Simulation::new(Arc::clone(scenario), scenario.seed);
+    changes.retain(|change| trial.apply(change, &mut Vec::new()).is_ok());
+    changes
+}
+
+/// Returns true if two commands change the same setting.
+fn is_replaced_by(earlier: &Command, later: &Command) -> bool {
+    use SettingChange::{Apply, Protocol};
+    match (earlier, later) {
+        (Command::Set(Protocol(one)), Command::Set(Protocol(other))) => {
+            discriminant(one) == discriminant(other)
+        }
+        (Command::Set(Apply { standby: one, .. }), Command::Set(Apply { standby, .. })) => {
+            standby.is_none() || one == standby
+        }
+        (Command::Set(one), Command::Set(other)) => discriminant(one) == discriminant(other),
+        (Command::SetLink { change: one, .. }, Command::SetLink { change: other, .. }) => {
+            discriminant(one) == discriminant(other)
+        }
+        _ => false,
+    }
+}

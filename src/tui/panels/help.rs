@@ -1,0 +1,229 @@
+//! The first page of help: what eventual consistency is, the most used keys, and how to read the
+//! picture. The full list of actions and words lies behind it.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Flex, Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{Clear, Paragraph, Row, Table, Widget},
+};
+
+use crate::{
+    scenario::terms::TERMS,
+    terminal::{
+        paint::{cells, join},
+        theme::{ColourRole, Styles, ValueColours},
+    },
+    tui::registry::{Action, main_key},
+};
+
+use super::parts::{titled_rule, wrapped};
+
+/// The entry of the glossary that the page defines.
+const TERM: &str = "eventual consistency";
+/// The columns of a key, with the blank behind it.
+const KEY_WIDTH: u16 = 6;
+/// A group of keys needs this many columns for its short labels.
+const MIN_GROUP_WIDTH: u16 = 19;
+/// From this width on a group has its long labels.
+const LONG_GROUP_WIDTH: u16 = 25;
+/// A heading and four keys.
+const GROUP_HEIGHT: u16 = 5;
+/// The columns of an example in the legend.
+const EXAMPLE_WIDTH: u16 = 12;
+/// A rule and five examples.
+const LEGEND_HEIGHT: u16 = 6;
+
+/// One row of a group: the keys of these actions, and what they do.
+struct KeyHelp {
+    actions: &'static [Action],
+    long: &'static str,
+    short: &'static str,
+}
+
+const fn keys(actions: &'static [Action], long: &'static str, short: &'static str) -> KeyHelp {
+    KeyHelp {
+        actions,
+        long,
+        short,
+    }
+}
+
+#[rustfmt::skip]
+const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
+    ("Do", [
+        keys(&[Action::Write], "write here", "write here"),
+        keys(&[Action::Read], "read here", "read here"),
+        keys(&[Action::Pick(1)], "pick a replica", "pick replica"),
+        keys(&[Action::Client], "change client", "next client"),
+    ]),
+    ("Break", [
+        keys(&[Action::Isolate], "cut it off", "cut it off"),
+        keys(&[Action::Heal], "heal", "heal"),
+        keys(&[Action::Crash, Action::Restart], "crash, restart", "crash, start"),
+        keys(&[Action::LessLatency, Action::MoreLatency], "latency", "latency"),
+    ]),
+    ("Time", [
+        keys(&[Action::PauseOrRun], "pause, run", "pause, run"),
+        keys(&[Action::RunUntilConverged], "until all agree", "until agreed"),
+        keys(&[Action::StepBack, Action::StepForward], "one event back, on", "back, on"),
+        keys(&[Action::Undo], "undo", "undo"),
+    ]),
+    ("Understand", [
+        keys(&[Action::Explain], "why?", "why?"),
+        keys(&[Action::TellOn, Action::TellBack], "story: on, back", "story"),
+        keys(&[Action::NextView], "other views", "other views"),
+        keys(&[Action::Inspect], "details", "details"),
+    ]),
+    ("Change", [
+        keys(&[Action::Knobs], "settings", "settings"),
+        keys(&[Action::Compare], "compare two runs", "two runs"),
+        keys(&[Action::Messages], "drop a message", "messages"),
+        keys(&[Action::NextKey], "next key of data", "next key"),
+    ]),
+    ("Program", [
+        keys(&[Action::Palette], "any action by name", "any action"),
+        keys(&[Action::Big], "for the projector", "projector"),
+        keys(&[Action::WriteTyped], "write a typed value", "type a value"),
+        keys(&[Action::Quit], "quit", "quit"),
+    ]),
+];
+
+/// The page that `?` opens.
+pub(crate) struct HelpPage<'a> {
+    pub(crate) styles: Styles<'a>,
+}
+
+impl HelpPage<'_> {
+    fn render_title(&self, area: Rect, buffer: &mut Buffer) {
+        let note = if area.width >= 50 {
+            "type to search all keys and words"
+        } else {
+            "type to search"
+        };
+        Line::from(self.styles.span(note, ColourRole::Dim))
+            .right_aligned()
+            .render(area, buffer);
+        self.styles
+            .span("Help", ColourRole::Title)
+            .render(area, buffer);
+    }
+
+    /// Returns the definition from the glossary, with the term in bold.
+    fn definition(&self, width: u16) -> Vec<Line<'static>> {
+        let meaning = TERMS.iter().find(|term| term.name == TERM);
+        let meaning = meaning.map_or("", |term| term.meaning);
+        let heading = "Eventual consistency:";
+        let text = format!("{heading} {meaning}");
+        let mut lines = wrapped(&text, width, ColourRole::Text, self.styles);
+        if let Some(first) = lines.first_mut()
+            && let Some(rest) = first.to_string().strip_prefix(heading)
+        {
+            *first = self.styles.span(heading, ColourRole::Title) + Span::raw(rest.to_owned());
+        }
+        lines
+    }
+
+    fn render_group(&self, heading: &str, group: &[KeyHelp], area: Rect, buffer: &mut Buffer) {
+        let [title, below] = Layout::vertical([Length(1), Fill(1)]).areas(area);
+        self.styles
+            .span(heading, ColourRole::Title)
+            .render(title, buffer);
+        let rows = group.iter().map(|help| {
+            let keys = join(help.actions.iter().copied().map(main_key), " ");
+            let label = if area.width >= LONG_GROUP_WIDTH {
+                help.long
+            } else {
+                help.short
+            };
+            Row::new([self.styles.span(keys, ColourRole::Accent), label.into()])
+        });
+        Table::new(rows, [Length(KEY_WIDTH), Fill(1)])
+            .column_spacing(0)
+            .render(below, buffer);
+    }
+
+    fn render_legend(&self, area: Rect, buffer: &mut Buffer) {
+        // The examples have their own colours, whatever values the run has.
+        let mut colours = ValueColours::default();
+        colours.assign(["blue".to_owned(), "green".to_owned()]);
+        let styles = Styles {
+            colours: &colours,
+            ..self.styles
+        };
+        let is_wide = area.width >= 70;
+        let row = |example: Span<'static>, long: &str, short: &str| {
+            let text = if is_wide { long } else { short };
+            Row::new([example, styles.span(text, ColourRole::Dim)])
+        };
+        let rows = [
+            row(
+                styles.chip("blue", "blue      "),
+                "a replica, in the colour of the value that it holds",
+                "a replica and its value",
+            ),
+            row(
+                "version 2".into(),
+                "the second value that anybody gave this key",
+                "the key's second value",
+            ),
+            row(
+                "1 behind".into(),
+                "it lacks one acknowledged write; its own answer is stale",
+                "it lacks one write",
+            ),
+            row(
+                styles.chip("green", "green v2 ►"),
+                "a copy of a write, in flight",
+                "a write in flight",
+            ),
+            row(
+                styles.span("┃ ×", ColourRole::Trouble),
+                "a partition, and a message that it stopped",
+                "partition, lost message",
+            ),
+        ];
+        Table::new(rows, [Length(EXAMPLE_WIDTH), Fill(1)])
+            .column_spacing(if is_wide { 3 } else { 1 })
+            .block(titled_rule("The picture", "", area.width, styles))
+            .render(area, buffer);
+    }
+}
+
+impl Widget for HelpPage<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        Clear.render(area, buffer);
+        let [area] = Layout::horizontal([Length(96)])
+            .flex(Flex::Center)
+            .areas(area);
+        let columns = usize::from((area.width / MIN_GROUP_WIDTH).clamp(1, 3));
+        let bands = GROUPS.chunks(columns);
+        let definition = self.definition(area.width);
+
+        let mut heights = vec![1, cells(definition.len())];
+        heights.extend(bands.clone().map(|_| GROUP_HEIGHT));
+        let has_legend = heights.iter().sum::<u16>() + LEGEND_HEIGHT <= area.height;
+        if has_legend {
+            heights.push(LEGEND_HEIGHT);
+        }
+        let with_blanks = heights.iter().sum::<u16>() + cells(heights.len() - 1);
+        let parts = Layout::vertical(heights)
+            .spacing(u16::from(with_blanks <= area.height))
+            .split(area);
+
+        self.render_title(parts[0], buffer);
+        Paragraph::new(definition).render(parts[1], buffer);
+        for (groups, band) in bands.zip(&parts[2..]) {
+            let places = Layout::horizontal(vec![Fill(1); columns]).split(*band);
+            for ((heading, group), place) in groups.iter().zip(places.iter()) {
+                self.render_group(heading, group, *place, buffer);
+            }
+        }
+        if has_legend {
+            self.render_legend(parts[parts.len() - 1], buffer);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! Parts that the settings, the lists, the question and the pages have in common.
+
+use ratatui::{
+    text::Line,
+    widgets::{Block, Borders},
+};
+
+use crate::terminal::{
+    paint::wrap,
+    theme::{ColourRole, Styles},
+};
+
+/// Marks the chosen row of a list.
+pub(super) const MARK: &str = "► ";
+
+/// Returns a rule with a title at its left end, and a note at its right end if both fit `width`.
+pub(super) fn titled_rule(
+    title: &str,
+    note: &str,
+    width: u16,
+    styles: Styles<'_>,
+) -> Block<'static> {
+    let title = styles.span(format!("{title} "), ColourRole::Title);
+    let note = styles.span(format!(" {note}"), ColourRole::Dim);
+    let has_note = note.width() > 1 && title.width() + note.width() < usize::from(width);
+    let block = Block::new()
+        .borders(Borders::TOP)
+        .border_style(styles.style(ColourRole::Border))
+        .title_style(ratatui::style::Style::reset())
+        .title(title);
+    if has_note {
+        block.title(Line::from(note).right_aligned())
+    } else {
+        block
+    }
+}
+
+/// Returns `text` as lines of at most `width` columns.
+pub(super) fn wrapped(
+    text: &str,
+    width: u16,
+    role: ColourRole,
+    styles: Styles<'_>,
+) -> Vec<Line<'static>> {
+    wrap(text, width)
+        .into_iter()
+        .map(|line| styles.span(line, role).into())
+        .collect()
+}
+
+/// Returns `text` with a capital first letter.
+pub(super) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
+
+/// Joins paragraphs with blank lines. If `height` is too small, the last blank lines are left out.
+pub(super) fn spaced(paragraphs: Vec<Vec<Line<'static>>>, height: u16) -> Vec<Line<'static>> {
+    let needed: usize = paragraphs.iter().map(Vec::len).sum();
+    let mut spare = usize::from(height).saturating_sub(needed);
+    let mut lines = Vec::new();
+    for paragraph in paragraphs {
+        if spare > 0 && !lines.is_empty() {
+            lines.push(Line::default());
+            spare -= 1;
+        }
+        lines.extend(paragraph);
+    }
+    lines
+}

@@ -1,0 +1,75 @@
+//! The line that the user types, below its usage or the reason why it was refused.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Position, Rect,
+    },
+    text::Line,
+    widgets::{Paragraph, StatefulWidget, Widget},
+};
+
+use crate::{
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+    tui::ui::{LastFrame, Prompt, StatusLine, Ui},
+};
+
+use super::parts::wrapped;
+
+/// The open prompt.
+pub(crate) struct PromptPanel<'a> {
+    prompt: &'a Prompt,
+    status: Option<&'a StatusLine>,
+    styles: Styles<'a>,
+}
+
+impl<'a> PromptPanel<'a> {
+    pub(crate) fn new(prompt: &'a Prompt, ui: &'a Ui) -> Self {
+        Self {
+            prompt,
+            status: ui.status.line.as_ref(),
+            styles: ui.styles(),
+        }
+    }
+
+    pub(crate) fn height(&self, width: u16) -> u16 {
+        cells(self.note(width).len() + 1)
+    }
+
+    /// Returns the lines above the typed text.
+    fn note(&self, width: u16) -> Vec<Line<'static>> {
+        let (text, role) = match self.status {
+            Some(StatusLine::Refused(why)) => (format!("× {why}"), ColourRole::Trouble),
+            _ => (self.prompt.kind.usage().to_owned(), ColourRole::Dim),
+        };
+        wrapped(&text, width, role, self.styles)
+    }
+}
+
+impl StatefulWidget for PromptPanel<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let [note, line] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        Paragraph::new(self.note(area.width)).render(note, buffer);
+
+        let label = format!("{}: ", self.prompt.kind.label());
+        let label = self.styles.span(label, ColourRole::Accent);
+        let [head, field] = Layout::horizontal([Length(cells(label.width())), Fill(1)]).areas(line);
+        label.render(head, buffer);
+
+        // A long text scrolls, and the last column is left to the cursor.
+        let input = &self.prompt.input;
+        let scroll = input.visual_scroll(usize::from(field.width.saturating_sub(1)));
+        Paragraph::new(input.value())
+            .scroll((0, cells(scroll)))
+            .render(field, buffer);
+        let column = cells(input.visual_cursor().saturating_sub(scroll));
+        let cursor = Position::new(field.x.saturating_add(column), field.y);
+        frame.cursor = field.contains(cursor).then_some(cursor);
+    }
+}

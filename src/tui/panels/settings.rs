@@ -1,0 +1,365 @@
+//! The settings, below the cards: six rows at a time, and what the chosen one means.
+//!
+//! ```text
+//!   Replicas            1   2  [3]  4   5   6   …       restarts the run
+//! ► Write level (W)     ONE  [QUORUM]  ALL              waits for 2 of 3
+//!   Latency             1 ms ━━━━━━━━━━━━━━━━●───── 10 s     2–3 s
+//! ```
+
+mod meaning;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{HighlightSpacing, Paragraph, Row, StatefulWidget, Table, TableState, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    action::ConsistencyLevel,
+    base::{NodeId, SimDuration},
+    lab::Snapshot,
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+    tui::{
+        knobs::{
+            CONFLICT_RULES, Knob, KnobDirection, KnobState, LatencyRange, MAX_REPLICAS, Restart,
+            conflict_rule, conflict_rule_name,
+        },
+        ui::{SettingRow, SettingsState, Ui},
+    },
+};
+
+use super::parts::{MARK, capitalised, titled_rule, wrapped};
+
+/// The number of settings that are shown at once.
+const VISIBLE_ROWS: u16 = 6;
+const NAME_WIDTH: u16 = 16;
+const NOTE_WIDTH: u16 = 17;
+/// Wider tables would tear a setting from its note.
+const MAX_TABLE_WIDTH: u16 = 84;
+/// Below this width the rows have no notes.
+const MIN_WIDTH_FOR_NOTES: u16 = 70;
+/// A row of numbers shows at most this many.
+const MAX_CHOICES: usize = 6;
+/// The track of the latency has five columns for each factor of ten, from 1 ms to 10 s.
+const TRACK_STEPS: [u64; 5] = [1_000, 1_585, 2_512, 3_981, 6_310];
+const TRACK_DECADES: u32 = 4;
+
+/// The panel that `K` opens.
+pub(crate) struct SettingsPanel<'a> {
+    snapshot: &'a Snapshot,
+    state: SettingsState,
+    /// Levels count the replicas in the zone of this coordinator.
+    coordinator: NodeId,
+    styles: Styles<'a>,
+}
+
+/// The values of a setting from left to right.
+struct Choices {
+    labels: Vec<String>,
+    /// The value that the run has.
+    current: String,
+    /// The value that the arrow keys are on, if the row is chosen.
+    marked: Option<String>,
+}
+
+impl<'a> SettingsPanel<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
+        Self {
+            snapshot,
+            state: ui.settings,
+            coordinator: ui.selection.replica,
+            styles: ui.styles(),
+        }
+    }
+
+    /// Returns the rows that the panel wants. They do not depend on the chosen setting.
+    pub(crate) fn height(width: u16) -> u16 {
+        // The title, "14 more …" and two blank rows.
+        VISIBLE_ROWS + 4 + meaning_height(width)
+    }
+
+    fn row(&self, row: SettingRow, is_chosen: bool, width: u16) -> Row<'static> {
+        let (name, value, note) = match row {
+            SettingRow::Replicas => {
+                let count = self.snapshot.view.replicas.len();
+                let choices = Choices {
+                    labels: (1..=MAX_REPLICAS).map(|it| it.to_string()).collect(),
+                    current: count.to_string(),
+                    marked: self.marked(is_chosen, count.to_string()),
+                };
+                let note = self.restart_note(Restart::Replicas(count));
+                ("Replicas".to_owned(), self.choices(&choices, width), note)
+            }
+            SettingRow::Conflicts => {
+                let rule = conflict_rule(self.snapshot).unwrap_or_default();
+                let name = |rule| conflict_rule_name(rule).to_owned();
+                let choices = Choices {
+                    labels: CONFLICT_RULES.map(name).into(),
+                    current: name(rule),
+                    marked: self.marked(is_chosen, name(rule)),
+                };
+                let note = self.restart_note(Restart::Conflicts(rule));
+                let value = self.choices(&choices, width);
+                ("Conflict rule".to_owned(), value, note)
+            }
+            SettingRow::Live(setting) => {
+                let Ok(state) = setting.state(self.snapshot) else {
+                    return Row::default();
+                };
+                let value = self.live_value(setting, &state, is_chosen, width);
+                (live_name(setting), value, self.live_note(setting, &state))
+            }
+        };
+        let (name_role, note_role) = if is_chosen {
+            (ColourRole::Title, ColourRole::Text)
+        } else {
+            (ColourRole::Text, ColourRole::Dim)
+        };
+        Row::new([
+            self.styles.span(name, name_role).into(),
+            value,
+            self.styles.span(note, note_role).into(),
+        ])
+    }
+
+    /// Returns the value that a chosen row marks: the one that waits for Enter, or `current`.
+    fn marked(&self, is_chosen: bool, current: String) -> Option<String> {
+        if !is_chosen {
+            return None;
+        }
+        Some(match self.state.pending {
+            Some(Restart::Replicas(count)) => count.to_string(),
+            Some(Restart::Conflicts(rule)) => conflict_rule_name(rule).to_owned(),
+            None => current,
+        })
+    }
+
+    fn restart_note(&self, restart: Restart) -> String {
+        match restart.obstacle(&self.snapshot.scenario) {
+            Some(_) => "set by the preset".to_owned(),
+            None => "restarts the run".to_owned(),
+        }
+    }
+
+    fn live_value(
+        &self,
+        setting: Knob,
+        state: &KnobState,
+        is_chosen: bool,
+        width: u16,
+    ) -> Line<'static> {
+        if setting == Knob::Latency {
+            return self.latency(is_chosen, width);
+        }
+        if state.choices.contains(&state.value) {
+            let choices = Choices {
+                labels: state.choices.clone(),
+                current: state.value.clone(),
+                marked: is_chosen.then(|| state.value.clone()),
+            };
+            return self.choices(&choices, width);
+        }
+        let arrow = |direction, sign: &str| match state.command_for(direction) {
+            Some(_) if is_chosen => self.styles.span(sign, ColourRole::Accent),
+            _ => Span::raw(" "),
+        };
+        let role = match is_chosen {
+            _ if state.is_fixed() => ColourRole::Text,
+            true => ColourRole::Selected,
+            false => ColourRole::Title,
+        };
+        Line::from(vec![
+            arrow(KnobDirection::Down, "◄"),
+            self.styles.span(&state.value, role),
+            arrow(KnobDirection::Up, "►"),
+        ])
+    }
+
+    fn live_note(&self, setting: Knob, state: &KnobState) -> String {
+        let settings = &self.snapshot.view.settings;
+        let counted = |verb: &str, level: ConsistencyLevel| {
+            if level.freshness().is_some() || level == ConsistencyLevel::Any {
+                return String::new();
+            }
+            let needed = settings.block_for(level, self.snapshot.zone_of(self.coordinator));
+            format!("{verb} {} of {}", needed.count, settings.copies)
+        };
+        match setting {
+            Knob::WriteLevel => counted("waits for", settings.write_level),
+            Knob::ReadLevel => counted("waits for", settings.read_level),
+            Knob::Latency => LatencyRange::of(self.snapshot).to_string(),
+            _ if state.is_fixed() => "set by the preset".to_owned(),
+            _ => String::new(),
+        }
+    }
+
+    /// Returns as many values around the marked one as fit `width`. The current one has brackets.
+    fn choices(&self, choices: &Choices, width: u16) -> Line<'static> {
+        let labels = &choices.labels;
+        let centre = choices.marked.as_ref().unwrap_or(&choices.current);
+        let centre = labels.iter().position(|label| label == centre).unwrap_or(0);
+        let fits = |first: usize, end: usize| {
+            let values: usize = labels[first..end].iter().map(|it| it.width() + 3).sum();
+            let ellipses = [first > 0, end < labels.len()];
+            let ellipses = ellipses.into_iter().filter(|is_shown| *is_shown).count();
+            end - first <= MAX_CHOICES && values + 2 * ellipses <= usize::from(width) + 1
+        };
+        let mut first = centre;
+        let mut end = labels.len().min(centre + 1);
+        for _ in 0..MAX_CHOICES {
+            if end < labels.len() && fits(first, end + 1) {
+                end += 1;
+            }
+            if first > 0 && fits(first - 1, end) {
+                first -= 1;
+            }
+        }
+
+        let mut line = Line::default();
+        if first > 0 {
+            line.push_span(self.styles.span("… ", ColourRole::Dim));
+        }
+        for label in &labels[first..end] {
+            let (text, role) = if *label == choices.current {
+                (format!("[{label}]"), ColourRole::Title)
+            } else {
+                (format!(" {label} "), ColourRole::Dim)
+            };
+            let is_marked = choices.marked.as_ref() == Some(label);
+            let role = if is_marked {
+                ColourRole::Selected
+            } else {
+                role
+            };
+            line.push_span(self.styles.span(text, role));
+            line.push_span(" ");
+        }
+        if end < labels.len() {
+            line.push_span(self.styles.span("…", ColourRole::Dim));
+        }
+        line
+    }
+
+    /// Returns a track with a dot at the slowest link, or the time itself on a narrow screen.
+    fn latency(&self, is_chosen: bool, width: u16) -> Line<'static> {
+        let range = LatencyRange::of(self.snapshot);
+        let stops: Vec<SimDuration> = (0..TRACK_DECADES)
+            .flat_map(|decade| TRACK_STEPS.map(|step| SimDuration(step * 10_u64.pow(decade + 3))))
+            .collect();
+        let (low, high) = (" 1 ms ", " 10 s");
+        let role = if is_chosen {
+            ColourRole::Accent
+        } else {
+            ColourRole::Title
+        };
+        if usize::from(width) < low.len() + stops.len() + 1 + high.len() {
+            return self.styles.span(format!(" {range}"), role).into();
+        }
+        let filled = stops.iter().filter(|stop| **stop < range.slowest).count();
+        Line::from(vec![
+            self.styles.span(low, ColourRole::Dim),
+            self.styles.span("━".repeat(filled), ColourRole::Text),
+            self.styles.span("●", role),
+            self.styles
+                .span("─".repeat(stops.len() - filled), ColourRole::Border),
+            self.styles.span(high, ColourRole::Dim),
+        ])
+    }
+
+    fn render_table(&self, rows: &[SettingRow], area: Rect, buffer: &mut Buffer) {
+        let [area] = Layout::horizontal([Length(MAX_TABLE_WIDTH)]).areas(area);
+        let [table, more] = Layout::vertical([Fill(1), Length(1)]).areas(area);
+        let chosen = self.state.index_in(rows);
+        let height = usize::from(table.height.max(1));
+        let first = (chosen + 1).saturating_sub(height);
+
+        let note_width = if area.width >= MIN_WIDTH_FOR_NOTES {
+            NOTE_WIDTH
+        } else {
+            0
+        };
+        let mut value_width = area
+            .width
+            .saturating_sub(cells(MARK.width()) + NAME_WIDTH + note_width);
+        if note_width == 0 {
+            // Without a note, the latency needs its figures and not a track.
+            value_width = value_width.min(31);
+        }
+        let visible = rows.iter().enumerate().skip(first).take(height);
+        let visible = visible.map(|(index, row)| self.row(*row, index == chosen, value_width));
+        let widths = [Length(NAME_WIDTH), Fill(1), Length(note_width)];
+        let widget = Table::new(visible, widths)
+            .column_spacing(0)
+            .highlight_symbol(self.styles.span(MARK, ColourRole::Accent))
+            .highlight_spacing(HighlightSpacing::Always);
+        let mut state = TableState::new().with_selected(chosen - first);
+        StatefulWidget::render(widget, table, buffer, &mut state);
+
+        let text = match rows.len().saturating_sub(first + height) {
+            0 if first == 0 => String::new(),
+            0 => format!("  {first} more above"),
+            below => format!("  {below} more …"),
+        };
+        self.styles.span(text, ColourRole::Dim).render(more, buffer);
+    }
+
+    /// Draws the first sentence in bold, and those of the others that fit.
+    fn render_meaning(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
+        let sentences =
+            meaning::sentences(row, self.state.pending, self.coordinator, self.snapshot);
+        let mut lines = Vec::new();
+        let mut role = ColourRole::Title;
+        for sentence in sentences {
+            let sentence = wrapped(&sentence, area.width, role, self.styles);
+            if lines.is_empty() || lines.len() + sentence.len() <= usize::from(area.height) {
+                lines.extend(sentence);
+            }
+            role = ColourRole::Text;
+        }
+        Paragraph::new(lines).render(area, buffer);
+    }
+}
+
+impl Widget for SettingsPanel<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let rows = SettingRow::all(self.snapshot);
+        let spare = (area.height + 2).saturating_sub(Self::height(area.width));
+        let [rule, _, table, _, meaning] = Layout::vertical([
+            Length(1),
+            Length(u16::from(spare >= 2)),
+            Fill(1),
+            Length(u16::from(spare >= 1)),
+            Length(meaning_height(area.width).min(area.height / 3)),
+        ])
+        .areas(area);
+        titled_rule("Settings", "", area.width, self.styles).render(rule, buffer);
+        self.render_table(&rows, table, buffer);
+        if let Some(row) = rows.get(self.state.index_in(&rows)) {
+            self.render_meaning(*row, meaning, buffer);
+        }
+    }
+}
+
+fn meaning_height(width: u16) -> u16 {
+    match width {
+        0..56 => 4,
+        56..70 | 90.. => 3,
+        70..90 => 2,
+    }
+}
+
+fn live_name(setting: Knob) -> String {
+    match setting {
+        Knob::WriteLevel => "Write level (W)".to_owned(),
+        Knob::ReadLevel => "Read level (R)".to_owned(),
+        _ => capitalised(setting.name()),
+    }
+}

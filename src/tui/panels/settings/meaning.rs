@@ -1,0 +1,149 @@
+//! The sentences that say what the chosen setting means.
+
+use crate::{
+    action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},
+    base::{NodeId, SimDuration},
+    data::ConflictResolution,
+    lab::Snapshot,
+    tui::{
+        knobs::{Knob, LatencyRange, Restart, conflict_rule},
+        panels::parts::capitalised,
+        scale::format_per_mille,
+        ui::SettingRow,
+    },
+};
+
+/// Returns the sentences about a row, the most important first.
+pub(super) fn sentences(
+    row: SettingRow,
+    pending: Option<Restart>,
+    coordinator: NodeId,
+    snapshot: &Snapshot,
+) -> Vec<String> {
+    let current = match row {
+        SettingRow::Live(setting) => return live_sentences(setting, coordinator, snapshot),
+        SettingRow::Replicas => Restart::Replicas(snapshot.view.replicas.len()),
+        SettingRow::Conflicts => Restart::Conflicts(conflict_rule(snapshot).unwrap_or_default()),
+    };
+    let Some(pending) = pending else {
+        let how = match current.obstacle(&snapshot.scenario) {
+            Some(why) => sentence(&format!("it is fixed: {why}")),
+            None => "← and → choose another value, and Enter restarts the run with it.".to_owned(),
+        };
+        return vec![restart_meaning(current).to_owned(), how];
+    };
+    let story = if snapshot.scenario.script.is_empty() {
+        ""
+    } else {
+        " and without the story"
+    };
+    vec![
+        format!("Enter restarts the run with {}{story}.", pending.describe()),
+        match pending {
+            Restart::Replicas(_) => "The present run is discarded, and undo cannot bring it back.",
+            Restart::Conflicts(_) => restart_meaning(pending),
+        }
+        .to_owned(),
+    ]
+}
+
+fn restart_meaning(restart: Restart) -> &'static str {
+    match restart {
+        Restart::Replicas(_) => "A replica is a machine that can hold a copy of the data.",
+        Restart::Conflicts(ConflictResolution::LastWriteWins) => {
+            "Of two concurrent writes the later timestamp wins, and the other is lost."
+        }
+        Restart::Conflicts(ConflictResolution::Winner) => {
+            "Replicas keep concurrent writes, and all show the same one (as CouchDB)."
+        }
+        Restart::Conflicts(_) => {
+            "Replicas keep concurrent writes until a later write replaces them."
+        }
+    }
+}
+
+fn live_sentences(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
+    let Ok(state) = setting.state(snapshot) else {
+        return Vec::new();
+    };
+    let is_level = matches!(setting, Knob::WriteLevel | Knob::ReadLevel);
+    if is_level && let Some(mut sentences) = overlap(setting, coordinator, snapshot) {
+        if let Ok(forecast) = &*snapshot.forecast() {
+            let share = format_per_mille(forecast.stale_at(SimDuration::ZERO));
+            sentences.push(format!("Predicted: {share} stale right after a write."));
+        }
+        return sentences;
+    }
+    if setting == Knob::Latency {
+        let range = LatencyRange::of(snapshot);
+        return vec![
+            format!("A message sent from now on typically takes {range}."),
+            "Enter types one time for all links, in milliseconds.".to_owned(),
+        ];
+    }
+    let mut sentences = vec![sentence(&state.meaning)];
+    if setting.parser().is_some() {
+        sentences.push("Enter types a value.".to_owned());
+    }
+    sentences
+}
+
+/// Returns what W, R and N promise together, or `None` if more than these three numbers decide.
+fn overlap(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
+    let settings = &snapshot.view.settings;
+    let zone = snapshot.zone_of(coordinator);
+    let write = settings.block_for(settings.write_level, zone);
+    let read = settings.block_for(settings.read_level, zone);
+    let is_plain = settings.protocol.has_no_leader()
+        && !settings.protocol.has_sloppy_quorum()
+        && settings.propagation == WritePropagation::Direct
+        && write.counted == CountedReplicas::All
+        && read.counted == CountedReplicas::All;
+    if !is_plain {
+        return None;
+    }
+    let copies = settings.copies;
+    let sum = format!("W {} + R {}", write.count, read.count);
+    if !settings.quorums_overlap(write, read) {
+        let first = format!("{sum} is not more than N {copies}: a read may miss the latest write.");
+        let advice = match setting {
+            Knob::WriteLevel => advice("read", write.count, settings),
+            _ => advice("write", read.count, settings),
+        };
+        return Some(vec![first, advice]);
+    }
+    let (operation, count) = match setting {
+        Knob::WriteLevel => ("write", write.count),
+        _ => ("read", read.count),
+    };
+    Some(vec![
+        format!("{sum} is more than N {copies}: reads overlap with acknowledged writes."),
+        match count {
+            1 => format!("A {operation} needs the answer of only one replica."),
+            _ => format!(
+                "The price: a {operation} waits for {count} replicas, and fails without them."
+            ),
+        },
+    ])
+}
+
+/// Names the lowest level of `operation` that overlaps with `others` replicas.
+fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
+    let quorum = settings.block_for(ConsistencyLevel::Quorum, None).count;
+    let level = if quorum + others > settings.copies {
+        ConsistencyLevel::Quorum
+    } else {
+        ConsistencyLevel::All
+    };
+    format!("Raise the {operation} level to {level}, and reads overlap with writes.")
+}
+
+/// Returns a clause as a sentence. The name of a database's setting keeps its spelling.
+fn sentence(clause: &str) -> String {
+    let first_word = clause.split(' ').next().unwrap_or_default();
+    if first_word.contains('_') {
+        format!("{clause}.")
+    } else {
+        format!("{}.", capitalised(clause))
+    }
+}

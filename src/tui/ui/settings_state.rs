@@ -1,0 +1,55 @@
+//! The rows of the settings panel, and which of them is chosen.
+
+use crate::{
+    lab::Snapshot,
+    tui::knobs::{Knob, Restart, conflict_rule},
+};
+
+/// A row of the settings panel.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum SettingRow {
+    #[default]
+    Replicas,
+    Conflicts,
+    /// A setting that changes while the run goes on, or that only a preset sets.
+    Live(Knob),
+}
+
+/// The settings that most users want, in the order of the panel.
+const FIRST: [SettingRow; 6] = [
+    SettingRow::Replicas,
+    SettingRow::Live(Knob::Copies),
+    SettingRow::Live(Knob::WriteLevel),
+    SettingRow::Live(Knob::ReadLevel),
+    SettingRow::Live(Knob::Latency),
+    SettingRow::Conflicts,
+];
+
+impl SettingRow {
+    /// Returns the settings that apply to this cluster.
+    pub(crate) fn all(snapshot: &Snapshot) -> Vec<Self> {
+        let others = Knob::ALL.iter().map(|setting| Self::Live(*setting));
+        let others = others.filter(|row| !FIRST.contains(row));
+        let applies = |row: &Self| match row {
+            Self::Replicas => true,
+            Self::Conflicts => conflict_rule(snapshot).is_some(),
+            Self::Live(setting) => setting.state(snapshot).is_ok(),
+        };
+        FIRST.into_iter().chain(others).filter(applies).collect()
+    }
+}
+
+/// The state of the settings panel.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct SettingsState {
+    pub(crate) chosen: SettingRow,
+    /// A new value of the chosen row. It ends the run, so it waits for Enter.
+    pub(crate) pending: Option<Restart>,
+}
+
+impl SettingsState {
+    /// Returns the index of the chosen row, or 0 if it no longer applies.
+    pub(crate) fn index_in(self, rows: &[SettingRow]) -> usize {
+        rows.iter().position(|row| *row == self.chosen).unwrap_or(0)
+    }
+}
