@@ -1,7 +1,7 @@
 //! The picture of the cluster: clients above, a card for each replica, and messages below.
 //!
 //! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
-//! [`row`] of cards, a [`grid`] of low cards, or tiles.
+//! [`row`] of cards, a [`grid`] of low cards, or [`tiles`].
 
 mod band;
 mod canvas;
@@ -10,20 +10,23 @@ mod chips;
 mod clients;
 mod counter_sums;
 mod fog_cards;
+pub(super) mod fork;
 mod grid;
 mod key_view;
 mod labels;
 mod lanes;
 mod letters;
+pub(super) mod logs;
 mod quorum;
 mod row;
 mod scene;
 mod strip;
+mod tiles;
 mod wires;
 
 use ratatui::{
     buffer::Buffer,
-    layout::{Rect, Size},
+    layout::{Constraint, Layout, Rect, Size},
     widgets::{StatefulWidget, Widget},
 };
 
@@ -34,15 +37,19 @@ use crate::{
 };
 
 use chips::MessageNote;
+use fork::Fork;
 use grid::CardGrid;
 use row::CardRow;
 use scene::{Placement, Scene, SceneOptions};
+use tiles::Tiles;
 
 /// On a narrower screen the cards are stacked.
 const MIN_ROW_SCREEN_WIDTH: u16 = 60;
 const MAX_STACKED_REPLICAS: usize = 8;
 /// With more replicas than this, and no more owners of the key, only the owners get cards.
 const MAX_OWNER_CARDS: usize = 6;
+/// From this height on, several rows of cards and tiles leave room for a fork.
+const MIN_HEIGHT_WITH_FORK: u16 = 13;
 /// The rows of the whole picture, and of the picture with doubled cards.
 const HEIGHT: u16 = 15;
 const DOUBLED_HEIGHT: u16 = 23;
@@ -130,17 +137,28 @@ fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placeme
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
     let nodes = if has_few_owners { &owners } else { &all };
-    if buffer.area.width < MIN_ROW_SCREEN_WIDTH
+    // A row of cards has a band for the fork. The other arrangements get less room instead.
+    let fork = scene.fork.as_ref();
+    let fork_height = match fork {
+        Some(_) if area.height >= MIN_HEIGHT_WITH_FORK => Fork::MIN_HEIGHT,
+        _ => 0,
+    };
+    let rows = Layout::vertical([Constraint::Fill(1), Constraint::Length(fork_height)]);
+    let [above, below] = area.layout(&rows.spacing(fork_height.min(1)));
+    let places = if buffer.area.width < MIN_ROW_SCREEN_WIDTH
         && nodes.len() <= MAX_STACKED_REPLICAS
-        && let Some(stack) = CardGrid::stack(scene, nodes, area)
+        && let Some(stack) = CardGrid::stack(scene, nodes, above)
     {
-        return stack.draw(buffer);
-    }
-    if let Some(row) = CardRow::new(scene, nodes, area) {
+        stack.draw(buffer)
+    } else if let Some(row) = CardRow::new(scene, nodes, area) {
         return row.draw(buffer);
+    } else if let Some(grid) = CardGrid::rows(scene, nodes, above) {
+        grid.draw(buffer)
+    } else {
+        Tiles::new(scene).draw(above, buffer)
+    };
+    if let Some(fork) = fork {
+        fork.render(below, buffer);
     }
-    if let Some(grid) = CardGrid::rows(scene, nodes, area) {
-        return grid.draw(buffer);
-    }
-    Vec::new()
+    places
 }

@@ -62,40 +62,6 @@ impl<'a> SqlStatus<'a> {
             && !self.view.hidden.is_empty()
     }
 
-    /// The state of its log, the longest form first. Empty for a primary without a waiting commit.
-    pub(super) fn progress_forms(self) -> Vec<String> {
-        let SqlServerView {
-            received,
-            applied,
-            waiting_commits,
-            ..
-        } = *self.view;
-        match self.view.role {
-            SqlRole::Standby => vec![
-                format!(
-                    "{}: received {received}, applied {applied}",
-                    self.policy.follower_name()
-                ),
-                format!("received {received}, applied {applied}"),
-                format!("applied {applied} of {received}"),
-                format!("applied {applied}/{received}"),
-            ],
-            SqlRole::Primary if waiting_commits > 0 && self.host() != NodeStatus::Crashed => {
-                let verb = if waiting_commits == 1 {
-                    "waits"
-                } else {
-                    "wait"
-                };
-                let commits = pluralize(waiting_commits as u64, "commit");
-                vec![
-                    format!("PRIMARY {commits} {verb}"),
-                    format!("PRIMARY, {waiting_commits} {verb}"),
-                ]
-            }
-            SqlRole::Primary | SqlRole::Promoting(_) => Vec::new(),
-        }
-    }
-
     /// A standby's lag as operators see it, the longest form first. That one has the age of the last applied commit, too.
     pub(super) fn lag_forms(self) -> Vec<String> {
         let mut forms = self.monitored_lag_forms();
@@ -110,7 +76,7 @@ impl<'a> SqlStatus<'a> {
     }
 
     /// PostgreSQL's primary reports the lag. MariaDB's replica does so itself, and only while it runs.
-    fn monitored_lag_forms(self) -> Vec<String> {
+    pub(super) fn monitored_lag_forms(self) -> Vec<String> {
         let is_postgres = self.policy.is_postgres();
         let Some(lag) = self
             .view
@@ -156,25 +122,12 @@ impl<'a> SqlStatus<'a> {
             })
     }
 
-    /// What is unusual about it, each in a long and a short form; the most important first.
-    pub(super) fn warnings(self) -> Vec<[String; 2]> {
-        let forms = |long: &str, short: &str| [long.to_owned(), short.to_owned()];
-        let patroni = self
-            .view
-            .patroni
-            .filter(|_| self.host() == NodeStatus::Up)
-            .and_then(|it| match it {
-                PatroniStatus::Down => Some(forms("Patroni is down", "no Patroni")),
-                PatroniStatus::WithoutEtcd => Some(forms("no etcd", "no etcd")),
-                PatroniStatus::Leader => Some(forms("leader lock", "lock")),
-                PatroniStatus::Member => None,
-            });
-        let is_suspended = self.is_running_as(SqlRole::Primary) && self.view.is_semi_sync_suspended;
-        let semi_sync = is_suspended.then(|| forms("semi-sync gave up", "async"));
-        [self.obstacle(), semi_sync, patroni]
-            .into_iter()
-            .flatten()
-            .collect()
+    /// Returns what keeps this server from replicating as it should, in a long and a short form.
+    pub(super) fn trouble(self) -> Option<[String; 2]> {
+        if self.is_running_as(SqlRole::Primary) && self.view.is_semi_sync_suspended {
+            return Some(["semi-sync gave up", "async"].map(String::from));
+        }
+        self.obstacle()
     }
 
     /// What keeps a running standby from getting the writes of the only primary.

@@ -17,7 +17,9 @@ use crate::{
 use super::{
     canvas::Canvas,
     counter_sums::CounterSums,
+    fork::Fork,
     lanes::Lanes,
+    logs::ReplicaLogs,
     quorum::{Bracket, Quorums, READ_BRACKET_HEIGHT, draw_read},
     scene::{Placement, Scene},
     wires::Wires,
@@ -43,6 +45,20 @@ impl Widget for Band<'_> {
             let [bracket, rest] = split_top(area, READ_BRACKET_HEIGHT);
             draw_read(self.scene, self.quorums, self.cards, bracket, buffer);
             return self.lanes().render(rest, buffer);
+        }
+        if let Some(fork) = &self.scene.fork
+            && area.height >= Fork::MIN_HEIGHT
+        {
+            let has_spare_row = ![Fork::MIN_HEIGHT, Fork::HEIGHT].contains(&area.height);
+            let [arrivals, rest] = split_top(area, u16::from(has_spare_row));
+            self.lanes().render(arrivals, buffer);
+            return fork.render(rest, buffer);
+        }
+        // Only a wire can show what a player has done to a message.
+        let has_move = self.scene.chips.iter().any(|chip| chip.note.is_some());
+        if !has_move && let Some(logs) = self.scene.logs(self.cards) {
+            let [_, rest] = split_top(area, u16::from(area.height >= ReplicaLogs::HEIGHT));
+            return logs.render(rest, buffer);
         }
         let mut area = area;
         if let Some(sums) = CounterSums::new(self.scene, self.cards)

@@ -4,6 +4,7 @@ use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
     text::Line,
+    widgets::Widget,
 };
 
 use crate::{
@@ -26,6 +27,8 @@ const MAX_CARD_HEIGHT: u16 = 6;
 /// The columns on the right of a stack, for its wires.
 const WIRE_COLUMNS: u16 = 10;
 const MAX_WIRES: usize = 2;
+/// The rows under each card for its log.
+const LOG_ROWS: u16 = 2;
 
 pub(super) struct CardGrid<'a> {
     scene: &'a Scene<'a>,
@@ -34,6 +37,8 @@ pub(super) struct CardGrid<'a> {
     cards: Vec<Placement>,
     dividers: Vec<Divider>,
     is_stack: bool,
+    /// The rows under each card.
+    gap: u16,
 }
 
 /// A row above a group of cards.
@@ -92,7 +97,11 @@ impl<'a> CardGrid<'a> {
             .height
             .checked_sub(cells(dividers))?
             .checked_div(cells(rows))?;
-        let gap = u16::from(pitch > 4);
+        let gap = match pitch {
+            0..=4 => 0,
+            6.. if scene.has_logs() => LOG_ROWS,
+            _ => 1,
+        };
         let height = (pitch - gap).min(MAX_CARD_HEIGHT + 1);
         let width = ((area.width + 1) / cells(columns)).checked_sub(1)?;
         if height < 2 || width < MIN_CARD_WIDTH {
@@ -104,6 +113,7 @@ impl<'a> CardGrid<'a> {
             cards: Vec::new(),
             dividers: Vec::new(),
             is_stack: false,
+            gap,
         };
         let mut y = area.y;
         for group in groups {
@@ -154,6 +164,15 @@ impl<'a> CardGrid<'a> {
             bodies.push(Placement { node, area });
         }
         scene.draw_cards(scene.focus(), &bodies, buffer);
+        for row in bodies.chunk_by(|one, other| one.area.y == other.area.y) {
+            let cards = row[0].area.union(row[row.len() - 1].area);
+            if let Some(logs) = scene.logs(row) {
+                logs.render(
+                    Rect::new(cards.x, cards.bottom(), cards.width, self.gap),
+                    buffer,
+                );
+            }
+        }
         let mut canvas = Canvas::new(self.area, buffer);
         for divider in &self.dividers {
             self.draw_divider(&mut canvas, divider);

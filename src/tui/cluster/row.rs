@@ -19,7 +19,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    base::NodeId,
+    base::{NodeId, SimDuration},
     terminal::{
         paint::{cells, clip},
         theme::ColourRole,
@@ -33,6 +33,8 @@ use super::{
         AnchoredLine, BracketedOperations, ClientLine, client_lines, draw_lines, is_balanced,
     },
     counter_sums::{SUM_ROWS, is_counter},
+    fork::Fork,
+    logs::ReplicaLogs,
     quorum::{Bracket, Quorums, write_remark},
     scene::{Placement, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
@@ -46,6 +48,8 @@ const MAX_KEY_WIDTH: usize = 9;
 const CARD_HEIGHT: u16 = 8;
 const LOW_CARD_HEIGHT: u16 = 6;
 const BAND_HEIGHT: u16 = 4;
+/// The time for which the bracket of a finished read hides a fork.
+const READ_BEFORE_FORK: SimDuration = SimDuration::millis(500);
 
 /// The rows of each part, from the top.
 #[derive(Debug, Default, Clone, Copy)]
@@ -159,7 +163,16 @@ impl<'a> CardRow<'a> {
         if scene.has_zones() {
             heights.zones = take(1);
         }
-        take(BAND_HEIGHT - band);
+        band += take(BAND_HEIGHT - band);
+        // A blank row parts the fork or the logs from the cards.
+        let deciding_rows = match &scene.fork {
+            Some(_) => Fork::HEIGHT + 1,
+            None if scene.has_logs() => ReplicaLogs::HEIGHT + 1,
+            None => 0,
+        };
+        for _ in band..deciding_rows {
+            take(1);
+        }
         if snapshot.scenario.workload.is_some() || is_counter(scene) {
             take(SUM_ROWS);
         }
@@ -193,7 +206,11 @@ impl<'a> CardRow<'a> {
                 Constraint::Fill(1),
             ]));
         let mut quorums = Quorums::of(scene);
-        if band.height < 2 {
+        // The bracket of a read soon gives way to a fork.
+        let now = scene.snapshot.view.position.at;
+        let read_end = quorums.read.and_then(|read| read.returned);
+        let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
+        if band.height < 2 || scene.fork.is_some() && is_read_old {
             quorums.read = None;
         }
         if heights.stems == 0 || self.has_strip() {

@@ -26,8 +26,10 @@ use super::{
     chips::{Chip, MessageNote, chips, keep_shown_keys_if_crowded},
     clients::{BracketedOperations, ClientLine, client_lines},
     fog_cards::fog_cards,
+    fork::Fork,
     key_view::KeyView,
     letters::LetterSize,
+    logs::ReplicaLogs,
 };
 
 /// What the caller of the picture has chosen.
@@ -50,6 +52,7 @@ pub(super) struct Scene<'a> {
     pub(super) views: Vec<KeyView>,
     pub(super) clients: Vec<ClientLine>,
     pub(super) chips: Vec<Chip>,
+    pub(super) fork: Option<Fork<'a>>,
     /// By replica, in the fog.
     known_cards: Vec<Card>,
 }
@@ -79,6 +82,7 @@ impl<'a> Scene<'a> {
                 .collect(),
             clients: Vec::new(),
             chips: Vec::new(),
+            fork: None,
             known_cards: Vec::new(),
         };
         if let Some(observer) = options.observer {
@@ -87,6 +91,7 @@ impl<'a> Scene<'a> {
             scene.clients = client_lines(&scene.views, BracketedOperations::default(), styles);
             scene.chips = chips(snapshot, options.note.as_ref());
             keep_shown_keys_if_crowded(&mut scene.chips, &scene.views);
+            scene.fork = Fork::of(&scene.focus().snapshot, styles);
         }
         scene
     }
@@ -99,6 +104,21 @@ impl<'a> Scene<'a> {
     pub(super) fn focus(&self) -> &KeyView {
         let focus = self.views.iter().find(|it| it.key() == self.snapshot.focus);
         focus.unwrap_or(&self.views[0])
+    }
+
+    /// Returns the logs under these cards, which stand in one row; `None` if no log is to be seen.
+    pub(super) fn logs(&self, cards: &[Placement]) -> Option<ReplicaLogs<'a>> {
+        if self.is_foggy() {
+            return None;
+        }
+        let keys = self.views.iter().map(KeyView::key);
+        let logs = ReplicaLogs::of(self.snapshot, keys, self.styles)?;
+        Some(logs.under(cards.iter().map(|card| (card.node, card.area))))
+    }
+
+    /// Returns true if [`Self::logs`] has logs.
+    pub(super) fn has_logs(&self) -> bool {
+        !self.is_foggy() && ReplicaLogs::exist(self.snapshot)
     }
 
     pub(super) fn card(&self, view: &KeyView, node: NodeId) -> Card {

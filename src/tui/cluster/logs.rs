@@ -1,0 +1,261 @@
+//! The log under each replica of a primary: applied entries are filled, received ones stand in brackets, and discarded
+//! ones branch off. Notes below say what the replica waits for, and what its monitor believes.
+//!
+//! ```text
+//! log  #1   #2 bob           log  #1  [#2 bob]
+//!       ╰─  #2 alice  × LOST applies #2 in 350 ms
+//! ```
+
+mod entries;
+mod notes;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    text::{Line, Span},
+    widgets::Widget,
+};
+
+use crate::{
+    base::{KeyId, NodeId},
+    lab::Snapshot,
+    protocol::LogView,
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+};
+
+use super::canvas::first_fitting;
+use entries::{EntryChips, EntryRow, ShownKeys, recent_branch};
+use notes::{Note, Notes, Token};
+
+/// The logs of all replicas, each under its card.
+pub(crate) struct ReplicaLogs<'a> {
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+    keys: ShownKeys,
+    /// The replicas that have a card, from left to right.
+    cards: Vec<(NodeId, Rect)>,
+}
+
+/// The rows under one card.
+struct Column {
+    x: u16,
+    /// The width up to which its discarded branch may reach under other cards.
+    reach: u16,
+    rows: Vec<Line<'static>>,
+    /// The belief of its monitor. All monitors stand in one row.
+    monitor: Option<Line<'static>>,
+}
+
+impl<'a> ReplicaLogs<'a> {
+    /// The rows that the logs can fill.
+    pub(crate) const HEIGHT: u16 = 4;
+
+    /// Returns true if the protocol keeps a log.
+    pub(crate) fn exist(snapshot: &Snapshot) -> bool {
+        let first = snapshot.view.replicas.first();
+        first.is_some_and(|replica| replica.member.is_some() || replica.sql.is_some())
+    }
+
+    /// Returns `None` if the protocol keeps no log. The entries of `keys` have their colours.
+    pub(crate) fn of(
+        snapshot: &'a Snapshot,
+        keys: impl IntoIterator<Item = KeyId>,
+        styles: Styles<'a>,
+    ) -> Option<Self> {
+        if !Self::exist(snapshot) {
+            return None;
+        }
+        Some(Self {
+            snapshot,
+            styles,
+            keys: ShownKeys::new(snapshot, keys),
+            cards: Vec::new(),
+        })
+    }
+
+    /// Puts the log of each of these replicas under its card. The cards go from left to right.
+    pub(crate) fn under(mut self, cards: impl IntoIterator<Item = (NodeId, Rect)>) -> Self {
+        self.cards = cards.into_iter().collect();
+        self
+    }
+
+    fn chips(&self) -> EntryChips<'_> {
+        EntryChips {
+            snapshot: self.snapshot,
+            styles: self.styles,
+            keys: &self.keys,
+        }
+    }
+
+    fn columns(&self, area: Rect) -> Vec<Column> {
+        let simulation = self.snapshot.run.simulation();
+        let hidden = self.snapshot.hidden_replica();
+        let logs: Vec<Option<LogView>> = self
+            .cards
+            .iter()
+            .map(|(node, _)| simulation.log_view(*node))
+            .collect();
+        let has_branch = |index: usize| {
+            let node = self.cards[index].0;
+            let log = logs[index].as_ref();
+            log.is_some_and(|log| recent_branch(log, node, self.snapshot).is_some())
+        };
+        let is_busy = self.snapshot.is_running() && simulation.workload_running();
+        let token = if is_busy {
+            None
+        } else {
+            Token::of_latest_client(self.snapshot)
+        };
+        let mut columns = Vec::new();
+        // The right end of the branches so far. A column under a branch begins its notes one row lower.
+        let mut branches_end = 0;
+        for (index, &(node, card)) in self.cards.iter().enumerate() {
+            let Some(log) = &logs[index] else {
+                continue;
+            };
+            let notes = Notes {
+                snapshot: self.snapshot,
+                styles: self.styles,
+                keys: &self.keys,
+                node,
+                log,
+            };
+            let width = self.width_of(index, area);
+            let stop = (index + 1..self.cards.len())
+                .find(|next| has_branch(*next) || !self.are_on_one_side(node, self.cards[*next].0));
+            let last = stop.unwrap_or(self.cards.len()) - 1;
+            let right = self.cards[last].1.x + self.width_of(last, area);
+            let mut column = Column {
+                x: card.x,
+                reach: right.saturating_sub(card.x),
+                rows: Vec::new(),
+                monitor: first_fitting(notes.monitor(), width),
+            };
+            if hidden != Some(node) {
+                let is_under_branch = branches_end > card.x;
+                column.rows =
+                    self.rows(notes, token.as_ref(), width, column.reach, is_under_branch);
+            }
+            if let Some(row) = column.rows.get(1) {
+                branches_end = branches_end.max(card.x.saturating_add(cells(row.width())));
+            }
+            columns.push(column);
+        }
+        columns
+    }
+
+    /// Returns the width of a log. It may take one column of a wide gap beside its card.
+    fn width_of(&self, index: usize, area: Rect) -> u16 {
+        let card = self.cards[index].1;
+        let limit = match self.cards.get(index + 1) {
+            Some((_, next)) => next.x.saturating_sub(2).max(card.right()),
+            None => area.right(),
+        };
+        limit
+            .min(card.right().saturating_add(1))
+            .saturating_sub(card.x)
+    }
+
+    fn are_on_one_side(&self, one: NodeId, other: NodeId) -> bool {
+        let mut sides = self.snapshot.view.sides.iter();
+        sides.any(|side| side.contains(&one) && side.contains(&other))
+    }
+
+    /// Returns the entries of a log, and below them its notes with the most important first.
+    fn rows(
+        &self,
+        notes: Notes<'_>,
+        token: Option<&Token>,
+        width: u16,
+        reach: u16,
+        is_under_branch: bool,
+    ) -> Vec<Line<'static>> {
+        let entries = self.chips().row(notes.log, usize::from(width));
+        let mut rows = vec![entries.line.clone()];
+        let mut below = Vec::new();
+        if let Some(branch) = recent_branch(notes.log, notes.node, self.snapshot) {
+            let anchor = entries.anchor(branch.after).unwrap_or(1);
+            let (line, note) = self.chips().branch(branch, anchor, usize::from(reach));
+            rows.push(line);
+            let trouble = |text| Line::from(self.styles.span(text, ColourRole::Trouble));
+            below.push(note.into_iter().flatten().map(trouble).collect());
+        } else if is_under_branch {
+            rows.push(Line::default());
+        }
+        if let Some(token) = token.filter(|token| token.node == notes.node) {
+            below.push(self.token_note(token, notes.log, &entries));
+        }
+        below.push(notes.backlog());
+        below.push(notes.arrival());
+        below.push(notes.obstacle());
+        below.push(notes.divergence());
+        below.push(notes.expiring_lock());
+        below.push(notes.reported_lag());
+        rows.extend(
+            below
+                .into_iter()
+                .filter_map(|note| first_fitting(note, width)),
+        );
+        rows
+    }
+
+    /// Points at the entry of a token, or says that the log lacks that entry.
+    fn token_note(&self, token: &Token, log: &LogView, entries: &EntryRow) -> Note {
+        let text = |text: String| self.styles.span(text, ColourRole::Text);
+        let name = format!("{}'s token", token.owner);
+        let entry = log
+            .entries
+            .iter()
+            .find(|entry| entry.version.id == token.write);
+        let Some(entry) = entry else {
+            let record = self.snapshot.run.ledger().find(token.write);
+            let is_ahead = record.is_some_and(|record| record.reflected(token.node).is_none());
+            if !is_ahead {
+                return Note::new();
+            }
+            let forms = [format!("{name} is ahead"), "token ahead".to_owned()];
+            return forms.map(|form| Line::from(text(form))).into();
+        };
+        let Some(anchor) = entries.anchor(entry.number) else {
+            return vec![Line::from(text(format!("{name}: #{}", entry.number)))];
+        };
+        let indented =
+            |indent: usize, form| Line::from(vec![Span::raw(" ".repeat(indent)), text(form)]);
+        let mut forms = Note::new();
+        for name in [name.as_str(), "token"] {
+            forms.push(indented(anchor, format!("▲ {name}")));
+            if let Some(indent) = anchor.checked_sub(Span::raw(name).width() + 1) {
+                forms.push(indented(indent, format!("{name} ▲")));
+            }
+        }
+        forms
+    }
+}
+
+impl Widget for ReplicaLogs<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let mut columns = self.columns(area);
+        let height = usize::from(area.height);
+        let longest = columns.iter().map(|column| column.rows.len()).max();
+        let monitor_row = longest
+            .unwrap_or(0)
+            .max(2)
+            .min(height.saturating_sub(1))
+            .max(1);
+        for column in &mut columns {
+            if column.rows.len() <= monitor_row
+                && let Some(monitor) = column.monitor.take()
+            {
+                column.rows.resize(monitor_row, Line::default());
+                column.rows.push(monitor);
+            }
+            for (row, line) in area.rows().zip(&column.rows) {
+                let place = Rect::new(column.x, row.y, column.reach.min(cells(line.width())), 1);
+                line.render(place.intersection(area), buffer);
+            }
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! The notes under a log: what it waits for, what a session needs of it, and what its monitor believes.
+
+use ratatui::text::{Line, Span};
+
+use crate::{
+    action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
+    base::{KeyId, NodeId, WriteId},
+    lab::Snapshot,
+    protocol::{LogView, MessageKind, primary::MemberRole, sql::SqlRole},
+    scenario::systems::DatabaseSystem,
+    sentences::short_duration,
+    sim::{MessageView, NodeStatus, PatroniStatus},
+    terminal::{
+        paint::clip,
+        theme::{ColourRole, Styles},
+    },
+    tui::sql_status::SqlStatus,
+};
+
+use super::entries::ShownKeys;
+
+/// One note in several forms, the longest first. A note without forms is absent.
+pub(super) type Note = Vec<Line<'static>>;
+
+/// The write that a client's next read must reflect.
+pub(super) struct Token {
+    /// The replica that the client has asked last.
+    pub(super) node: NodeId,
+    pub(super) write: WriteId,
+    pub(super) owner: String,
+}
+
+impl Token {
+    /// Returns the token of the client of the latest operation, if that client's reads obey one.
+    pub(super) fn of_latest_client(snapshot: &Snapshot) -> Option<Self> {
+        let operation = snapshot.operations.operations.last()?;
+        let client = snapshot.view.clients.get(operation.client.index())?;
+        let settings = &snapshot.view.settings;
+        let session = ConsistencyLevel::Fresh(ReadConsistency::Session);
+        let promises = |guarantee| {
+            let has_token = client.policy.mechanism == SessionMechanism::Token;
+            operation.level == session || has_token && client.policy.promises(guarantee)
+        };
+        // A SQL client waits for a position in the log, whatever key it reads.
+        let waits_for_position = settings
+            .sql()
+            .is_some_and(|policy| policy.routing.wait_for_own_write);
+        let is_required = |key: KeyId, write: WriteId| {
+            let record = snapshot.run.ledger().record(key, write);
+            let is_own = record.is_some_and(|record| record.writer() == Some(operation.client));
+            let guarantee = if is_own {
+                SessionGuarantee::ReadYourWrites
+            } else {
+                SessionGuarantee::MonotonicReads
+            };
+            is_own && waits_for_position || key == operation.key && promises(guarantee)
+        };
+        let write = client
+            .required_versions
+            .iter()
+            .flat_map(|(key, writes)| writes.iter().filter(|write| is_required(*key, **write)))
+            .max()?;
+        Some(Self {
+            node: *operation.contacts.last()?,
+            write: *write,
+            owner: snapshot.client_name(operation.client),
+        })
+    }
+}
+
+/// Writes the notes of one replica.
+#[derive(Clone, Copy)]
+pub(super) struct Notes<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) styles: Styles<'a>,
+    pub(super) keys: &'a ShownKeys,
+    pub(super) node: NodeId,
+    pub(super) log: &'a LogView,
+}
+
+impl Notes<'_> {
+    fn dim(self, text: impl Into<String>) -> Span<'static> {
+        self.styles.span(text, ColourRole::Dim)
+    }
+
+    /// Returns one form of a note: a quiet beginning, and the part that matters.
+    fn form(
+        self,
+        start: impl Into<String>,
+        end: impl Into<String>,
+        role: ColourRole,
+    ) -> Line<'static> {
+        Line::from(vec![self.dim(start), self.styles.span(end, role)])
+    }
+
+    fn plain(self, forms: impl IntoIterator<Item = String>, role: ColourRole) -> Note {
+        let line = |text| Line::from(self.styles.span(text, role));
+        forms.into_iter().map(line).collect()
+    }
+
+    /// Says why the first entry in brackets is not applied yet.
+    pub(super) fn backlog(self) -> Note {
+        let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
+            return Note::new();
+        };
+        let waiting = sql.view.waiting_commits as u64;
+        if sql.is_running_as(SqlRole::Primary) && waiting > 0 {
+            let commits = match waiting {
+                1 => "1 commit waits".to_owned(),
+                _ => format!("{waiting} commits wait"),
+            };
+            return self.plain([commits, "waits".to_owned()], ColourRole::Text);
+        }
+        let Some(at) = self.log.applies_next_at else {
+            return Note::new();
+        };
+        let next = self.log.applied + 1;
+        let delay = short_duration(at.since(self.snapshot.run.position().at));
+        let starts = [
+            format!("applies #{next} in "),
+            format!("#{next} in "),
+            "in ".to_owned(),
+        ];
+        starts
+            .map(|start| self.form(start, &delay, ColourRole::Text))
+            .into()
+    }
+
+    /// Names what keeps a SQL server from doing its part.
+    pub(super) fn obstacle(self) -> Note {
+        let forms = SqlStatus::of(self.node, self.snapshot).and_then(SqlStatus::trouble);
+        let forms = forms.into_iter().flatten().map(|form| format!("× {form}"));
+        self.plain(forms, ColourRole::Trouble)
+    }
+
+    /// Says which entries of this log a newer primary lacks.
+    pub(super) fn divergence(self) -> Note {
+        let Some((primary, shared)) = self.log.diverged_from else {
+            return Note::new();
+        };
+        let name = self.snapshot.replica_name(primary);
+        let entries = if shared + 1 == self.log.length {
+            format!("#{}", self.log.length)
+        } else {
+            format!("#{}–{}", shared + 1, self.log.length)
+        };
+        let forms = [
+            format!("{name} lacks this {entries}"),
+            format!("{name} lacks {entries}"),
+        ];
+        self.plain(forms, ColourRole::Trouble)
+    }
+
+    /// Shows the next write that is in flight to this replica.
+    pub(super) fn arrival(self) -> Note {
+        let brings_data = |message: &&MessageView| {
+            let is_data = message.carries.is_some() || message.kind == MessageKind::FullResync;
+            message.to == self.node && is_data && !message.kind.is_gossip()
+        };
+        let messages = self.snapshot.view.messages.iter().filter(brings_data);
+        let Some(message) = messages.min_by_key(|message| message.arrives) else {
+            return Note::new();
+        };
+        let (verb, end) = if message.held_since().is_some() {
+            ("", self.styles.span(" is held", ColourRole::Trouble))
+        } else if message.is_lost() {
+            ("", self.styles.span(" × dropped", ColourRole::Trouble))
+        } else if message.is_blocked()
+            || self.snapshot.replica(self.node).status == NodeStatus::Crashed
+        {
+            ("", self.styles.span(" × blocked", ColourRole::Trouble))
+        } else {
+            let delay = short_duration(message.arrives.since(self.snapshot.run.position().at));
+            (
+                "gets ",
+                self.styles.span(format!(" in {delay}"), ColourRole::Text),
+            )
+        };
+        let form = |verb: &str, width| {
+            Line::from(vec![
+                self.dim(verb),
+                self.cargo(message, width),
+                end.clone(),
+            ])
+        };
+        vec![
+            form(verb, 12),
+            form("", 12),
+            form("", 5),
+            Line::from(vec![self.dim("◄ "), self.cargo(message, 6)]),
+        ]
+    }
+
+    /// Returns the chip of a message, with at most `width` columns of text.
+    fn cargo(self, message: &MessageView, width: usize) -> Span<'static> {
+        let record = message
+            .carries
+            .and_then(|write| self.snapshot.run.ledger().find(write));
+        let version = match record {
+            _ if message.kind == MessageKind::FullResync => return self.styles.grey_chip("copy"),
+            Some(record) => &record.version,
+            None => return self.styles.grey_chip("write"),
+        };
+        if let Some(text) = self.keys.text_of(version) {
+            let value = version.value.to_string();
+            self.styles.chip(&value, clip(&text, width, "…"))
+        } else {
+            let key = self.snapshot.key_name(version.key);
+            self.styles.grey_chip(clip(key, width, "…"))
+        }
+    }
+
+    /// Shows the lag that monitoring reports of a standby which lacks writes, because that figure is often wrong.
+    pub(super) fn reported_lag(self) -> Note {
+        let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
+            return Note::new();
+        };
+        if !self.snapshot.is_stale(self.node) || sql.is_applying() {
+            return Note::new();
+        }
+        self.plain(sql.monitored_lag_forms(), ColourRole::Dim)
+    }
+
+    /// Says what the Sentinel or the Patroni on this host believes.
+    pub(super) fn monitor(self) -> Note {
+        if self.snapshot.replica(self.node).status == NodeStatus::Crashed {
+            return Note::new();
+        }
+        match SqlStatus::of(self.node, self.snapshot) {
+            Some(sql) => self.patroni(sql.view.patroni),
+            None => self.sentinel(),
+        }
+    }
+
+    fn sentinel(self) -> Note {
+        let simulation = self.snapshot.run.simulation();
+        let Some(monitor) = simulation.monitor_view(self.node) else {
+            return Note::new();
+        };
+        // After a failover, its opinion of the old primary says more than that of the new one.
+        let is_primary = |node: &&NodeId| {
+            let member = self.snapshot.replica(**node).member.as_ref();
+            member.is_some_and(|member| member.role == MemberRole::Primary)
+        };
+        let suspect = if monitor.believes_down.contains(&monitor.primary) {
+            Some(monitor.primary)
+        } else if simulation.promoted_after(monitor.primary).is_some() {
+            None
+        } else {
+            monitor.believes_down.iter().find(is_primary).copied()
+        };
+        let name = self
+            .snapshot
+            .replica_name(suspect.unwrap_or(monitor.primary));
+        let belief = match suspect {
+            Some(_) => self.styles.span(" down", ColourRole::Trouble),
+            None => self.styles.span(" up", ColourRole::Text),
+        };
+        let title = if self.snapshot.scenario.system == Some(DatabaseSystem::Redis) {
+            "Sentinel: "
+        } else {
+            "monitor: "
+        };
+        let name = self.styles.span(name, ColourRole::Text);
+        [title, "sees ", ""]
+            .map(|title| Line::from(vec![self.dim(title), name.clone(), belief.clone()]))
+            .into()
+    }
+
+    fn patroni(self, status: Option<PatroniStatus>) -> Note {
+        let lock = self.snapshot.run.simulation().leader_lock();
+        let (belief, short, role) = match status {
+            None => return Note::new(),
+            Some(PatroniStatus::Down) => ("down", "no Patroni", ColourRole::Trouble),
+            Some(PatroniStatus::WithoutEtcd) => ("no etcd", "no etcd", ColourRole::Trouble),
+            Some(PatroniStatus::Leader) => ("leader lock", "lock", ColourRole::Title),
+            Some(PatroniStatus::Member) if lock.is_none() => {
+                ("lock is free", "lock free", ColourRole::Text)
+            }
+            Some(PatroniStatus::Member) => ("no lock", "no lock", ColourRole::Dim),
+        };
+        vec![
+            self.form("Patroni: ", belief, role),
+            self.form("", short, role),
+        ]
+    }
+
+    /// Says when the leader lock runs out, if this replica holds it and no longer renews it.
+    pub(super) fn expiring_lock(self) -> Note {
+        let Some((holder, expires)) = self.snapshot.run.simulation().leader_lock() else {
+            return Note::new();
+        };
+        let status = SqlStatus::of(self.node, self.snapshot).and_then(|sql| sql.view.patroni);
+        let may_renew = matches!(status, Some(PatroniStatus::Leader | PatroniStatus::Member));
+        if holder != self.node || may_renew && self.snapshot.is_up(self.node) {
+            return Note::new();
+        }
+        let left = short_duration(expires.since(self.snapshot.run.position().at));
+        ["its lock ends in ", "lock: "]
+            .map(|start| self.form(start, &left, ColourRole::Text))
+            .into()
+    }
+}

@@ -1,0 +1,202 @@
+//! Sorts the replicas into classes by what they hold of the shown key.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    base::{NodeId, WriteId},
+    data::KeyState,
+    sim::NodeStatus,
+    tui::cluster::{
+        card::{Card, Face},
+        key_view::KeyView,
+        scene::Scene,
+    },
+};
+
+/// What a replica shows. Classes are ordered from the oldest content to the newest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Content {
+    Empty,
+    Versions {
+        newest: Option<WriteId>,
+        digest: u64,
+    },
+    /// A question hides it.
+    Hidden,
+    /// It is no replica of the key.
+    NoCopy,
+}
+
+/// The replicas that hold the same.
+pub(super) struct Class {
+    /// The value that gives the class its colour; `None` for a grey class.
+    pub(super) value: Option<String>,
+    /// The words of the legend before the version.
+    pub(super) name: String,
+    /// The text of a tile: `v2`, or `v2+` for siblings.
+    pub(super) label: String,
+    /// True if the label is a version, which the legend then repeats.
+    pub(super) has_version: bool,
+    pub(super) count: usize,
+}
+
+/// The classes of all replicas.
+pub(super) struct Census {
+    /// The oldest content first. The replicas that show no content come last.
+    pub(super) classes: Vec<Class>,
+    /// By replica: the index of its class.
+    class_of: Vec<usize>,
+    /// By replica. In the fog all seem to be up.
+    pub(super) statuses: Vec<NodeStatus>,
+}
+
+impl Census {
+    pub(super) fn of(scene: &Scene<'_>) -> Self {
+        if scene.is_foggy() {
+            Self::in_fog(scene)
+        } else {
+            Self::of_key(scene.focus())
+        }
+    }
+
+    /// Sorts the replicas by what the observer knows of them.
+    fn in_fog(scene: &Scene<'_>) -> Self {
+        let mut census = Self {
+            classes: Vec::new(),
+            class_of: Vec::new(),
+            statuses: Vec::new(),
+        };
+        for node in scene.snapshot.node_ids() {
+            let class = Class::of_card(scene.card(scene.focus(), node));
+            let is_same = |known: &Class| known.value == class.value && known.label == class.label;
+            let index = census
+                .classes
+                .iter()
+                .position(is_same)
+                .unwrap_or(census.classes.len());
+            if index == census.classes.len() {
+                census.classes.push(class);
+            }
+            census.classes[index].count += 1;
+            census.class_of.push(index);
+            census.statuses.push(NodeStatus::Up);
+        }
+        census
+    }
+
+    fn of_key(view: &KeyView) -> Self {
+        let snapshot = &view.snapshot;
+        let simulation = snapshot.run.simulation();
+        let hidden = snapshot.hidden_replica();
+        let mut members: BTreeMap<Content, Vec<NodeId>> = BTreeMap::new();
+        for node in simulation.node_ids() {
+            let held = simulation.held(node, snapshot.focus);
+            let content = if hidden == Some(node) {
+                Content::Hidden
+            } else if !held.is_empty() {
+                Content::Versions {
+                    newest: held.newest(),
+                    digest: held.digest(),
+                }
+            } else if simulation.is_owner(node, snapshot.focus) {
+                Content::Empty
+            } else {
+                Content::NoCopy
+            };
+            members.entry(content).or_default().push(node);
+        }
+        let mut census = Self {
+            classes: Vec::new(),
+            class_of: vec![0; simulation.node_ids().count()],
+            statuses: simulation
+                .node_ids()
+                .map(|node| simulation.status(node))
+                .collect(),
+        };
+        for (content, nodes) in members {
+            for node in &nodes {
+                census.class_of[node.index()] = census.classes.len();
+            }
+            let count = nodes.len();
+            census.classes.push(match content {
+                Content::Empty => Class::grey("nothing", "○", count),
+                Content::Hidden => Class::grey("?", "?", count),
+                Content::NoCopy => Class::grey("no copy", "·", count),
+                Content::Versions { .. } => Class::holding(view.held(nodes[0]), count, view),
+            });
+        }
+        census
+    }
+
+    pub(super) fn class_of(&self, node: NodeId) -> &Class {
+        &self.classes[self.class_of[node.index()]]
+    }
+
+    /// Returns the class with the oldest content among `nodes`.
+    pub(super) fn oldest_of(&self, nodes: &[NodeId]) -> Option<&Class> {
+        let index = nodes.iter().map(|node| self.class_of[node.index()]).min()?;
+        Some(&self.classes[index])
+    }
+}
+
+impl Class {
+    fn grey(name: &str, label: &str, count: usize) -> Self {
+        Self {
+            value: None,
+            name: name.to_owned(),
+            label: label.to_owned(),
+            has_version: false,
+            count,
+        }
+    }
+
+    /// Returns an empty class for what a card shows in the fog.
+    fn of_card(card: Card) -> Self {
+        let label = card
+            .version
+            .last()
+            .cloned()
+            .unwrap_or_else(|| "?".to_owned());
+        match card.face {
+            Face::Unknown => Self::grey("unknown", "?", 0),
+            Face::Absent(word) => Self::grey(word, "○", 0),
+            _ => Self {
+                name: card.colour.clone(),
+                value: Some(card.colour),
+                label,
+                has_version: true,
+                count: 0,
+            },
+        }
+    }
+
+    fn holding(held: &KeyState, count: usize, view: &KeyView) -> Self {
+        let Some(version) = held.versions().last() else {
+            return Self::grey("nothing", "○", count);
+        };
+        let value = version.value.to_string();
+        let siblings = held.versions().len();
+        // A counter or a set merges its updates, so it has no single version.
+        let number = match held.as_crdt() {
+            Some(_) => None,
+            None => Some(version.number),
+        };
+        let label = match number {
+            Some(number) if siblings > 1 => format!("v{number}+"),
+            Some(number) => format!("v{number}"),
+            None => view.labels.text(&version.value),
+        };
+        let name = if siblings > 1 {
+            format!("{siblings} siblings")
+        } else {
+            view.labels.text(&version.value)
+        };
+        Self {
+            value: Some(value),
+            name,
+            label,
+            has_version: number.is_some(),
+            count,
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The curve of the spread: how many replicas had the newest write at each time since it was made.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Rect},
+    text::Line,
+    widgets::{Block, BorderType, Borders, Sparkline, Widget},
+};
+
+use crate::{
+    base::SimDuration,
+    lab::Snapshot,
+    sentences::short_duration,
+    terminal::theme::{ColourRole, Styles},
+};
+
+pub(super) struct SpreadCurve<'a> {
+    styles: Styles<'a>,
+    value: String,
+    version: u32,
+    /// For each replica that has the write, the time that the write took to reach it. The shortest comes first.
+    delays: Vec<SimDuration>,
+    copies: usize,
+    age: SimDuration,
+    /// The time at the right end of the axis.
+    span: SimDuration,
+}
+
+impl<'a> SpreadCurve<'a> {
+    /// Returns `None` before the first write of the shown key, and while a question hides the answer.
+    pub(super) fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
+        if snapshot.hidden_replica().is_some() {
+            return None;
+        }
+        let simulation = snapshot.run.simulation();
+        let key = snapshot.focus;
+        let records = snapshot.run.ledger().records(key);
+        // A replica also reflects a write if it holds one that beats it. So the curve follows the winner.
+        let settings = simulation.settings();
+        let record =
+            if settings.conflict_resolution(key).uses_timestamps() && !settings.is_crdt(key) {
+                records.max_by(|one, other| one.version.last_write_order(&other.version))
+            } else {
+                records.last()
+            }?;
+        let start = record.accepted.at;
+        let mut delays: Vec<SimDuration> = simulation
+            .owners(key)
+            .filter_map(|node| Some(record.reflected(node)?.since(start)))
+            .collect();
+        delays.sort_unstable();
+        let copies = simulation.owners(key).count();
+        let age = simulation.position().at.since(start);
+        let spreading = match delays.last() {
+            Some(last) if delays.len() == copies => *last,
+            _ => age,
+        };
+        // The axis begins with room for several hops, so that it seldom has to grow.
+        let hop = snapshot.view.links.delay.unwrap_or(SimDuration::ZERO);
+        let needed = spreading.0.max(hop.0.saturating_mul(8));
+        Some(Self {
+            styles,
+            value: record.version.value.to_string(),
+            version: record.version.number,
+            delays,
+            copies,
+            age,
+            span: round_span(SimDuration(needed)),
+        })
+    }
+
+    /// Returns the number of replicas at the end of each column, up to the column of the present.
+    fn counts(&self, columns: u16) -> Vec<u64> {
+        let time_at = |column: u16| {
+            let nanos = u128::from(self.span.0) * u128::from(column) / u128::from(columns);
+            SimDuration(u64::try_from(nanos).unwrap_or(u64::MAX))
+        };
+        (0..columns)
+            .take_while(|column| time_at(*column) <= self.age)
+            .map(|column| {
+                let end = time_at(column + 1);
+                self.delays.partition_point(|delay| *delay <= end) as u64
+            })
+            .collect()
+    }
+
+    fn label(&self, text: impl Into<String>) -> Line<'static> {
+        Line::from(self.styles.span(text, ColourRole::Dim))
+    }
+
+    /// Writes the present count beside the end of the curve, if there is room.
+    fn render_count(&self, plot: Rect, filled_columns: usize, buffer: &mut Buffer) {
+        let count = self.delays.len();
+        let text = self.styles.span(format!(" ◄ {count}"), ColourRole::Title);
+        if filled_columns + text.width() > usize::from(plot.width) {
+            return;
+        }
+        let filled_rows = (count * usize::from(plot.height)).div_ceil(self.copies.max(1));
+        let row = plot
+            .rows()
+            .nth(usize::from(plot.height).saturating_sub(filled_rows.max(1)));
+        let column = plot.columns().nth(filled_columns);
+        if let Some((row, column)) = row.zip(column) {
+            buffer.set_span(column.x, row.y, &text, plot.right() - column.x);
+        }
+    }
+}
+
+impl Widget for SpreadCurve<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        use Constraint::{Fill, Length};
+        let copies = self.copies.to_string();
+        let scale_width = u16::try_from(copies.len()).unwrap_or(0);
+        let [title, body, times] = Layout::vertical([Length(1), Fill(1), Length(1)]).areas(area);
+        let columns = Layout::horizontal([Length(scale_width), Fill(1)]).spacing(1);
+        let [scale, frame] = columns.areas(body);
+        let [_, times] = columns.areas(times);
+        let axes = Block::new()
+            .borders(Borders::LEFT | Borders::BOTTOM)
+            .border_type(BorderType::Rounded)
+            .border_style(self.styles.style(ColourRole::Border));
+        let plot = axes.inner(frame);
+        if plot.is_empty() {
+            return;
+        }
+        axes.render(frame, buffer);
+
+        self.label(format!("replicas that have v{}", self.version))
+            .render(title, buffer);
+        let [top, _, bottom] = Layout::vertical([Length(1), Fill(1), Length(1)]).areas(scale);
+        self.label(copies).render(top, buffer);
+        self.label("0").right_aligned().render(bottom, buffer);
+        self.label("0").render(times, buffer);
+        let half = short_duration(SimDuration(self.span.0 / 2));
+        self.label(half).centered().render(times, buffer);
+        self.label(short_duration(self.span))
+            .right_aligned()
+            .render(times, buffer);
+
+        let counts = self.counts(plot.width);
+        Sparkline::default()
+            .data(&counts)
+            .max(self.copies as u64)
+            .style(self.styles.ink(&self.value))
+            .render(plot, buffer);
+        self.render_count(plot, counts.len(), buffer);
+    }
+}
+
+/// Returns the shortest span of at least `needed` that is a round number, as is its half.
+fn round_span(needed: SimDuration) -> SimDuration {
+    let mut unit = SimDuration::millis(1).0;
+    loop {
+        let mut spans = [2, 4, 6, 10]
+            .into_iter()
+            .map(|factor| unit.saturating_mul(factor));
+        if let Some(span) = spans.find(|span| *span >= needed.0) {
+            return SimDuration(span);
+        }
+        unit = unit.saturating_mul(10);
+    }
+}
