@@ -6,6 +6,8 @@
 //! other    s─c────c──────c──●        s: the setting that differs. The other run refuses what it cannot do.
 //! ```
 
+mod difference;
+
 use std::{mem::discriminant, sync::Arc};
 
 use super::{
@@ -21,6 +23,8 @@ use crate::{
     base::{KeyId, RunPosition, SimTime},
     scenario::{PresetChange, Scenario},
 };
+
+use difference::DifferenceWatch;
 
 /// The run to compare the line with.
 #[derive(Debug, Clone, PartialEq)]
@@ -64,6 +68,7 @@ pub(super) struct ComparisonRun {
     /// The playhead, the line and its commands when the other run last reached them.
     followed: Option<(RunPosition, u64, usize)>,
     cache: SnapshotCache,
+    differences: DifferenceWatch,
 }
 
 fn refusal(repeated: &RepeatedCommand) -> Option<String> {
@@ -113,6 +118,7 @@ impl ComparisonRun {
             lags: false,
             followed: None,
             cache: SnapshotCache::default(),
+            differences: DifferenceWatch::default(),
         })
     }
 
@@ -162,6 +168,11 @@ impl ComparisonRun {
         }
         self.lags = !is_there;
         is_there
+    }
+
+    /// Returns a sentence if the runs have just begun to differ in a client's answer.
+    pub(super) fn new_difference(&mut self, line: &Timeline) -> Option<String> {
+        self.differences.look(line, &self.replay.run)
     }
 
     /// The progress on the way to the playhead, in percent.

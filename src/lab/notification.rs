@@ -31,6 +31,7 @@ impl StatusMessage {
                 | Self::AlreadyHappened(_)
                 | Self::Reached(_)
                 | Self::WaitsForRead
+                | Self::RunsDiffer(_)
                 | Self::StaleRead
                 | Self::StaleReadReached(_)
         )

@@ -73,6 +73,8 @@ pub enum StatusMessage {
     StaleRead,
     #[error("a stale read stopped the clock; reached: {0}")]
     StaleReadReached(String),
+    #[error("{0}")]
+    RunsDiffer(String),
 
     #[error(transparent)]
     Refused(#[from] CommandError),

@@ -32,6 +32,13 @@ pub struct RenderOptions {
 }
 
 impl RenderOptions {
+    fn ui(self) -> Ui {
+        let mut ui = Ui::new(self.theme, self.glyphs);
+        ui.view = self.view;
+        ui.options.big = self.big;
+        ui
+    }
+
     pub fn prompt_rows(self, said: &LessonPrompt) -> u16 {
         sentence_rows(&coach::prompt_text(said), self.size.width)
     }
@@ -44,9 +51,7 @@ pub fn render_picture(
     options: RenderOptions,
     (said, rows): (Option<&LessonPrompt>, u16),
 ) -> Buffer {
-    let mut ui = Ui::new(options.theme, options.glyphs);
-    ui.view = options.view;
-    ui.options.big = options.big;
+    let mut ui = options.ui();
     render_for_export(
         &mut ui,
         &paused_snapshot(timeline, focus, said.cloned()),
@@ -121,14 +126,13 @@ impl<'a> Animation<'a> {
             .max();
         let run_time = |at: SimTime| Duration::from_nanos(at.since(self.range.0).0);
         let (mut playback, mut pauses) = (self.report.timeline.restarted(), Duration::ZERO);
+        // One screen draws all frames, so that each value keeps its colour.
+        let mut ui = self.options.ui();
         for (moment, said) in moments {
             playback.replay_to(&self.report.timeline, moment);
-            let picture = render_picture(
-                &playback,
-                self.focus,
-                self.options,
-                (said, rows.unwrap_or(0)),
-            );
+            let snapshot = paused_snapshot(&playback, self.focus, said.cloned());
+            let picture =
+                render_for_export(&mut ui, &snapshot, self.options.size, rows.unwrap_or(0));
             let (caption, converged) = (
                 said.map(LessonPrompt::text),
                 playback.simulation().converged(),

@@ -9,6 +9,7 @@ mod explanations;
 mod first_minutes;
 mod fog;
 mod forecasts;
+mod frame;
 mod gallery;
 mod hold;
 mod joining;

@@ -73,7 +73,7 @@ pub(super) use list_contents::{
 };
 pub(super) use list_entry::{ListChoice, ListEntry};
 pub(super) use message_list::{message_entries, message_fault_entries};
-pub use options::{ClusterLayout, Motion, Toggle, UiOptions};
+pub use options::{Motion, Toggle, UiOptions};
 pub(super) use overlay::{ListKind, Overlay};
 pub(super) use partition_editor::PartitionEditor;
 pub(super) use prompt::{Prompt, PromptKind};

@@ -6,7 +6,7 @@ use std::{env, fs, process::Command};
 /// Which file, by which `laggard export … --format svg`.
 const PICTURES: [(&str, &str); 1] = [(
     "assets/pictures/space-time.svg",
-    "favorite-color --at 4s --size 80x24 --view space-time",
+    "favorite-color --at 4s --size 80x24 --view timeline",
 )];
 
 #[test]

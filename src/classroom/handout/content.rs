@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed},
+    base::{KeyId, RunPosition, Seed},
     classroom::{course::lesson_name, participants::AnswerState},
     lab::{
         self, EventLine, LessonPrompt, Narrator, RunLink, RunReport, Snapshot, SnapshotSeries,
@@ -35,11 +35,8 @@ pub struct HandoutContent {
     pub events: Vec<EventLine>,
     report: RunReport,
     /// For each step of the script: the key in its picture, and the request.
-    focus_by_step: Vec<(KeyId, PictureRequest)>,
+    focus_by_step: Vec<KeyId>,
 }
-
-/// The request in a picture: which client asks which replica.
-type PictureRequest = Option<(ClientId, NodeId)>;
 
 /// A sentence, or a question.
 #[derive(Debug)]
@@ -168,11 +165,7 @@ impl HandoutContent {
     }
 
     /// Plays the run again and visits these moments, which are in order.
-    pub fn replay(
-        &self,
-        moments: &[RunPosition],
-        mut visit: impl FnMut(RunPosition, &Snapshot, PictureRequest),
-    ) {
+    pub fn replay(&self, moments: &[RunPosition], mut visit: impl FnMut(RunPosition, &Snapshot)) {
         let (mut run, mut snapshots) =
             (self.report.timeline.restarted(), SnapshotSeries::default());
         for moment in moments {
@@ -187,7 +180,7 @@ impl HandoutContent {
                 .focus_by_step
                 .get(question.unwrap_or(step))
                 .or(self.focus_by_step.last());
-            let (key, request) = focus.copied().unwrap_or((self.scenario().focus, None));
+            let key = focus.copied().unwrap_or(self.scenario().focus);
             let mut snapshot = snapshots.take(&run, key);
             if let Some(step) = question {
                 // The picture at a question shows neither its answer nor the answers that clients got earlier.
@@ -195,7 +188,7 @@ impl HandoutContent {
                 snapshot.script.next = step + 1;
                 snapshot.operations = Arc::default();
             }
-            visit(*moment, &snapshot, request);
+            visit(*moment, &snapshot);
         }
     }
 
@@ -208,7 +201,7 @@ impl HandoutContent {
             .zip(&self.report.step_positions);
         let step =
             steps.position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
-        let (change, (key, _)) = (
+        let (change, key) = (
             StepFocus::of(self.scenario(), step).comparison?,
             self.focus_by_step[step],
         );
@@ -322,14 +315,11 @@ impl HandoutContent {
 }
 
 /// A step without a focus of its own keeps the last one.
-fn focus_by_step(scenario: &Scenario) -> Vec<(KeyId, PictureRequest)> {
-    let mut current = (scenario.focus, None);
+fn focus_by_step(scenario: &Scenario) -> Vec<KeyId> {
+    let mut current = scenario.focus;
     let focus_of = |step| {
         let focus = StepFocus::of(scenario, step);
-        current = (
-            focus.key.unwrap_or(current.0),
-            focus.endpoints.or(current.1),
-        );
+        current = focus.key.unwrap_or(current);
         current
     };
     (0..scenario.script.len()).map(focus_of).collect()

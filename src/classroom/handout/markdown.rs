@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::{
     base::RunPosition,
     terminal::theme::{ColourDepth, Theme, ThemeKind},
-    tui::plate::{render_cluster, render_comparison},
+    tui::plate::Plates,
 };
 
 use super::content::{HandoutContent, NarrationLine, PresetReference};
@@ -157,21 +157,19 @@ fn pictures<'a>(
 ) -> BTreeMap<RunPosition, String> {
     let moments: Vec<RunPosition> = lines.map(|line| line.at).collect();
     let mut pictures = BTreeMap::new();
-    content.replay(&moments, |moment, snapshot, request| {
-        pictures.insert(
-            moment,
-            code_block(&render_cluster(snapshot, request, plain_theme())),
-        );
+    let mut plates = Plates::new(plain_theme());
+    content.replay(&moments, |moment, snapshot| {
+        pictures.insert(moment, code_block(&plates.cluster(snapshot)));
     });
     pictures
 }
 
 /// Two runs side by side, if the script compares them during this line.
 fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<String> {
-    Some(code_block(&render_comparison(
-        &content.comparison(line)?,
-        plain_theme(),
-    )))
+    let snapshot = content.comparison(line)?;
+    Some(code_block(
+        &Plates::new(plain_theme()).comparison(&snapshot),
+    ))
 }
 
 fn plain_theme() -> Theme {

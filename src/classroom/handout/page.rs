@@ -10,7 +10,7 @@ use crate::{
         svg::{FrameSequence, ThemedFrame, escape_xml},
         theme::{ColourDepth, Theme, ThemeKind},
     },
-    tui::plate::{describe_cluster, render_cluster, render_comparison},
+    tui::plate::{Plates, describe_cluster},
 };
 
 use super::{
@@ -57,12 +57,12 @@ struct HandoutPage<'a> {
 impl<'a> HandoutPage<'a> {
     fn of(content: &'a HandoutContent, moments: Vec<RunPosition>) -> Self {
         let (mut frames, mut stills) = (FrameSequence::default(), BTreeMap::new());
-        content.replay(&moments, |moment, snapshot, request| {
-            let draw =
-                |kind| render_cluster(snapshot, request, Theme::new(kind, ColourDepth::True));
+        let mut light = plates(ThemeKind::Light);
+        let mut dark = plates(ThemeKind::Dark);
+        content.replay(&moments, |moment, snapshot| {
             let frame = ThemedFrame {
-                light: draw(ThemeKind::Light),
-                dark: draw(ThemeKind::Dark),
+                light: light.cluster(snapshot),
+                dark: dark.cluster(snapshot),
             };
             frames.add(&frame);
             if content.is_narrated(moment) {
@@ -345,7 +345,7 @@ impl<'a> HandoutPage<'a> {
 
 /// It is visible with scripts too, because the moving picture shows one run only.
 fn comparison_figure(snapshot: &Snapshot, frames: &mut FrameSequence) -> String {
-    let draw = |kind| render_comparison(snapshot, Theme::new(kind, ColourDepth::True));
+    let draw = |kind| plates(kind).comparison(snapshot);
     let frame = ThemedFrame {
         light: draw(ThemeKind::Light),
         dark: draw(ThemeKind::Dark),
@@ -386,4 +386,8 @@ fn fill_template(template: &str, parts: &[(&str, String)]) -> String {
         }
     }
     text
+}
+
+fn plates(kind: ThemeKind) -> Plates {
+    Plates::new(Theme::new(kind, ColourDepth::True))
 }

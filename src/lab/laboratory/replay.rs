@@ -159,7 +159,30 @@ impl Laboratory {
         let lags = !comparison.follow(&self.timeline, steps);
         // Time stood still while it lagged.
         self.clock_changed |= lagged && !lags;
+        if !lags {
+            self.stop_at_first_difference();
+        }
         lags
+    }
+
+    /// Stops the clock where the two runs first differ in a client's answer. A script chooses its own
+    /// stops, and a fast-forward makes none.
+    fn stop_at_first_difference(&mut self) {
+        let Some(comparison) = &mut self.comparison else {
+            return;
+        };
+        let Some(sentence) = comparison.new_difference(&self.timeline) else {
+            return;
+        };
+        let has_just_stopped = self.notification.message == Some(StatusMessage::StaleRead);
+        let is_scripted = self.run_until.as_ref().is_some_and(|until| until.by_script);
+        if (self.clock == ClockState::Running || has_just_stopped)
+            && !is_scripted
+            && self.fast_forward_to.is_none()
+        {
+            self.stop();
+            self.notify(StatusMessage::RunsDiffer(sentence));
+        }
     }
 
     pub(super) fn comparison_lags(&self) -> bool {

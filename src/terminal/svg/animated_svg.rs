@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, fmt::Write, time::Duration};
 use ratatui::buffer::Buffer;
 
 use super::{
-    elements::{document, svg_elements},
+    elements::{ZOrder, document, svg_elements},
     visible_elements::VisibleElements,
 };
 use crate::terminal::theme::ThemeKind;
@@ -52,8 +52,14 @@ impl AnimatedSvg {
             .map(|(from, to)| to - from)
             .collect();
         let mut drawn = style_sheet(&durations, length);
-        for ((from, to), groups) in &self.shown.ended {
-            let groups = groups.render(self.kind);
+        // Backgrounds come before letters, however long they are visible.
+        let layers = [ZOrder::Behind, ZOrder::InFront].into_iter();
+        let parts = layers.flat_map(|layer| self.shown.ended.iter().map(move |part| (layer, part)));
+        for (layer, ((from, to), groups)) in parts {
+            let groups = groups.render_layer(layer, self.kind);
+            if groups.is_empty() {
+                continue;
+            }
             if (*from, *to) == (0, length) {
                 drawn.push_str(&groups);
                 continue;

@@ -6,6 +6,7 @@ use std::fmt::Write;
 
 use ratatui::{
     buffer::{Buffer, Cell},
+    layout::Rect,
     style::{Color, Modifier},
 };
 use unicode_width::UnicodeWidthStr;
@@ -98,6 +99,12 @@ struct SvgStyle {
 }
 
 impl SvgStyle {
+    /// Snaps the edges to pixels, so that shapes which touch leave no seam at any scale.
+    fn crisp(mut self) -> Self {
+        self.attributes.push_str(" shape-rendering=\"crispEdges\"");
+        self
+    }
+
     fn new(colour: Option<String>, modifier: Modifier) -> Self {
         let attributes = [
             (Modifier::BOLD, " font-weight=\"bold\""),
@@ -162,7 +169,7 @@ impl SvgGroups {
 }
 
 pub(super) fn svg_elements(buffer: &Buffer, kind: ThemeKind) -> Vec<SvgElement> {
-    let mut elements = Vec::new();
+    let mut elements = backgrounds(buffer, &DefaultColours::of(kind));
     for y in 0..buffer.area.height {
         let mut x = 0;
         while x < buffer.area.width {
@@ -180,6 +187,70 @@ pub(super) fn svg_elements(buffer: &Buffer, kind: ThemeKind) -> Vec<SvgElement> 
         }
     }
     elements
+}
+
+/// Cells of one background colour that form a rectangle.
+struct Patch {
+    colour: String,
+    area: Rect,
+}
+
+/// Returns the backgrounds as rectangles that are as large as possible, so that a card has no seams.
+fn backgrounds(buffer: &Buffer, colours: &DefaultColours) -> Vec<SvgElement> {
+    let mut patches: Vec<Patch> = Vec::new();
+    let rows = buffer.content.chunks(usize::from(buffer.area.width).max(1));
+    for (y, cells) in (0..).zip(rows) {
+        let mut x = 0;
+        for run in row_backgrounds(cells, colours).chunk_by(|one, other| one == other) {
+            let area = Rect::new(x, y, u16::try_from(run.len()).unwrap_or(u16::MAX), 1);
+            x = area.right();
+            let Some(colour) = &run[0] else { continue };
+            let above = patches.iter_mut().rfind(|patch| {
+                patch.area.bottom() == y
+                    && patch.area.x == area.x
+                    && patch.area.width == area.width
+                    && patch.colour == *colour
+            });
+            match above {
+                Some(patch) => patch.area.height += 1,
+                None => patches.push(Patch {
+                    colour: colour.clone(),
+                    area,
+                }),
+            }
+        }
+    }
+    let element = |Patch { colour, area }| {
+        let corner = (
+            MARGIN + u32::from(area.x) * CELL.0,
+            MARGIN + u32::from(area.y) * CELL.1,
+        );
+        let height = u32::from(area.height) * CELL.1 * 10;
+        SvgElement {
+            z_order: ZOrder::Behind,
+            style: SvgStyle::new(Some(colour), Modifier::empty()).crisp(),
+            primitive: SvgPrimitive::Filled(bar(
+                corner,
+                u32::from(area.width) * CELL.0,
+                (0, height),
+            )),
+        }
+    };
+    patches.into_iter().map(element).collect()
+}
+
+/// Returns the background of each cell of a row. A wide character gives its own to the cell that it covers.
+fn row_backgrounds(cells: &[Cell], colours: &DefaultColours) -> Vec<Option<String>> {
+    let mut row = Vec::new();
+    while let Some(cell) = cells.get(row.len()) {
+        let (_, background) = colours.of_cell(cell);
+        row.extend(std::iter::repeat_n(
+            background,
+            cell.symbol().width().max(1),
+        ));
+    }
+    row.truncate(cells.len());
+    row
 }
 
 /// Neighbouring cells that are drawn as one: a word, a line, blanks.
@@ -244,41 +315,25 @@ impl<'a> CellRun<'a> {
         use GlyphOutline::{Bars, Dots};
         let style = self.first.style();
         let has = |modifier| style.add_modifier.contains(modifier);
-        let (mut foreground, mut background) =
-            (style.fg.and_then(svg_colour), style.bg.and_then(svg_colour));
-        if has(Modifier::REVERSED) {
-            (foreground, background) = (
-                background.or_else(|| Some(colours.background.to_owned())),
-                foreground.or_else(|| Some(colours.foreground.to_owned())),
-            );
-        }
+        let (foreground, _) = colours.of_cell(self.first);
         let ((x, y), width) = (self.at, u32::from(self.cells) * CELL.0);
-        let mut add = |z_order, colour: &Option<String>, modifier, primitive| {
+        let is_block = matches!(self.first.symbol(), "█" | "▀" | "▄");
+        let mut add = |modifier, primitive| {
+            let style = SvgStyle::new(foreground.clone(), modifier);
             elements.push(SvgElement {
-                z_order,
-                style: SvgStyle::new(colour.clone(), modifier),
+                z_order: ZOrder::InFront,
+                style: if is_block { style.crisp() } else { style },
                 primitive,
             });
         };
-        if background.is_some() {
-            let path = bar(self.at, width, (0, CELL.1 * 10));
-            add(
-                ZOrder::Behind,
-                &background,
-                Modifier::empty(),
-                SvgPrimitive::Filled(path),
-            );
-        }
         let modifier = visible_modifier(style.add_modifier);
         // Only letters are bold or italic.
         let dim = modifier & Modifier::DIM;
         if has(Modifier::UNDERLINED) {
-            add(
-                ZOrder::InFront,
-                &foreground,
-                dim,
-                SvgPrimitive::Filled(bar(self.at, width, (160, 10))),
-            );
+            add(dim, SvgPrimitive::Filled(bar(self.at, width, (160, 10))));
+        }
+        if has(Modifier::CROSSED_OUT) {
+            add(dim, SvgPrimitive::Filled(bar(self.at, width, (90, 12))));
         }
         let (modifier, primitive) = match glyph_outline(self.first.symbol()) {
             Some(Bars(bars)) => (
@@ -295,7 +350,7 @@ impl<'a> CellRun<'a> {
             None if self.text.trim().is_empty() => return,
             None => (modifier, SvgPrimitive::Text(self.text_element())),
         };
-        add(ZOrder::InFront, &foreground, modifier, primitive);
+        add(modifier, primitive);
     }
 
     /// A word takes the width of its cells; a single character is centred in its own.
@@ -318,15 +373,28 @@ pub(super) struct DefaultColours {
 }
 
 impl DefaultColours {
+    /// Returns the foreground and the background of a cell; `None` stands for the default.
+    fn of_cell(&self, cell: &Cell) -> (Option<String>, Option<String>) {
+        let foreground = svg_colour(cell.fg);
+        let background = svg_colour(cell.bg);
+        if !cell.modifier.contains(Modifier::REVERSED) {
+            return (foreground, background);
+        }
+        (
+            background.or_else(|| Some(self.background.to_owned())),
+            foreground.or_else(|| Some(self.foreground.to_owned())),
+        )
+    }
+
     pub(super) fn of(kind: ThemeKind) -> Self {
         match kind {
             ThemeKind::Dark | ThemeKind::HighContrast | ThemeKind::Mono => Self {
-                foreground: "#d8dee9",
-                background: "#15181e",
+                foreground: "#e0e4ec",
+                background: "#111319",
             },
             ThemeKind::Light => Self {
-                foreground: "#24292f",
-                background: "#ffffff",
+                foreground: "#1c2028",
+                background: "#fbfaf7",
             },
         }
     }
@@ -384,7 +452,6 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
     Some(match symbol {
         "─" => Bars(&[(85, 10)]),
         "━" => Bars(&[(78, 24)]),
-        "═" => Bars(&[(65, 10), (105, 10)]),
         "█" => Bars(&[(0, 180)]),
         "▀" => Bars(&[(0, 90)]),
         "▄" => Bars(&[(90, 90)]),
@@ -394,38 +461,34 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "▅" => Bars(&[(67, 113)]),
         "▆" => Bars(&[(45, 135)]),
         "▇" => Bars(&[(22, 158)]),
-        "▒" => Bars(&[(0, 30), (60, 30), (120, 30)]),
-        "▲" => Filled("m.7 14l3.8-9 3.8 9z"),
-        "▼" => Filled("m.7 5l3.8 9 3.8-9z"),
-        "■" => Filled("m1 6h7v7h-7z"),
-        "◆" => Filled("m4.5 4.5l3.9 5-3.9 5-3.9-5z"),
-        "●" => Filled("m.8 9.5a3.7 3.7 0 1 0 7.4 0a3.7 3.7 0 1 0-7.4 0z"),
-        "★" => Filled(
-            "m4.5 5.1l1.1 3.1 3.3 0.1 -2.6 2 0.9 3.1 -2.7 -1.8 -2.7 1.8 0.9 -3.1 -2.6 -2 3.3 -0.1z",
-        ),
-        "▮" => Filled("m2 4.5h5v10h-5z"),
-        "▶" => Filled("m1 5l7 4.5-7 4.5z"),
-        "▸" => Filled("m2 6.5l5 3-5 3z"),
-        "◂" => Filled("m7 6.5l-5 3 5 3z"),
-        "▴" => Filled("m1.5 12l3-5 3 5z"),
-        "▾" => Filled("m1.5 7l3 5 3-5z"),
-        "▯" => Stroked("m2.5 5h4v9h-4z"),
-        "○" => Stroked("m1.5 9.5a3 3 0 1 0 6 0a3 3 0 1 0-6 0z"),
+        "▒" | "░" => Bars(&[(0, 30), (60, 30), (120, 30)]),
+        "▲" => Filled("m.5 13.5l4-8 4 8z"),
+        "▼" => Filled("m.5 5l4 8 4-8z"),
+        "►" => Filled("m.5 5l8 4-8 4z"),
+        "◄" => Filled("m8.5 5l-8 4 8 4z"),
+        "●" => Filled("m.8 9a3.7 3.7 0 1 0 7.4 0a3.7 3.7 0 1 0-7.4 0z"),
+        "┃" => Filled("m3.3 0h2.4v18h-2.4z"),
+        "○" => Stroked("m1.5 9a3 3 0 1 0 6 0a3 3 0 1 0-6 0z"),
         "│" => Stroked("m4.5 0v18"),
-        "║" => Stroked("m2.5 0v18m4-18v18"),
+        "╵" => Stroked("m4.5 0v9"),
+        "╷" => Stroked("m4.5 9v9"),
+        "╴" => Stroked("m0 9h4.5"),
+        "╶" => Stroked("m4.5 9h4.5"),
         "╭" => Stroked("m4.5 18v-5q0-4 4-4h.5"),
         "╮" => Stroked("m4.5 18v-5q0-4-4-4h-.5"),
         "╰" => Stroked("m4.5 0v5q0 4 4 4h.5"),
         "╯" => Stroked("m4.5 0v5q0 4-4 4h-.5"),
-        "╔" => Stroked("m2.5 18v-11h6.5m0 4h-2.5v7"),
-        "╗" => Stroked("m6.5 18v-11h-6.5m0 4h2.5v7"),
-        "╚" => Stroked("m2.5 0v11h6.5m0-4h-2.5v-7"),
-        "╝" => Stroked("m6.5 0v11h-6.5m0-4h2.5v-7"),
+        "┌" => Stroked("m4.5 18v-9h4.5"),
+        "┐" => Stroked("m4.5 18v-9h-4.5"),
+        "└" => Stroked("m4.5 0v9h4.5"),
+        "┘" => Stroked("m4.5 0v9h-4.5"),
         "├" => Stroked("m4.5 0v18m0-9h4.5"),
         "┤" => Stroked("m4.5 0v18m0-9h-4.5"),
-        "╠" => Stroked("m2.5 0v18m4-18v7h2.5m0 4h-2.5v7"),
-        "╣" => Stroked("m6.5 0v18m-4-18v7h-2.5m0 4h2.5v7"),
+        "┬" => Stroked("m0 9h9m-4.5 0v9"),
+        "┴" => Stroked("m0 9h9m-4.5 0v-9"),
+        "┼" => Stroked("m0 9h9m-4.5-9v18"),
         "╌" => Stroked("m1 9h2.5m2 0h2.5"),
+        "╎" => Stroked("m4.5 2v5m0 4v5"),
         "╱" => Stroked("m0 18l9-18"),
         "╲" => Stroked("m0 0l9 18"),
         _ => return quadrants(symbol).or_else(|| braille(symbol)),
@@ -534,10 +597,12 @@ mod tests {
             "{picture}"
         );
         let reversed =
-            "<g fill=\"#15181e\"><text x=\"34.5\" y=\"44\" text-anchor=\"middle\">x</text>";
+            "<g fill=\"#111319\"><text x=\"34.5\" y=\"44\" text-anchor=\"middle\">x</text>";
         assert!(picture.contains(reversed), "the ground in front\n{picture}");
         assert!(
-            picture.contains("<g fill=\"#d8dee9\"><path d=\"M30 30h9v18h-9z\"/>"),
+            picture.contains(
+                "<g fill=\"#e0e4ec\" shape-rendering=\"crispEdges\"><path d=\"M30 30h9v18h-9z\"/>"
+            ),
             "{picture}"
         );
     }
@@ -565,6 +630,64 @@ mod tests {
             "two cells of one line are one bar\n{picture}"
         );
         assert_eq!(picture.matches("</text>").count(), 4, "{picture}");
+    }
+
+    #[test]
+    fn a_card_is_one_rectangle_whatever_is_written_on_it() {
+        let mut card = Buffer::empty(Rect::new(0, 0, 16, 4));
+        let fill = Style::new().bg(Color::Rgb(44, 94, 224));
+        card.set_style(Rect::new(1, 1, 10, 3), fill);
+        card.set_string(2, 2, "千 a█▀", fill.add_modifier(Modifier::BOLD));
+        let picture = svg(&card, ThemeKind::Dark, "t");
+        assert!(
+            picture.contains("<path d=\"M21 30h90v54h-90z\"/>"),
+            "{picture}"
+        );
+    }
+
+    #[test]
+    fn lines_and_arrows_need_no_font_and_a_struck_word_has_a_bar() {
+        let picture = svg(&buffer("╭╮╰╯┬┴┼━┃╌╎▄▲▼►◄"), ThemeKind::Dark, "t");
+        assert_eq!(
+            picture.matches("</text>").count(),
+            1,
+            "only the x\n{picture}"
+        );
+        let mut struck = buffer("lost");
+        struck.set_style(Rect::new(0, 0, 4, 1), Modifier::CROSSED_OUT);
+        assert!(svg(&struck, ThemeKind::Dark, "t").contains("M12 21h36v1.2h-36z"));
+    }
+
+    #[test]
+    fn in_motion_a_new_background_stays_behind_an_old_word() {
+        let mut moving = AnimatedSvg::new(ThemeKind::Dark, (16, 2));
+        let mut frame = buffer("word");
+        moving.add(Duration::ZERO, &frame);
+        frame.set_style(Rect::new(0, 0, 4, 1), Style::new().bg(Color::Rgb(1, 2, 3)));
+        moving.add(Duration::from_secs(1), &frame);
+        let text = moving.render(Duration::from_secs(2), "t");
+        assert!(text.find("#010203").expect("the fill") < text.find(">word<").expect("the word"));
+    }
+
+    #[test]
+    fn a_dark_page_tells_apart_what_a_light_one_draws_alike() {
+        let words = |first: Color, second: Color| {
+            let mut buffer = Buffer::empty(Rect::new(0, 0, 4, 1));
+            buffer.set_string(0, 0, "a", first);
+            buffer.set_string(2, 0, "b", second);
+            buffer
+        };
+        let white = Color::Rgb(255, 255, 255);
+        let mut frames = FrameSequence::default();
+        frames.add(&ThemedFrame {
+            light: words(white, white),
+            dark: words(white, Color::Rgb(16, 18, 24)),
+        });
+        let sheet = frames.dark_style_sheet();
+        assert!(
+            sheet.contains("{fill:#ffffff}") && sheet.contains("{fill:#101218}"),
+            "{sheet}"
+        );
     }
 
     #[test]

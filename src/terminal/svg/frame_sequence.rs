@@ -34,33 +34,43 @@ pub struct FrameSequence {
 impl FrameSequence {
     pub fn add(&mut self, frame: &ThemedFrame) {
         self.size = (frame.light.area.width, frame.light.area.height);
-        self.record_colours(frame);
+        let light = self.record_colours(frame);
         self.shown
-            .update(self.count, svg_elements(&frame.light, ThemeKind::Light));
+            .update(self.count, svg_elements(&light, ThemeKind::Light));
         self.count += 1;
     }
 
     /// A picture outside the sequence, in the same colours.
     pub fn still(&mut self, frame: &ThemedFrame, title: &str) -> String {
-        self.record_colours(frame);
+        let light = self.record_colours(frame);
         let size = (frame.light.area.width, frame.light.area.height);
-        svg_element(size, title, svg_body(&frame.light, ThemeKind::Light))
+        svg_element(size, title, svg_body(&light, ThemeKind::Light))
     }
 
-    fn record_colours(&mut self, frame: &ThemedFrame) {
-        let colour = |colour: Option<Color>| colour.and_then(svg_colour);
-        for (light, dark) in frame.light.content.iter().zip(&frame.dark.content) {
-            let (light, dark) = (light.style(), dark.style());
-            let pairs = [
-                (colour(light.fg), colour(dark.fg)),
-                (colour(light.bg), colour(dark.bg)),
-            ];
-            self.dark.extend(
-                pairs
-                    .into_iter()
-                    .filter_map(|(light, dark)| light.zip(dark)),
-            );
+    /// Notes the dark colour of each light one. Returns the light picture in colours that name one dark colour each.
+    fn record_colours(&mut self, frame: &ThemedFrame) -> Buffer {
+        let mut picture = frame.light.clone();
+        for (light, dark) in picture.content.iter_mut().zip(&frame.dark.content) {
+            light.fg = self.record_colour(light.fg, dark.fg);
+            light.bg = self.record_colour(light.bg, dark.bg);
         }
+        picture
+    }
+
+    /// White text may stay white on one dark fill and turn black on another. Then the second white
+    /// changes invisibly, so that the style sheet can tell the two apart.
+    fn record_colour(&mut self, light: Color, dark: Color) -> Color {
+        let (Color::Rgb(red, green, blue), Some(dark)) = (light, svg_colour(dark)) else {
+            return light;
+        };
+        for change in 0..8 {
+            let colour = Color::Rgb(red, green, blue ^ change);
+            let name = svg_colour(colour).unwrap_or_default();
+            if *self.dark.entry(name).or_insert_with(|| dark.clone()) == dark {
+                return colour;
+            }
+        }
+        light
     }
 
     /// All pictures in one drawing. The attribute `data-s="3 17"` says that a part is visible from picture 3 to 16.

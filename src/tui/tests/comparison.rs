@@ -1,6 +1,7 @@
 //! Two runs side by side, as people press for them.
 
 use crate::{
+    base::{SimDuration, SimTime},
     lab::ComparisonKind,
     tui::{
         registry::{Action, KeymapLayer},
@@ -39,8 +40,8 @@ fn a_key_compares_and_ends_it() {
 fn both_sides_say_which_setting_they_have() {
     let mut stage = comparison("");
     let text = stage.text(120, 36);
-    assert!(text.contains("this run: read level ONE"), "{text}");
-    assert!(text.contains("beside it: read level ALL"), "{text}");
+    assert!(text.contains("read level ONE"), "{text}");
+    assert!(text.contains("read level ALL"), "{text}");
 }
 
 #[test]
@@ -51,10 +52,7 @@ fn one_reads_stale_where_the_other_does_not() {
         .lines()
         .find(|line| line.contains("stale reads"))
         .unwrap_or_default();
-    assert!(
-        row.contains("1 of 1 (100 %)") && row.contains("0 of 1 (0 %)"),
-        "{text}"
-    );
+    assert!(row.contains(" 1  │") && row.ends_with(" 0"), "{text}");
 }
 
 #[test]
@@ -107,5 +105,60 @@ fn an_abandoned_future_stands_beside_the_line() {
         matches!(kind, Some(ComparisonKind::Branch { .. })),
         "{kind:?}"
     );
-    assert!(stage.text(120, 36).contains("branch, parted at"));
+    assert!(stage.text(120, 36).contains("the branch from"));
+}
+
+#[test]
+fn the_clock_stops_where_an_answer_first_differs_and_only_there() {
+    // Under ALL the write waits longer, which is no other answer.
+    let mut stage = Stage::after(3, "Vwrite level all⏎w||||||||");
+    assert!(stage.snapshot().is_running(), "{}", stage.status());
+    // Behind a partition it times out.
+    stage.keys("3p1w");
+    for _ in 0..40 {
+        stage.wait(1_000);
+    }
+    let snapshot = stage.snapshot();
+    assert!(!snapshot.is_running());
+    assert!(snapshot.view.position.at <= SimTime(SimDuration::secs(38).0));
+    assert!(
+        stage.status().contains("write succeeds in this run, and "),
+        "{}",
+        stage.status()
+    );
+    stage.keys(" w");
+    for _ in 0..40 {
+        stage.wait(1_000);
+    }
+    assert!(stage.snapshot().is_running(), "{}", stage.status());
+}
+
+#[test]
+fn a_stale_answer_differs_from_one_that_is_still_awaited() {
+    let stage = comparison("w|2r");
+    let sentence = "read returns blue in this run, and still waits in the other.";
+    assert!(stage.status().ends_with(sentence), "{}", stage.status());
+}
+
+#[test]
+fn a_difference_in_the_past_does_not_stop_the_clock() {
+    let mut stage = Stage::after(3, "w|2r |||||Vread level all⏎||");
+    assert!(stage.snapshot().comparison.is_some() && stage.snapshot().is_running());
+    assert!(
+        stage
+            .text(80, 24)
+            .contains("two runs on one clock · 3 copies · write waits for 1\n")
+    );
+}
+
+#[test]
+fn the_runs_are_stacked_where_their_cards_would_be_too_narrow() {
+    let mut stage = Stage::after(5, "Vread level all⏎");
+    let mut is_side_by_side = |width| {
+        let text = stage.text(width, 30);
+        text.lines()
+            .any(|row| row.contains("level ONE") && row.contains("level ALL"))
+    };
+    assert!(!is_side_by_side(80));
+    assert!(is_side_by_side(140));
 }

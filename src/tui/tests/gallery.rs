@@ -13,170 +13,159 @@ use crate::{
     scenario::{Scenario, builtin_text},
     terminal::{
         svg::{AnimatedSvg, svg},
-        theme::ThemeKind,
+        theme::{ColourDepth, ThemeKind},
     },
     tui::picture::render_for_export,
 };
 
 use super::stage::Stage;
 
-/// One screen.
+/// One screen of the gallery.
 struct Plate {
+    /// The stem of its file.
+    name: &'static str,
     title: &'static str,
     preset: &'static str,
     /// As [`Stage::keys`] takes them: a bar lets a second pass. Words between ‹ and › are typed.
     keys: &'static str,
-    size: (u16, u16),
+    size: Size,
     /// What to look at.
     see: &'static str,
 }
 
-const PROJECTOR: (u16, u16) = (80, 24);
+const PROJECTOR: Size = Size::new(80, 24);
 
-const PLATES: [Plate; 19] = [
+const PLATES: &[Plate] = &[
     Plate {
+        name: "stale-read",
         title: "A stale read",
         preset: "favorite-color",
         keys: "w|2r",
         size: PROJECTOR,
-        see: "The first stale read stops the clock by itself. The second line from above says what to try next; the \
-              third whether the replicas agree; the events which key did what.",
+        see: "Each replica is a block in the colour of its value. The write is still in flight \
+              to lima, so the read there is stale, and the clock stops.",
     },
     Plate {
+        name: "why",
         title: "Why was it stale?",
         preset: "favorite-color",
         keys: "w|2re",
         size: PROJECTOR,
-        see: "The write that it missed, where that write's message is, what will bring it, and what would have \
-              prevented the stale read.",
+        see: "The explanation has three dated steps, and then the changes that would have \
+              helped.",
     },
     Plate {
-        title: "Everybody agrees",
-        preset: "favorite-color",
-        keys: "w|| ||||||",
-        size: PROJECTOR,
-        see: "After the first write the clock waits once, for a stale read; `Space` goes on. CONVERGED: one value everywhere. The agreement is one of shape and word, not of colour alone.",
-    },
-    Plate {
-        title: "Cause and effect",
-        preset: "favorite-color",
-        keys: "w|2r |||2⇥⏎",
-        size: PROJECTOR,
-        see: "The space-time view: a lane for each replica, messages between them. Lit up is what may have caused the \
-              last thing that happened at lima, and what that may have caused; the rest is concurrent with it.",
-    },
-    Plate {
-        title: "Versions over time",
-        preset: "favorite-color",
-        keys: "|||w|| |||:versions⏎·",
-        size: PROJECTOR,
-        see: "Which value each replica showed, from when until when: blue, then green, 2 s later at the next one. \
-              Stretches of `▯` are stale.",
-    },
-    Plate {
-        title: "Fog of war",
-        preset: "favorite-color",
-        keys: "w|| ||||1p2w|||1:fog⏎·",
-        size: PROJECTOR,
-        see: "Only what the first replica can know, behind a partition that it cannot see: the others are what they last \
-              said. `v` again: what the client can know; once more, and the fog lifts.",
-    },
-    Plate {
+        name: "partition",
         title: "Writes on both sides of a partition",
         preset: "favorite-color",
-        keys: "2pw1w|",
-        size: PROJECTOR,
-        see: "The partition stands between the cards; messages die at it; each side goes on by itself.",
+        keys: "2pw|3w||||",
+        size: Size::new(120, 36),
+        see: "A partition is a wall. From 36 rows on, ribbons under the cards show which value \
+              each replica held when.",
     },
     Plate {
-        title: "From the back row",
+        name: "lost-write",
+        title: "A lost write",
         preset: "favorite-color",
-        keys: "2pw1w|b",
+        keys: "2pw|3w|Pg||||||||||",
         size: PROJECTOR,
-        see: "The same in the big mode (`b`): the last answer, whether they agree, what each replica holds, who is stale and where the \
-              partition is, in letters for a projector.",
+        see: "Two writes did not know of each other. The later timestamp wins, and the other \
+              write is lost although it was acknowledged.",
     },
     Plate {
-        title: "A write is lost",
-        preset: "favorite-color",
-        keys: "2pw1iw|||P|||||||||",
-        size: PROJECTOR,
-        see: "After the partition is healed all agree, and one acknowledged write is gone: last write wins.",
-    },
-    Plate {
-        title: "Who is told what",
+        name: "quorum",
+        title: "Quorums that overlap",
         preset: "quorum",
-        keys: "nn||||⇥⇥⇥",
+        keys: "nn||n||",
         size: PROJECTOR,
-        see: "The operations: who asked for what, at which level, who answered, and what is to be said of it.",
+        see: "The brackets span the replicas that confirmed the write and those that answered \
+              the read.",
     },
     Plate {
-        title: "A replica that is down, another that is frozen",
-        preset: "favorite-color",
-        keys: "wc2z|3",
+        name: "failover",
+        title: "A failover",
+        preset: "redis-failover",
+        keys: "nn||n||||||||",
         size: PROJECTOR,
-        see: "Down: its messages die. Frozen: they wait.",
+        see: "Under each card stands the end of its log.",
     },
     Plate {
-        title: "The past",
-        preset: "favorite-color",
-        keys: "w|2r ||||,,",
+        name: "siblings",
+        title: "Siblings",
+        preset: "cart-siblings",
+        keys: "nn||n||n||n||",
         size: PROJECTOR,
-        see: "Stepping back moves the playhead; a command given there starts a branch.",
+        see: "A replica that keeps concurrent versions has a band for each.",
     },
     Plate {
-        title: "How it went",
-        preset: "favorite-color",
-        keys: "w|2r |||||1w|3r |||||⇥⇥⇥⇥",
+        name: "zones",
+        title: "Two data centres",
+        preset: "cassandra-multi-dc",
+        keys: "nn|n|",
         size: PROJECTOR,
-        see: "The metrics: how long writes took to be everywhere, how often reads were stale and how soon after a write.",
+        see: "Zones stand side by side.",
     },
     Plate {
-        title: "Every setting, live",
-        preset: "favorite-color",
-        keys: "K►▼",
-        size: PROJECTOR,
-        see: "What can be turned while the cluster runs, with a sentence on what it means.",
-    },
-    Plate {
-        title: "One seed under two settings",
-        preset: "favorite-color",
-        keys: "V‹read level all›⏎w|2r ||||||",
-        size: PROJECTOR,
-        see: "Side by side on one clock: the same commands, once reading at level ONE, once at ALL. Below, what each \
-              came to so far: the one read stale at once, the other waited and read the truth.",
-    },
-    Plate {
+        name: "tiles",
         title: "Sixty-four replicas",
         preset: "sixty-four",
         keys: "w||||",
         size: PROJECTOR,
-        see: "Cards have shrunk to tiles; a line below says everything of the selected one.",
+        see: "Many replicas are tiles.",
     },
     Plate {
-        title: "The ring",
-        preset: "dynamo-sloppy",
-        keys: ":layout⏎n",
+        name: "timeline",
+        title: "The Timeline tab",
+        preset: "favorite-color",
+        keys: "|w|2r |||1w||⇥",
         size: PROJECTOR,
-        see: "`#` arranges the replicas clockwise in the order of the ring. The key is on the first three of its \
-              preference list; the others stand in for them.",
+        see: "Each replica has a ribbon, with the messages between them. A click travels to that \
+              time.",
     },
     Plate {
-        title: "Zones",
-        preset: "cassandra-multi-dc",
-        keys: ":layout⏎:layout⏎nn|",
+        name: "settings",
+        title: "Settings",
+        preset: "favorite-color",
+        keys: "w|2rK▼▼►",
         size: PROJECTOR,
-        see: "`#` once more: a box for each data centre. What passes between them is in the street between the boxes, \
-              and so is the partition.",
+        see: "Settings change while the cluster runs, and the cards stay in sight.",
     },
     Plate {
-        title: "A wide terminal",
-        preset: "split-brain",
-        keys: "nn||||",
-        size: (120, 36),
-        see: "Cluster, inspector, space-time and events side by side.",
+        name: "comparison",
+        title: "One seed under two settings",
+        preset: "favorite-color",
+        keys: "V‹read level all›⏎w|2r",
+        size: PROJECTOR,
+        see: "Both runs get the same commands on one clock, which stops where an answer first \
+              differs.",
+    },
+    Plate {
+        name: "phone",
+        title: "On a phone",
+        preset: "favorite-color",
+        keys: "w|2r",
+        size: Size::new(40, 28),
+        see: "Under 60 columns the cards are stacked.",
     },
 ];
+
+impl Plate {
+    fn file(&self) -> String {
+        format!("assets/pictures/gallery/{}.svg", self.name)
+    }
+
+    fn draw(&self) -> String {
+        let mut stage = stage(self.preset);
+        stage.keys(&self.keys.replace(['‹', '›'], ""));
+        stage.frame();
+        let screen = stage.buffer(self.size.width, self.size.height);
+        svg(
+            &screen,
+            ThemeKind::Dark,
+            &format!("laggard: {}", self.title),
+        )
+    }
+}
 
 /// Keys as a person would read them.
 fn spelled(keys: &str) -> String {
@@ -212,6 +201,8 @@ fn spelled(keys: &str) -> String {
             '\0' | '·' => {}
             '⏎' => words.push("`Enter`".into()),
             '⎋' => words.push("`Esc`".into()),
+            '▼' => words.push("`↓`".into()),
+            '►' => words.push("`→`".into()),
             '⇥' => words.push("`Tab`".into()),
             ' ' => words.push("`Space`".into()),
             other => words.push(format!("`{other}`")),
@@ -222,25 +213,23 @@ fn spelled(keys: &str) -> String {
 
 fn gallery() -> String {
     let mut text = String::from(
-        "# Gallery\n\nReal screens, drawn by the program for this page, each with the keys that lead there; *2 s* \
-         means to let two seconds pass. In grey on purpose: nothing on a screen is said by colour alone.\n",
+        "# Gallery\n\nThe program drew these screens for this page. Each names the keys that lead there; \
+         *2 s* means to let two seconds pass.\n",
     );
     for plate in PLATES {
-        let mut stage = stage(plate.preset);
-        stage.keys(&plate.keys.replace(['‹', '›'], ""));
-        let screen = stage.text(plate.size.0, plate.size.1);
         // Writing to a String cannot fail.
         let _ = write!(
             text,
-            "\n## {}\n\n`laggard {}`, then {}. {}\n\n```text\n{screen}\n```\n",
-            plate.title,
+            "\n## {title}\n\n`laggard {}`, then {}. {}\n\n![{title}](../{})\n",
             plate.preset,
             spelled(plate.keys),
-            plate.see
+            plate.see,
+            plate.file(),
+            title = plate.title
         );
     }
     text.push_str(
-        "\n## The class joins\n\n`laggard --serve=lan favorite-color`, then `J`: phones that open the code read, write and \
+        "\n## The class joins\n\n`laggard --serve=lan favorite-color`, then `:` `join` `Enter`: phones that open the code read, write and \
          vote ([how](class.md)).\n\n![The screen with a QR code, the address and who has \
          joined](../assets/pictures/join.svg)\n\n![The page on a phone](../assets/pictures/phone.png)\n",
     );
@@ -249,7 +238,10 @@ fn gallery() -> String {
 
 fn stage(preset: &str) -> Stage {
     let text = builtin_text(preset).expect("built in");
-    Stage::for_newcomer(Scenario::from_text(preset, text.as_bytes()).expect("valid"))
+    let scenario = Scenario::from_text(preset, text.as_bytes()).expect("valid");
+    let mut stage = Stage::for_newcomer(scenario);
+    stage.theme(ThemeKind::Dark, ColourDepth::True);
+    stage
 }
 
 /// The keys of the README's moving picture, and for how many tenths of a second the film shows what each led to.
@@ -264,7 +256,7 @@ const FIRST_MINUTE: [(&str, u16); 6] = [
 
 /// The favourite colour as somebody plays it; below the screen stand the keys, the last one lit up.
 fn first_minute() -> String {
-    let (width, height) = PROJECTOR;
+    let Size { width, height } = PROJECTOR;
     let mut stage = stage("favorite-color");
     let mut film = AnimatedSvg::new(ThemeKind::Dark, (width, height + 2));
     let mut tenths = 0;
@@ -286,6 +278,7 @@ fn first_minute() -> String {
             film.add(Duration::from_millis(100 * tenths), &picture);
             tenths += 1;
             stage.wait(100);
+            stage.frame();
         }
     }
     film.set_still_frame(Duration::from_secs(4));
@@ -300,7 +293,7 @@ fn split_brain() -> String {
     let mut stage = stage("split-brain");
     stage.keys("nn||||");
     let snapshot = stage.snapshot();
-    let size = Size::new(110, 30);
+    let size = Size::new(110, 22);
     let picture = render_for_export(&mut stage.ui, &snapshot, size, 1);
     svg(
         &picture,
@@ -312,6 +305,7 @@ fn split_brain() -> String {
 fn check_drawn(file: &str, drawn: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
     if env::var_os("UPDATE_DOCS").is_some() {
+        fs::create_dir_all(path.parent().expect("a folder")).expect("writable");
         fs::write(&path, drawn).expect("writable");
     } else {
         let known = fs::read_to_string(&path).unwrap_or_default();
@@ -325,6 +319,9 @@ fn check_drawn(file: &str, drawn: &str) {
 #[test]
 fn the_gallery_shows_what_the_program_draws() {
     check_drawn("docs/gallery.md", &gallery());
+    for plate in PLATES {
+        check_drawn(&plate.file(), &plate.draw());
+    }
     check_drawn("assets/pictures/first-minute.svg", &first_minute());
     check_drawn("assets/pictures/split-brain.svg", &split_brain());
 }

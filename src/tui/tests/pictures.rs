@@ -1,7 +1,5 @@
 //! Pictures of the screen with their styles, in states worth seeing, and what holds for all of them.
 
-use std::collections::BTreeSet;
-
 use crate::{
     action::{
         FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
@@ -11,11 +9,10 @@ use crate::{
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{ClientSpec, PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
-    tui::ui::{ClusterLayout, FogMode, Overlay, View},
 };
 
 use super::{
-    State, class, some,
+    State, class,
     stage::{Stage, favourite_colour},
     stages,
 };
@@ -141,8 +138,7 @@ pub(super) fn states() -> Vec<State> {
             "siblings",
             with(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3")
         ),
-        ("ring", Stage::after(5, ":layout⏎2pw|")),
-        ("zones", with(crowded(), ":layout⏎:layout⏎5pw|")),
+        ("zones", with(crowded(), "5pw|")),
         ("tiles", Stage::after(64, "w||5")),
         ("heat-map", Stage::after(1_000, "w||5")),
         ("help", Stage::after(3, "?partition")),
@@ -154,9 +150,7 @@ pub(super) fn states() -> Vec<State> {
         ("split-brain", with(monitored(), "1pw||||||||2w|⏎·")),
         ("knobs-primary", with(monitored(), "K►")),
         ("knobs", Stage::after(3, "wK▼►►|")),
-        ("space-time", Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
-        ("matrix", Stage::after(3, "w||||||2pw1w|:matrix⏎")),
-        ("matrix-nothing-yet", Stage::after(3, ":matrix⏎")),
+        ("timeline", Stage::after(3, "w|2r ||2pw1w|P||3r⇥")),
         ("metrics", Stage::after(3, "w|2r |||w1r||3pw|3r ||⇥⇥⇥⇥")),
         ("cause-and-effect", Stage::after(3, "w|2r ||||2w|3w||,2⇥⏎")),
         ("operations", Stage::after(3, "w|2r3r1p2w|1w|⇥⇥⇥")),
@@ -164,7 +158,7 @@ pub(super) fn states() -> Vec<State> {
             "events",
             Stage::after(3, "w|2r3p|P►:write-level⏎:write-level⏎1w⇥⇥")
         ),
-        ("details", with(crowded(), "2pw1w|3⇥⇥⇥⇥⇥")),
+        ("details", with(crowded(), "2pw1w|3⏎")),
         ("operation", Stage::after(3, "w|2r⇥⇥⇥⏎")),
         ("question", with(lesson(), "nnb++++a++b")),
         ("compare", Stage::after(3, "Vread level all⏎w|2r| ||")),
@@ -203,86 +197,34 @@ pub(super) fn states() -> Vec<State> {
     all
 }
 
-/// Each view, and the cluster in each of its layouts.
-pub(super) fn arrangements(_stage: &Stage) -> Vec<(View, ClusterLayout)> {
-    let grid = View::ALL.map(|view| (view, ClusterLayout::Grid));
-    grid.into_iter()
-        .chain([
-            (View::Replicas, ClusterLayout::Ring),
-            (View::Replicas, ClusterLayout::Zones),
-        ])
-        .collect()
-}
-
 /// The sizes at which the picture is laid out anew.
 pub(super) const TIERS: [(u16, u16); 4] = [(60, 18), (80, 24), (120, 36), (200, 55)];
 
-/// The sizes at which a state is kept as a picture. Most have only the size of a projector, where room is short.
-fn kept_sizes(name: &str) -> &'static [(u16, u16)] {
-    match name {
-        // The plain cluster, time, and the cluster with the most in it.
-        "start" | "space-time" | "siblings" => &TIERS,
-        // A table has a time axis only on a wide screen.
-        "operations" => &TIERS[2..3],
-        _ => &TIERS[1..2],
-    }
-}
-
-/// What a stage has on its screen: a list or whatever else lies over it, else the view.
-fn shown(stage: &Stage) -> String {
-    let (ui, replicas) = (&stage.ui, stage.snapshot().view.replicas.len());
-    match (&ui.overlay, ui.view) {
-        (Overlay::Choice(purpose, _), _) => format!("{purpose:?}"),
-        (Overlay::Prompt(_), _) => "a line".into(),
-        (Overlay::Question, _) => "a question".into(),
-        (Overlay::None, _) if ui.fog == FogMode::Replica => "fog".into(),
-        (Overlay::None, _) if ui.fog == FogMode::Client => "fog of a client".into(),
-        (Overlay::None, View::Replicas) => format!("{} of {replicas}", ui.options.layout.name()),
-        (Overlay::None, view) => view.name().into(),
-    }
-}
+/// The states that are kept as snapshots, with their sizes. Laws cover the other states, and the gallery shows more.
+const KEPT: [(&str, u16, u16); 12] = [
+    ("stale-read", 40, 28),
+    ("stale-read", 60, 18),
+    ("stale-read", 80, 24),
+    ("why", 80, 24),
+    ("split", 120, 36),
+    ("lost", 80, 24),
+    ("down-and-frozen", 80, 24),
+    ("siblings", 80, 24),
+    ("split-brain", 80, 24),
+    ("question", 80, 24),
+    ("compare", 80, 24),
+    ("big-split", 80, 24),
+];
 
 #[test]
 fn the_screen_looks_right() {
-    let mut seen = BTreeSet::new();
-    for (name, mut stage) in some(states(), 1) {
-        for (width, height) in kept_sizes(name) {
-            // A wide picture shows the present instant, a narrow one the last event.
-            if *width >= 120 {
-                stage.frame();
-            }
-            insta::assert_snapshot!(
-                format!("{name}-{width}x{height}"),
-                stage.picture(*width, *height)
-            );
-        }
-        seen.insert(shown(&stage));
-    }
-    let views = View::ALL
-        .into_iter()
-        .filter(|view| *view != View::Replicas)
-        .map(View::name);
-    let clusters = [
-        "grid of 3",
-        "ring of 5",
-        "zones of 5",
-        "grid of 64",
-        "grid of 1000",
-        "fog",
-        "fog of a client",
-    ];
-    let lists = [
-        "Messages",
-        "Verdicts",
-        "Palette",
-        "Branch",
-        "PartitionSides",
-        "Session",
-        "MessageFault",
-    ];
-    let others = ["RunUntil", "Compare", "Help", "a line", "a question"];
-    for what in views.chain(clusters).chain(lists).chain(others) {
-        assert!(seen.contains(what), "no picture of {what}");
+    for (name, width, height) in KEPT {
+        let state = states().into_iter().find(|(other, _)| *other == name);
+        let (_, play) = state.expect("a state of that name");
+        insta::assert_snapshot!(
+            format!("{name}-{width}x{height}"),
+            play().picture(width, height)
+        );
     }
 }
 

@@ -3,20 +3,12 @@
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use proptest::prelude::*;
 
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
-
-use crate::{
-    terminal::{paint::Painter, theme::UNICODE},
-    tui::{
-        panels,
-        registry::{Action, KeymapLayer, TABLE},
-    },
-};
+use crate::tui::registry::{Action, KeymapLayer, TABLE};
 
 use super::{
     pictures::{crowded, hinting, lesson, monitored, opinionated},
     regions::stage as of_preset,
-    stage::{Stage, favourite_colour, key_event, rows},
+    stage::{Stage, favourite_colour, key_event},
 };
 
 #[derive(Debug, Clone)]
@@ -60,62 +52,6 @@ fn doing() -> impl Strategy<Value = Doing> {
         2 => (0..3_000_u64).prop_map(Doing::Wait),
         2 => (0..130_u16, 0..40_u16).prop_map(|(width, height)| Doing::Draw(width, height)),
     ]
-}
-
-/// The list of events at a width of 80 columns: what is shown of each is the beginning of its sentence, in whole words,
-/// with an ellipsis where there is more.
-fn sentences_are_whole(stage: &Stage) -> Result<(), TestCaseError> {
-    use ratatui::{buffer::Buffer, layout::Rect};
-    let snapshot = stage.snapshot();
-    let area = Rect::new(0, 0, 80, 60);
-    let mut buffer = Buffer::empty(area);
-    let mut paint = Painter {
-        buffer: &mut buffer,
-        theme: &stage.ui.theme,
-        glyphs: &UNICODE,
-        shapes: &stage.ui.shapes,
-    };
-    panels::draw_events(&mut paint, area, &stage.ui, &snapshot);
-    let rows = rows(&buffer);
-    let mut at = 0;
-    for event in snapshot.events.iter().skip(stage.ui.scroll) {
-        let lead = format!("{:>8} ? ", snapshot.time_precision().format(event.at.at))
-            .chars()
-            .count();
-        let Some(row) = rows.get(at).filter(|row| !row.is_empty()) else {
-            break;
-        };
-        let mut shown: String = row.chars().skip(lead).collect();
-        if let Some(cause) = &event.cause {
-            shown = shown
-                .trim_end()
-                .trim_end_matches(&format!("[{cause}]"))
-                .to_owned();
-        }
-        at += 1;
-        let goes_on = |row: &&String| !row.is_empty() && row.chars().take(lead).all(|c| c == ' ');
-        if let Some(more) = rows.get(at).filter(goes_on) {
-            shown = format!("{shown} {}", more.trim());
-            at += 1;
-        }
-        let (cut, words) = match shown.trim_end().strip_suffix('…') {
-            Some(words) => (true, words.trim_end()),
-            None => (false, shown.trim_end()),
-        };
-        let whole: Vec<&str> = event.text.split_whitespace().collect();
-        let words: Vec<&str> = words.split_whitespace().collect();
-        // Characters of no width may be drawn with their neighbours, or not at all.
-        let odd = event.text.chars().any(|c| c.width().unwrap_or(0) != 1);
-        let long = odd || whole.iter().any(|word| word.width() > 30);
-        let begins = whole.starts_with(&words) && (cut || whole.len() == words.len());
-        // At the foot of the list one row is all that is left.
-        prop_assert!(
-            begins || long || at >= rows.len(),
-            "{shown:?} of {:?}",
-            event.text
-        );
-    }
-    Ok(())
 }
 
 fn perform(stage: &mut Stage, doing: &Doing) {
@@ -173,11 +109,8 @@ proptest! {
             _ => favourite_colour(12),
         };
         let mut stage = preset.map_or_else(|| Stage::new(scenario), |preset| of_preset(preset));
-        for (number, doing) in doings.iter().enumerate() {
+        for doing in &doings {
             perform(&mut stage, doing);
-            if number % 20 == 0 {
-                sentences_are_whole(&stage)?;
-            }
         }
         stage.text(80, 24);
         for _ in 0..5 {
@@ -188,7 +121,7 @@ proptest! {
             stage.code(KeyCode::Esc);
         }
         prop_assert_eq!(stage.ui.layer(), KeymapLayer::Main);
-        prop_assert!(stage.text(80, 24).contains("laggard"));
+        prop_assert!(stage.text(80, 24).contains("help"));
         stage.act(KeymapLayer::Main, Action::PauseOrRun);
     }
 }

@@ -8,15 +8,11 @@ use ratatui::{
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    action::{HintRules, PrimaryPolicy, Protocol},
-    data::ConflictResolution,
-    tui::{draw::draw, ui::View},
-};
+use crate::tui::{draw::draw, ui::View};
 
 use super::{
     State, every,
-    pictures::{arrangements, crowded, states},
+    pictures::{crowded, states},
     some,
     stage::{Stage, favourite_colour},
     stages,
@@ -35,7 +31,10 @@ fn sizes(coarse: usize) -> impl Iterator<Item = (u16, u16)> {
         .into_iter()
         .step_by(coarse.min(2));
     let edges = edges.flat_map(|width| [18, 24, 33, 34, 50].map(|h| (width, h)));
-    small.chain(large).chain(edges)
+    let phones = (40..60)
+        .step_by(coarse)
+        .flat_map(|width| [28, 45].map(|height| (width, height)));
+    small.chain(large).chain(edges).chain(phones)
 }
 
 /// Whatever is smaller, and every other size up to the largest, a few columns and rows apart.
@@ -145,10 +144,7 @@ fn hard_to_draw() -> Vec<State> {
         ("a long line", Stage::after(3, "Wa value that is a little longer than the line that it is typed in")),
         ("wide characters", with(crowded(), "2pw1w4W千代田区の値⏎|||P|||||3e")),
         ("a wide line", with(crowded(), "W千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),
-        ("ring of six", Stage::after(6, ":layout⏎2pw3c||")),
-        ("ring of two", Stage::after(2, ":layout⏎2pw|")),
-        ("ring of one", Stage::after(1, ":layout⏎w|")),
-        ("wide zones", with(crowded(), ":layout⏎:layout⏎2pw4W千代田区の値⏎3r|")),
+        ("wide zones", with(crowded(), "2pw4W千代田区の値⏎3r|")),
         ("palette", Stage::after(3, "w:")),
         ("side by side, wide", with(crowded(), "Vread level all⏎2pw4W千代田区の値千代田区の値⏎|3r|")),
         ("marks", Stage::after(3, "w|:mark⏎||:mark⏎ :branches⏎")),
@@ -176,8 +172,8 @@ fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
         Stage::after(3, "Vread level all⏎w|2r"),
     ];
     for stage in &mut stages {
-        for (view, layout) in arrangements(stage) {
-            (stage.ui.view, stage.ui.options.layout) = (view, layout);
+        for view in View::ALL {
+            stage.ui.view = view;
             sweep(view.name(), stage, all_sizes());
         }
     }
@@ -186,8 +182,8 @@ fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
 #[test]
 fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
     for (name, mut stage) in some(hard_to_draw(), 7) {
-        for (view, layout) in arrangements(&stage) {
-            (stage.ui.view, stage.ui.options.layout) = (view, layout);
+        for view in View::ALL {
+            stage.ui.view = view;
             sweep(name, &mut stage, sizes(11));
         }
     }
@@ -197,8 +193,8 @@ fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
 fn one_or_a_thousand_replicas_are_drawn_at_every_size_in_every_view() {
     for (replicas, coarse) in [(1, 2), (6, 3), (64, 5), (1_000, 11)] {
         let mut stage = Stage::after(replicas, "w|");
-        for (view, layout) in arrangements(&stage) {
-            (stage.ui.view, stage.ui.options.layout) = (view, layout);
+        for view in View::ALL {
+            stage.ui.view = view;
             sweep("many", &mut stage, sizes(coarse));
         }
     }
@@ -219,26 +215,4 @@ fn a_picture_keeps_within_an_area_that_does_not_begin_at_the_corner() {
             .iter()
             .all(|card| buffer.area.union(*card) == buffer.area)
     );
-}
-
-#[test]
-fn tiles_with_room_tell_who_is_primary_and_who_keeps_hints() {
-    let mut scenario = favourite_colour(30);
-    scenario.settings.protocol = Protocol::Primary(Box::new(PrimaryPolicy::of(30)));
-    scenario.settings.conflicts = ConflictResolution::LogOrder;
-    scenario.settings.anti_entropy = None;
-    let mut stage = Stage::new(scenario);
-    let text = stage.text(80, 24);
-    assert!(text.contains(" 1▮● blue PRIMARY"), "{text}");
-    assert!(
-        text.lines().filter(|line| line.contains("PRIMARY")).count() <= 2,
-        "the tile, the line below\n{text}"
-    );
-    let mut hinted = favourite_colour(30);
-    hinted.settings.anti_entropy = None;
-    hinted.settings.leaderless_mut().expect("leaderless").hints = Some(HintRules::default());
-    let mut stage = Stage::new(hinted);
-    stage.keys("3c1w|");
-    let text = stage.text(80, 24);
-    assert!(text.contains("▲ green 1 hint"), "{text}");
 }

@@ -8,7 +8,7 @@ use crate::{
     scenario::Scenario,
     sim::NodeStatus,
     terminal::theme::ColourRole,
-    tui::ui::{ClusterLayout, FogMode, Overlay, View},
+    tui::ui::{FogMode, Overlay, View},
 };
 
 use super::{
@@ -61,31 +61,27 @@ fn every_card_tile_and_cell_tells_whether_its_replica_is_fresh_stale_in_conflict
             continue;
         }
         stage.ui.view = View::Replicas;
-        for layout in ClusterLayout::ALL {
-            stage.ui.options.layout = layout;
-            for (width, height) in [(80, 24), (120, 36), (200, 55)] {
-                let buffer = stage.buffer(width, height);
-                let snapshot = stage.snapshot();
-                for (index, card) in stage.ui.frame.cards.clone().into_iter().enumerate() {
-                    let text = text_of(&buffer, card);
-                    let expected = role(&snapshot, index);
-                    // The heat map's narrowest cells have no room for both the value and the mark.
-                    if card.width < 2 || expected.is_none() {
-                        continue;
-                    }
-                    for (place, role) in all.into_iter().enumerate() {
-                        let place_of =
-                            format!("{name}, {layout:?} at {width}x{height}, {index}:\n{text}");
-                        let shown = text.contains(stage.ui.glyphs.mark(role));
-                        assert_eq!(shown, expected == Some(role), "{role:?} {place_of}");
-                        seen[place] += usize::from(shown);
-                    }
-                    let stale_in_words = text.contains("STALE");
-                    assert!(
-                        card.height < 3 || stale_in_words || expected != Some(ColourRole::Stale),
-                        "{text}"
-                    );
+        for (width, height) in [(80, 24), (120, 36), (200, 55)] {
+            let buffer = stage.buffer(width, height);
+            let snapshot = stage.snapshot();
+            for (index, card) in stage.ui.frame.cards.clone().into_iter().enumerate() {
+                let text = text_of(&buffer, card);
+                let expected = role(&snapshot, index);
+                // The heat map's narrowest cells have no room for both the value and the mark.
+                if card.width < 2 || expected.is_none() {
+                    continue;
                 }
+                for (place, role) in all.into_iter().enumerate() {
+                    let place_of = format!("{name} at {width}x{height}, {index}:\n{text}");
+                    let shown = text.contains(stage.ui.glyphs.mark(role));
+                    assert_eq!(shown, expected == Some(role), "{role:?} {place_of}");
+                    seen[place] += usize::from(shown);
+                }
+                let stale_in_words = text.contains("STALE");
+                assert!(
+                    card.height < 3 || stale_in_words || expected != Some(ColourRole::Stale),
+                    "{text}"
+                );
             }
         }
     }

@@ -19,7 +19,7 @@ pub struct UiOptions {
     pub mouse: MouseCapture,
     /// The format of recordings.
     pub cast: AsciicastVersion,
-    pub(crate) layout: ClusterLayout,
+
     /// Where phones and programs find the cluster, while it is served.
     pub server: Option<Arc<ServerInfo>>,
     /// The lessons in their order, as the command line names them.
@@ -67,19 +67,5 @@ impl Motion {
             Self::Reduced => Some(Duration::from_millis(250)),
             Self::Off => None,
         }
-    }
-}
-
-choices! {
-    /// How the cluster view arranges the replicas.
-    #[derive(Default, clap::ValueEnum)]
-    pub enum ClusterLayout {
-        /// Rows and columns.
-        #[default]
-        Grid "grid",
-        /// Around an ellipse, in the order of the ring.
-        Ring "ring",
-        /// A box for each zone.
-        Zones "zones",
     }
 }

@@ -1,0 +1,163 @@
+//! The frame around the picture: the header, the tab bar, panels and the big mode.
+
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+
+use crate::{
+    scenario::{Scenario, builtin_presets},
+    tui::ui::View,
+};
+
+use super::{
+    pictures::{TIERS, lesson},
+    stage::{Stage, rows},
+};
+
+fn preset(name: &str) -> Stage {
+    Stage::new(Scenario::find(name).expect("built in"))
+}
+
+/// Returns a row of the screen with single blanks between its words.
+fn row(stage: &mut Stage, width: u16, height: u16, index: usize) -> String {
+    let rows = rows(&stage.buffer(width, height));
+    rows[index].split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Clicks on the last place in a row at which `text` begins.
+fn click(stage: &mut Stage, row: u16, text: &str) {
+    let line = &rows(&stage.buffer(80, 24))[usize::from(row)];
+    let start = line
+        .rfind(text)
+        .unwrap_or_else(|| panic!("{text} in {line}"));
+    let event = MouseEvent {
+        kind: MouseEventKind::Down(MouseButton::Left),
+        column: u16::try_from(line[..start].chars().count()).expect("a column"),
+        row,
+        modifiers: KeyModifiers::NONE,
+    };
+    let snapshot = stage.snapshot();
+    let effects = stage.ui.on_mouse(event, &snapshot);
+    stage.obey(effects);
+}
+
+#[test]
+fn the_header_has_the_title_the_clock_the_levels_and_the_latency() {
+    let mut stage = Stage::after(3, "w|2r");
+    assert_eq!(row(&mut stage, 80, 24, 0), "Favourite colour paused 1.0 s");
+    assert_eq!(
+        row(&mut stage, 80, 24, 1),
+        "3 copies · write waits for 1 · read asks 1 latency - 2 s +"
+    );
+    assert_eq!(
+        row(&mut stage, 40, 28, 1),
+        "N 3 · W 1 · R 1 latency - 2 s +"
+    );
+    stage.keys(",");
+    assert!(row(&mut stage, 80, 24, 0).contains(" past "));
+}
+
+#[test]
+fn the_header_states_the_rules_of_each_protocol() {
+    for (name, rules) in [
+        ("favorite-color", "read asks 1 latency - 2–3 s +"),
+        ("redis-failover", "Redis · write waits for the primary only"),
+        (
+            "postgres-saved-profile",
+            "PostgreSQL · asynchronous · reads may go to a standby",
+        ),
+        (
+            "chain",
+            "a chain · writes enter at the head · the tail answers",
+        ),
+        (
+            "cassandra-multi-dc",
+            "3 + 3 copies · write waits for 2 local",
+        ),
+        ("counter", "a counter · 3 copies"),
+        ("lossy-network", "loss 20%"),
+        ("sixty-four", "64 copies · writes spread by gossip"),
+    ] {
+        let header = row(&mut preset(name), 100, 24, 1);
+        assert!(header.contains(rules), "{name}: {header}");
+    }
+}
+
+#[test]
+fn no_preset_has_its_rules_cut_off_on_a_projector() {
+    for (name, _) in builtin_presets() {
+        let header = row(&mut preset(name), 80, 24, 1);
+        assert!(
+            !header.contains('…') && !header.starts_with("latency"),
+            "{name}: {header}"
+        );
+    }
+}
+
+#[test]
+fn the_header_shows_a_level_that_one_operation_asks_for() {
+    let mut stage = Stage::after(3, "Wgreen level=all⏎");
+    assert!(row(&mut stage, 80, 24, 1).contains("this write waits for 3"));
+    stage.keys("r");
+    assert!(row(&mut stage, 80, 24, 1).contains("· write waits for 1"));
+}
+
+#[test]
+fn clicks_change_the_tab_and_the_latency() {
+    let mut stage = Stage::after(3, "");
+    for view in View::ALL.into_iter().rev() {
+        click(&mut stage, 22, view.title());
+        assert_eq!(stage.ui.view, view);
+    }
+    click(&mut stage, 1, "+");
+    assert!(stage.snapshot().view.latency_percent > 100);
+    click(&mut stage, 1, "- ");
+    assert_eq!(stage.snapshot().view.latency_percent, 100);
+}
+
+#[test]
+fn tab_goes_round_five_views_and_a_phone_names_only_the_current_one() {
+    let mut stage = Stage::after(3, "⇥⇥");
+    let bar = row(&mut stage, 40, 28, 26);
+    assert!(
+        bar.starts_with("Events 3/5") && bar.ends_with("Tab"),
+        "{bar}"
+    );
+    stage.keys("⇥⇥⇥");
+    assert_eq!(stage.ui.view, View::Replicas);
+}
+
+#[test]
+fn a_panel_replaces_the_tab_bar_and_leaves_every_card_in_sight() {
+    let mut question = Stage::new(lesson());
+    question.keys("nn");
+    let others = ["w|2re", "w|⏎", "w|K", "w|W", "w|⇥⇥K"].map(|keys| Stage::after(3, keys));
+    for mut stage in others.into_iter().chain([question]) {
+        for (width, height) in TIERS {
+            let buffer = stage.buffer(width, height);
+            let text = rows(&buffer).join("\n");
+            assert!(!text.contains("Metrics"), "{text}");
+            assert_eq!(stage.ui.frame.cards.len(), 3, "{text}");
+            for card in &stage.ui.frame.cards {
+                let inside: String = card.positions().map(|at| buffer[at].symbol()).collect();
+                let has_version = ["v1", "v2", "version", "?"]
+                    .iter()
+                    .any(|it| inside.contains(it));
+                assert!(has_version, "{card} in\n{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_big_mode_gives_the_rows_of_the_tab_bar_and_the_rules_to_the_picture() {
+    let mut stage = Stage::after(3, "w|");
+    let body = |stage: &Stage| stage.ui.frame.views[0].0;
+    stage.buffer(120, 36);
+    let ordinary = body(&stage);
+    stage.keys("b");
+    let text = stage.text(120, 36);
+    assert!(body(&stage).height > ordinary.height, "{text}");
+    assert!(
+        !text.contains("Timeline") && !text.contains("latency"),
+        "{text}"
+    );
+}
