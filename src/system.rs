@@ -41,8 +41,8 @@ pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse
 pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};
 pub(crate) use host::events;
 pub(crate) use host::{
-    FRAME_INTERVAL, IS_WEB_PAGE, disable_raw_mode, enable_raw_mode, for_each_line, forward_input,
-    process_id, run_to_end, terminal_size,
+    IS_WEB_PAGE, disable_raw_mode, enable_raw_mode, for_each_line, forward_input, process_id,
+    run_to_end, terminal_size,
 };
 pub use notice::{MouseCapture, TerminationSignal};
 pub(crate) use notice::{SignalEvent, TerminalHooks};

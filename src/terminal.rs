@@ -8,6 +8,7 @@
 pub mod backdrop;
 pub mod cast;
 pub mod clipboard;
+pub(crate) mod event_loop;
 pub mod guard;
 pub mod input;
 pub mod paint;

@@ -4,7 +4,7 @@
 //! terminal::input ──▶ registry::lookup ──▶ Action ──▶ act ──▶ Effect ──▶ app ──▶ laboratory
 //! terminal::screen ◀── draw ◀── Snapshot ◀──────────────────────────────────────────┘
 //!
-//! app      the event loop
+//! app      the laboratory in the event loop
 //! act      what each action does       draw      one picture
 //! views    a file or folder for each, above what they share: cluster, panels, coach, letters, operations
 //! ui       the state of the screen     registry  the actions with their keys
@@ -44,7 +44,7 @@ pub mod ui;
 mod views;
 pub mod watch;
 
-pub(crate) use qr_code::fit_qr_code;
+pub(crate) use qr_code::QrCodeWidget;
 
 #[cfg(test)]
 mod tests;

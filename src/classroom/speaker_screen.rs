@@ -1,11 +1,16 @@
 //! `laggard notes`: the speaker's notes in a terminal of their own. It follows the lesson by its [`Bookmark`] and has no
 //! connection to the screen that shows the lesson.
 
-use std::{io, time::Duration};
+use std::{io, ops::ControlFlow, time::Duration};
 
 use ratatui::{
-    layout::Rect,
-    text::{Line, Span},
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Margin, Rect,
+    },
+    text::Line,
+    widgets::{Paragraph, Row, Table, Widget, Wrap},
 };
 
 use super::{
@@ -18,19 +23,21 @@ use crate::{
     system::events::{KeyCode, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
-        guard::{TerminalGuard, TerminationSignal},
-        input::{self, InputEvent, InputStream},
-        paint::{Painter, RemainingArea, bold, wrap},
+        event_loop::{self, Application, UserInput},
+        guard::{TerminalGone, TerminalGuard},
+        paint::{clip, wrap},
         screen::Screen,
-        theme::{ColourRole, Glyphs, ShapeAssignment, Theme},
+        theme::{ColourRole, Glyphs, Styles, Theme, ValueColours, replace_with_ascii},
     },
-    tui::fit_qr_code,
+    tui::QrCodeWidget,
 };
 
 /// How often the screen reads the bookmark.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// After this many polls the screen also checks whether the lesson is still open.
 const POLLS_PER_OPEN_CHECK: u32 = 20;
+/// The columns of a label.
+const LABEL_WIDTH: u16 = 6;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct NotesPage {
@@ -107,66 +114,21 @@ enum NotesView {
 /// Follows the lesson until the speaker quits. Returns the exit status.
 pub async fn run(
     guard: &mut TerminalGuard,
-    (mut theme, glyphs): (Theme, &'static Glyphs),
-    mut backdrop: BackgroundQuery,
+    theme: Theme,
+    glyphs: &'static Glyphs,
+    backdrop: BackgroundQuery,
 ) -> io::Result<u8> {
-    let mut screen = Screen::new(input::size());
-    let mut input = InputStream::start(guard)?;
-    let (mut notes, mut last_bookmark, mut view) = (NotesPage::default(), None, NotesView::Text);
-    for poll in (0..POLLS_PER_OPEN_CHECK).cycle() {
-        let bookmark = Bookmark::read();
-        if poll == 0 || last_bookmark != bookmark {
-            notes = bookmark.as_ref().map_or_else(empty_page, NotesPage::of);
-            last_bookmark = bookmark;
-        }
-        let drawn = screen.show(|buffer| {
-            let shapes = &ShapeAssignment::default();
-            draw(
-                &mut Painter {
-                    buffer,
-                    theme: &theme,
-                    glyphs,
-                    shapes,
-                },
-                &notes,
-                view,
-            );
-            None
-        });
-        if drawn.is_err() {
-            return Ok(TerminationSignal::HANGUP.exit_status());
-        }
-        backdrop.ask(&mut input);
-        let event = tokio::select! {
-            event = input.next() => event,
-            () = tokio::time::sleep(POLL_INTERVAL) => continue,
-        };
-        theme = backdrop.theme_after(&event, theme);
-        match event {
-            InputEvent::Key(key) => match (key.code, key.modifiers) {
-                (KeyCode::Char('q') | KeyCode::Esc, KeyModifiers::NONE)
-                | (KeyCode::Char('c'), KeyModifiers::CONTROL) => break,
-                (KeyCode::Char('j' | 'J'), _) => {
-                    let shows_code = view == NotesView::Text && notes.url.is_some();
-                    view = if shows_code {
-                        NotesView::QrCode
-                    } else {
-                        NotesView::Text
-                    };
-                }
-                _ => {}
-            },
-            InputEvent::Resize(size) => drop(screen.resize(size)),
-            InputEvent::Resumed(size) => {
-                screen.resize(size);
-                screen.repaint();
-            }
-            InputEvent::End(signal) => return Ok(signal.exit_status()),
-            InputEvent::Paste(_) | InputEvent::Mouse(_) | InputEvent::Background(_) => {}
-        }
-    }
-    input.await_answer().await;
-    Ok(0)
+    let bookmark = Bookmark::read();
+    let mut app = NotesApp {
+        theme,
+        glyphs,
+        notes: bookmark.as_ref().map_or_else(empty_page, NotesPage::of),
+        bookmark,
+        polls: 0,
+        view: NotesView::Text,
+        warning: None,
+    };
+    event_loop::run(guard, backdrop, &mut app).await
 }
 
 fn empty_page() -> NotesPage {
@@ -178,53 +140,159 @@ fn empty_page() -> NotesPage {
     }
 }
 
-fn draw(paint: &mut Painter<'_>, notes: &NotesPage, view: NotesView) {
-    let mut rows = RemainingArea(paint.buffer.area);
-    let title = rows.take_top(2);
-    paint.rule(title, &notes.title);
-    let keys = match (&notes.url, view) {
-        (None, _) => "q: leave",
-        (Some(_), NotesView::Text) => "j: the same on your phone   q: leave",
-        (Some(_), NotesView::QrCode) => "j: back to the notes   q: leave",
-    };
-    let foot = rows.take_bottom(1);
-    paint.text(foot, 0, keys, ColourRole::Accent);
-    let area = rows.0;
-    let Some(url) = notes.url.as_ref().filter(|_| view == NotesView::QrCode) else {
-        return draw_rows(paint, area, &notes.rows);
-    };
-    match fit_qr_code(paint, area, 0, url) {
-        Some(code) => code.draw(paint),
-        None => paint.text(area, 0, url.clone(), ColourRole::Text),
+struct NotesApp {
+    theme: Theme,
+    glyphs: &'static Glyphs,
+    notes: NotesPage,
+    /// The bookmark that the notes belong to.
+    bookmark: Option<Bookmark>,
+    /// The number of polls since the notes were made.
+    polls: u32,
+    view: NotesView,
+    /// Stands in the place of the keys until the next key.
+    warning: Option<String>,
+}
+
+impl Application for NotesApp {
+    fn theme_mut(&mut self) -> &mut Theme {
+        &mut self.theme
+    }
+
+    async fn show(&mut self, screen: &mut Screen) -> Result<(), TerminalGone> {
+        let widget = NotesWidget {
+            notes: &self.notes,
+            view: self.view,
+            warning: self.warning.as_deref(),
+            styles: Styles {
+                theme: self.theme,
+                glyphs: self.glyphs,
+                colours: &ValueColours::default(),
+            },
+        };
+        screen.show(|buffer| {
+            widget.render(buffer.area.inner(Margin::new(1, 0)), buffer);
+            if self.glyphs.is_ascii() {
+                replace_with_ascii(buffer);
+            }
+            None
+        })?;
+        Ok(())
+    }
+
+    async fn on_input(&mut self, input: UserInput, _: &mut Screen) -> ControlFlow<()> {
+        let UserInput::Key(key) = input else {
+            return ControlFlow::Continue(());
+        };
+        self.warning = None;
+        match (key.code, key.modifiers) {
+            (KeyCode::Char('q') | KeyCode::Esc, KeyModifiers::NONE)
+            | (KeyCode::Char('c'), KeyModifiers::CONTROL) => return ControlFlow::Break(()),
+            (KeyCode::Char('j' | 'J'), _) => {
+                self.view = if self.view == NotesView::Text && self.notes.url.is_some() {
+                    NotesView::QrCode
+                } else {
+                    NotesView::Text
+                };
+            }
+            _ => {}
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn on_suspend_refused(&mut self, why: String) {
+        self.warning = Some(why);
+    }
+
+    /// Only reading the bookmark tells whether it has changed.
+    async fn changed(&mut self) {}
+
+    async fn advance(&mut self) -> io::Result<bool> {
+        let bookmark = Bookmark::read();
+        self.polls += 1;
+        if bookmark == self.bookmark && self.polls < POLLS_PER_OPEN_CHECK {
+            return Ok(false);
+        }
+        self.notes = bookmark.as_ref().map_or_else(empty_page, NotesPage::of);
+        self.bookmark = bookmark;
+        self.polls = 0;
+        Ok(true)
+    }
+
+    fn frame_interval(&self) -> Duration {
+        POLL_INTERVAL
     }
 }
 
-/// Columns of a label.
-const LABEL_WIDTH: u16 = 7;
+struct NotesWidget<'a> {
+    notes: &'a NotesPage,
+    view: NotesView,
+    warning: Option<&'a str>,
+    styles: Styles<'a>,
+}
 
-fn draw_rows(paint: &mut Painter<'_>, area: Rect, rows: &[NotesRow]) {
-    let mut lines: Vec<Line<'static>> = Vec::new();
-    for (label, text) in rows {
-        // These two belong to the row above.
-        if !lines.is_empty() && !["right", "then"].contains(label) {
-            lines.push(Line::default());
-        }
-        let mut style = paint.style(ColourRole::Text);
-        // The speaker reads these from a step away.
-        if ["now", "note"].contains(label) {
-            style = bold(style);
-        }
-        for (row, line) in wrap(text, area.width.saturating_sub(LABEL_WIDTH + 1))
-            .into_iter()
-            .enumerate()
-        {
-            let label = if row == 0 { label } else { "" };
-            let label = format!("{label:<width$}", width = usize::from(LABEL_WIDTH));
-            lines.push(Line::from(vec![
-                paint.span(label, ColourRole::Dim),
-                Span::styled(line, style),
-            ]));
+impl Widget for NotesWidget<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let [title, body, keys] = Layout::vertical([Length(2), Fill(1), Length(1)]).areas(area);
+        let text = clip(&self.notes.title, title.width.into(), "…");
+        self.styles
+            .span(text, ColourRole::Title)
+            .render(title, buffer);
+        self.key_line().render(keys, buffer);
+        match (&self.notes.url, self.view) {
+            (Some(url), NotesView::QrCode) => match QrCodeWidget::fit(url, body, 0, self.styles) {
+                Some(code) => code.render(body, buffer),
+                None => Paragraph::new(url.as_str())
+                    .wrap(Wrap::default())
+                    .render(body, buffer),
+            },
+            _ => self.table(body.width).render(body, buffer),
         }
     }
-    paint.lines(area, &lines);
+}
+
+impl NotesWidget<'_> {
+    fn key_line(&self) -> Line<'static> {
+        if let Some(warning) = self.warning {
+            return self.styles.span(warning, ColourRole::Trouble).into();
+        }
+        let mut hints = Vec::new();
+        match (&self.notes.url, self.view) {
+            (None, _) => {}
+            (Some(_), NotesView::Text) => hints.push(("j", "the same on your phone")),
+            (Some(_), NotesView::QrCode) => hints.push(("j", "back to the notes")),
+        }
+        hints.push(("q", "leave"));
+        let mut line = Line::default();
+        for (key, text) in hints {
+            line.push_span(self.styles.span(key, ColourRole::Accent));
+            line.push_span(self.styles.span(format!(" {text}   "), ColourRole::Dim));
+        }
+        line
+    }
+
+    /// Returns the notes as a table. Each line of text is a row, so a long note is cut, not left out.
+    fn table(&self, width: u16) -> Table<'static> {
+        let mut rows = Vec::new();
+        for (label, text) in &self.notes.rows {
+            let continues_the_row_above = ["right", "then"].contains(label);
+            if !rows.is_empty() && !continues_the_row_above {
+                rows.push(Row::default());
+            }
+            // The speaker reads these from a step away.
+            let role = if ["now", "note"].contains(label) {
+                ColourRole::Title
+            } else {
+                ColourRole::Text
+            };
+            let mut label = *label;
+            for line in wrap(text, width.saturating_sub(LABEL_WIDTH + 1)) {
+                rows.push(Row::new([
+                    self.styles.span(label, ColourRole::Dim),
+                    self.styles.span(line, role),
+                ]));
+                label = "";
+            }
+        }
+        Table::new(rows, [Length(LABEL_WIDTH), Fill(1)])
+    }
 }

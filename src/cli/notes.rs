@@ -23,8 +23,14 @@ pub(super) fn notes(look: &AppearanceArgs) -> CliResult {
     let appearance = resolve_appearance(look)?;
     let mut guard =
         TerminalGuard::enter(appearance.mouse).map_err(|error| format!("laggard: {error}"))?;
-    let look = (appearance.theme, appearance.glyphs);
+
     Ok(run_screen(async move {
-        speaker_screen::run(&mut guard, look, appearance.backdrop).await
+        speaker_screen::run(
+            &mut guard,
+            appearance.theme,
+            appearance.glyphs,
+            appearance.backdrop,
+        )
+        .await
     }))
 }

@@ -114,10 +114,10 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
         error => format!("laggard: {error}"),
     })?;
     let motion = args.motion.unwrap_or(appearance.options.motion);
-    let screen = Box::new(GameScreen::new(session, file, motion, class));
-    let look = (appearance.theme, appearance.glyphs);
+    let mut screen = Box::new(GameScreen::new(session, file, motion, class));
+    screen.set_appearance(appearance.theme, appearance.glyphs);
     Ok(run_screen(async move {
-        Box::pin(game::run(&mut guard, *screen, look, appearance.backdrop)).await
+        Box::pin(game::run(&mut guard, *screen, appearance.backdrop)).await
     }))
 }
 

@@ -52,7 +52,7 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         key: "motion",
         choices: choice_names::<Motion>,
         default: "full",
-        doc: "How much may move: messages at 20 pictures a second, at 4, or pictures at events only.",
+        doc: "How much may move: messages at 30 frames a second, at 4, or frames at events only.",
     },
     ScreenSetting {
         key: "mouse",

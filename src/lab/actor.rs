@@ -59,6 +59,8 @@ enum ActorMessage {
     CopyCall(CopyCall, Responder<RunOperation>),
     Commands(Vec<Command>, CommandSource, Responder<()>),
     FreshSnapshot(Responder<()>),
+    /// Carries the time until the screen asks for its next frame.
+    FrameSnapshot(Duration, Responder<()>),
     AppendJournal(Responder<()>),
     KeepState(StatePart, serde_json::Value),
     Resume(Arc<SavedRun>, JournalFile),
@@ -129,6 +131,15 @@ impl ActorHandle {
         drop(self.messages.send(ActorMessage::Resume(run, file)));
     }
 
+    /// Asks for the snapshot of one frame of an animation, and returns when it is published. The
+    /// caller will ask again after `interval`, so the actor need not wake for the events until then.
+    pub async fn publish_frame(&self, interval: Duration) {
+        drop(
+            self.ask(|responder| ActorMessage::FrameSnapshot(interval, responder))
+                .await,
+        );
+    }
+
     /// The present state, with the effect of every earlier request and answered call. Once the actor has ended, it is the last state.
     pub async fn fresh_snapshot(&self) -> Arc<Snapshot> {
         drop(self.ask(ActorMessage::FreshSnapshot).await);
@@ -191,6 +202,8 @@ struct Actor {
     /// The time between two snapshots during a burst of calls.
     publish_interval: Duration,
     last_call: Option<Instant>,
+    /// A screen will ask for its next frame before this time.
+    next_frame_by: Option<Instant>,
 }
 
 /// Between two requests the actor performs at most this many chunks of steps, for about this long.
@@ -203,6 +216,8 @@ const MIN_WAIT: Duration = Duration::from_millis(4);
 /// A class sends thousands of requests a second, and a snapshot takes as long as many answers. So during a burst, a
 /// snapshot may be this old, or four times as old as it takes to make.
 const PUBLISH_INTERVAL: Duration = Duration::from_millis(80);
+/// How late a screen may ask for its next frame before the actor goes on by itself.
+const FRAME_GRACE: Duration = Duration::from_millis(20);
 const SPEED_WINDOW: Duration = Duration::from_millis(500);
 /// The longest time that a request waits until the actor has caught up on idle gossip.
 const MAX_WAIT: Duration = Duration::from_millis(500);
@@ -238,6 +253,7 @@ impl Actor {
             publish_due: None,
             publish_interval: PUBLISH_INTERVAL,
             last_call: None,
+            next_frame_by: None,
         }
     }
 
@@ -275,7 +291,8 @@ impl Actor {
                 () = asleep => {
                     self.woke = wall();
                     self.catch_up();
-                    self.publish_due.is_none_or(|at| at <= self.woke)
+                    let is_due = self.publish_due.is_none_or(|at| at <= self.woke);
+                    is_due && !(self.behind && self.expects_frame())
                 }
             };
             self.run_for_callers();
@@ -353,13 +370,22 @@ impl Actor {
 
     /// Returns true if the next snapshot must come at once. The answer to the request is in that snapshot.
     fn handle(&mut self, request: LaboratoryRequest) -> bool {
-        let shows = !matches!(request, LaboratoryRequest::Frame)
-            || self.burst_ends_at().is_none()
-            || self.published + self.publish_interval <= wall();
+        let shows = !matches!(request, LaboratoryRequest::Frame) || self.may_publish_frame();
+        self.next_frame_by = None;
         drop(self.laboratory.handle(request));
         self.apply_clock_change();
         self.fast_forward();
         shows
+    }
+
+    /// Returns false during a burst of calls if the last snapshot is still new enough.
+    fn may_publish_frame(&self) -> bool {
+        self.burst_ends_at().is_none() || self.published + self.publish_interval <= wall()
+    }
+
+    /// Returns true if a screen is about to ask for a snapshot, so that one made now would be wasted.
+    fn expects_frame(&self) -> bool {
+        self.laboratory.is_running() && self.next_frame_by.is_some_and(|at| wall() < at)
     }
 
     /// During a burst of calls: when it is over if no other call comes.
@@ -409,6 +435,11 @@ impl Actor {
             ActorMessage::FreshSnapshot(responder) => {
                 self.command_results.push((responder, Ok(())));
                 true
+            }
+            ActorMessage::FrameSnapshot(interval, responder) => {
+                self.next_frame_by = Some(wall() + interval + FRAME_GRACE);
+                self.command_results.push((responder, Ok(())));
+                self.may_publish_frame()
             }
             ActorMessage::AppendJournal(responder) => {
                 self.command_results.push((responder, Ok(())));
@@ -504,9 +535,15 @@ impl Actor {
             Some(_) => self.laboratory.next_at(),
             None => self.laboratory.next_visible_at(),
         };
+        let mut earliest = self.woke + MIN_WAIT;
+        // Only a waiting caller needs an event sooner than the next frame does.
+        if let Some(frame) = self.next_frame_by
+            && self.pending_calls.is_empty()
+        {
+            earliest = earliest.max(frame);
+        }
         let VirtualClock { wall, at, speed } = self.clock;
-        let next =
-            next.map(|next| (wall + speed.wall_duration(next.since(at))).max(self.woke + MIN_WAIT));
+        let next = next.map(|next| (wall + speed.wall_duration(next.since(at))).max(earliest));
         next.into_iter().chain(self.publish_due).min()
     }
 

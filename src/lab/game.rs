@@ -6,11 +6,13 @@
 //! search    every way to spend the moves       defence   the same attack with another setting, and the price
 //! check     is a level what it claims?         levels    the levels that come with the program
 //! words     turns and moves as text            log       what has happened, for newcomers
+//! breach    why an attack works
 //! session   a player's way through the levels  page      each stage of it as text and choices
 //! ```
 //!
 //! A level has few turns and few moves, so the search is complete: it plays the same positions as the player.
 
+mod breach;
 mod check;
 mod defence;
 mod levels;
@@ -27,10 +29,10 @@ mod words;
 
 pub use check::{check_level, solution_text};
 pub use levels::{NamedLevel, builtin_level, builtin_level_names};
-pub use log::{LogKind, LogLine, run_log};
-pub use page::{GamePage, TextTone};
+pub use log::{LogKind, LogLine};
+pub use page::{GamePage, ShownMove, TextTone};
 pub use position::GamePosition;
 pub use progress::GameProgress;
 pub use run::GameRun;
 pub use session::{GameChoice, GameSession};
-pub use words::message_cargo;
+pub use words::time_text;

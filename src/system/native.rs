@@ -4,7 +4,6 @@ use std::{
     io::{self, BufRead as _},
     ops::ControlFlow,
     thread,
-    time::Duration,
 };
 
 pub(crate) use crossterm::event as events;
@@ -13,9 +12,6 @@ pub(crate) use std::process::id as process_id;
 use tokio::sync::mpsc::Sender;
 
 pub(crate) const IS_WEB_PAGE: bool = false;
-
-/// The time between two pictures while messages move. More would load a slow ssh connection.
-pub(crate) const FRAME_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Sends the results of `read` to `sender` from now on, until the terminal or the program ends.
 pub(crate) fn forward_input(

@@ -8,8 +8,8 @@ mod turns;
 
 pub(crate) use machine::{IS_WEB_PAGE, has_exited, process_id};
 pub(crate) use terminal::{
-    FRAME_INTERVAL, TerminalReader, disable_raw_mode, enable_raw_mode, plain_output_reason,
-    set_mouse, terminal_size,
+    TerminalReader, disable_raw_mode, enable_raw_mode, plain_output_reason, set_mouse,
+    terminal_size,
 };
 pub use turns::run_turn;
 pub(crate) use turns::{for_each_line, forward_input, run_to_end};

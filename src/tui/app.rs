@@ -1,7 +1,7 @@
-//! The event loop. It draws only when something has changed, and has a timer only while something moves
-//! or a file is watched.
+//! The laboratory as an application of the event loop. It draws only when something has changed,
+//! and has a timer only while something moves or a file is watched.
 
-use std::{io, sync::Arc, time::Duration};
+use std::{io, ops::ControlFlow, sync::Arc, time::Duration};
 
 use ratatui::layout::Size;
 use tokio::{sync::watch, time::Instant};
@@ -18,9 +18,11 @@ use crate::{
     terminal::{
         backdrop::BackgroundQuery,
         clipboard,
-        guard::{self, TerminalGone, TerminalGuard, TerminationSignal},
-        input::{self, InputEvent, InputStream, now, sleep_until},
+        event_loop::{self, Application, FRAME_INTERVAL, UserInput},
+        guard::{self, TerminalGone, TerminalGuard},
+        input::{now, sleep_until},
         screen::Screen,
+        theme::Theme,
     },
 };
 
@@ -38,38 +40,142 @@ pub async fn run(
     guard: &mut TerminalGuard,
     ui: Ui,
     actor: ActorHandle,
-    mut backdrop: BackgroundQuery,
+    backdrop: BackgroundQuery,
     watcher: Option<PresetWatcher>,
 ) -> io::Result<u8> {
-    let mut input = InputStream::start(guard)?;
     let mut app = App::new(ui, actor, watcher);
-    let signal = app.run(&mut input, &mut backdrop).await?;
+    let status = event_loop::run(guard, backdrop, &mut app).await?;
     // The journal notes the exact time while the clock stands.
     send(&app.actor, LaboratoryRequest::Pause);
     app.actor.append_journal().await;
-    if let Some(signal) = signal {
-        return Ok(signal.exit_status());
+    if let Some(recording) = app.recording {
+        // A recording also plays without its end, so a full disk is no error here.
+        drop(recording.finish(app.size));
     }
-    // A recording also plays without its end, so a full disk is no error here.
-    drop(
-        app.recording
-            .map(|recording| recording.finish(app.screen.area().as_size())),
-    );
-    input.await_answer().await;
-    Ok(0)
+    Ok(status)
 }
 
 struct App {
     ui: Ui,
     actor: ActorHandle,
-    screen: Screen,
+    /// The snapshot and the size of the last frame.
+    shown: Snapshot,
+    size: Size,
+    /// Changes when a phone joins or votes.
+    class: watch::Receiver<Arc<ClassState>>,
+    /// Something has changed since the last frame.
+    is_outdated: bool,
     recording: Option<ScreenRecording>,
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
-    /// The time of the next picture while something moves.
-    next_frame: Option<Instant>,
     /// With the time of its next poll.
     watcher: Option<(PresetWatcher, Instant)>,
+}
+
+impl Application for App {
+    fn theme_mut(&mut self) -> &mut Theme {
+        &mut self.ui.theme
+    }
+
+    async fn show(&mut self, screen: &mut Screen) -> Result<(), TerminalGone> {
+        self.shown = self.take_snapshot().await;
+        self.size = screen.area().as_size();
+        self.is_outdated = false;
+        if let Err(why) = self.bookmark.save_if_changed(&self.ui, &self.shown) {
+            self.ui.status.warn(why);
+        }
+        let ui = &mut self.ui;
+        let snapshot = &self.shown;
+        let bytes = screen.show(|buffer| draw(ui, snapshot, buffer))?;
+        if !bytes.is_empty() {
+            record(&mut self.recording, ui, |it| {
+                it.write_frame(bytes, snapshot)
+            });
+        }
+        Ok(())
+    }
+
+    async fn on_input(&mut self, input: UserInput, screen: &mut Screen) -> ControlFlow<()> {
+        // A key acts on the present state, which may be much newer than the last frame.
+        if self.ui.options.motion == Motion::Reduced {
+            self.shown = self.take_snapshot().await;
+        }
+        let snapshot = self.shown.clone();
+        let effects = match input {
+            UserInput::Key(key) => on_key(&mut self.ui, key, &snapshot),
+            UserInput::Paste(text) => self.ui.type_text(&text, &snapshot),
+            UserInput::Mouse(mouse) => self.ui.on_mouse(mouse, &snapshot),
+        };
+        let mut has_request = false;
+        for effect in effects {
+            let is_request = match effect {
+                Effect::Quit => return ControlFlow::Break(()),
+                Effect::Request(_) | Effect::OpenPreset(_) | Effect::Resume => true,
+                _ => false,
+            };
+            match self.run_effect(effect, &snapshot, screen) {
+                Ok(()) => has_request |= is_request,
+                Err(why) => self.ui.status.refuse(why),
+            }
+        }
+        if has_request {
+            // The next key acts on the result of this one. `advance` notices if the actor is gone.
+            self.actor.fresh_snapshot().await;
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn on_suspend_refused(&mut self, why: String) {
+        self.ui.status.refuse(why);
+    }
+
+    fn on_resize(&mut self, size: Size) {
+        record(&mut self.recording, &mut self.ui, |it| {
+            it.write_resize(size)
+        });
+    }
+
+    async fn changed(&mut self) {
+        if self.ui.views.operations.is_searching() {
+            self.is_outdated = true;
+            return;
+        }
+        if self.is_moving() {
+            return;
+        }
+        let next_poll = self.watcher.as_ref().map(|(_, at)| *at);
+        tokio::select! {
+            _ = self.actor.snapshots.changed() => self.is_outdated = true,
+            Ok(()) = self.class.changed() => self.is_outdated = true,
+            () = sleep_until(next_poll) => {}
+        }
+    }
+
+    async fn advance(&mut self) -> io::Result<bool> {
+        if self.watcher.as_ref().is_some_and(|(_, at)| *at <= now()) {
+            self.is_outdated |= poll_file(&mut self.watcher, &mut self.ui, &self.actor).await;
+        }
+        let is_running = self.actor.snapshots.borrow().is_running();
+        if is_running && (self.is_outdated || self.is_moving()) {
+            self.actor.publish_frame(self.frame_interval()).await;
+        }
+        match self.actor.snapshots.has_changed() {
+            Ok(has_changed) => Ok(has_changed || self.is_outdated),
+            Err(_) => Err(io::Error::other("the network actor has stopped")),
+        }
+    }
+
+    fn frame_interval(&self) -> Duration {
+        // A search does a part of its work for each frame.
+        if self.ui.views.operations.is_searching() {
+            return Duration::from_millis(1);
+        }
+        self.ui
+            .options
+            .motion
+            .frame_interval()
+            .unwrap_or(FRAME_INTERVAL)
+    }
 }
 
 impl App {
@@ -77,66 +183,24 @@ impl App {
     fn new(mut ui: Ui, actor: ActorHandle, watcher: Option<PresetWatcher>) -> Self {
         let folder = JournalFolder::of_user();
         let resumer = SessionResumer::new(folder.as_ref(), &mut ui);
-        let screen = Screen::new(input::size());
-        let bookmark = BookmarkWriter::new();
-        let watcher = watcher.map(|watcher| (watcher, now()));
+        let shown = Snapshot::clone(&actor.snapshots.borrow());
         Self {
+            class: ui.class.follow(),
             ui,
             actor,
-            screen,
+            shown,
+            size: Size::default(),
+            is_outdated: false,
             recording: None,
             resumer,
-            bookmark,
-            next_frame: None,
-            watcher,
+            bookmark: BookmarkWriter::new(),
+            watcher: watcher.map(|watcher| (watcher, now())),
         }
     }
 
-    /// Gives the signal that ended the program; `None` if the user quit.
-    async fn run(
-        &mut self,
-        input: &mut InputStream,
-        backdrop: &mut BackgroundQuery,
-    ) -> io::Result<Option<TerminationSignal>> {
-        let mut class = self.ui.class.follow();
-        loop {
-            let mut snapshot = self.take_snapshot().await;
-            if let Err(why) = self.bookmark.save_if_changed(&self.ui, &snapshot) {
-                self.ui.status.warn(why);
-            }
-            if self.draw(&snapshot).is_err() {
-                return Ok(Some(TerminationSignal::HANGUP));
-            }
-            backdrop.ask(input);
-            let Some(event) = self.next_event(input, &mut class).await? else {
-                continue;
-            };
-            // A key acts on the present state, which may be newer than the last picture.
-            if self.ui.options.motion == Motion::Reduced {
-                snapshot = self.take_snapshot().await;
-            }
-            self.ui.theme = backdrop.theme_after(&event, self.ui.theme);
-            let effects = match self.on_input(event, &snapshot) {
-                Ok(effects) => effects,
-                Err(signal) => return Ok(Some(signal)),
-            };
-            let mut has_request = false;
-            for effect in effects {
-                let is_request = match effect {
-                    Effect::Quit => return Ok(None),
-                    Effect::Request(_) | Effect::OpenPreset(_) | Effect::Resume => true,
-                    _ => false,
-                };
-                match self.run_effect(effect, &snapshot) {
-                    Ok(()) => has_request |= is_request,
-                    Err(why) => self.ui.status.refuse(why),
-                }
-            }
-            if has_request {
-                // The next key acts on the result of this one. `next_event` notices if the actor is gone.
-                self.actor.fresh_snapshot().await;
-            }
-        }
+    /// Returns true if frames are due also between two events.
+    fn is_moving(&self) -> bool {
+        self.ui.options.motion != Motion::Off && is_animated(&self.shown)
     }
 
     /// The newest snapshot, with the explanation that the side panel is open on.
@@ -161,107 +225,13 @@ impl App {
         snapshot
     }
 
-    /// Draws and records a picture.
-    fn draw(&mut self, snapshot: &Snapshot) -> Result<(), TerminalGone> {
-        let Self {
-            ui,
-            screen,
-            recording,
-            ..
-        } = self;
-        let bytes = screen.show(|buffer| draw(ui, snapshot, buffer))?;
-        if !bytes.is_empty() {
-            record(recording, ui, |recording| {
-                recording.write_frame(bytes, snapshot)
-            });
-        }
-        let moves = is_animated(snapshot);
-        let next_frame = self
-            .next_frame
-            .or_else(|| Some(now() + self.ui.options.motion.frame_interval()?));
-        self.next_frame = next_frame.filter(|_| moves);
-        Ok(())
-    }
-
-    /// Waits for an input event; `None` if there is something new to draw before that.
-    async fn next_event(
+    fn run_effect(
         &mut self,
-        input: &mut InputStream,
-        class: &mut watch::Receiver<Arc<ClassState>>,
-    ) -> io::Result<Option<InputEvent>> {
-        let Self {
-            ui,
-            actor,
-            next_frame,
-            watcher,
-            ..
-        } = self;
-        loop {
-            let next_poll = watcher.as_ref().map(|(_, at)| *at);
-            tokio::select! {
-                biased;
-                event = input.next() => return Ok(Some(event)),
-                () = sleep_until(next_poll) => if poll_file(watcher, ui, actor).await {
-                    return Ok(None);
-                },
-                changed = actor.snapshots.changed() => match changed {
-                    // With reduced motion one picture shows all events of a quarter of a second. The end of the motion is drawn at
-                    // once.
-                    Ok(()) if ui.options.motion == Motion::Reduced => {
-                        if next_frame.is_none() || !is_animated(&actor.snapshots.borrow()) {
-                            return Ok(None);
-                        }
-                    }
-                    Ok(()) => {
-                        // Events may come faster than pictures are worth drawing.
-                        if next_frame.is_some() {
-                            tokio::time::sleep(Duration::from_millis(8)).await;
-                        }
-                        return Ok(None);
-                    }
-                    Err(_) => return Err(io::Error::other("the network actor has stopped")),
-                },
-                Ok(()) = class.changed() => return Ok(None),
-                // The actor answers with a snapshot, which is drawn then.
-                () = sleep_until(*next_frame) => {
-                    *next_frame = None;
-                    send(actor, LaboratoryRequest::Frame);
-                }
-            }
-        }
-    }
-
-    /// # Errors
-    ///
-    /// The signal that ends the program.
-    fn on_input(
-        &mut self,
-        event: InputEvent,
+        effect: Effect,
         snapshot: &Snapshot,
-    ) -> Result<Vec<Effect>, TerminationSignal> {
-        let is_resumed = matches!(event, InputEvent::Resumed(_));
-        match event {
-            InputEvent::Key(key) => return Ok(on_key(&mut self.ui, key, snapshot)),
-            InputEvent::Paste(text) => return Ok(self.ui.type_text(&text, snapshot)),
-            InputEvent::Mouse(mouse) => return Ok(self.ui.on_mouse(mouse, snapshot)),
-            InputEvent::Resize(size) | InputEvent::Resumed(size) => {
-                if self.screen.resize(size) {
-                    record(&mut self.recording, &mut self.ui, |it| {
-                        it.write_resize(size)
-                    });
-                }
-                if is_resumed {
-                    self.screen.repaint();
-                }
-            }
-            InputEvent::Background(_) => {}
-            InputEvent::End(signal) => return Err(signal),
-        }
-        Ok(Vec::new())
-    }
-
-    fn run_effect(&mut self, effect: Effect, snapshot: &Snapshot) -> Result<(), Refusal> {
-        let size = self.screen.area().as_size();
+        screen: &mut Screen,
+    ) -> Result<(), Refusal> {
+        let size = screen.area().as_size();
         match effect {
             Effect::Request(request) => send(&self.actor, request),
             Effect::OpenPreset(name) => {
@@ -281,7 +251,7 @@ impl App {
                 self.ui.status.show_file_result(result);
             }
             Effect::ToggleRecording => {
-                let result = self.toggle_recording(size, snapshot);
+                let result = self.toggle_recording(screen, snapshot);
                 self.ui.status.show_file_result(result);
             }
             Effect::Copy { what, text } => {
@@ -294,20 +264,25 @@ impl App {
             }
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
             Effect::Suspend => guard::suspend()?,
-            Effect::Repaint => self.screen.repaint(),
-            // `Ui::on_action` and `run` have done these.
+            Effect::Repaint => screen.repaint(),
+            // `Ui::on_action` and `on_input` have done these.
             Effect::Action(_) | Effect::Quit => {}
         }
         Ok(())
     }
 
-    fn toggle_recording(&mut self, size: Size, snapshot: &Snapshot) -> Result<String, String> {
+    fn toggle_recording(
+        &mut self,
+        screen: &mut Screen,
+        snapshot: &Snapshot,
+    ) -> Result<String, String> {
+        let size = screen.area().as_size();
         if let Some(recording) = self.recording.take() {
             return recording.finish(size);
         }
         let recording = ScreenRecording::start(size, self.ui.options.cast, snapshot)?;
         // The first picture must be the whole screen.
-        self.screen.repaint();
+        screen.repaint();
         Ok(format!(
             "recording {}; :record stops",
             self.recording.insert(recording).name
@@ -349,7 +324,7 @@ fn record(
 }
 
 fn send(actor: &ActorHandle, request: LaboratoryRequest) {
-    // `next_event` notices if the actor is gone.
+    // `App::advance` notices if the actor is gone.
     let _ = actor.requests.send(request);
 }
 

@@ -1,17 +1,23 @@
 //! The screen of `laggard play`. It shows the pages of a session, and has a few keys of its own.
 //!
 //! ```text
-//! app      the event loop             lines          the same game as plain lines (`--linear`)
-//! state    selection, motion, votes   progress_file  the solved levels, kept between sessions
-//! draw     one page                   board          the replicas and the messages between them
+//! app        the game in the event loop       state          selection, log and votes
+//! draw       one frame                        animation      the story between two turns
+//! rows       the rows of each part            menu           the choices
+//! text       paragraphs and the log           join_page      the QR code for a class
+//! lines      the game for `--linear`          progress_file  the solved levels
 //! ```
 
+mod animation;
 mod app;
-mod board;
 mod draw;
+mod join_page;
 mod lines;
+mod menu;
 mod progress_file;
+mod rows;
 mod state;
+mod text;
 
 #[cfg(test)]
 mod tests;

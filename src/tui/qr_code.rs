@@ -1,103 +1,115 @@
-//! A QR code: dark on light with the quiet zone that cameras look for, whatever the theme, as large as it goes.
+//! A QR code. It is dark on light in every theme, and has the quiet zone that cameras look for.
 
 use qrcode::{Color, EcLevel, QrCode};
-
-use crate::terminal::{
-    paint::{Painter, Position, Rect},
-    theme::ColourByDepth,
+use ratatui::{
+    buffer::Buffer,
+    layout::{Constraint, Layout, Rect, Size},
+    widgets::Widget,
 };
 
-/// Modules around the code: the standard wants four, and readers are content with two where that makes all of it larger.
-const QUIET_ZONES: [u16; 3] = [4, 3, 2];
+use crate::terminal::theme::{ColourByDepth, Styles, Theme};
 
-/// A code with its place.
+/// The widths of the quiet zone, in modules. The standard asks for four, but readers accept two,
+/// which may allow larger modules.
+const QUIET_ZONES: [u16; 3] = [4, 3, 2];
+/// The columns between the code and the text beside it.
+const GAP: u16 = 2;
+
+/// A QR code of a fixed size. It is drawn in the upper left corner of its area.
 pub(crate) struct QrCodeWidget {
     code: QrCode,
-    /// Columns and halves of a row that a module takes.
-    module: (u16, u16),
-    quiet: u16,
-    pub(crate) area: Rect,
-}
-
-/// The address in as few modules as can be: what means the same in capitals is written in them, for they take less room. Of
-/// codes of one size the one that forgives most.
-fn encode(link: &str) -> Option<QrCode> {
-    let place = link.find("://").map_or(0, |scheme| scheme + 3);
-    let place = link[place..]
-        .find('/')
-        .map_or(link.len(), |path| place + path);
-    let link = link[..place].to_uppercase() + &link[place..];
-    let levels = [EcLevel::H, EcLevel::Q, EcLevel::M, EcLevel::L];
-    let codes = levels
-        .into_iter()
-        .filter_map(|level| QrCode::with_error_correction_level(&link, level).ok());
-    codes.min_by_key(QrCode::width)
-}
-
-/// The largest that leaves so many columns beside it.
-pub(crate) fn fit_qr_code(
-    paint: &Painter<'_>,
-    area: Rect,
-    reserved_columns: u16,
-    link: &str,
-) -> Option<QrCodeWidget> {
-    let code = encode(link)?;
-    let width = u16::try_from(code.width()).ok()?;
-    let fits = |module: (u16, u16), quiet: u16| {
-        let (columns, halves) = (
-            (width + 2 * quiet) * module.0,
-            (width + 2 * quiet) * module.1,
-        );
-        let rows = halves.div_ceil(2);
-        let has_room = columns + reserved_columns <= area.width && rows <= area.height;
-        has_room.then_some(Rect {
-            width: columns,
-            height: rows,
-            ..area
-        })
-    };
-    let modules = if paint.glyphs.is_ascii() {
-        [(4, 4), (2, 2)].as_slice()
-    } else {
-        &[(3, 3), (2, 2), (1, 1)]
-    };
-    let mut sizes = modules
-        .iter()
-        .flat_map(|module| QUIET_ZONES.map(|quiet| (*module, quiet)));
-    let (module, quiet, area) =
-        sizes.find_map(|(module, quiet)| Some((module, quiet, fits(module, quiet)?)))?;
-    Some(QrCodeWidget {
-        code,
-        module,
-        quiet,
-        area,
-    })
+    /// The size of a module, in columns and in half rows.
+    scale: u16,
+    quiet_zone: u16,
+    theme: Theme,
 }
 
 impl QrCodeWidget {
-    pub(crate) fn draw(&self, paint: &mut Painter<'_>) {
-        let (columns, halves) = self.module;
-        let width = self.code.width();
-        let at = |x: u16, half: u16| {
-            let place = |module: u16| {
-                usize::from(module)
-                    .checked_sub(usize::from(self.quiet))
-                    .filter(|it| *it < width)
-            };
-            match (place(x / columns), place(half / halves)) {
-                (Some(x), Some(y)) if self.code[(x, y)] == Color::Dark => ColourByDepth::BLACK,
-                _ => ColourByDepth::WHITE,
-            }
+    /// Returns the largest QR code of `link` that fits `area` and leaves `reserved_columns` free.
+    pub(crate) fn fit(
+        link: &str,
+        area: Rect,
+        reserved_columns: u16,
+        styles: Styles<'_>,
+    ) -> Option<Self> {
+        let mut widget = Self {
+            code: encode(link)?,
+            scale: 0,
+            quiet_zone: 0,
+            theme: styles.theme,
         };
-        for y in 0..self.area.height {
-            for x in 0..self.area.width {
-                let (symbol, style) = paint.theme.half_block(at(x, 2 * y), at(x, 2 * y + 1));
-                paint.cell(
-                    Position::new(self.area.x + x, self.area.y + y),
-                    symbol,
-                    style,
-                );
+        // ASCII has no half blocks, so a module takes whole rows.
+        let scales: &[u16] = if styles.glyphs.is_ascii() {
+            &[4, 2]
+        } else {
+            &[3, 2, 1]
+        };
+        for scale in scales {
+            for quiet_zone in QUIET_ZONES {
+                widget.scale = *scale;
+                widget.quiet_zone = quiet_zone;
+                let size = widget.size();
+                if size.width + reserved_columns <= area.width && size.height <= area.height {
+                    return Some(widget);
+                }
+            }
+        }
+        None
+    }
+
+    /// Returns the part of `area` that lies to the right of the code.
+    pub(crate) fn area_beside(&self, area: Rect) -> Rect {
+        let columns = [Constraint::Length(self.size().width), Constraint::Fill(1)];
+        let [_, beside] = Layout::horizontal(columns).spacing(GAP).areas(area);
+        beside
+    }
+
+    fn size(&self) -> Size {
+        // The largest QR code has 177 modules in a row.
+        let modules = self.code.width() as u16 + 2 * self.quiet_zone;
+        let columns = modules * self.scale;
+        Size::new(columns, columns.div_ceil(2))
+    }
+
+    fn colour_at(&self, column: u16, half_row: u16) -> ColourByDepth {
+        let module = |place: u16| {
+            let module = (place / self.scale).checked_sub(self.quiet_zone)?;
+            Some(usize::from(module)).filter(|module| *module < self.code.width())
+        };
+        match (module(column), module(half_row)) {
+            (Some(x), Some(y)) if self.code[(x, y)] == Color::Dark => ColourByDepth::BLACK,
+            _ => ColourByDepth::WHITE,
+        }
+    }
+}
+
+impl Widget for QrCodeWidget {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let own = Rect::from((area.as_position(), self.size()));
+        for position in own.intersection(area).positions() {
+            let column = position.x - area.x;
+            let row = position.y - area.y;
+            let upper = self.colour_at(column, 2 * row);
+            let lower = self.colour_at(column, 2 * row + 1);
+            let (symbol, style) = self.theme.half_block(upper, lower);
+            if let Some(cell) = buffer.cell_mut(position) {
+                cell.reset();
+                cell.set_symbol(symbol).set_style(style);
             }
         }
     }
+}
+
+/// Encodes `link` in as few modules as possible, with the most error correction that they allow.
+/// The scheme and the host are written in capitals, which mean the same and take less room.
+fn encode(link: &str) -> Option<QrCode> {
+    let host = link.find("://").map_or(0, |scheme| scheme + 3);
+    let path = link[host..]
+        .find('/')
+        .map_or(link.len(), |path| host + path);
+    let link = link[..path].to_uppercase() + &link[path..];
+    [EcLevel::H, EcLevel::Q, EcLevel::M, EcLevel::L]
+        .into_iter()
+        .filter_map(|level| QrCode::with_error_correction_level(&link, level).ok())
+        .min_by_key(QrCode::width)
 }

@@ -3,6 +3,7 @@
 use std::{fmt::Write as _, sync::Arc};
 
 use super::{
+    breach::breach_text,
     defence::{calm_prices, repeat_attack, with_cure},
     run::{GameRun, PlayedMove},
     search::{CHECK_BUDGET, LevelSearch},
@@ -159,6 +160,11 @@ fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<Str
             search_text(cured, &LevelSearch::of(cured, CHECK_BUDGET))
         ),
     ];
+    let mut ends = search.wins.iter().map(|moves| repeat_attack(cured, moves));
+    let breach = ends
+        .find(|end| end.is_won())
+        .and_then(|end| breach_text(&end.run));
+    lines.extend(breach.map(|why| format!("an attack still works: {why}")));
     lines.extend((!price.is_empty()).then(|| format!("without any move {}", price.join(", "))));
     lines
 }

@@ -4,7 +4,7 @@ use super::{
     position::OpenTurn,
     run::{GameRun, PLAYER},
     turn::TurnSubject,
-    words::{message_text, move_text, subject_text, write_value},
+    words::{message_text, move_text, subject_text, time_text, with_full_stop, write_value},
 };
 use crate::{
     base::RunPosition,
@@ -32,7 +32,7 @@ pub enum LogKind {
 }
 
 /// The oldest line comes first. The lines of an earlier turn are the beginning of it, unless the journal has dropped old facts.
-pub fn run_log(run: &GameRun) -> Vec<LogLine> {
+pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     let timeline = &run.timeline;
     let (mut lines, mut steps): (Vec<LogLine>, Vec<u64>) = (Vec::new(), Vec::new());
     for fact in timeline
@@ -265,11 +265,8 @@ fn plain(text: &str) -> String {
 pub(super) fn turn_text(turn: &OpenTurn) -> String {
     let after = &turn.after.timeline;
     let here = after.position();
-    let text = format!(
-        "Next, at {}: {}.",
-        here.at,
-        subject_text(turn.upcoming.subject, &turn.after)
-    );
+    let subject = subject_text(turn.upcoming.subject, &turn.after);
+    let text = with_full_stop(&format!("Next, at {}: {subject}", time_text(here.at)));
     let mut facts = after
         .journal()
         .facts()

@@ -1,15 +1,21 @@
 //! Each stage of a session as a page: some text, perhaps a run, a question and its choices.
 
 use super::{
+    breach::breach_text,
     levels::NamedLevel,
-    log::turn_text,
+    log::{LogLine, run_log, turn_text},
     position::GamePosition,
     progress::LevelRecord,
     run::GameRun,
     session::{CureTrial, GameChoice, GameSession, GameStage},
-    words::{attack_text, move_text, obstacle_text},
+    words::{attack_text, message_note, move_text, obstacle_text, with_full_stop},
 };
-use crate::{check::pluralize, scenario::file::CureConfig};
+use crate::{
+    base::{MessageId, RunPosition},
+    check::pluralize,
+    lab::Timeline,
+    scenario::file::CureConfig,
+};
 
 #[derive(Debug, Default)]
 pub struct GamePage<'a> {
@@ -19,6 +25,8 @@ pub struct GamePage<'a> {
     pub text: Vec<(TextTone, String)>,
     /// The cluster to show, with the log of its events.
     pub run: Option<&'a GameRun>,
+    /// An earlier moment of the run that is shown in place of its end.
+    held: Option<&'a Timeline>,
     /// Stands above the question: the result, a hint.
     pub outcome: Vec<(TextTone, String)>,
     pub question: String,
@@ -40,6 +48,66 @@ pub enum TextTone {
     Aside,
 }
 
+/// A move that the player has made.
+#[derive(Debug)]
+pub struct ShownMove {
+    pub text: String,
+    /// The message that the move has hit, while it is in flight, and what was done to it.
+    pub on_wire: Option<(MessageId, String)>,
+}
+
+impl<'a> GamePage<'a> {
+    /// Returns the run at the moment that the page shows.
+    pub fn timeline(&self) -> Option<&'a Timeline> {
+        self.held.or(self.run.map(|run| &run.timeline))
+    }
+
+    /// Returns what has happened up to the moment that the page shows, the oldest line first.
+    pub fn log(&self) -> Vec<LogLine> {
+        self.timeline()
+            .map_or_else(Vec::new, |timeline| self.log_until(timeline.position()))
+    }
+
+    pub fn log_until(&self, now: RunPosition) -> Vec<LogLine> {
+        let mut log = self.run.map_or_else(Vec::new, run_log);
+        log.retain(|line| line.at.step <= now.step && line.at.at <= now.at);
+        log
+    }
+
+    /// Returns the moves that were made before `moment`, which is a moment of the page's run.
+    pub fn moves(&self, moment: &Timeline) -> Vec<ShownMove> {
+        let Some(run) = self.run else {
+            return Vec::new();
+        };
+        let mut moves = Vec::new();
+        for played in &run.moves {
+            if played.at.step >= moment.position().step {
+                break;
+            }
+            let mut in_flight = moment.simulation().messages().map(|message| message.id);
+            let message = in_flight.find(|id| Some(*id) == played.before.message);
+            moves.push(ShownMove {
+                text: move_text(played.game_move, played.before.subject, run),
+                on_wire: message.zip(message_note(played.game_move, run)),
+            });
+        }
+        moves
+    }
+
+    /// Returns true if the story waits for a move.
+    pub fn is_turn(&self) -> bool {
+        self.choices
+            .iter()
+            .any(|(_, choice)| *choice == GameChoice::Pass)
+    }
+
+    /// Returns false if the question says nothing that the choices do not say.
+    pub fn has_own_question(&self) -> bool {
+        self.question != GENERAL_QUESTION
+    }
+}
+
+const GENERAL_QUESTION: &str = "What now?";
 const INTRODUCTION: &str = "Several machines (replicas) keep copies of the same data and send each other messages. You are the \
                             network between them, and you are up to no good.";
 const RULES: &str =
@@ -111,7 +179,7 @@ impl GameSession {
             ),
             text: vec![(TextTone::Goal, format!("Goal: {}", run.level.goal))],
             run: Some(run),
-            question: "What now?".into(),
+            question: GENERAL_QUESTION.into(),
             shortcuts: &[GameChoice::Levels],
             ..GamePage::default()
         }
@@ -129,20 +197,21 @@ impl GameSession {
         let moves = pluralize(start.level.max_moves as u64, "move");
         GamePage {
             outcome: vec![(TextTone::Plain, format!("You have {moves}. {RULES}"))],
-            question: "Ready?".into(),
+
             choices: vec![("Begin the story".into(), GameChoice::Begin)],
             shortcuts: &[GameChoice::Hint, GameChoice::Levels],
             ..page
         }
     }
 
-    fn playing<'a>(&self, position: &'a GamePosition) -> GamePage<'a> {
+    fn playing<'a>(&'a self, position: &'a GamePosition) -> GamePage<'a> {
         let run = &position.run;
         let mut page = GamePage {
             status: format!("{} left", pluralize(run.moves_left() as u64, "move")),
             shortcuts: &[GameChoice::Undo, GameChoice::Hint, GameChoice::Levels],
             ..self.level_page(run)
         };
+        page.text[0].0 = TextTone::Aside;
         if let Some(turn) = &position.turn {
             page.question = turn_text(turn);
             page.choices
@@ -154,12 +223,7 @@ impl GameSession {
                 ));
             }
         } else if position.is_won() {
-            page.outcome.push((TextTone::Success, win_text(run)));
-            page.choices
-                .push(("Why did that work?".into(), GameChoice::Debrief));
-            page.choices
-                .push(("Play this level again".into(), GameChoice::Begin));
-            page.choices.push(self.onward());
+            self.add_win(&mut page, run);
         } else {
             let ending = if run.is_cut_off() {
                 "too long and was cut off"
@@ -178,6 +242,28 @@ impl GameSession {
             ));
         }
         page
+    }
+
+    fn add_win<'a>(&'a self, page: &mut GamePage<'a>, run: &GameRun) {
+        page.held = self.winning_moment.as_ref();
+        page.status = String::new();
+        let mut text = win_text(run);
+        if let Some(why) = breach_text(run) {
+            text = format!("{text} {}", with_full_stop(&why));
+        }
+        page.outcome.push((TextTone::Success, text));
+        page.choices
+            .push(("Why did that work?".into(), GameChoice::Debrief));
+        if page
+            .held
+            .is_some_and(|held| held.position().at < run.timeline.position().at)
+        {
+            page.choices
+                .push(("Let the story end".into(), GameChoice::FinishStory));
+        } else {
+            page.choices.push(("Play again".into(), GameChoice::Begin));
+        }
+        page.choices.push(self.onward());
     }
 
     fn debrief<'a>(&self, run: &'a GameRun, proof: Option<u64>) -> GamePage<'a> {
@@ -224,12 +310,10 @@ impl GameSession {
 
     fn onward(&self) -> (String, GameChoice) {
         let next = self.current + 1;
-        match self.levels.get(next) {
-            Some(level) => (
-                format!("Next level: {}", level.scenario.title),
-                GameChoice::Level(next),
-            ),
-            None => ("Back to the list of levels".into(), GameChoice::Levels),
+        if next < self.levels.len() {
+            ("Next level".into(), GameChoice::Level(next))
+        } else {
+            ("Back to the levels".into(), GameChoice::Levels)
         }
     }
 
@@ -273,8 +357,9 @@ impl GameSession {
             ..self.level_page(&trial.end.run)
         };
         let Some(search) = &trial.search else {
-            page.outcome
-                .push((TextTone::Failure, "The attack still works.".into()));
+            page.held = trial.winning_moment.as_ref();
+            let text = with_reason("The attack still works", breach_text(&trial.end.run));
+            page.outcome.push((TextTone::Failure, text));
             page.choices = vec![other_cure, self.onward()];
             return page;
         };
@@ -300,11 +385,17 @@ impl GameSession {
 
 /// The sentence, with the fact that keeps the goal from holding.
 fn with_obstacle(sentence: &str, run: &GameRun) -> String {
-    let obstacle = obstacle_text(&run.level.reached, &run.timeline).filter(|_| !run.is_cut_off());
-    obstacle.map_or_else(
-        || format!("{sentence}."),
-        |obstacle| format!("{sentence}: {obstacle}."),
-    )
+    if run.is_cut_off() {
+        return with_full_stop(sentence);
+    }
+    with_reason(sentence, obstacle_text(&run.level.reached, &run.timeline))
+}
+
+fn with_reason(sentence: &str, reason: Option<String>) -> String {
+    match reason {
+        Some(reason) => with_full_stop(&format!("{sentence}: {reason}")),
+        None => with_full_stop(sentence),
+    }
 }
 
 fn win_text(run: &GameRun) -> String {

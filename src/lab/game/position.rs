@@ -1,5 +1,7 @@
 //! A position of the game: a run at a turn, or at its end. The screen and the search play the same positions.
 
+use crate::{base::SimTime, lab::Timeline};
+
 use super::{
     moves::GameMove,
     run::{GameRun, StepOutcome},
@@ -111,6 +113,32 @@ impl GamePosition {
         self.turn.is_none()
             && !self.run.is_cut_off()
             && self.run.timeline.meets(&self.run.level.reached)
+    }
+
+    /// Returns the run at the moment when the game was won: after the last move, and from there on
+    /// the goal holds to the end. Returns `None` unless the game is won.
+    pub(super) fn winning_moment(&self) -> Option<Timeline> {
+        if !self.is_won() {
+            return None;
+        }
+        let mut timeline = self.run.timeline.clone();
+        let end = timeline.position();
+        timeline.seek(
+            self.run
+                .moves
+                .last()
+                .map_or(timeline.beginning(), |last| last.at),
+        );
+        let mut reached = None;
+        while timeline.position().step < end.step && timeline.step_within(SimTime(u64::MAX)) {
+            if timeline.meets(&self.run.level.reached) {
+                reached.get_or_insert(timeline.position());
+            } else {
+                reached = None;
+            }
+        }
+        timeline.seek(reached.unwrap_or(end));
+        Some(timeline)
     }
 
     /// A story that was cut off is neither won nor lost.

@@ -15,7 +15,7 @@ use super::{
     search::{LevelSearch, SCREEN_BUDGET},
     words::attack_text,
 };
-use crate::{base::SimTime, check::pluralize};
+use crate::{base::SimTime, check::pluralize, lab::Timeline};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GameChoice {
@@ -30,6 +30,8 @@ pub enum GameChoice {
     Undo,
     Hint,
     ClaimImpossible,
+    /// Goes on from the winning moment to the end of the story.
+    FinishStory,
     Debrief,
     CureMenu,
     /// By its index.
@@ -54,6 +56,8 @@ pub(super) enum GameStage {
 pub(super) struct CureTrial {
     pub(super) cure: usize,
     pub(super) end: GamePosition,
+    /// The moment at which the attack wins in spite of the cure.
+    pub(super) winning_moment: Option<Timeline>,
     /// The prices without any move, and under the attack.
     pub(super) calm_prices: Vec<String>,
     pub(super) attack_prices: Vec<String>,
@@ -71,6 +75,8 @@ pub struct GameSession {
     pub(super) start: Option<GameRun>,
     /// Each position of the present attempt, the present one last.
     pub(super) positions: Vec<GamePosition>,
+    /// The moment at which the present attempt was won, until the player lets the story end.
+    pub(super) winning_moment: Option<Timeline>,
     hints_shown: usize,
     /// The indexes of the cures that have met the present attack.
     pub(super) tried_cures: Vec<usize>,
@@ -133,6 +139,9 @@ impl GameSession {
                 self.note = self.next_hint();
             }
             GameChoice::ClaimImpossible if is_playing => self.judge_claim(),
+            GameChoice::FinishStory if is_playing && is_won => {
+                return Some(self.winning_moment.take()?.position().at);
+            }
             GameChoice::Debrief if is_won => self.stage = GameStage::Debrief(None),
             GameChoice::CureMenu if is_won => self.stage = GameStage::CureMenu,
             GameChoice::Cure(index) if is_won => return self.try_cure(index),
@@ -148,6 +157,7 @@ impl GameSession {
                 cured: false,
             });
         }
+        self.winning_moment = position.winning_moment();
         self.positions.push(position);
         self.tried_cures.clear();
         self.stage = GameStage::Playing;
@@ -216,6 +226,7 @@ impl GameSession {
         }
         let trial = CureTrial {
             cure: index,
+            winning_moment: end.winning_moment(),
             calm_prices: calm_prices(start, &cured),
             attack_prices: prices(&won.run, &end.run),
             search: (!end.is_won()).then(|| LevelSearch::of(&cured, SCREEN_BUDGET)),

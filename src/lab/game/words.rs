@@ -10,13 +10,31 @@ use crate::{
         ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
         OperationCondition, OperationKind, ReadCondition,
     },
-    base::{NodeId, SimDuration, WriteId, describe_skew},
+    base::{ClientId, NodeId, SimDuration, SimTime, WriteId, describe_skew},
     check::Verdict,
     lab::{Timeline, step_parts::step_command},
     protocol::MessageKind,
     scenario::{MoveRule, file::MoveKind},
-    sentences::commands_text,
+    sentences::{capitalize, commands_text, short_duration},
 };
+
+/// Returns a time of the story as the screen shows it: `2.2 s`.
+pub fn time_text(time: SimTime) -> String {
+    short_duration(time.since(SimTime::ZERO))
+}
+
+/// Ends a sentence, unless its last word, such as the value `Pizza?`, has done that already.
+pub(super) fn with_full_stop(sentence: &str) -> String {
+    if sentence.ends_with(['.', '?', '!']) {
+        sentence.to_owned()
+    } else {
+        format!("{sentence}.")
+    }
+}
+
+pub(super) fn client_name(client: ClientId, timeline: &Timeline) -> String {
+    capitalize(timeline.simulation().names().client(client))
+}
 
 /// The value of a write as text.
 pub(super) fn write_value(write: WriteId, timeline: &Timeline) -> Option<String> {
@@ -40,7 +58,7 @@ pub(super) fn write_value(write: WriteId, timeline: &Timeline) -> Option<String>
 }
 
 /// What a message is, in a few words, and the value that it carries.
-pub fn message_cargo(
+fn message_cargo(
     kind: MessageKind,
     carries: Option<WriteId>,
     timeline: &Timeline,
@@ -231,6 +249,18 @@ pub(super) fn move_text(game_move: GameMove, subject: TurnSubject, run: &GameRun
     }
 }
 
+/// Returns what a move has done to its message; `None` if it leaves no message in flight.
+pub(super) fn message_note(game_move: GameMove, run: &GameRun) -> Option<String> {
+    let rule = &run.level.rules[game_move.rule];
+    let span = SimDuration(rule.amount.unsigned_abs());
+    match rule.kind {
+        MoveKind::Delay => Some(format!("delayed by {}", short_duration(span))),
+        MoveKind::Hold => Some("held back".into()),
+        MoveKind::Reorder => Some("overtaken".into()),
+        _ => None,
+    }
+}
+
 /// `70s`, where the usual form would be `1.16min`.
 fn span_text(span: SimDuration) -> String {
     const SECOND: u64 = SimDuration::secs(1).0;
@@ -288,7 +318,8 @@ pub(super) fn obstacle_text(goal: &Condition, timeline: &Timeline) -> Option<Str
 /// The moves of a game that has ended, a sentence each.
 pub(super) fn attack_text(run: &GameRun) -> String {
     let sentence = |played: &PlayedMove| {
-        let (subject, at) = (played.before.subject, played.at.at);
+        let subject = played.before.subject;
+        let at = time_text(played.at.at);
         let game_move = move_text(played.game_move, subject, run);
         format!(
             "At {at}, before {}: {game_move}.",

@@ -8,13 +8,9 @@
 use std::{
     env,
     io::{self, Read as _, stdin},
-    time::Duration,
 };
 
 use crate::system::{not_unix::write_to_terminal, notice::MouseCapture};
-
-/// The time between two pictures while messages move: a little less than a display's, so that each of its frames has one.
-pub(crate) const FRAME_INTERVAL: Duration = Duration::from_millis(12);
 
 #[derive(Debug)]
 pub(crate) struct TerminalReader;

@@ -1,71 +1,85 @@
-//! The event loop of the game. It has a timer only while the story moves.
+//! The game as an application of the event loop. It has a timer only while the story moves.
 
-use std::{io, time::Duration};
+use std::{io, ops::ControlFlow, sync::Arc};
 
-use super::{draw::draw, state::GameScreen};
+use tokio::sync::watch;
+
+use super::{
+    draw::draw,
+    state::{DrawnAreas, GameScreen},
+};
 use crate::{
-    classroom::participants::Classroom,
+    classroom::participants::ClassState,
     terminal::{
         backdrop::BackgroundQuery,
-        guard::{self, TerminalGuard, TerminationSignal},
-        input::{self, InputEvent, InputStream},
+        event_loop::{self, Application, UserInput},
+        guard::{self, TerminalGone, TerminalGuard},
         screen::Screen,
-        theme::{Glyphs, Theme},
+        theme::Theme,
     },
 };
 
-const FRAME_INTERVAL: Duration = Duration::from_millis(33);
-
-/// Runs until the player quits; gives the exit status.
+/// Runs until the player quits, and returns the exit status.
 pub async fn run(
     guard: &mut TerminalGuard,
-    mut game: GameScreen,
-    (mut theme, glyphs): (Theme, &'static Glyphs),
-    mut backdrop: BackgroundQuery,
+    game: GameScreen,
+    backdrop: BackgroundQuery,
 ) -> io::Result<u8> {
-    let mut input = InputStream::start(guard)?;
-    let mut screen = Screen::new(input::size());
-    let nobody = Classroom::default();
-    let mut votes = game
-        .class
-        .as_ref()
-        .map_or(&nobody, |class| &class.room)
-        .follow();
-    loop {
-        let drawn = screen.show(|buffer| {
-            draw(&mut game, (&theme, glyphs), buffer);
+    let votes = game.class.as_ref().map(|class| class.room.follow());
+    event_loop::run(guard, backdrop, &mut GameApp { game, votes }).await
+}
+
+struct GameApp {
+    game: GameScreen,
+    /// Changes when a phone joins or votes.
+    votes: Option<watch::Receiver<Arc<ClassState>>>,
+}
+
+impl Application for GameApp {
+    fn theme_mut(&mut self) -> &mut Theme {
+        &mut self.game.theme
+    }
+
+    async fn show(&mut self, screen: &mut Screen) -> Result<(), TerminalGone> {
+        let mut drawn = DrawnAreas::default();
+        screen.show(|buffer| {
+            drawn = draw(&self.game, buffer);
             None
-        });
-        if drawn.is_err()
-            || game
-                .output
-                .take()
-                .is_some_and(|output| guard::write(output.as_bytes()).is_err())
-        {
-            return Ok(TerminationSignal::HANGUP.exit_status());
-        }
-        backdrop.ask(&mut input);
-        let event = tokio::select! {
-            biased;
-            event = input.next() => event,
-            () = tokio::time::sleep(FRAME_INTERVAL), if game.replay.is_some() => {
-                game.on_frame();
-                continue;
-            }
-            Ok(()) = votes.changed(), if game.replay.is_none() => continue,
-        };
-        theme = backdrop.theme_after(&event, theme);
-        match event {
-            InputEvent::Key(key) if !game.on_key(key) => break,
-            InputEvent::Mouse(mouse) => game.on_mouse(mouse),
-            InputEvent::Resize(size) | InputEvent::Resumed(size) => {
-                screen.resize(size);
-                screen.repaint();
-            }
-            InputEvent::End(signal) => return Ok(signal.exit_status()),
-            InputEvent::Key(_) | InputEvent::Paste(_) | InputEvent::Background(_) => {}
+        })?;
+        self.game.drawn = drawn;
+        match self.game.output.take() {
+            Some(output) => guard::write(output.as_bytes()),
+            None => Ok(()),
         }
     }
-    input.await_answer().await;
-    Ok(0)
+
+    async fn on_input(&mut self, input: UserInput, _: &mut Screen) -> ControlFlow<()> {
+        match input {
+            UserInput::Key(key) => return self.game.on_key(key),
+            UserInput::Mouse(mouse) => self.game.on_mouse(mouse),
+            UserInput::Paste(_) => {}
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn on_suspend_refused(&mut self, why: String) {
+        self.game.warning = Some(why);
+    }
+
+    async fn changed(&mut self) {
+        if self.game.is_animating() {
+            return;
+        }
+        if let Some(votes) = &mut self.votes
+            && votes.changed().await.is_ok()
+        {
+            return;
+        }
+        std::future::pending().await
+    }
+
+    async fn advance(&mut self) -> io::Result<bool> {
+        self.game.on_frame();
+        Ok(true)
+    }
 }

@@ -1,422 +1,263 @@
-//! One picture of the game. From the top: title, text, board, log, outcome, question, choices, keys.
+//! One frame of the game. From the top: title, goal, picture, last events, question, choices, keys.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Margin, Rect,
+    },
+    text::{Line, Span, Text},
+    widgets::{Paragraph, StatefulWidget, Widget},
+};
 
 use super::{
-    board,
+    join_page::JoinPage,
     lines::shortcut_names,
-    state::{GameScreen, SCROLL_LINES},
+    menu::ChoiceMenu,
+    rows::PageRows,
+    state::{DrawnAreas, GameScreen},
+    text::TextWrapper,
 };
 use crate::{
-    check::pluralize,
     lab::{
-        EventCategory,
-        game::{GameChoice, GamePage, GameRun, LogKind, LogLine, TextTone, run_log},
+        Snapshot,
+        game::{GamePage, ShownMove, TextTone, time_text},
     },
-    terminal::theme::replace_with_ascii,
     terminal::{
-        paint::{
-            Buffer, ColourRole, Glyphs, Line, Painter, Rect, RemainingArea, Span, cells, centred,
-            join, wrap, wrap_words,
-        },
-        theme::{ShapeAssignment, Theme},
+        paint::{cells, clip},
+        theme::{ColourRole, Styles, replace_with_ascii},
     },
-    tui::{qr_code::fit_qr_code, ui::preset_values},
+    tui::cluster::ClusterPicture,
 };
 
-/// A larger terminal has a margin: nobody reads lines of 200 letters.
-const MAX_SIZE: (u16, u16) = (120, 40);
-/// The rows that the log keeps when the menu is long.
-const MIN_LOG_ROWS: u16 = 3;
-/// Rows for messages on their way.
-const MAX_LANES: u16 = 6;
-const LANES_IN_MOTION: u16 = 3;
-const MIN_CHOICE_ROWS: u16 = 3;
+/// From this width on the margins are three columns.
+const WIDE: u16 = 100;
+/// The rows for the last events while the story is not over.
+const EVENT_ROWS: u16 = 2;
 
-pub(super) fn draw(
-    screen: &mut GameScreen,
-    (theme, glyphs): (&Theme, &'static Glyphs),
-    buffer: &mut Buffer,
-) {
-    let whole = buffer.area;
-    let area = centred(whole, MAX_SIZE.0, MAX_SIZE.1);
-    let page = screen.session.page();
-    let mut shapes = ShapeAssignment::default();
-    shapes.assign(
-        page.run
-            .into_iter()
-            .flat_map(|run| preset_values(run.timeline.simulation().scenario())),
-    );
-    let paint = &mut Painter {
-        buffer,
-        theme,
-        glyphs,
-        shapes: &shapes,
-    };
-    let drawn = if draw_join_page(paint, whole, screen) {
-        None
+/// Draws the game, and returns the areas that keys and clicks refer to.
+pub(super) fn draw(game: &GameScreen, buffer: &mut Buffer) -> DrawnAreas {
+    let styles = game.styles();
+    let mut drawn = DrawnAreas::default();
+    let class = game.class.as_ref();
+    if let Some((class, address)) = class.and_then(|it| Some((it, it.shown_address?))) {
+        let page = JoinPage {
+            class,
+            address,
+            styles,
+        };
+        page.render(buffer.area, buffer);
     } else {
-        Some(draw_page(paint, area, screen, &page))
-    };
-    (screen.choice_rows, screen.scroll) = drawn.unwrap_or_default();
-    if glyphs.is_ascii() {
+        let margin = if buffer.area.width >= WIDE { 3 } else { 1 };
+        let area = buffer.area.inner(Margin::new(margin, 0));
+        let page = &game.session.page();
+        PageWidget { game, page, styles }.render(area, buffer, &mut drawn);
+    }
+    if styles.glyphs.is_ascii() {
         replace_with_ascii(buffer);
     }
+    drawn
 }
 
-/// Returns the rows of the choices, and how far the log is scrolled.
-fn draw_page(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    screen: &GameScreen,
-    page: &GamePage<'_>,
-) -> (Vec<(Rect, usize)>, isize) {
-    let mut rows = RemainingArea(area);
-    let (header, footer) = (rows.take_top(1), rows.take_bottom(1));
-    let free = paint.text_right(header, 0, &format!(" {} ", page.status), ColourRole::Accent);
-    paint.text(
-        Rect {
-            width: free,
-            ..header
-        },
-        0,
-        format!(" {}", page.title),
-        ColourRole::Title,
-    );
-    draw_keys(paint, footer, screen, page);
-    let mut outcome = page.outcome.clone();
-    outcome.extend(
-        screen
-            .warning
-            .clone()
-            .map(|warning| (TextTone::Failure, warning)),
-    );
-    outcome.push((TextTone::Goal, page.question.clone()));
-    let outcome = paragraphs(paint, &outcome, area.width).concat();
-    let text = paragraphs(paint, &page.text, area.width);
-    let menu_rows = cells(outcome.len() + page.choices.len()) + 1;
-    let board_rows = page.run.map_or(0, |run| {
-        board::card_height(&run.timeline) + 2 + MIN_LOG_ROWS
-    });
-    let longer_log = page.run.map_or(0, |run| {
-        cells(run_log(run).len()).saturating_sub(MIN_LOG_ROWS)
-    });
-    let text = spaced(
-        &text,
-        rows.0
-            .height
-            .saturating_sub(menu_rows + board_rows + longer_log),
-    );
-    let spare = rows.0.height.saturating_sub(cells(text.len()) + board_rows);
-    let least = cells(outcome.len()) + 1 + MIN_CHOICE_ROWS;
-    let menu = if page.run.is_some() || spare < menu_rows {
-        rows.take_bottom(menu_rows.min(spare.max(least)))
-    } else {
-        Rect {
-            y: rows.0.y + cells(text.len()),
-            height: menu_rows,
-            ..rows.0
+struct PageWidget<'a> {
+    game: &'a GameScreen,
+    page: &'a GamePage<'a>,
+    styles: Styles<'a>,
+}
+
+impl StatefulWidget for PageWidget<'_> {
+    type State = DrawnAreas;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, drawn: &mut DrawnAreas) {
+        let [header, body, keys] = Layout::vertical([Length(1), Fill(1), Length(1)]).areas(area);
+        let wrapper = TextWrapper::new(self.styles, area.width);
+        let menu = ChoiceMenu {
+            choices: &self.page.choices,
+            selected: self.game.selection(self.page),
+            votes: self.game.votes(self.page),
+            styles: self.styles,
+        };
+        let prompt = self.prompt_lines(wrapper);
+        let mut wanted = PageRows {
+            prompt: cells(prompt.len()),
+            menu: menu.height(area.width),
+            ..PageRows::default()
+        };
+        let snapshot = self.game.snapshot.as_ref();
+        let snapshot = if self.game.shows_log { None } else { snapshot };
+        if snapshot.is_some() {
+            wanted.picture = ClusterPicture::preferred_height(body.as_size());
+            wanted.events = self.event_rows();
         }
-    };
-    let top = rows.take_top(cells(text.len()));
-    let hidden = if page.run.is_some() {
-        0
-    } else {
-        text.len() - usize::from(top.height)
-    };
-    let skipped = screen.scroll.min(0).unsigned_abs().min(hidden);
-    paint.lines(top, &text[skipped..]);
-    let scroll = page.run.map_or(-skipped.cast_signed(), |run| {
-        draw_run(paint, rows, screen, run).cast_signed()
-    });
-    let mut menu = RemainingArea(menu);
-    let rule = menu.take_top(1);
-    paint.text(
-        rule,
-        0,
-        paint.glyphs.line.0.repeat(area.width.into()),
-        ColourRole::Border,
-    );
-    if hidden > 0 {
-        let [left, right, ..] = paint.glyphs.arrows;
-        paint.rule(rule, &format!("keys: {left} back, {right} more text"));
-    }
-    if screen.replay.is_some() {
-        return (Vec::new(), scroll);
-    }
-    paint.lines(
-        menu.take_top(cells(outcome.len()).min(menu.0.height.saturating_sub(1))),
-        &outcome,
-    );
-    (draw_choices(paint, menu.0, screen, page), scroll)
-}
+        let text_rows = body.height.saturating_sub(wanted.prompt + wanted.menu + 2);
+        let text = self.text_lines(wrapper, text_rows);
+        wanted.text = cells(text.len());
+        let areas = wanted.divide(body);
 
-/// Paragraphs with blank lines between and around them, as far as `room` rows allow.
-fn spaced(paragraphs: &[Vec<Line<'static>>], room: u16) -> Vec<Line<'static>> {
-    let blank = vec![Line::default()];
-    let between = paragraphs.join(&blank[..]);
-    match usize::from(room).checked_sub(between.len()) {
-        None => paragraphs.concat(),
-        Some(0 | 1) => between,
-        Some(_) => [blank.clone(), between, blank].concat(),
-    }
-}
-
-fn paragraphs(
-    paint: &Painter<'_>,
-    texts: &[(TextTone, String)],
-    width: u16,
-) -> Vec<Vec<Line<'static>>> {
-    let lines = |(tone, text): &(TextTone, String)| {
-        let role = match tone {
-            TextTone::Plain => ColourRole::Text,
-            TextTone::Goal => ColourRole::Title,
-            TextTone::Success => ColourRole::Converged,
-            TextTone::Failure => ColourRole::Stale,
-            TextTone::Hint => ColourRole::Advice,
-            TextTone::Aside => ColourRole::Dim,
-        };
-        let (text, width) = (join(text.split_whitespace(), " "), width.saturating_sub(2));
-        paint.hanging_lines(
-            &Span::raw(" "),
-            wrap_words(&text, (width, width), usize::MAX, ""),
-            role,
-        )
-    };
-    texts
-        .iter()
-        .filter(|(_, text)| !text.is_empty())
-        .map(lines)
-        .collect()
-}
-
-/// The board and the log. Returns how far the log is scrolled.
-fn draw_run(
-    paint: &mut Painter<'_>,
-    mut rows: RemainingArea,
-    screen: &GameScreen,
-    run: &GameRun,
-) -> usize {
-    let timeline = screen
-        .replay
-        .as_ref()
-        .map_or(&run.timeline, |replay| &replay.timeline);
-    let mut log = run_log(run);
-    if let Some(replay) = &screen.replay {
-        let now = replay.timeline.position();
-        log.retain(|line| line.at.step <= now.step && line.at.at <= now.at);
-    }
-    let cards = board::card_height(timeline);
-    let room = rows
-        .0
-        .height
-        .saturating_sub(cards + 1 + MIN_LOG_ROWS)
-        .clamp(1, MAX_LANES);
-    // At rest the log gets the lanes that no message needs.
-    let needed = if screen.replay.is_some() {
-        LANES_IN_MOTION
-    } else {
-        cells(board::shown_messages(timeline).len())
-    };
-    board::draw(paint, rows.take_top(cards + room.min(needed)), timeline);
-    draw_log(paint, rows, &log, screen)
-}
-
-/// A log that is too long shows only its main lines when the story is over, until the user scrolls.
-fn draw_log(
-    paint: &mut Painter<'_>,
-    mut rows: RemainingArea,
-    log: &[LogLine],
-    screen: &GameScreen,
-) -> usize {
-    let (rule, height, width) = (rows.take_top(1), usize::from(rows.0.height), rows.0.width);
-    let [left, right, ..] = paint.glyphs.arrows;
-    let mut lines: Vec<Line<'static>> = log
-        .iter()
-        .flat_map(|line| log_lines(paint, line, width))
-        .collect();
-    let is_over = screen.replay.is_none() && screen.session.page().choices[0].1 != GameChoice::Pass;
-    let mut title = "what has happened".to_owned();
-    // Then the first step of scrolling only brings the other lines back.
-    let first_step = if is_over && lines.len() > height {
-        SCROLL_LINES.unsigned_abs()
-    } else {
-        0
-    };
-    let wanted = screen.scroll.max(0).unsigned_abs();
-    if wanted < first_step {
-        let main = log.iter().filter(|line| log_role(line) != ColourRole::Dim);
-        lines = main
-            .flat_map(|line| log_lines(paint, line, width))
-            .collect();
-        title = format!("the main events (key {left}: all of them)");
-    } else if lines.len() > height {
-        title = format!("{title} (keys: {left} earlier, {right} later)");
-    }
-    let hidden = lines.len().saturating_sub(height);
-    let scroll = wanted.saturating_sub(first_step).min(hidden);
-    if !log.is_empty() {
-        paint.rule(rule, &title);
-    }
-    paint.lines(rows.0, &lines[hidden - scroll..]);
-    wanted.min(scroll + first_step)
-}
-
-fn log_role(line: &LogLine) -> ColourRole {
-    match line.kind {
-        LogKind::Move => ColourRole::Accent,
-        LogKind::Story => ColourRole::Advice,
-        LogKind::Event(
-            EventCategory::StaleRead | EventCategory::Anomaly | EventCategory::Failed,
-        ) => ColourRole::Stale,
-        LogKind::Event(
-            EventCategory::Write
-            | EventCategory::Acknowledged
-            | EventCategory::Read
-            | EventCategory::Dropped,
-        ) => ColourRole::Text,
-        LogKind::Event(_) => ColourRole::Dim,
-    }
-}
-
-fn log_lines(paint: &Painter<'_>, line: &LogLine, width: u16) -> Vec<Line<'static>> {
-    let role = log_role(line);
-    let mut lines = paint.hanging_lines(
-        &Span::raw(" ".repeat(8)),
-        wrap(&line.text, width.saturating_sub(9)),
-        role,
-    );
-    lines[0].spans[0] = paint.span(format!("{:>7} ", line.at.at.to_string()), ColourRole::Dim);
-    lines
-}
-
-/// Scrolls so that the selected choice is in sight. Returns the row of each one that is.
-fn draw_choices(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    screen: &GameScreen,
-    page: &GamePage<'_>,
-) -> Vec<(Rect, usize)> {
-    let (selected, count, height) = (
-        screen.selection(),
-        page.choices.len(),
-        usize::from(area.height),
-    );
-    let first = (selected + 2)
-        .min(count)
-        .saturating_sub(height)
-        .min(selected);
-    let (votes, digits) = (screen.votes(count), count.to_string().len());
-    let mut rows = RemainingArea(area);
-    let draw_choice = |index: usize| {
-        let mut row = rows.take_top(1);
-        let place = row;
-        let below = count - index - 1;
-        let more = (rows.0.height == 0 && below > 0)
-            .then(|| format!(" {} {below} more ", paint.glyphs.arrows[3]));
-        let vote = votes.get(index).filter(|votes| **votes > 0);
-        let vote = vote.map(|votes| format!(" {} ", pluralize(u64::from(*votes), "vote")));
-        for (text, role) in [(more, ColourRole::Dim), (vote, ColourRole::Accent)] {
-            row.width = paint.text_right(row, 0, &text.unwrap_or_default(), role);
-        }
-        let role = if index == selected {
-            ColourRole::Selected
-        } else {
-            ColourRole::Text
-        };
-        let text = paint.span(
-            format!(" {:>digits$} {} ", index + 1, page.choices[index].0),
-            role,
-        );
-        paint.line(
-            row,
-            0,
-            &Line::from(vec![
-                Span::raw(" "),
-                Span::raw(paint.glyphs.mark(role)),
-                text,
-            ]),
-        );
-        (place, index)
-    };
-    (first..count.min(first + height))
-        .map(draw_choice)
-        .collect()
-}
-
-fn draw_keys(paint: &mut Painter<'_>, area: Rect, screen: &GameScreen, page: &GamePage<'_>) {
-    let [_, _, up, down] = paint.glyphs.arrows;
-    let arrows = format!("{up}{down}");
-    let mut keys = vec![("Enter", "skip")];
-    if screen.replay.is_none() {
-        keys = if area.width < 60 {
-            vec![("Enter", "")]
-        } else {
-            vec![(&arrows, "select"), ("Enter", "do it")]
-        };
-        keys.extend(page.shortcuts.iter().map(|choice| shortcut_names(*choice)));
-        keys.extend(screen.class.as_ref().map(|_| ("j", "join")));
-    }
-    keys.push(("q", "quit"));
-    let spans = |(key, word): (&str, &str)| {
-        [
-            paint.span(format!(" {key}"), ColourRole::Accent),
-            Span::raw(format!(" {word} ")),
-        ]
-    };
-    let line: Line<'static> = keys.into_iter().flat_map(spans).collect();
-    paint.line(area, 0, &line);
-}
-
-/// False if the screen shows the game.
-fn draw_join_page(paint: &mut Painter<'_>, area: Rect, screen: &GameScreen) -> bool {
-    let Some((class, index)) = screen
-        .class
-        .as_ref()
-        .and_then(|class| Some((class, class.shown_address?)))
-    else {
-        return false;
-    };
-    let (server, mut beside) = (&class.server, area);
-    if let Some(code) = fit_qr_code(paint, area, 34, &server.join_url(index)) {
-        code.draw(paint);
-        beside = Rect {
-            x: area.x + code.area.width + 1,
-            width: area.width - code.area.width - 1,
-            ..area
-        };
-    }
-    let access = server
-        .codes
-        .as_ref()
-        .map(|codes| (TextTone::Goal, format!("Code: {}", codes.join)));
-    let others = format!("{}: next address", paint.glyphs.arrows[1]);
-    let text = [
-        (
-            TextTone::Plain,
-            "Phones vote on each move. Scan the code, or open:".to_owned(),
-        ),
-        (
-            TextTone::Goal,
-            server.addresses.get(index).cloned().unwrap_or_default(),
-        ),
-        access.unwrap_or((TextTone::Failure, "Only this machine can open that.".into())),
-        (
-            TextTone::Success,
-            format!("Joined: {}", class.room.state().present().count()),
-        ),
-        (
-            TextTone::Plain,
-            "Enter: to the game. There Enter takes the choice with most votes.".into(),
-        ),
-        (
-            TextTone::Aside,
-            if server.addresses.len() > 1 {
-                others
+        self.render_header(header, buffer);
+        drawn.hidden_lines = text.len().saturating_sub(areas.text.height.into());
+        let first_line = cells(self.game.scroll.min(drawn.hidden_lines));
+        Paragraph::new(text)
+            .scroll((first_line, 0))
+            .render(areas.text, buffer);
+        if let Some(snapshot) = snapshot {
+            // The question would give away the end of the animation, so the events take its place.
+            let events = if self.game.is_animating() {
+                areas.events.union(areas.menu)
             } else {
-                String::new()
-            },
-        ),
-    ];
-    let lines = paragraphs(paint, &text, beside.width).join(&Line::default());
-    paint.lines(beside, &lines);
-    true
+                areas.events
+            };
+            self.render_story(snapshot, areas.picture, events, buffer);
+        }
+        let is_row = menu.is_row(area.width);
+        if !self.game.is_animating() {
+            Text::from(prompt).render(areas.prompt, buffer);
+            menu.render(areas.menu, buffer, &mut drawn.choices);
+        }
+        let hints = self.key_hints(is_row, drawn.hidden_lines > 0);
+        self.render_keys(&hints, keys, buffer);
+    }
+}
+
+impl PageWidget<'_> {
+    fn render_header(&self, area: Rect, buffer: &mut Buffer) {
+        let mut status = Line::from(self.styles.span(&self.page.status, ColourRole::Dim));
+        if let Some(snapshot) = &self.game.snapshot {
+            let time = time_text(snapshot.run.position().at);
+            status.push_span(self.styles.span(format!("  {time}"), ColourRole::Title));
+        }
+        let [left, right] = Layout::horizontal([Fill(1), Length(cells(status.width()))])
+            .spacing(1)
+            .areas(area);
+        let title = clip(&self.page.title, left.width.into(), "…");
+        self.styles
+            .span(title, ColourRole::Title)
+            .render(left, buffer);
+        status.render(right, buffer);
+    }
+
+    /// Returns the page's text or the whole log. On a page without a picture, blank lines separate
+    /// the paragraphs if all of it fits into `rows`.
+    fn text_lines(&self, wrapper: TextWrapper<'_>, rows: u16) -> Vec<Line<'static>> {
+        if self.game.shows_log {
+            let mut lines = wrapper.paragraph(TextTone::Aside, "Everything that has happened:");
+            for entry in self.page.log() {
+                lines.extend(wrapper.log_entry(&entry));
+            }
+            return lines;
+        }
+        let paragraphs = self.page.text.iter();
+        let paragraphs: Vec<_> = paragraphs
+            .map(|(tone, text)| wrapper.paragraph(*tone, text))
+            .collect();
+        let mut spaced = vec![Line::default()];
+        spaced.extend(paragraphs.join(&Line::default()));
+        if self.page.run.is_none() && spaced.len() <= usize::from(rows) {
+            spaced
+        } else {
+            paragraphs.concat()
+        }
+    }
+
+    /// Returns the verdict, the hint, a warning and the question.
+    fn prompt_lines(&self, wrapper: TextWrapper<'_>) -> Vec<Line<'static>> {
+        let mut lines = Vec::new();
+        for (tone, text) in &self.page.outcome {
+            lines.extend(wrapper.paragraph(*tone, text));
+        }
+        if let Some(warning) = &self.game.warning {
+            lines.extend(wrapper.paragraph(TextTone::Failure, warning));
+        }
+        if self.page.has_own_question() {
+            lines.extend(wrapper.paragraph(TextTone::Goal, &self.page.question));
+        }
+        lines
+    }
+
+    /// Returns the rows that the moves and the last events need.
+    fn event_rows(&self) -> u16 {
+        let moves = self.page.timeline().map(|it| self.page.moves(it).len());
+        let moves = cells(moves.unwrap_or(0));
+        if self.page.is_turn() {
+            moves + EVENT_ROWS
+        } else {
+            moves
+        }
+    }
+
+    /// Draws the picture, and below it the last events and the moves that are on no wire.
+    fn render_story(&self, snapshot: &Snapshot, area: Rect, below: Rect, buffer: &mut Buffer) {
+        let keys = snapshot.run.simulation().key_ids().collect();
+        let mut picture = ClusterPicture::new(snapshot, self.styles).keys(keys);
+        let wrapper = TextWrapper::new(self.styles, below.width);
+        let mut lines = Vec::new();
+        for ShownMove { text, on_wire } in self.page.moves(&snapshot.run) {
+            match on_wire {
+                Some((message, note)) => picture = picture.message_note(message, note),
+                None => lines.push(wrapper.move_line(&text)),
+            }
+        }
+        Widget::render(picture, area, buffer);
+        let rows = usize::from(below.height).saturating_sub(lines.len());
+        let log = self.page.log_until(snapshot.run.position());
+        lines.extend(wrapper.last_entries(&log, rows));
+        Text::from(lines).render(below, buffer);
+    }
+
+    /// Returns each key with its word, the most important first.
+    fn key_hints(&self, is_row: bool, can_scroll: bool) -> Vec<(&'static str, &'static str)> {
+        if self.game.is_animating() {
+            return vec![("s", "skip to the end of this part")];
+        }
+        let mut hints = Vec::new();
+        if can_scroll {
+            hints.push(("←→", "scroll"));
+        }
+        if self.page.choices.len() > 1 {
+            let arrows = if is_row && !can_scroll {
+                "←→"
+            } else {
+                "↑↓"
+            };
+            hints.push((arrows, "choose"));
+        }
+        hints.push(("Enter", "do it"));
+        if self.game.shows_log {
+            hints.push(("l", "back to the picture"));
+            return hints;
+        }
+        hints.extend(self.page.shortcuts.iter().map(|it| shortcut_names(*it)));
+        if self.game.snapshot.is_some() && !self.page.log().is_empty() {
+            hints.push(("l", "log"));
+        }
+        if self.game.class.is_some() {
+            hints.push(("j", "join"));
+        }
+        hints
+    }
+
+    /// Draws as many hints as fit, and the key that quits on the right.
+    fn render_keys(&self, hints: &[(&str, &str)], area: Rect, buffer: &mut Buffer) {
+        let spans = |key: &str, word: &str| {
+            [
+                self.styles.span(key, ColourRole::Accent),
+                self.styles.span(format!(" {word}"), ColourRole::Dim),
+            ]
+        };
+        let quit = Line::from_iter(spans("q", "quit"));
+        let [left, right] = Layout::horizontal([Fill(1), Length(cells(quit.width()))])
+            .spacing(1)
+            .areas(area);
+        let mut line = Line::default();
+        for (key, word) in hints {
+            let hint = spans(key, word);
+            let width: usize = hint.iter().map(Span::width).sum();
+            if line.width() + width <= usize::from(left.width) {
+                line.extend(hint);
+                line.push_span("  ");
+            }
+        }
+        line.render(left, buffer);
+        quit.render(right, buffer);
+    }
 }

@@ -4,7 +4,10 @@ use std::ops::ControlFlow;
 
 use super::progress_file::ProgressFile;
 use crate::{
-    lab::game::{GameChoice, GamePage, GameRun, GameSession, run_log},
+    lab::{
+        Timeline,
+        game::{GameChoice, GamePage, GameSession},
+    },
     sentences::values_text,
     sim::ReplicaView,
     terminal::paint::join,
@@ -27,10 +30,10 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
             .to_owned(),
     ];
     lines.extend(page.text.iter().map(|(_, text)| text.clone()));
-    if let Some(run) = page.run {
-        let log = run_log(run).into_iter().skip(known);
+    if let Some(timeline) = page.timeline() {
+        let log = page.log().into_iter().skip(known);
         lines.extend(log.map(|line| format!("{} {}", line.at.at, line.text)));
-        lines.extend(replica_lines(run));
+        lines.extend(replica_lines(timeline));
     }
     lines.extend(page.outcome.iter().map(|(_, text)| text.clone()));
     lines.push(page.question.clone());
@@ -49,8 +52,8 @@ pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     lines.join("\n")
 }
 
-fn replica_lines(run: &GameRun) -> Vec<String> {
-    let view = run.timeline.simulation().view();
+fn replica_lines(timeline: &Timeline) -> Vec<String> {
+    let view = timeline.simulation().view();
     let line = |replica: &ReplicaView| {
         let held = view
             .keys
@@ -96,7 +99,7 @@ pub fn on_line(
         ));
     };
     let known = match choice {
-        GameChoice::Pass | GameChoice::Move(_) => page.run.map_or(0, |run| run_log(run).len()),
+        GameChoice::Pass | GameChoice::Move(_) | GameChoice::FinishStory => page.log().len(),
         GameChoice::Begin | GameChoice::Cure(_) => 0,
         _ => usize::MAX,
     };

@@ -1,46 +1,61 @@
-//! The state of the game's screen: the selected choice, the story in motion, the votes of a class. Keys change it.
+//! The state of the game's screen: the selected choice, the animation and the votes of a class.
+//! Keys and clicks change it, and drawing only reads it.
 
-use std::sync::Arc;
+use std::{ops::ControlFlow, sync::Arc};
 
 use ratatui::layout::{Position, Rect};
 
-use super::progress_file::ProgressFile;
+use super::{animation::StoryAnimation, progress_file::ProgressFile};
 use crate::{
-    base::SimTime,
+    base::KeyId,
     classroom::participants::Classroom,
     lab::{
-        ServerInfo, Timeline,
-        game::{GameChoice, GameRun, GameSession, run_log},
+        ServerInfo, Snapshot, SnapshotSeries,
+        game::{GameChoice, GamePage, GameSession},
     },
     scenario::PredictionChoice,
     system::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
-    tui::ui::Motion,
+    terminal::theme::{Glyphs, Styles, Theme, UNICODE},
+    tui::ui::{ColourAssignment, Motion},
 };
 
-/// Pictures between two events of a story in motion, and the most for one stretch of the story.
-const FRAMES_PER_EVENT: u64 = 10;
-const MAX_FRAMES: u64 = 90;
-/// The log has at least as many rows at 80×24.
-pub(super) const SCROLL_LINES: isize = 3;
+/// One step of scrolling moves the text by this many lines.
+const SCROLL_LINES: usize = 3;
 
 #[derive(Debug)]
 pub struct GameScreen {
     pub(super) session: GameSession,
     file: ProgressFile,
     motion: Motion,
+    pub(super) theme: Theme,
+    glyphs: &'static Glyphs,
+    colours: ColourAssignment,
     pub(super) class: Option<GameClass>,
     /// The choice that the user has moved to; `None` until then.
     selected: Option<usize>,
     /// The number that the last key has typed, if it was a digit.
     typed: Option<usize>,
-    /// Lines by which the log is scrolled back from its end; negative: a long text is scrolled on from its beginning.
-    pub(super) scroll: isize,
-    pub(super) replay: Option<StoryReplay>,
+    /// The first visible line of a long text or of the log. It may lie beyond the last one.
+    pub(super) scroll: usize,
+    /// The whole log stands in the place of the picture.
+    pub(super) shows_log: bool,
+    animation: Option<StoryAnimation>,
+    snapshots: SnapshotSeries,
+    /// The moment that the picture shows; `None` on a page without a picture.
+    pub(super) snapshot: Option<Snapshot>,
     pub(super) warning: Option<String>,
-    /// Bytes for the terminal, beside the picture.
+    /// Bytes that go to the terminal after the next frame.
     pub(super) output: Option<String>,
-    /// Each choice of the last picture, with its place.
-    pub(super) choice_rows: Vec<(Rect, usize)>,
+    pub(super) drawn: DrawnAreas,
+}
+
+/// What keys and clicks must know about the last frame.
+#[derive(Debug, Default)]
+pub(super) struct DrawnAreas {
+    /// The index and the area of each visible choice.
+    pub(super) choices: Vec<(usize, Rect)>,
+    /// The number of lines of the text or the log that did not fit.
+    pub(super) hidden_lines: usize,
 }
 
 /// The phones that vote.
@@ -52,50 +67,6 @@ pub struct GameClass {
     pub shown_address: Option<usize>,
 }
 
-/// Shows the part of the story that a choice has set off.
-#[derive(Debug)]
-pub(super) struct StoryReplay {
-    pub(super) timeline: Timeline,
-    /// The times of the remaining pictures, the next one last.
-    frames: Vec<SimTime>,
-}
-
-impl StoryReplay {
-    /// Each event takes the same time on the screen: a level has milliseconds beside minutes.
-    fn of(run: &GameRun, from: SimTime) -> Option<Self> {
-        let events = run_log(run)
-            .into_iter()
-            .map(|line| line.at.at)
-            .filter(|at| *at > from);
-        let mut stops: Vec<SimTime> = [from]
-            .into_iter()
-            .chain(events)
-            .chain([run.timeline.position().at])
-            .collect();
-        stops.dedup();
-        let count = FRAMES_PER_EVENT.min(MAX_FRAMES / stops.len() as u64).max(1);
-        let between = |pair: &[SimTime]| {
-            let (start, stride) = (pair[0].0, pair[1].since(pair[0]).0 / count);
-            (0..count).map(move |frame| SimTime(start + stride * frame))
-        };
-        let mut frames: Vec<SimTime> = stops.windows(2).flat_map(between).collect();
-        frames.reverse();
-        let mut replay = Self {
-            timeline: run.timeline.clone(),
-            frames,
-        };
-        replay.advance().then_some(replay)
-    }
-
-    /// False after the last picture.
-    fn advance(&mut self) -> bool {
-        self.frames
-            .pop()
-            .map(|time| self.timeline.seek_time(time))
-            .is_some()
-    }
-}
-
 impl GameScreen {
     pub fn new(
         session: GameSession,
@@ -103,36 +74,61 @@ impl GameScreen {
         motion: Motion,
         class: Option<GameClass>,
     ) -> Self {
-        let screen = Self {
+        let mut screen = Self {
             session,
             file,
             motion,
+            theme: Theme::default(),
+            glyphs: &UNICODE,
+            colours: ColourAssignment::default(),
             class,
             selected: None,
             typed: None,
             scroll: 0,
-            replay: None,
+            shows_log: false,
+            animation: None,
+            snapshots: SnapshotSeries::default(),
+            snapshot: None,
             warning: None,
             output: None,
-            choice_rows: Vec::new(),
+            drawn: DrawnAreas::default(),
         };
+        screen.take_snapshot();
         screen.ask_class();
         screen
     }
 
-    /// The votes for each choice; empty without a class.
-    pub(super) fn votes(&self, choices: usize) -> Vec<u32> {
+    pub fn set_appearance(&mut self, theme: Theme, glyphs: &'static Glyphs) {
+        self.theme = theme;
+        self.glyphs = glyphs;
+    }
+
+    pub(super) fn styles(&self) -> Styles<'_> {
+        Styles {
+            theme: self.theme,
+            glyphs: self.glyphs,
+            colours: &self.colours.colours,
+        }
+    }
+
+    pub(super) fn is_animating(&self) -> bool {
+        self.animation.is_some()
+    }
+
+    /// Returns the votes for each choice, or nothing without a class.
+    pub(super) fn votes(&self, page: &GamePage<'_>) -> Vec<u32> {
         let Some(class) = &self.class else {
             return Vec::new();
         };
         let state = class.room.state();
-        (0..choices).map(|choice| state.votes(choice)).collect()
+        (0..page.choices.len())
+            .map(|choice| state.votes(choice))
+            .collect()
     }
 
-    /// The choice that Enter takes: the user's own, else the first with most votes.
-    pub(super) fn selection(&self) -> usize {
-        let page = self.session.page();
-        let votes = self.votes(page.choices.len());
+    /// Returns the choice that Enter takes: the user's own, or else the first with most votes.
+    pub(super) fn selection(&self, page: &GamePage<'_>) -> usize {
+        let votes = self.votes(page);
         let most = votes.iter().max().filter(|most| **most > 0);
         let winner = most.and_then(|most| votes.iter().position(|count| count == most));
         self.selected.or(winner).unwrap_or(page.first_choice)
@@ -141,8 +137,9 @@ impl GameScreen {
     fn ask_class(&self) {
         let Some(class) = &self.class else { return };
         let page = self.session.page();
-        let choices = ('a'..='z').cycle().zip(&page.choices);
-        let choices: Vec<_> = choices
+        let choices: Vec<_> = ('a'..='z')
+            .cycle()
+            .zip(&page.choices)
             .map(|(letter, (text, _))| PredictionChoice {
                 letter,
                 text: text.as_str().into(),
@@ -151,20 +148,48 @@ impl GameScreen {
         class.room.ask(&page.question.into(), &choices);
     }
 
-    fn choose(&mut self, choice: GameChoice) {
-        let from = self
-            .session
-            .choose(choice)
-            .filter(|_| self.motion == Motion::Full);
-        self.replay = from.and_then(|from| StoryReplay::of(self.session.page().run?, from));
-        let saved = self.file.save(&self.session.progress);
-        (self.output, self.warning) =
-            saved.map_or_else(|why| (None, Some(why)), |output| (output, None));
-        if choice != GameChoice::Hint {
-            (self.selected, self.scroll) = (None, 0);
-            if self.replay.is_none() {
-                self.ask_class();
+    /// Prepares the snapshot and the colours for the next frame.
+    fn take_snapshot(&mut self) {
+        self.snapshot = None;
+        let timeline = match &self.animation {
+            Some(animation) => Some(&animation.timeline),
+            None => self.session.page().timeline(),
+        };
+        let Some(timeline) = timeline else { return };
+        let last_operation = timeline.history().operations.last();
+        let focus = last_operation.map_or(KeyId(0), |operation| operation.key);
+        let snapshot = self.snapshots.take(timeline, focus).without_future();
+        let keys: Vec<KeyId> = timeline.simulation().key_ids().collect();
+        self.colours.update(&snapshot, &keys);
+        self.snapshot = Some(snapshot);
+    }
+
+    pub(super) fn choose(&mut self, choice: GameChoice) {
+        let story_went_on_from = self.session.choose(choice);
+        self.animation = match story_went_on_from {
+            Some(from) if self.motion == Motion::Full => {
+                StoryAnimation::new(&self.session.page(), from)
             }
+            _ => None,
+        };
+        self.warning = None;
+        match self.file.save(&self.session.progress) {
+            Ok(output) => self.output = output,
+            Err(why) => self.warning = Some(why),
+        }
+        if choice == GameChoice::Hint {
+            return;
+        }
+        if matches!(choice, GameChoice::Level(_) | GameChoice::Cure(_)) {
+            self.colours = ColourAssignment::default();
+            self.snapshots = SnapshotSeries::default();
+        }
+        self.selected = None;
+        self.scroll = 0;
+        self.shows_log = false;
+        self.take_snapshot();
+        if !self.is_animating() {
+            self.ask_class();
         }
     }
 
@@ -180,58 +205,94 @@ impl GameScreen {
         }
     }
 
-    /// Goes to the next picture of a story in motion.
+    /// Goes to the next frame of the animation, if there is one.
     pub(super) fn on_frame(&mut self) {
-        if self.replay.as_mut().is_some_and(|replay| !replay.advance()) {
-            self.end_replay();
+        let Some(animation) = &mut self.animation else {
+            return;
+        };
+        if animation.advance() {
+            self.take_snapshot();
+        } else {
+            self.end_animation();
         }
     }
 
-    /// True if a story was in motion.
-    fn end_replay(&mut self) -> bool {
-        let was_moving = self.replay.take().is_some();
-        if was_moving {
+    fn end_animation(&mut self) {
+        if self.animation.take().is_some() {
+            self.take_snapshot();
             self.ask_class();
         }
-        was_moving
     }
 
-    /// Returns false if the user quits. A key during the story's motion only ends that: its menu was not yet to be seen.
-    pub(super) fn on_key(&mut self, key: KeyEvent) -> bool {
+    /// Ends the animation, and then does what the key does. `Break` means that the user quits.
+    pub(super) fn on_key(&mut self, key: KeyEvent) -> ControlFlow<()> {
         let is_control = key.modifiers.contains(KeyModifiers::CONTROL);
-        if key.code == KeyCode::Char(if is_control { 'c' } else { 'q' }) {
-            return false;
+        let quit = if is_control { 'c' } else { 'q' };
+        if key.code == KeyCode::Char(quit) {
+            return ControlFlow::Break(());
         }
-        if self.end_replay() || is_control || self.on_class_key(key.code) {
-            return true;
+        self.end_animation();
+        if !is_control && !self.on_class_key(key.code) {
+            self.on_page_key(key.code);
         }
+        ControlFlow::Continue(())
+    }
+
+    fn on_page_key(&mut self, code: KeyCode) {
         let typed = self.typed.take();
-        let count = self.session.page().choices.len();
-        match key.code {
-            KeyCode::Up => self.selected = Some((self.selection() + count - 1) % count),
-            KeyCode::Down | KeyCode::Tab => self.selected = Some((self.selection() + 1) % count),
-            KeyCode::Enter | KeyCode::Char(' ') => self.choose_entry(self.selection()),
-            KeyCode::PageUp | KeyCode::Left => self.scroll += SCROLL_LINES,
-            KeyCode::PageDown | KeyCode::Right => self.scroll -= SCROLL_LINES,
-            // A digit only selects: 1 may be the beginning of 12.
+        let page = self.session.page();
+        let count = page.choices.len();
+        let selection = self.selection(&page);
+        let can_scroll = self.drawn.hidden_lines > 0;
+        match code {
+            KeyCode::PageUp => self.scroll_back(),
+            KeyCode::PageDown => self.scroll_on(),
+            KeyCode::Left if can_scroll => self.scroll_back(),
+            KeyCode::Right if can_scroll => self.scroll_on(),
+            KeyCode::Up | KeyCode::Left => self.selected = Some((selection + count - 1) % count),
+            KeyCode::Down | KeyCode::Right | KeyCode::Tab => {
+                self.selected = Some((selection + 1) % count);
+            }
+            KeyCode::Enter | KeyCode::Char(' ') => self.choose_entry(selection),
             KeyCode::Char(digit @ '0'..='9') => {
-                let digit = digit as usize - '0' as usize;
-                let mut numbers = typed
-                    .map(|tens| tens * 10 + digit)
-                    .into_iter()
-                    .chain([digit]);
-                self.typed = numbers.find(|number| (1..=count).contains(number));
-                self.selected = self.typed.map(|number| number - 1).or(self.selected);
+                self.select_by_digit(typed, digit as usize - '0' as usize, count);
             }
             KeyCode::Char('u') | KeyCode::Backspace => self.choose_shortcut(GameChoice::Undo),
             KeyCode::Char('h' | '?') => self.choose_shortcut(GameChoice::Hint),
+            KeyCode::Char('l') if self.snapshot.is_some() => self.toggle_log(),
+            KeyCode::Esc if self.shows_log => self.toggle_log(),
             KeyCode::Esc => self.choose_shortcut(GameChoice::Levels),
             _ => {}
         }
-        true
     }
 
-    /// True if the key belongs to the page on which phones join.
+    /// A digit only selects, because 1 may be the beginning of 12.
+    fn select_by_digit(&mut self, typed: Option<usize>, digit: usize, count: usize) {
+        let with_typed = typed.map(|tens| tens * 10 + digit);
+        let mut numbers = with_typed.into_iter().chain([digit]);
+        self.typed = numbers.find(|number| (1..=count).contains(number));
+        if let Some(number) = self.typed {
+            self.selected = Some(number - 1);
+        }
+    }
+
+    /// Opens the log at its end, or closes it.
+    fn toggle_log(&mut self) {
+        self.shows_log = !self.shows_log;
+        self.scroll = if self.shows_log { usize::MAX } else { 0 };
+    }
+
+    fn scroll_back(&mut self) {
+        let first_line = self.scroll.min(self.drawn.hidden_lines);
+        self.scroll = first_line.saturating_sub(SCROLL_LINES);
+    }
+
+    fn scroll_on(&mut self) {
+        let first_line = self.scroll.saturating_add(SCROLL_LINES);
+        self.scroll = first_line.min(self.drawn.hidden_lines);
+    }
+
+    /// Returns true if the key belongs to the page on which phones join.
     fn on_class_key(&mut self, code: KeyCode) -> bool {
         let Some(class) = &mut self.class else {
             return false;
@@ -249,15 +310,20 @@ impl GameScreen {
 
     pub(super) fn on_mouse(&mut self, mouse: MouseEvent) {
         match mouse.kind {
-            MouseEventKind::Down(MouseButton::Left) if !self.end_replay() => {
+            MouseEventKind::Down(MouseButton::Left) => {
+                self.end_animation();
                 let at = Position::new(mouse.column, mouse.row);
-                if let Some((_, index)) = self.choice_rows.iter().find(|(row, _)| row.contains(at))
-                {
-                    self.choose_entry(*index);
+                let clicked = self
+                    .drawn
+                    .choices
+                    .iter()
+                    .find(|(_, area)| area.contains(at));
+                if let Some(&(index, _)) = clicked {
+                    self.choose_entry(index);
                 }
             }
-            MouseEventKind::ScrollUp => self.scroll += SCROLL_LINES,
-            MouseEventKind::ScrollDown => self.scroll -= SCROLL_LINES,
+            MouseEventKind::ScrollUp => self.scroll_back(),
+            MouseEventKind::ScrollDown => self.scroll_on(),
             _ => {}
         }
     }

@@ -1,104 +1,131 @@
-//! Every page of every level fits a small terminal, and no key or size breaks the screen.
+//! Every page of every level fits a small terminal, a win is held at its moment, and no key or
+//! size breaks the screen.
 
 use proptest::prelude::*;
-use ratatui::{buffer::Buffer, layout::Rect};
+use ratatui::{
+    buffer::{Buffer, Cell},
+    layout::Rect,
+};
 
-use super::{GameScreen, ProgressFile, draw::draw};
+use super::{GameScreen, ProgressFile, draw::draw, page_text};
 use crate::{
     lab::game::{
         GameChoice, GameProgress, GameSession, TextTone, builtin_level, builtin_level_names,
     },
+    sentences::values_text,
     system::events::{KeyCode, KeyEvent, KeyModifiers},
-    terminal::theme::{ASCII, Glyphs, Theme, UNICODE},
+    terminal::theme::{ASCII, Theme, UNICODE},
     tui::ui::Motion,
 };
 
 fn screen(motion: Motion) -> GameScreen {
     let levels = builtin_level_names().filter_map(builtin_level).collect();
-    GameScreen::new(
-        GameSession::new(levels, GameProgress::default()),
-        ProgressFile::default(),
-        motion,
-        None,
-    )
+    let session = GameSession::new(levels, GameProgress::default());
+    GameScreen::new(session, ProgressFile::default(), motion, None)
 }
 
-fn picture(
-    screen: &mut GameScreen,
-    (width, height): (u16, u16),
-    glyphs: &'static Glyphs,
-) -> String {
+/// Returns a level at its first turn, without animations.
+fn begin(name: &str) -> GameScreen {
+    let mut screen = screen(Motion::Reduced);
+    let level = builtin_level_names().position(|other| other == name);
+    screen.choose(GameChoice::Level(level.expect("a level")));
+    screen.choose(GameChoice::Begin);
+    screen
+}
+
+fn frame(screen: &mut GameScreen, width: u16, height: u16) -> String {
     let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
-    draw(screen, (&Theme::default(), glyphs), &mut buffer);
+    screen.drawn = draw(screen, &mut buffer);
     let rows = buffer.content.chunks(usize::from(width).max(1));
-    rows.map(|row| {
-        row.iter()
-            .map(ratatui::buffer::Cell::symbol)
-            .collect::<String>()
-            + "\n"
-    })
-    .collect()
+    rows.map(|row| row.iter().map(Cell::symbol).collect::<String>() + "\n")
+        .collect()
+}
+
+fn press(screen: &mut GameScreen, code: KeyCode) {
+    let key = KeyEvent::new(code, KeyModifiers::NONE);
+    assert!(screen.on_key(key).is_continue());
 }
 
 fn without_blanks(text: &str) -> String {
     text.split_whitespace().collect()
 }
 
-fn assert_fits(screen: &mut GameScreen) {
-    assert!(picture(screen, (80, 24), &ASCII).is_ascii());
-    let picture = picture(screen, (80, 24), &UNICODE);
-    let (page, shown) = (screen.session.page(), without_blanks(&picture));
-    let texts = page.text.iter().chain(&page.outcome).map(|(_, text)| text);
-    let choices = page.choices.iter().map(|(text, _)| text);
-    for text in texts.chain(choices).chain([&page.title, &page.question]) {
-        assert!(shown.contains(&without_blanks(text)), "{text}\n{picture}");
-    }
-    let replicas = page
-        .run
-        .iter()
-        .flat_map(|run| &run.timeline.simulation().scenario().replicas);
-    assert_eq!(
-        picture.matches(UNICODE.frame.bottom_left).count(),
-        replicas.count(),
-        "{picture}"
-    );
+fn choices(screen: &GameScreen) -> Vec<String> {
+    let page = screen.session.page();
+    page.choices.into_iter().map(|(text, _)| text).collect()
 }
 
-/// Plays on to the first win. False if there is none.
+/// Returns what each replica in the picture holds of the first key.
+fn shown_values(screen: &GameScreen) -> Vec<String> {
+    let replicas = &screen.snapshot.as_ref().expect("a picture").view.replicas;
+    replicas.iter().map(|it| values_text(&it.held[0])).collect()
+}
+
+fn assert_fits(screen: &mut GameScreen) {
+    screen.set_appearance(Theme::default(), &ASCII);
+    assert!(frame(screen, 80, 24).is_ascii());
+    screen.set_appearance(Theme::default(), &UNICODE);
+    let frame = frame(screen, 80, 24);
+    let page = screen.session.page();
+    let mut texts = vec![&page.title];
+    texts.extend(page.text.iter().chain(&page.outcome).map(|(_, text)| text));
+    texts.extend(page.choices.iter().map(|(text, _)| text));
+    if page.has_own_question() {
+        texts.push(&page.question);
+    }
+    let shown = without_blanks(&frame);
+    for text in texts {
+        assert!(shown.contains(&without_blanks(text)), "{text}\n{frame}");
+    }
+    for end_marks in ["?.", "!.", ".."] {
+        assert!(!page_text(&page, 0).contains(end_marks), "{frame}");
+    }
+    if let Some(timeline) = page.timeline() {
+        let replicas = &timeline.simulation().scenario().replicas;
+        let names_all = |row: &str| replicas.iter().all(|it| row.contains(&*it.name));
+        assert!(frame.lines().any(names_all), "no row of cards in\n{frame}");
+    }
+}
+
+/// Plays on to the first win. Returns false if there is none.
 fn win(screen: &mut GameScreen) -> bool {
     let page = screen.session.page();
-    let is_won = page
-        .outcome
-        .iter()
-        .any(|(tone, _)| *tone == TextTone::Success);
+    if !page.is_turn() {
+        return page
+            .outcome
+            .iter()
+            .any(|(tone, _)| *tone == TextTone::Success);
+    }
     let choices: Vec<GameChoice> = page.choices.iter().map(|(_, choice)| *choice).collect();
-    let mut turns = choices
-        .into_iter()
-        .filter(|it| matches!(it, GameChoice::Pass | GameChoice::Move(_)));
-    is_won
-        || turns.any(|choice| {
-            screen.session.choose(choice);
-            let is_won = win(screen);
-            if !is_won {
-                screen.session.choose(GameChoice::Undo);
-            }
-            is_won
-        })
+    for choice in choices {
+        screen.choose(choice);
+        if win(screen) {
+            return true;
+        }
+        screen.choose(GameChoice::Undo);
+    }
+    false
+}
+
+fn lose(screen: &mut GameScreen) {
+    while screen.session.page().is_turn() {
+        screen.choose(GameChoice::Pass);
+    }
 }
 
 #[test]
 fn every_page_fits_80_by_24() {
     let mut screen = screen(Motion::Reduced);
     for level in 0..builtin_level_names().count() {
-        screen.session.choose(GameChoice::Level(level));
+        screen.choose(GameChoice::Level(level));
         assert_fits(&mut screen);
-        screen.session.choose(GameChoice::Begin);
-        while screen.session.page().choices[0].1 == GameChoice::Pass {
+        screen.choose(GameChoice::Begin);
+        while screen.session.page().is_turn() {
             assert_fits(&mut screen);
-            screen.session.choose(GameChoice::Pass);
+            screen.choose(GameChoice::Pass);
         }
         assert_fits(&mut screen);
-        screen.session.choose(GameChoice::Begin);
+        screen.choose(GameChoice::Begin);
         let cures = screen
             .session
             .page()
@@ -107,26 +134,120 @@ fn every_page_fits_80_by_24() {
         let mut pages = vec![GameChoice::ClaimImpossible];
         if win(&mut screen) {
             assert_fits(&mut screen);
-            pages = vec![GameChoice::Debrief];
-            pages
-                .extend((0..cures).flat_map(|cure| [GameChoice::CureMenu, GameChoice::Cure(cure)]));
+            pages = vec![GameChoice::FinishStory, GameChoice::Debrief];
+            for cure in 0..cures {
+                pages.extend([GameChoice::CureMenu, GameChoice::Cure(cure)]);
+            }
         }
         for choice in pages {
-            screen.session.choose(choice);
+            screen.choose(choice);
             assert_fits(&mut screen);
         }
     }
 }
 
 #[test]
-fn a_key_during_the_story_only_ends_its_motion() {
+fn a_win_is_held_at_its_moment_with_the_move_on_the_wire() {
+    let mut screen = begin("old-color");
+    lose(&mut screen);
+    assert_eq!(shown_values(&screen), ["green", "green"]);
+
+    screen.choose(GameChoice::Begin);
+    assert!(win(&mut screen));
+    assert_eq!(shown_values(&screen), ["green", "blue"]);
+    assert_eq!(
+        choices(&screen),
+        ["Why did that work?", "Let the story end", "Next level"]
+    );
+    let held = frame(&mut screen, 80, 24);
+    assert!(held.contains("your move: delayed by 5 s"), "{held}");
+    assert!(
+        held.lines()
+            .next()
+            .is_some_and(|title| title.ends_with(" 2 s ")),
+        "{held}"
+    );
+
+    press(&mut screen, KeyCode::Right);
+    press(&mut screen, KeyCode::Enter);
+    assert_eq!(shown_values(&screen), ["green", "green"]);
+    assert_eq!(
+        choices(&screen),
+        ["Why did that work?", "Play again", "Next level"]
+    );
+}
+
+#[test]
+fn in_every_level_the_winning_picture_differs_from_the_losing_one() {
+    let cluster = |screen: &GameScreen| {
+        let snapshot = screen.snapshot.as_ref().expect("a picture");
+        let operations = snapshot.operations.operations.iter();
+        let answers: Vec<_> = operations.map(|it| it.answer.clone()).collect();
+        let held: Vec<_> = snapshot
+            .view
+            .replicas
+            .iter()
+            .map(|it| it.held.clone())
+            .collect();
+        (answers, held)
+    };
+    for name in builtin_level_names() {
+        let mut screen = begin(name);
+        lose(&mut screen);
+        let lost = cluster(&screen);
+        screen.choose(GameChoice::Begin);
+        if win(&mut screen) {
+            assert_ne!(cluster(&screen), lost, "{name}");
+            let page = screen.session.page();
+            let goal = &page.run.expect("a run").level.reached;
+            assert!(page.timeline().expect("a run").meets(goal), "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_wrong_cure_says_why_it_fails_on_the_screen_and_in_lines() {
+    let mut screen = begin("razorpay-2019");
+    assert!(win(&mut screen));
+    screen.choose(GameChoice::Cure(0));
+    let why = "had \"paid\" when Ann got the OK, but main had it only in memory and crashed";
+    assert!(page_text(&screen.session.page(), 0).contains(why));
+    let frame = frame(&mut screen, 80, 24);
+    assert!(
+        without_blanks(&frame).contains(&without_blanks(why)),
+        "{frame}"
+    );
+}
+
+#[test]
+fn a_key_during_an_animation_ends_it_and_then_acts() {
     let mut screen = screen(Motion::Full);
-    let enter = KeyEvent::new(KeyCode::Enter, KeyModifiers::NONE);
-    assert!(screen.on_key(enter) && screen.on_key(enter) && screen.replay.is_some());
+    press(&mut screen, KeyCode::Enter);
+    press(&mut screen, KeyCode::Enter);
+    assert!(screen.is_animating());
     let question = screen.session.page().question;
-    assert!(!picture(&mut screen, (80, 24), &UNICODE).contains(&question));
-    screen.on_key(enter);
-    assert!(picture(&mut screen, (80, 24), &UNICODE).contains(&question));
+    assert!(!frame(&mut screen, 80, 24).contains(&question));
+    press(&mut screen, KeyCode::Char('2'));
+    assert!(frame(&mut screen, 80, 24).contains(&question));
+    press(&mut screen, KeyCode::Enter);
+    assert!(screen.is_animating());
+    press(&mut screen, KeyCode::Enter);
+    assert!(frame(&mut screen, 80, 24).contains("never promised"));
+}
+
+#[test]
+fn the_log_opens_at_its_end_and_scrolls_to_its_beginning() {
+    let mut screen = begin("score-goes-back");
+    lose(&mut screen);
+    press(&mut screen, KeyCode::Char('l'));
+    let end = frame(&mut screen, 80, 18);
+    assert!(!end.contains("Everything that has happened"), "{end}");
+    for _ in 0..20 {
+        press(&mut screen, KeyCode::Left);
+    }
+    assert!(frame(&mut screen, 80, 18).contains("Everything that has happened"));
+    press(&mut screen, KeyCode::Esc);
+    assert!(frame(&mut screen, 80, 18).contains("Goal:"));
 }
 
 proptest! {
@@ -135,17 +256,23 @@ proptest! {
     #[test]
     fn no_key_and_no_size_breaks_it(
         level in 0..builtin_level_names().count(),
-        steps in prop::collection::vec((0..10_usize, prop_oneof![0..12_u16, 0..130_u16], 0..45_u16, 0..30_usize), 1..40),
+        steps in prop::collection::vec(
+            (0..12_usize, prop_oneof![0..12_u16, 0..130_u16], 0..45_u16, 0..30_usize),
+            1..40,
+        ),
     ) {
-        use KeyCode::{Char, Down, Enter, Esc, Left, Up};
+        use KeyCode::{Char, Down, Enter, Esc, Left, Right, Up};
+        let keys = [Enter, Enter, Enter, Down, Down, Up, Left, Right, Char('u'), Char('l'), Char('3'), Esc];
         let mut screen = screen(Motion::Full);
-        screen.session.choose(GameChoice::Level(level));
+        screen.choose(GameChoice::Level(level));
         for (key, width, height, frames) in steps {
-            let key = [Enter, Enter, Enter, Down, Down, Up, Left, Char('u'), Char('3'), Esc][key];
-            prop_assert!(screen.on_key(KeyEvent::new(key, KeyModifiers::NONE)));
-            (0..frames).for_each(|_| screen.on_frame());
-            picture(&mut screen, (width, height), &UNICODE);
-            prop_assert!(screen.selection() < screen.session.page().choices.len());
+            press(&mut screen, keys[key]);
+            for _ in 0..frames {
+                screen.on_frame();
+            }
+            frame(&mut screen, width, height);
+            let page = screen.session.page();
+            prop_assert!(screen.selection(&page) < page.choices.len());
         }
     }
 }

@@ -5,8 +5,7 @@ use std::{sync::Arc, time::Duration};
 use crate::{
     base::choices,
     lab::ServerInfo,
-    system::{FRAME_INTERVAL, IS_WEB_PAGE},
-    terminal::{cast::AsciicastVersion, guard::MouseCapture},
+    terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture},
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -51,12 +50,9 @@ choices! {
 impl Motion {
     pub fn doc(self) -> &'static str {
         match self {
-            Self::Full if IS_WEB_PAGE => {
-                "a picture for each frame of the display while messages are under way"
-            }
-            Self::Full => "20 pictures a second while messages are under way",
-            Self::Reduced => "at most 4 pictures a second, and one for each key",
-            Self::Off => "a picture for each event and each key, none between",
+            Self::Full => "30 frames a second while messages are in flight",
+            Self::Reduced => "at most 4 frames a second, and one for each key",
+            Self::Off => "a frame for each event and each key, none between",
         }
     }
 

@@ -1,15 +1,17 @@
-//! How a class joins by phone: the address as a QR code and in large letters, the participants, and hints if no phone can
-//! connect.
-//!
-//! ```text
-//! █▀▀▀▀▀█ ▀▄█ █▀▀▀▀▀█    ▀█  ▄▀▄  ▀█
-//! █ ███ █ ▄▀▄ █ ███ █     █  ▀▄█   █ ...
-//! █ ▀▀▀ █ █▄▀ █ ▀▀▀ █    12 have joined
-//! ▀▀▀▀▀▀▀ █ ▀ ▀▀▀▀▀▀▀    ▸ @ada  @ben  @cyn
-//! ```
+//! The page on which a class joins by phone: the address as a QR code and as text, the
+//! participants, and advice if no phone can connect.
 
 mod state;
 
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Text},
+    widgets::{HighlightSpacing, List, ListState, StatefulWidget, Widget},
+};
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
@@ -22,10 +24,12 @@ use crate::{
     scenario::limits::MAX_CLIENTS,
     sentences::Refusal,
     system::IS_WEB_PAGE,
-    terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, bold, cells, wrap},
+    terminal::{
+        paint::{cells, wrap},
+        theme::ColourRole,
+    },
     tui::{
-        letters::{PixelSize, draw_large_text},
-        qr_code::fit_qr_code,
+        qr_code::QrCodeWidget,
         registry::{Action, main_key},
         ui::{Effect, Ui, request_from_key},
     },
@@ -35,7 +39,7 @@ use super::definition::ViewDefinition;
 pub(crate) use state::JoinViewState;
 
 pub(crate) const VIEW: ViewDefinition = ViewDefinition {
-    draw,
+    draw: |paint, area, ui, snapshot| JoinPage { ui, snapshot }.render(area, paint.buffer),
     on_action: act,
     copy: |ui, _| {
         Some((
@@ -48,13 +52,13 @@ pub(crate) const VIEW: ViewDefinition = ViewDefinition {
 
 /// Columns for the text beside the QR code.
 const MIN_TEXT_WIDTH: u16 = 42;
-/// Rows for the text below the address.
-const MIN_ROWS_BELOW: u16 = 8;
+const SELECTION_MARK: &str = "► ";
 
 fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     let class = ui.class.state();
     let count = class.places().count();
     let state = &mut ui.views.join;
+    state.selected = state.selected.min(count.saturating_sub(1));
     let addresses = ui.options.server.as_ref()?.addresses.len();
     match action {
         Action::Left => state.address = (state.address + addresses - 1) % addresses,
@@ -93,109 +97,179 @@ fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> 
     Some(Vec::new())
 }
 
-fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) {
-    let last = ui.class.state().places().count().saturating_sub(1);
-    ui.views.join.selected = ui.views.join.selected.min(last);
-    let Some(served) = ui.options.server.clone() else {
-        let preset = ui.preset.as_deref().unwrap_or("PRESET");
-        let text = if IS_WEB_PAGE {
-            format!(
+pub(crate) struct JoinPage<'a> {
+    pub(crate) ui: &'a Ui,
+    pub(crate) snapshot: &'a Snapshot,
+}
+
+impl Widget for JoinPage<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let Some(server) = &self.ui.options.server else {
+            let text = self.text(&[(self.no_server_text(), ColourRole::Text)], area.width);
+            return text.render(area, buffer);
+        };
+        let url = server.join_url(self.ui.views.join.address);
+        let mut beside = area;
+        if let Some(code) = QrCodeWidget::fit(&url, area, MIN_TEXT_WIDTH, self.ui.styles()) {
+            beside = code.area_beside(area);
+            code.render(area, buffer);
+        }
+        let class = self.ui.class.state();
+        let mut paragraphs = self.address_paragraphs(server);
+        paragraphs.extend(self.status_paragraphs(server, &class));
+        let text = self.text(&paragraphs, beside.width);
+        let keys = self.key_lines(server, &class);
+        let [top, names, bottom] = Layout::vertical([
+            Length(cells(text.height())),
+            Fill(1),
+            Length(cells(keys.height())),
+        ])
+        .areas(beside);
+        text.render(top, buffer);
+        self.render_names(&class, names, buffer);
+        keys.render(bottom, buffer);
+    }
+}
+
+impl JoinPage<'_> {
+    /// Returns the command that would let phones join.
+    fn serve_command(&self) -> String {
+        format!(
+            "laggard --serve=lan {}",
+            self.ui.preset.as_deref().unwrap_or("PRESET")
+        )
+    }
+
+    fn no_server_text(&self) -> String {
+        if IS_WEB_PAGE {
+            return format!(
                 "Nobody can join: {}.",
                 Refusal::NeedsNativeProgram("a class by phone")
-            )
-        } else {
-            format!(
-                "Nobody can join yet. Begin like this, and phones find a QR code here: laggard --serve=lan {preset}"
-            )
-        };
-        return paint.paragraph(area, 0, 1, &text, ColourRole::Text);
-    };
-    let mut beside = RemainingArea(area);
-    if let Some(code) = fit_qr_code(
-        paint,
-        area,
-        MIN_TEXT_WIDTH,
-        &served.join_url(ui.views.join.address),
-    ) {
-        code.draw(paint);
-        let taken = code.area.width + 2;
-        beside = RemainingArea(Rect {
-            x: area.x + taken,
-            width: area.width - taken,
-            ..area
-        });
-    }
-    draw_address(paint, &mut beside, &served, ui);
-    let keys = keys_text(ui, &served);
-    let footer = cells(wrap(&keys, beside.0.width).len());
-    paint.paragraph(beside.take_bottom(footer), 0, 0, &keys, ColourRole::Dim);
-    draw_participants(paint, &mut beside, ui, snapshot);
-}
-
-/// Draws text and takes the rows that it needs.
-fn draw_wrapped(paint: &mut Painter<'_>, rows: &mut RemainingArea, text: &str, role: ColourRole) {
-    for line in wrap(text, rows.0.width.saturating_sub(1)) {
-        paint.text(rows.take_top(1), 0, line, role);
-    }
-}
-
-/// The address and the code for phones without a camera, as large as possible.
-fn draw_address(paint: &mut Painter<'_>, rows: &mut RemainingArea, served: &ServerInfo, ui: &Ui) {
-    let address = served.addresses[ui.views.join.address % served.addresses.len()].clone();
-    let code = served
-        .codes
-        .as_ref()
-        .map(|codes| format!("CODE {}", codes.join));
-    let room = rows.0.height.saturating_sub(MIN_ROWS_BELOW);
-    let style = bold(paint.style(ColourRole::Text));
-    let large = PixelSize::all(paint.glyphs).iter().find_map(|size| {
-        // An address is split after a dot or before the port.
-        let (host, port) = address.split_at(address.rfind(':')?);
-        let mut lines = size.wrap(
-            host.split_inclusive(['.', ':']).chain([port]),
-            "",
-            rows.0.width,
-        )?;
-        lines.extend(code.clone());
-        let fits = lines.iter().all(|line| size.fits(line, rows.0.width));
-        let height = u16::try_from(lines.len()).ok()? * (size.rows() + 1) - 1;
-        (fits && height <= room).then_some((*size, lines))
-    });
-    let Some((size, lines)) = large else {
-        for text in [Some(address), code].into_iter().flatten() {
-            paint.line(rows.take_top(1), 0, &Line::from(Span::styled(text, style)));
+            );
         }
-        return;
-    };
-    for line in lines {
-        draw_large_text(paint, rows.take_top(size.rows()), size, &line, style);
-        rows.take_top(1);
-    }
-}
-
-fn keys_text(ui: &Ui, served: &ServerInfo) -> String {
-    let addresses = served.addresses.len();
-    let next = (addresses > 1).then(|| {
-        let number = ui.views.join.address % addresses + 1;
         format!(
-            "{}: next address ({number} of {addresses})",
-            main_key(Action::Right)
+            "Nobody can join yet. Begin like this, and phones find a QR code here: {}",
+            self.serve_command()
         )
-    });
-    let people = (ui.class.state().places().count() > 0).then(|| {
-        let turns = if ui.class.state().names == NameVisibility::Hidden {
-            "show"
-        } else {
-            "hide"
+    }
+
+    /// Wraps paragraphs to `width`. An empty paragraph is a blank line.
+    fn text(&self, paragraphs: &[(String, ColourRole)], width: u16) -> Text<'static> {
+        let mut text = Text::default();
+        for (paragraph, role) in paragraphs {
+            if paragraph.is_empty() {
+                text.push_line(Line::default());
+                continue;
+            }
+            for line in wrap(paragraph, width) {
+                text.push_line(self.ui.styles().span(line, *role));
+            }
+        }
+        text
+    }
+
+    /// Returns the address and the code, for phones without a camera.
+    fn address_paragraphs(&self, server: &ServerInfo) -> Vec<(String, ColourRole)> {
+        let index = self.ui.views.join.address % server.addresses.len();
+        let mut paragraphs = vec![
+            ("To join by phone, open:".to_owned(), ColourRole::Dim),
+            (server.addresses[index].clone(), ColourRole::Title),
+        ];
+        if let Some(codes) = &server.codes {
+            paragraphs.push((format!("CODE {}", codes.join), ColourRole::Title));
+        }
+        paragraphs.push((String::new(), ColourRole::Text));
+        paragraphs
+    }
+
+    /// Returns how many have joined, or advice if nobody has.
+    fn status_paragraphs(
+        &self,
+        server: &ServerInfo,
+        class: &ClassState,
+    ) -> Vec<(String, ColourRole)> {
+        let mut paragraphs = Vec::new();
+        if class.is_full(&self.snapshot.view) {
+            let text = format!("All {MAX_CLIENTS} places for clients are taken.");
+            paragraphs.push((text, ColourRole::Trouble));
+        }
+        let is_empty = class.places().next().is_none();
+        if server.codes.is_none() {
+            let text = format!(
+                "Only this machine opens that. For phones begin with {}",
+                self.serve_command()
+            );
+            paragraphs.push((text, ColourRole::Trouble));
+        } else if is_empty {
+            let advice = "No phone comes? Guest networks often keep devices apart: try another \
+                          network, or a phone's hotspot. A firewall may be in the way, too.";
+            paragraphs.push(("Nobody has joined yet.".into(), ColourRole::Title));
+            paragraphs.push((advice.into(), ColourRole::Text));
+        }
+        if !is_empty {
+            paragraphs.push((places_text(class), ColourRole::Title));
+            paragraphs.extend(crowd_text(class).map(|text| (text, ColourRole::Text)));
+        }
+        paragraphs
+    }
+
+    fn key_lines(&self, server: &ServerInfo, class: &ClassState) -> Text<'static> {
+        let mut hints = Vec::new();
+        let addresses = server.addresses.len();
+        if addresses > 1 {
+            let number = self.ui.views.join.address % addresses + 1;
+            hints.push((
+                Action::Right,
+                format!("next address ({number} of {addresses})"),
+            ));
+        }
+        if class.places().next().is_some() {
+            let verb = if class.names == NameVisibility::Hidden {
+                "show"
+            } else {
+                "hide"
+            };
+            hints.push((Action::Names, format!("{verb} names")));
+            hints.push((Action::Delete, "take out the chosen one".to_owned()));
+        }
+        let styles = self.ui.styles();
+        let line = |(action, text): (Action, String)| {
+            Line::from(vec![
+                styles.span(main_key(action), ColourRole::Accent),
+                styles.span(format!(" {text}"), ColourRole::Dim),
+            ])
         };
-        let (names, delete) = (main_key(Action::Names), main_key(Action::Delete));
-        format!("{names}: {turns} names   {delete}: take out the chosen one")
-    });
-    [next, people]
-        .into_iter()
-        .flatten()
-        .collect::<Vec<_>>()
-        .join("   ")
+        hints.into_iter().map(line).collect()
+    }
+
+    /// Draws the names in columns, the newest first. Of several pages it shows the one with the selected name.
+    fn render_names(&self, class: &ClassState, area: Rect, buffer: &mut Buffer) {
+        let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
+        names.reverse();
+        if names.is_empty() || area.is_empty() {
+            return;
+        }
+        let selected = self.ui.views.join.selected.min(names.len() - 1);
+        let widest = names.iter().map(|name| name.width()).max().unwrap_or(0);
+        let width = cells(widest + SELECTION_MARK.width() + 1);
+        let columns = usize::from(area.width / width).max(1);
+        let rows = usize::from(area.height);
+        let mut first = selected - selected % (rows * columns);
+        let areas = Layout::horizontal(vec![Length(width); columns]).split(area);
+        let styles = self.ui.styles();
+        for (column, area) in names[first..].chunks(rows).zip(areas.iter()) {
+            let list = List::new(column.iter().copied())
+                .highlight_symbol(SELECTION_MARK)
+                .highlight_style(styles.style(ColourRole::Selected))
+                .highlight_spacing(HighlightSpacing::Always);
+            let mut state = ListState::default();
+            if (first..first + rows).contains(&selected) {
+                state.select(Some(selected - first));
+            }
+            StatefulWidget::render(list, *area, buffer, &mut state);
+            first += rows;
+        }
+    }
 }
 
 /// "3 have joined, 2 sessions are open". There is at least one place.
@@ -222,70 +296,4 @@ fn crowd_text(class: &ClassState) -> Option<String> {
         .filter_map(|(address, count)| Some((count, address?)))
         .max()?;
     (count > FEW_PLACES).then(|| format!("{count} of them come from {address}"))
-}
-
-/// The number of participants and sessions, and their names, the newest first. If there are none, hints.
-fn draw_participants(
-    paint: &mut Painter<'_>,
-    rows: &mut RemainingArea,
-    ui: &Ui,
-    snapshot: &Snapshot,
-) {
-    let class = ui.class.state();
-    if class.is_full(&snapshot.view) {
-        let text = format!("All {MAX_CLIENTS} places for clients are taken.");
-        draw_wrapped(paint, rows, &text, ColourRole::Stale);
-    }
-    let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
-    names.reverse();
-    if ui
-        .options
-        .server
-        .as_ref()
-        .is_some_and(|served| served.codes.is_none())
-    {
-        let preset = ui.preset.as_deref().unwrap_or("PRESET");
-        let text = format!(
-            "Only this machine opens that. For phones begin with laggard --serve=lan {preset}"
-        );
-        draw_wrapped(paint, rows, &text, ColourRole::Stale);
-    } else if names.is_empty() {
-        draw_wrapped(paint, rows, "Nobody has joined yet.", ColourRole::Title);
-        let check = "No phone comes? Guest networks often keep devices apart: try another network, or a phone's hotspot. A \
-                     firewall may be in the way, too.";
-        draw_wrapped(paint, rows, check, ColourRole::Text);
-    }
-    if names.is_empty() {
-        return;
-    }
-    draw_wrapped(paint, rows, &places_text(&class), ColourRole::Title);
-    if let Some(crowd) = crowd_text(&class) {
-        draw_wrapped(paint, rows, &crowd, ColourRole::Text);
-    }
-    let widest = names.iter().map(|name| name.width()).max().unwrap_or(0) + 3;
-    let columns = (usize::from(rows.0.width) / widest).max(1);
-    // Column by column. The page with the selected participant is shown.
-    let shown = usize::from(rows.0.height).max(1);
-    let first = ui.views.join.selected / (shown * columns) * (shown * columns);
-    for row in first..names.len().min(first + shown) {
-        let mut spans = Vec::new();
-        for (index, name) in names
-            .iter()
-            .enumerate()
-            .skip(row)
-            .step_by(shown)
-            .take(columns)
-        {
-            let is_selected = index == ui.views.join.selected;
-            let role = if is_selected {
-                ColourRole::Selected
-            } else {
-                ColourRole::Text
-            };
-            spans.push(Span::raw(paint.glyphs.mark(role)));
-            spans.push(paint.span(*name, role));
-            spans.push(Span::raw(" ".repeat(widest - 1 - name.width())));
-        }
-        paint.line(rows.take_top(1), 0, &Line::from(spans));
-    }
 }

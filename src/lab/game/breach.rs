@@ -1,0 +1,440 @@
+//! Why an attack works: one sentence about what happened in its run.
+//!
+//! The goal of the level decides which fact matters. Every sentence reports facts of the run's
+//! history and journal. Nothing is concluded from the settings.
+
+use std::sync::Arc;
+
+use super::{
+    log::{LogKind, run_log},
+    run::GameRun,
+    words::{client_name, time_text, write_value},
+};
+use crate::{
+    action::{
+        Condition, ExpectedOutcome, NodeFault, OperationCondition, OperationKind, ReplicaCondition,
+    },
+    base::{ClientId, KeyId, NodeId, RunPosition, SimTime, WriteId},
+    check::{Loss, LossReason, run_history::RunOperation},
+    data::{Value, Version},
+    lab::Timeline,
+    protocol::{
+        primary::{DiscardReason, ReplicationEvent},
+        sql::SqlEvent,
+    },
+    sentences::{fault_text, short_duration},
+    sim::{EventKind, Fact, OperationOutcome},
+};
+
+/// Returns why the won `run` reached its goal, without a capital letter or a full stop.
+pub(super) fn breach_text(run: &GameRun) -> Option<String> {
+    let mut goal = Vec::new();
+    collect_met_conditions(&run.level.reached, &run.timeline, &mut goal);
+    let breach = Breach {
+        timeline: &run.timeline,
+        goal,
+    };
+    breach
+        .failed_operation()
+        .or_else(|| breach.missing_value())
+        .or_else(|| breach.lost_write())
+        .or_else(|| breach.stale_read())
+        .or_else(|| breach.uninformed_primary())
+        .or_else(|| breach.late_write())
+        .or_else(|| last_event(run))
+}
+
+/// Collects the simple conditions within `goal` that hold.
+fn collect_met_conditions<'a>(
+    goal: &'a Condition,
+    timeline: &Timeline,
+    met: &mut Vec<&'a Condition>,
+) {
+    match goal {
+        Condition::All(parts) | Condition::Any(parts) => {
+            for part in parts.iter().filter(|part| timeline.meets(part)) {
+                collect_met_conditions(part, timeline, met);
+            }
+        }
+        _ => met.push(goal),
+    }
+}
+
+fn last_event(run: &GameRun) -> Option<String> {
+    let mut log = run_log(run).into_iter().rev();
+    let line = log.find(|line| matches!(line.kind, LogKind::Event(_)))?;
+    Some(format!("at {}, {}", time_text(line.at.at), line.text))
+}
+
+/// A run that has reached its goal.
+struct Breach<'a> {
+    timeline: &'a Timeline,
+    /// The parts of the goal that hold.
+    goal: Vec<&'a Condition>,
+}
+
+impl Breach<'_> {
+    /// Explains a goal that asks for an error.
+    fn failed_operation(&self) -> Option<String> {
+        let operation = self.goal.iter().find_map(|condition| match condition {
+            Condition::LastOperation {
+                kind,
+                client,
+                expected: OperationCondition::Outcome(ExpectedOutcome::Error),
+            } => self.last_operation(*kind, *client),
+            _ => None,
+        })?;
+        let client = client_name(operation.client, self.timeline);
+        let verb = operation.act.verb();
+        let node = self.name(*operation.contacts.last()?);
+        let returned = operation.returned?.at.at;
+        let time = time_text(returned);
+        Some(match operation.answer.as_ref()? {
+            OperationOutcome::TimedOut { received, required } => format!(
+                "{client}'s {verb} timed out after {}, because {node} had only {received} of the \
+                 {required} answers that it needs",
+                short_duration(returned.since(operation.invoked.at.at))
+            ),
+            OperationOutcome::PrimaryUnreachable => format!(
+                "{node} refused {client}'s {verb} at {time}, because it had heard nothing from \
+                 the primary for too long"
+            ),
+            _ => format!("{client}'s {verb} at {node} ended with an error at {time}"),
+        })
+    }
+
+    /// Explains a goal that asks for a standby that has stopped for good.
+    fn missing_value(&self) -> Option<String> {
+        let (node, value) = self.goal.iter().find_map(|condition| match condition {
+            Condition::Replica {
+                node,
+                expected: ReplicaCondition::Lacks(value),
+                ..
+            } => Some((*node, value)),
+            _ => None,
+        })?;
+        let (at, fault) = self.facts().rev().find_map(|fact| match fact.kind {
+            EventKind::Replication {
+                node: standby,
+                news: ReplicationEvent::Sql(SqlEvent::Failed(fault)),
+            } if standby == node => Some((fact.at.at, fault)),
+            _ => None,
+        })?;
+        Some(format!(
+            "{} lacks \"{value}\", and at {} it {}",
+            self.name(node),
+            time_text(at),
+            fault_text(fault, &self.timeline.simulation().names())
+        ))
+    }
+
+    /// Explains the loss of an acknowledged write.
+    fn lost_write(&self) -> Option<String> {
+        let losses = self.timeline.ledger().losses(self.timeline.simulation());
+        let loss = losses.iter().max_by_key(|loss| loss.write)?;
+        let confirmation = self.confirmation(loss.write)?;
+        let fate = match loss.reason {
+            LossReason::RolledBack | LossReason::StorageLost => self.discards(loss)?,
+            LossReason::ClockSkew => {
+                let winner = write_value(loss.dropped_for?.0, self.timeline)?;
+                format!(
+                    "a wrong clock gave the older \"{winner}\" the higher timestamp, so that won"
+                )
+            }
+            LossReason::TombstonePurged => self.resurrection(loss.key)?,
+            _ => format!("it was lost ({})", loss.why),
+        };
+        Some(format!("{confirmation}, but {fate}"))
+    }
+
+    /// Says how each replica that had a lost write gave it up.
+    fn discards(&self, loss: &Loss) -> Option<String> {
+        let mut holders = Vec::new();
+        let mut destroyed = Vec::new();
+        let mut crashed = Vec::new();
+        let mut followers = Vec::new();
+        for fact in self.facts() {
+            let (node, group) = match fact.kind {
+                EventKind::Stored { node, write, .. } if write == loss.write => {
+                    holders.push(node);
+                    continue;
+                }
+                EventKind::NodeFault {
+                    node,
+                    fault: NodeFault::Destroy,
+                    ..
+                } if holders.contains(&node) => {
+                    crashed.retain(|other| *other != node);
+                    (node, &mut destroyed)
+                }
+                EventKind::Discarded {
+                    node, write, why, ..
+                } if write == loss.write && !destroyed.contains(&node) => match why {
+                    DiscardReason::Crashed => (node, &mut crashed),
+                    DiscardReason::Resynced | DiscardReason::RolledBack => (node, &mut followers),
+                },
+                _ => continue,
+            };
+            if !group.contains(&node) {
+                group.push(node);
+            }
+        }
+        let groups = [
+            (destroyed, "lost it with the disk"),
+            (crashed, "had it only in memory and crashed"),
+            (
+                followers,
+                "threw it away to follow a primary that lacked it",
+            ),
+        ];
+        let fates: Vec<String> = groups
+            .iter()
+            .filter(|(nodes, _)| !nodes.is_empty())
+            .map(|(nodes, fate)| format!("{} {fate}", self.names(nodes)))
+            .collect();
+        if fates.is_empty() {
+            return None;
+        }
+        Some(fates.join(", and "))
+    }
+
+    /// Says how a deleted value came back.
+    fn resurrection(&self, key: KeyId) -> Option<String> {
+        let mut purged: Vec<(NodeId, SimTime)> = Vec::new();
+        for fact in self.facts() {
+            match fact.kind {
+                EventKind::Purged { node, key: of, .. } if of == key => {
+                    purged.push((node, fact.at.at))
+                }
+                EventKind::Stored {
+                    node,
+                    key: of,
+                    write,
+                    ..
+                } if of == key => {
+                    if let Some((_, at)) = purged.iter().find(|(other, _)| *other == node) {
+                        return Some(format!(
+                            "{} forgot the tombstone at {}, and got \"{}\" back at {}",
+                            self.name(node),
+                            time_text(*at),
+                            write_value(write, self.timeline)?,
+                            time_text(fact.at.at)
+                        ));
+                    }
+                }
+                _ => {}
+            }
+        }
+        None
+    }
+
+    /// Explains the last stale read, if the goal is about reads.
+    fn stale_read(&self) -> Option<String> {
+        if !self.goal.iter().any(|condition| is_about_reads(condition)) {
+            return None;
+        }
+        let read = self.operations().rfind(|read| read.staleness.is_some())?;
+        let missed = *read.staleness.as_ref()?.missing.last()?;
+        let mut nodes: Vec<NodeId> = read.answered.to_vec();
+        if nodes.is_empty() {
+            nodes.extend(read.contacts.last());
+        }
+        nodes.sort();
+        Some(format!(
+            "{}, but {}'s read at {} was answered by {}, which {}",
+            self.confirmation(missed)?,
+            client_name(read.client, self.timeline),
+            time_text(read.invoked.at.at),
+            self.names(&nodes),
+            self.absence(missed, &nodes, read.returned?.at)
+        ))
+    }
+
+    /// Says why `nodes` lacked `write` when they answered a read that ended at `answered`.
+    fn absence(&self, write: WriteId, nodes: &[NodeId], answered: RunPosition) -> String {
+        let before = || self.facts().filter(|fact| fact.at <= answered);
+        let was_destroyed = |node: &NodeId| {
+            before()
+                .skip_while(|fact| !is_storing(fact, *node, write))
+                .any(|fact| {
+                    matches!(fact.kind, EventKind::NodeFault { node: hit, fault: NodeFault::Destroy, .. }
+                        if hit == *node)
+                })
+        };
+        if nodes.iter().all(was_destroyed) {
+            return "had lost it with the disk".into();
+        }
+        if let [node] = nodes
+            && !before().any(|fact| is_storing(fact, *node, write))
+        {
+            return match self.facts().find(|fact| is_storing(fact, *node, write)) {
+                Some(fact) => format!("got it only at {}", time_text(fact.at.at)),
+                None => "had not got it".into(),
+            };
+        }
+        "did not have it".into()
+    }
+
+    /// Explains a write that a new primary accepted although it lacked an acknowledged write.
+    fn uninformed_primary(&self) -> Option<String> {
+        let (promoted, node) = self.facts().rev().find_map(|fact| match fact.kind {
+            EventKind::Replication {
+                node,
+                news: ReplicationEvent::BecamePrimary { .. },
+            } => Some((fact.at, node)),
+            _ => None,
+        })?;
+        let is_acknowledged = |write: &&RunOperation| {
+            write.accepted.is_some() && write.answer.as_ref().is_some_and(OperationOutcome::is_ok)
+        };
+        let writes = || self.operations().filter(is_acknowledged);
+        let first = writes().find(|write| write.invoked.at < promoted)?;
+        let second = writes().rfind(|write| write.invoked.at > promoted)?;
+        let missed = first.write()?;
+        let accepted_there = self
+            .facts()
+            .any(|fact| matches!(fact.kind, EventKind::Accepted { op, node: at, .. } if op == second.op && at == node));
+        if !accepted_there || self.facts().any(|fact| is_storing(fact, node, missed)) {
+            return None;
+        }
+        Some(format!(
+            "{} became a primary at {} without {}'s write, and then confirmed {}'s write",
+            self.name(node),
+            time_text(promoted.at),
+            client_name(first.client, self.timeline),
+            client_name(second.client, self.timeline)
+        ))
+    }
+
+    /// Explains a goal that asks for a value at a replica, by the write that brought it there.
+    fn late_write(&self) -> Option<String> {
+        self.goal.iter().find_map(|condition| match condition {
+            Condition::Replica {
+                node,
+                key,
+                expected: ReplicaCondition::Holds(value),
+            } => self.replacement(*node, *key, value),
+            _ => None,
+        })
+    }
+
+    fn replacement(&self, node: NodeId, key: KeyId, value: &Value) -> Option<String> {
+        let (at, write, over) = self.facts().rev().find_map(|fact| match fact.kind {
+            EventKind::Stored {
+                node: holder,
+                key: of,
+                write,
+                over,
+                ..
+            } if holder == node && of == key => Some((fact.at, write, over)),
+            _ => None,
+        })?;
+        let (operation, version) = self.write(write)?;
+        if version.value != *value {
+            return None;
+        }
+        let client = client_name(operation.client, self.timeline);
+        let mut text = format!(
+            "{client}'s \"{value}\", sent at {}, reached {} at {} and replaced \"{}\"",
+            time_text(operation.invoked.at.at),
+            self.name(node),
+            time_text(at.at),
+            write_value(over?.0, self.timeline)?
+        );
+        if let Some(returned) = operation.returned
+            && returned.at < at
+            && matches!(operation.answer, Some(OperationOutcome::TimedOut { .. }))
+        {
+            text = format!(
+                "{text}, although {client} had given up at {}",
+                time_text(returned.at.at)
+            );
+        }
+        Some(text)
+    }
+
+    /// Says which replicas stood behind the acknowledgement of `write`.
+    fn confirmation(&self, write: WriteId) -> Option<String> {
+        let (operation, version) = self.write(write)?;
+        let returned = operation.returned?.at;
+        let subject = if version.value.is_tombstone() {
+            "the delete".to_owned()
+        } else {
+            format!("\"{}\"", version.value)
+        };
+        let had_it = |node: &NodeId| {
+            self.facts()
+                .any(|fact| fact.at <= returned && is_storing(fact, *node, write))
+        };
+        let holders: Vec<NodeId> = self
+            .timeline
+            .simulation()
+            .node_ids()
+            .filter(had_it)
+            .collect();
+        let client = client_name(operation.client, self.timeline);
+        match holders[..] {
+            [] => Some(format!("{client} got an OK for {subject}")),
+            [node] if returned.at == operation.invoked.at.at => Some(format!(
+                "{} confirmed {subject} without waiting for another machine",
+                self.name(node)
+            )),
+            _ => Some(format!(
+                "{} had {subject} when {client} got the OK",
+                self.names(&holders)
+            )),
+        }
+    }
+
+    fn write(&self, write: WriteId) -> Option<(&RunOperation, &Arc<Version>)> {
+        let operation = self.operations().find(|it| it.write() == Some(write))?;
+        Some((operation, &operation.accepted.as_ref()?.version))
+    }
+
+    fn last_operation(
+        &self,
+        kind: OperationKind,
+        client: Option<ClientId>,
+    ) -> Option<&RunOperation> {
+        self.operations()
+            .filter(|it| it.act.kind() == kind && client.is_none_or(|client| it.client == client))
+            .max_by_key(|it| it.returned)
+    }
+
+    fn operations(&self) -> impl DoubleEndedIterator<Item = &RunOperation> {
+        self.timeline.history().operations.iter()
+    }
+
+    fn facts(&self) -> impl DoubleEndedIterator<Item = &Fact> {
+        self.timeline.journal().facts()
+    }
+
+    fn name(&self, node: NodeId) -> &str {
+        &self.timeline.simulation().scenario().replicas[node.index()].name
+    }
+
+    fn names(&self, nodes: &[NodeId]) -> String {
+        let names: Vec<&str> = nodes.iter().map(|node| self.name(*node)).collect();
+        match &names[..] {
+            [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+            _ => names.concat(),
+        }
+    }
+}
+
+fn is_about_reads(condition: &Condition) -> bool {
+    matches!(
+        condition,
+        Condition::LastRead(_)
+            | Condition::StaleReads(_)
+            | Condition::Violated { .. }
+            | Condition::LastOperation {
+                kind: OperationKind::Read,
+                ..
+            }
+    )
+}
+
+fn is_storing(fact: &Fact, node: NodeId, write: WriteId) -> bool {
+    matches!(fact.kind, EventKind::Stored { node: at, write: stored, .. } if at == node && stored == write)
+}

@@ -1,0 +1,59 @@
+//! The animation of the part of a story that a choice has set off.
+
+use crate::{
+    base::SimTime,
+    lab::{Timeline, game::GamePage},
+};
+
+/// The number of frames between two events.
+const FRAMES_PER_EVENT: u64 = 10;
+/// A stretch of the story with many events has fewer frames for each, and about this many in all.
+const MAX_FRAMES: u64 = 90;
+
+#[derive(Debug)]
+pub(super) struct StoryAnimation {
+    /// The run at the time of the present frame.
+    pub(super) timeline: Timeline,
+    /// The times of the remaining frames, the next one last.
+    frames: Vec<SimTime>,
+}
+
+impl StoryAnimation {
+    /// Returns the animation from `from` to the moment that `page` shows; `None` if no time passes.
+    ///
+    /// Each event takes the same time on the screen, because a level has milliseconds beside minutes.
+    pub(super) fn new(page: &GamePage<'_>, from: SimTime) -> Option<Self> {
+        let timeline = page.timeline()?;
+        let end = timeline.position();
+        let mut stops = vec![from];
+        stops.extend(
+            page.log()
+                .iter()
+                .map(|line| line.at.at)
+                .filter(|at| *at > from),
+        );
+        stops.push(end.at);
+        stops.dedup();
+        let frames_per_event = (MAX_FRAMES / stops.len() as u64).clamp(1, FRAMES_PER_EVENT);
+        let mut frames = Vec::new();
+        for pair in stops.windows(2) {
+            let stride = pair[1].since(pair[0]).0 / frames_per_event;
+            frames.extend((0..frames_per_event).map(|frame| SimTime(pair[0].0 + stride * frame)));
+        }
+        frames.reverse();
+        let mut animation = Self {
+            timeline: timeline.clone(),
+            frames,
+        };
+        animation.advance().then_some(animation)
+    }
+
+    /// Goes to the next frame. Returns false after the last one.
+    pub(super) fn advance(&mut self) -> bool {
+        let Some(time) = self.frames.pop() else {
+            return false;
+        };
+        self.timeline.seek_time(time);
+        true
+    }
+}

@@ -1,0 +1,64 @@
+//! The page on which the phones of a class join the game.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    text::{Line, Text},
+    widgets::Widget,
+};
+
+use super::{state::GameClass, text::TextWrapper};
+use crate::{lab::game::TextTone, terminal::theme::Styles, tui::qr_code::QrCodeWidget};
+
+/// The columns for the text beside the QR code.
+const MIN_TEXT_WIDTH: u16 = 34;
+
+pub(super) struct JoinPage<'a> {
+    pub(super) class: &'a GameClass,
+    /// The index of the server's address.
+    pub(super) address: usize,
+    pub(super) styles: Styles<'a>,
+}
+
+impl JoinPage<'_> {
+    fn paragraphs(&self) -> Vec<(TextTone, String)> {
+        let server = &self.class.server;
+        let address = server.addresses.get(self.address).cloned();
+        let access = match &server.codes {
+            Some(codes) => (TextTone::Goal, format!("Code: {}", codes.join)),
+            None => (TextTone::Failure, "Only this machine can open that.".into()),
+        };
+        let joined = self.class.room.state().present().count();
+        let invitation = "Phones vote on each move. Scan the code, or open:";
+        let onward = "Press Enter for the game. There Enter takes the choice with most votes.";
+        let mut paragraphs = vec![
+            (TextTone::Plain, invitation.into()),
+            (TextTone::Goal, address.unwrap_or_default()),
+            access,
+            (TextTone::Goal, format!("Joined: {joined}")),
+            (TextTone::Plain, onward.into()),
+        ];
+        if server.addresses.len() > 1 {
+            paragraphs.push((TextTone::Aside, "→ shows the next address.".into()));
+        }
+        paragraphs
+    }
+}
+
+impl Widget for JoinPage<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let url = self.class.server.join_url(self.address);
+        let mut beside = area;
+        if let Some(code) = QrCodeWidget::fit(&url, area, MIN_TEXT_WIDTH, self.styles) {
+            beside = code.area_beside(area);
+            code.render(area, buffer);
+        }
+        let wrapper = TextWrapper::new(self.styles, beside.width.saturating_sub(1));
+        let mut lines = Vec::new();
+        for (tone, text) in self.paragraphs() {
+            lines.push(Line::default());
+            lines.extend(wrapper.paragraph(tone, &text));
+        }
+        Text::from(lines).render(beside, buffer);
+    }
+}

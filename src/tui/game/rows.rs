@@ -1,0 +1,96 @@
+//! Shares the rows of a page among its parts.
+
+use ratatui::layout::{
+    Constraint::{Fill, Length},
+    Layout, Rect,
+};
+
+/// The rows that a list of choices keeps on the lowest screen.
+const MIN_MENU_ROWS: u16 = 3;
+/// The rows of a picture that has only names and values, and of one that also has clients.
+const SMALLEST_PICTURE: u16 = 2;
+const LOW_PICTURE: u16 = 7;
+
+/// A number of rows for each part of a page, from the top.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct PageRows {
+    pub(super) text: u16,
+    pub(super) picture: u16,
+    /// The player's moves and the last events.
+    pub(super) events: u16,
+    /// The verdict, the hint and the question.
+    pub(super) prompt: u16,
+    pub(super) menu: u16,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct PageAreas {
+    pub(super) text: Rect,
+    pub(super) picture: Rect,
+    pub(super) events: Rect,
+    pub(super) prompt: Rect,
+    pub(super) menu: Rect,
+}
+
+/// The rows that no part has taken yet.
+struct FreeRows(u16);
+
+impl FreeRows {
+    /// Raises `rows` towards `wanted`, as far as there are free rows.
+    fn grow(&mut self, rows: &mut u16, wanted: u16) {
+        let more = wanted.saturating_sub(*rows).min(self.0);
+        *rows += more;
+        self.0 -= more;
+    }
+
+    /// Takes one row for a gap if one is free and `is_wanted`.
+    fn gap(&mut self, is_wanted: bool) -> u16 {
+        let mut rows = 0;
+        self.grow(&mut rows, u16::from(is_wanted));
+        rows
+    }
+}
+
+impl PageRows {
+    /// Divides `area` among parts that want these rows. If rows are short, the question and its
+    /// choices come first. Rows that are left over go to the events.
+    pub(super) fn divide(self, area: Rect) -> PageAreas {
+        let mut free = FreeRows(area.height);
+        let mut rows = Self::default();
+        free.grow(&mut rows.menu, self.menu.min(1));
+        free.grow(&mut rows.prompt, self.prompt);
+        free.grow(&mut rows.menu, self.menu.min(MIN_MENU_ROWS));
+        free.grow(&mut rows.picture, self.picture.min(SMALLEST_PICTURE));
+        free.grow(&mut rows.text, self.text);
+        free.grow(&mut rows.picture, self.picture.min(LOW_PICTURE));
+        let has_picture = self.picture > 0;
+        let above_prompt = free.gap(!has_picture);
+        free.grow(&mut rows.menu, self.menu);
+        free.grow(&mut rows.events, self.events);
+        let above_picture = free.gap(has_picture);
+        free.grow(&mut rows.picture, self.picture);
+        let below_menu = free.gap(true);
+        let above_menu = free.gap(self.prompt > 0);
+        let below_events = free.gap(has_picture);
+        let events = if has_picture { Fill(1) } else { Length(0) };
+        let [text, _, picture, events, _, prompt, _, menu, _] = Layout::vertical([
+            Length(rows.text),
+            Length(above_picture),
+            Length(rows.picture),
+            events,
+            Length(above_prompt + below_events),
+            Length(rows.prompt),
+            Length(above_menu),
+            Length(rows.menu),
+            Length(below_menu),
+        ])
+        .areas(area);
+        PageAreas {
+            text,
+            picture,
+            events,
+            prompt,
+            menu,
+        }
+    }
+}

@@ -1,0 +1,130 @@
+//! The paragraphs, the log and the player's moves as styled lines.
+
+use ratatui::text::{Line, Span};
+
+use crate::{
+    lab::{
+        EventCategory,
+        game::{LogKind, LogLine, TextTone, time_text},
+    },
+    terminal::{
+        paint::wrap_words,
+        theme::{ColourRole, Styles},
+    },
+};
+
+/// Longer lines are hard to read.
+const MAX_TEXT_WIDTH: u16 = 110;
+/// The columns of a time in the log, with the gap behind it.
+const TIME_WIDTH: u16 = 9;
+pub(super) const MOVE_LABEL: &str = "your move: ";
+
+/// Wraps text to the width of a page.
+#[derive(Clone, Copy)]
+pub(super) struct TextWrapper<'a> {
+    styles: Styles<'a>,
+    width: u16,
+}
+
+impl<'a> TextWrapper<'a> {
+    pub(super) fn new(styles: Styles<'a>, width: u16) -> Self {
+        Self {
+            styles,
+            width: width.min(MAX_TEXT_WIDTH),
+        }
+    }
+
+    /// Returns the lines of a paragraph. Of a verdict, only the first sentence stands out.
+    pub(super) fn paragraph(self, tone: TextTone, text: &str) -> Vec<Line<'static>> {
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let role = match tone {
+            TextTone::Plain | TextTone::Hint => ColourRole::Text,
+            TextTone::Goal | TextTone::Success => ColourRole::Title,
+            TextTone::Failure => ColourRole::Trouble,
+            TextTone::Aside => ColourRole::Dim,
+        };
+        let lead = match tone {
+            TextTone::Success | TextTone::Failure => first_sentence(&text),
+            _ => &text,
+        };
+        let mut lead_words = lead.split_whitespace().count();
+        let mut lines = Vec::new();
+        for line in wrap(&text, self.width) {
+            let (lead, rest) = split_after_words(&line, lead_words);
+            lead_words -= lead.split_whitespace().count();
+            let rest = self.styles.span(rest, ColourRole::Text);
+            lines.push(Line::from(vec![self.styles.span(lead, role), rest]));
+        }
+        lines
+    }
+
+    /// Returns the lines of one entry of the log, the first of them behind its time.
+    pub(super) fn log_entry(self, entry: &LogLine) -> Vec<Line<'static>> {
+        let mut time = time_text(entry.at.at);
+        let mut lines = Vec::new();
+        for text in wrap(&entry.text, self.width.saturating_sub(TIME_WIDTH)) {
+            let column = format!("{time:<width$}", width = usize::from(TIME_WIDTH));
+            lines.push(Line::from(vec![
+                self.styles.span(column, ColourRole::Dim),
+                self.styles.span(text, log_role(entry)),
+            ]));
+            time.clear();
+        }
+        lines
+    }
+
+    /// Returns the last entries of `log` that fit into `rows`, without the minor ones and the moves.
+    pub(super) fn last_entries(self, log: &[LogLine], rows: usize) -> Vec<Line<'static>> {
+        let is_major =
+            |entry: &&LogLine| entry.kind != LogKind::Move && log_role(entry) != ColourRole::Dim;
+        let mut lines = Vec::new();
+        for entry in log.iter().rev().filter(is_major) {
+            let mut longer = self.log_entry(entry);
+            if !lines.is_empty() && lines.len() + longer.len() > rows {
+                break;
+            }
+            longer.append(&mut lines);
+            lines = longer;
+        }
+        lines.truncate(rows);
+        lines
+    }
+
+    /// Returns the line for a move that the picture does not show on a wire.
+    pub(super) fn move_line(self, text: &str) -> Line<'static> {
+        let label = self.styles.span(MOVE_LABEL, ColourRole::Trouble);
+        let room = self.width.saturating_sub(MOVE_LABEL.len() as u16);
+        let text = wrap_words(text, (room, room), 1, "…").concat();
+        Line::from(vec![label, Span::raw(text)])
+    }
+}
+
+fn wrap(text: &str, width: u16) -> Vec<String> {
+    if text.is_empty() {
+        return Vec::new();
+    }
+    wrap_words(text, (width, width), usize::MAX, "")
+}
+
+fn first_sentence(text: &str) -> &str {
+    let end = [". ", ": "].iter().filter_map(|mark| text.find(mark)).min();
+    end.map_or(text, |end| &text[..=end])
+}
+
+fn split_after_words(line: &str, words: usize) -> (&str, &str) {
+    let Some(last_word) = words.checked_sub(1) else {
+        return ("", line);
+    };
+    let blank = line.match_indices(' ').nth(last_word);
+    line.split_at(blank.map_or(line.len(), |(index, _)| index))
+}
+
+fn log_role(entry: &LogLine) -> ColourRole {
+    use EventCategory::{Acknowledged, Anomaly, Dropped, Failed, Read, StaleRead, Write};
+    match entry.kind {
+        LogKind::Move | LogKind::Event(StaleRead | Anomaly | Failed) => ColourRole::Trouble,
+        LogKind::Story => ColourRole::Title,
+        LogKind::Event(Write | Acknowledged | Read | Dropped) => ColourRole::Text,
+        LogKind::Event(_) => ColourRole::Dim,
+    }
+}
