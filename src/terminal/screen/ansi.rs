@@ -2,7 +2,7 @@
 //! move corrects a terminal that draws a glyph wider than we think. Colours and attributes (`SGR`) are sent only where they
 //! change, and reset at the end.
 
-use std::fmt::Write as _;
+
 
 use ratatui::{
     buffer::Cell,
@@ -25,6 +25,8 @@ const PLAIN: AnsiStyle = AnsiStyle {
     modifier: Modifier::empty(),
 };
 
+const CONTROL_SEQUENCE: &[u8] = b"\x1b[";
+
 /// Each modifier with its SGR parameter.
 const MODIFIERS: [(Modifier, u8); 9] = [
     (Modifier::BOLD, 1),
@@ -40,69 +42,99 @@ const MODIFIERS: [(Modifier, u8); 9] = [
 
 /// Writes cells with their columns and rows. The terminal must have its default style.
 pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = (u16, u16, &'a Cell)>) {
-    let (mut style, mut text) = (PLAIN, String::new());
+    let mut style = PLAIN;
     let mut cursor: Option<(u16, u16)> = None;
     for (x, y, cell) in cells {
-        // Writing to memory cannot fail.
-        let _ = match cursor {
-            Some(at) if at == (x, y) => Ok(()),
-            Some((_, row)) if row == y => write!(text, "\x1b[{}G", x + 1),
-            _ => write!(text, "\x1b[{};{}H", y + 1, x + 1),
-        };
+        match cursor {
+            Some(at) if at == (x, y) => {}
+            Some((_, row)) if row == y => write_sequence(out, &[x + 1], b'G'),
+            _ => write_sequence(out, &[y + 1, x + 1], b'H'),
+        }
         let next = AnsiStyle {
             foreground: cell.fg,
             background: cell.bg,
             modifier: visible_modifier(cell.modifier),
         };
-        write_style_change(&mut text, style, next);
+        write_style_change(out, style, next);
         style = next;
-        text.push_str(cell.symbol());
-        cursor = Some((x + u16::try_from(cell.symbol().width()).unwrap_or(1), y));
+        let symbol = cell.symbol();
+        out.extend_from_slice(symbol.as_bytes());
+        cursor = Some((x + u16::try_from(symbol.width()).unwrap_or(1), y));
     }
-    write_style_change(&mut text, style, PLAIN);
-    out.extend_from_slice(text.as_bytes());
+    write_style_change(out, style, PLAIN);
 }
 
 /// Changes from one style to another in one sequence.
-fn write_style_change(text: &mut String, from: AnsiStyle, to: AnsiStyle) {
+fn write_style_change(out: &mut Vec<u8>, from: AnsiStyle, to: AnsiStyle) {
     if from == to {
         return;
     }
+    out.extend_from_slice(CONTROL_SEQUENCE);
     if to == PLAIN {
-        text.push_str("\x1b[m");
+        out.push(b'm');
         return;
     }
-    let mut parts = Vec::new();
     // One parameter ends both bold and dim. So to remove a modifier, reset all and start again.
-    let kept = if to.modifier.contains(from.modifier) {
-        from
-    } else {
-        parts.push("0".to_owned());
-        PLAIN
-    };
-    let more = MODIFIERS
-        .into_iter()
-        .filter(|(modifier, _)| (to.modifier - kept.modifier).contains(*modifier));
-    parts.extend(more.map(|(_, parameter)| parameter.to_string()));
+    let mut kept = from;
+    if !to.modifier.contains(from.modifier) {
+        write_parameters(out, &[0]);
+        kept = PLAIN;
+    }
+    for (modifier, parameter) in MODIFIERS {
+        if (to.modifier - kept.modifier).contains(modifier) {
+            write_parameters(out, &[parameter.into()]);
+        }
+    }
     if kept.foreground != to.foreground {
-        parts.push(colour_parameters(to.foreground, 30));
+        write_colour(out, to.foreground, 30);
     }
     if kept.background != to.background {
-        parts.push(colour_parameters(to.background, 40));
+        write_colour(out, to.background, 40);
     }
-    let _ = write!(text, "\x1b[{}m", parts.join(";"));
+    end_sequence(out, b'm');
 }
 
-/// The SGR parameters of a colour. `base` is 30 for the foreground, 40 for the background.
-fn colour_parameters(colour: Color, base: u8) -> String {
+/// Writes the SGR parameters of a colour. `base` is 30 for the foreground, 40 for the background.
+fn write_colour(out: &mut Vec<u8>, colour: Color, base: u16) {
     match colour {
-        Color::Indexed(index) => format!("{};5;{index}", base + 8),
-        Color::Rgb(red, green, blue) => format!("{};2;{red};{green};{blue}", base + 8),
-        own => match ansi_index(own) {
-            None => base + 9,
-            Some(dark @ 0..8) => base + dark,
-            Some(bright) => base + 52 + bright,
+        Color::Indexed(index) => write_parameters(out, &[base + 8, 5, index.into()]),
+        Color::Rgb(red, green, blue) => {
+            write_parameters(out, &[base + 8, 2, red.into(), green.into(), blue.into()]);
         }
-        .to_string(),
+        named => {
+            let parameter = match ansi_index(named).map(u16::from) {
+                None => base + 9,
+                Some(dark @ 0..8) => base + dark,
+                Some(bright) => base + 52 + bright,
+            };
+            write_parameters(out, &[parameter]);
+        }
     }
+}
+
+fn write_sequence(out: &mut Vec<u8>, parameters: &[u16], command: u8) {
+    out.extend_from_slice(CONTROL_SEQUENCE);
+    write_parameters(out, parameters);
+    end_sequence(out, command);
+}
+
+/// Writes each parameter with a semicolon behind it.
+fn write_parameters(out: &mut Vec<u8>, parameters: &[u16]) {
+    for parameter in parameters {
+        write_number(out, *parameter);
+        out.push(b';');
+    }
+}
+
+/// Puts the letter of the command in the place of the last semicolon.
+fn end_sequence(out: &mut Vec<u8>, command: u8) {
+    out.pop_if(|byte| *byte == b';');
+    out.push(command);
+}
+
+fn write_number(out: &mut Vec<u8>, number: u16) {
+    if number >= 10 {
+        write_number(out, number / 10);
+    }
+    out.push(b'0' + (number % 10) as u8);
 }
