@@ -423,7 +423,11 @@ impl Canvas<'_> {
 
     fn draw_join_page(&mut self, area: Rect) {
         let [area, status] = Layout::vertical([Fill(1), Length(1)]).areas(area);
-        self.draw_old_definition(&views::JOIN, area);
+        let page = views::JoinPage {
+            ui: self.ui,
+            snapshot: self.snapshot,
+        };
+        page.render(area, self.buffer);
         self.draw_status(status);
     }
 

@@ -15,7 +15,7 @@ use super::ui::{SidePanel, Ui};
 
 pub(super) use compare::{ComparisonPicture, branch_candidates};
 pub(super) use definition::ViewDefinition;
-pub(super) use join::VIEW as JOIN;
+pub(super) use join::JoinPage;
 pub(super) use space_time::LaneLayout;
 pub(super) use states::ViewStates;
 pub use table::View;
@@ -33,7 +33,7 @@ pub(super) fn definition(view: View) -> &'static ViewDefinition {
 /// Returns the page, panel or view that gets keys first.
 pub(super) fn focused(ui: &Ui) -> &'static ViewDefinition {
     if ui.views.join.is_open {
-        &JOIN
+        &join::VIEW
     } else if ui.side_panel == SidePanel::Closed {
         definition(ui.view)
     } else {

@@ -2,8 +2,6 @@
 //! move corrects a terminal that draws a glyph wider than we think. Colours and attributes (`SGR`) are sent only where they
 //! change, and reset at the end.
 
-
-
 use ratatui::{
     buffer::Cell,
     style::{Color, Modifier},

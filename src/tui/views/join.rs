@@ -39,7 +39,6 @@ use super::definition::ViewDefinition;
 pub(crate) use state::JoinViewState;
 
 pub(crate) const VIEW: ViewDefinition = ViewDefinition {
-    draw: |paint, area, ui, snapshot| JoinPage { ui, snapshot }.render(area, paint.buffer),
     on_action: act,
     copy: |ui, _| {
         Some((
