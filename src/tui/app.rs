@@ -136,10 +136,6 @@ impl Application for App {
     }
 
     async fn changed(&mut self) {
-        if self.ui.views.operations.is_searching() {
-            self.is_outdated = true;
-            return;
-        }
         if self.is_moving() {
             return;
         }
@@ -166,10 +162,6 @@ impl Application for App {
     }
 
     fn frame_interval(&self) -> Duration {
-        // A search does a part of its work for each frame.
-        if self.ui.views.operations.is_searching() {
-            return Duration::from_millis(1);
-        }
         self.ui
             .options
             .motion

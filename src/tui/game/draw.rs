@@ -16,12 +16,12 @@ use super::{
     menu::ChoiceMenu,
     rows::PageRows,
     state::{DrawnAreas, GameScreen},
-    text::TextWrapper,
+    text::{MOVE_LABEL, TextWrapper},
 };
 use crate::{
     lab::{
         Snapshot,
-        game::{GamePage, ShownMove, TextTone, time_text},
+        game::{GamePage, TextTone, time_text},
     },
     terminal::{
         paint::{cells, clip},
@@ -189,15 +189,23 @@ impl PageWidget<'_> {
     fn render_story(&self, snapshot: &Snapshot, area: Rect, below: Rect, buffer: &mut Buffer) {
         let keys = snapshot.run.simulation().key_ids().collect();
         let mut picture = ClusterPicture::new(snapshot, self.styles).keys(keys);
-        let wrapper = TextWrapper::new(self.styles, below.width);
-        let mut lines = Vec::new();
-        for ShownMove { text, on_wire } in self.page.moves(&snapshot.run) {
-            match on_wire {
-                Some((message, note)) => picture = picture.message_note(message, note),
-                None => lines.push(wrapper.move_line(&text)),
-            }
+        let mut moves = self.page.moves(&snapshot.run);
+        let noted = moves.iter().rposition(|played| played.on_wire.is_some());
+        if let Some((message, note)) = noted.and_then(|index| moves[index].on_wire.as_ref()) {
+            picture = picture.message_note(*message, format!("{MOVE_LABEL}{note}"));
         }
         Widget::render(picture, area, buffer);
+        // A low picture has no wires, and then the move needs a line like any other.
+        if let Some(index) = noted
+            && shows_text(buffer, area, MOVE_LABEL)
+        {
+            moves.remove(index);
+        }
+        let wrapper = TextWrapper::new(self.styles, below.width);
+        let mut lines: Vec<_> = moves
+            .iter()
+            .map(|played| wrapper.move_line(&played.text))
+            .collect();
         let rows = usize::from(below.height).saturating_sub(lines.len());
         let log = self.page.log_until(snapshot.run.position());
         lines.extend(wrapper.last_entries(&log, rows));
@@ -260,4 +268,12 @@ impl PageWidget<'_> {
         line.render(left, buffer);
         quit.render(right, buffer);
     }
+}
+
+/// Returns true if a row of `area` has this text.
+fn shows_text(buffer: &Buffer, area: Rect, text: &str) -> bool {
+    area.rows().any(|row| {
+        let symbols: String = row.positions().map(|at| buffer[at].symbol()).collect();
+        symbols.contains(text)
+    })
 }
