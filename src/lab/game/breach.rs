@@ -121,7 +121,7 @@ impl Breach<'_> {
             _ => None,
         })?;
         Some(format!(
-            "{} lacks \"{value}\", and at {} it {}",
+            "{} lacks \"{value}\", and reported at {} that it {}",
             self.name(node),
             time_text(at),
             fault_text(fault, &self.timeline.simulation().names())
@@ -239,7 +239,6 @@ impl Breach<'_> {
         if nodes.is_empty() {
             nodes.extend(read.contacts.last());
         }
-        nodes.sort();
         Some(format!(
             "{}, but {}'s read at {} was answered by {}, which {}",
             self.confirmation(missed)?,
@@ -268,8 +267,11 @@ impl Breach<'_> {
             && !before().any(|fact| is_storing(fact, *node, write))
         {
             return match self.facts().find(|fact| is_storing(fact, *node, write)) {
-                Some(fact) => format!("got it only at {}", time_text(fact.at.at)),
-                None => "had not got it".into(),
+                Some(fact) if fact.at.at > answered.at => {
+                    let delay = short_duration(fact.at.at.since(answered.at));
+                    format!("received it only {delay} later")
+                }
+                _ => "had not received it".into(),
             };
         }
         "did not have it".into()
@@ -375,10 +377,9 @@ impl Breach<'_> {
         let client = client_name(operation.client, self.timeline);
         match holders[..] {
             [] => Some(format!("{client} got an OK for {subject}")),
-            [node] if returned.at == operation.invoked.at.at => Some(format!(
-                "{} confirmed {subject} without waiting for another machine",
-                self.name(node)
-            )),
+            [node] if returned.at == operation.invoked.at.at => {
+                Some(format!("{} confirmed {subject} at once", self.name(node)))
+            }
             _ => Some(format!(
                 "{} had {subject} when {client} got the OK",
                 self.names(&holders)
@@ -414,6 +415,8 @@ impl Breach<'_> {
     }
 
     fn names(&self, nodes: &[NodeId]) -> String {
+        let mut nodes = nodes.to_vec();
+        nodes.sort();
         let names: Vec<&str> = nodes.iter().map(|node| self.name(*node)).collect();
         match &names[..] {
             [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
