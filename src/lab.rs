@@ -3,6 +3,7 @@
 
 mod actor;
 mod awaited_event;
+mod cause;
 mod challenge_rules;
 pub mod chart;
 mod class_copy;
@@ -23,6 +24,7 @@ mod journal;
 mod laboratory;
 mod link;
 mod narrate;
+mod news;
 mod notification;
 mod observer_knowledge;
 mod paused_snapshot;
@@ -45,6 +47,7 @@ mod step_parts;
 mod suggested_values;
 mod time_precision;
 mod told_read;
+mod write_facts;
 
 pub use crate::{
     sentences::CallError,

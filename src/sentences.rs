@@ -13,6 +13,9 @@
 //! luck           when an anomaly was decided
 //! writes         what became of one write
 //! settings       a setting of the cluster and what its value means
+//! news           the latest notable event, for the caption
+//! causes         the cause of an anomaly in three steps, and the prices of changes
+//! write_words    words about one write that news and causes share
 //! advice         what to try next
 //! challenges     what a challenge allows and forbids
 //! status         what the laboratory answers to a request on its screen
@@ -22,12 +25,14 @@
 //! ```
 
 mod advice;
+mod causes;
 mod challenges;
 mod conditions;
 mod config;
 mod events;
 mod explanations;
 mod luck;
+mod news;
 mod operations;
 mod outcomes;
 mod partitions;
@@ -38,11 +43,15 @@ mod settings;
 mod sql;
 mod status;
 mod text;
+mod write_words;
 mod writes;
 
 pub use advice::{
-    Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, PAUSED_HINTS, SCRIPT_HINT, Tip,
-    actions_left_text, goal_reached_text, lost_write_text,
+    Advice, AfterRecovery, GOAL_MISSED, GOAL_NEEDS_TIME, Tip, actions_left_text, goal_reached_text,
+};
+pub use causes::{
+    Cause, CauseStep, Confirmation, LongerWaits, Question, ReadSource, StepKind, StepPart,
+    change_name, change_title, price_text,
 };
 pub use challenges::{ForbiddenCommand, SAVE_ANSWER, challenge_text};
 pub use conditions::{condition_text, step_text};
@@ -54,6 +63,9 @@ pub use explanations::{
     read_text, repair_text,
 };
 pub use luck::{LUCK_OFFER, LuckFinding, luck_heading, luck_text};
+pub use news::{
+    Contents, Headline, Laggard, MissedWrite, News, Totals, fog_headline, split_first_sentence,
+};
 pub use operations::{anomaly_text, answer_text, request_text, standing_text};
 pub use outcomes::{
     OutcomeText, effect_text, guarantee_abbreviation, outcome_name, outcome_text,
@@ -73,6 +85,7 @@ pub use text::{
     capitalize, guarantee_text, list_text, short_duration, split_version_name, values_text,
     version_text, versions_text,
 };
+pub use write_words::{ConflictRule, CopyState, LossCause, WriteKind, WriteWords};
 pub use writes::{WriteEnding, WriteFinding};
 
 #[cfg(test)]

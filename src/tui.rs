@@ -15,13 +15,16 @@
 mod act;
 pub mod app;
 
+mod caption;
 mod cluster;
 mod coach;
 pub mod draw;
 pub mod find;
+mod flow;
 mod fog;
 pub mod game;
 mod header;
+mod key_line;
 mod knobs;
 mod lesson_menu;
 mod letters;
@@ -33,6 +36,7 @@ pub mod picture;
 pub mod plate;
 mod qr_code;
 pub mod registry;
+mod replica_fields;
 mod resume;
 mod save;
 mod scale;

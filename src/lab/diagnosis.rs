@@ -32,6 +32,7 @@ use crate::{
     action::Command,
     base::{MessageId, NodeId},
     scenario::PresetChange,
+    sentences::LongerWaits,
     statistics::CureRanking,
 };
 
@@ -54,6 +55,7 @@ pub type DeliveryPreviews = BTreeMap<MessageId, String>;
 pub struct TestedChange {
     pub change: PresetChange,
     pub result: ChangeResult,
+    pub waits: LongerWaits,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -218,12 +220,17 @@ impl Diagnosis {
             let Poll::Ready(result) = replay.advance(target, left) else {
                 return;
             };
+            let waits = replay.longer_waits(target);
             let change = self.replay.take().map(|replay| replay.change);
             if let (Some(change), Some(result)) = (change, result) {
                 if let ChangeResult::Prevented(_) = result {
                     self.changes.retain(|other| !change.covers(other));
                 }
-                self.findings.tried.push(TestedChange { change, result });
+                self.findings.tried.push(TestedChange {
+                    change,
+                    result,
+                    waits,
+                });
             }
             return;
         } else if let (Some(change), Some(target)) = (self.changes.pop_front(), &self.target) {

@@ -40,6 +40,26 @@ pub struct Explanation {
     /// The read that it is about.
     pub read: Option<OperationId>,
     pub is_about_anomaly: bool,
+    pub subject: Option<DiagnosisSubject>,
+    /// The first of `lines`, which need no experiment.
+    pub facts: Vec<String>,
+    /// What will repair the replica, unless time alone does.
+    pub repair: Option<String>,
+    /// The results of the experiments so far.
+    pub tried: Vec<TestedChange>,
+    /// The experiment under way.
+    pub trying: Option<String>,
+}
+
+impl Explanation {
+    /// Returns the number of entries to choose from: each prevention, and the list of all changes.
+    pub fn choice_count(&self) -> usize {
+        if self.tried.is_empty() {
+            0
+        } else {
+            self.preventions.len() + 1
+        }
+    }
 }
 
 /// Tries each of the first messages on their way: what would it do if it arrived now?
@@ -93,6 +113,11 @@ impl Narrator<'_> {
             DiagnosisSubject::Overwrite(_) => {}
         }
         let names = self.timeline.simulation().names();
+        let facts = lines.clone();
+        let repair = match &findings.repair {
+            None | Some(RepairPlan::ByItself(_)) => None,
+            Some(plan) => Some(repair_text(plan, &names)),
+        };
         lines.extend(
             findings
                 .repair
@@ -125,6 +150,11 @@ impl Narrator<'_> {
             cures: findings.cures.clone(),
             read,
             is_about_anomaly,
+            subject: Some(subject.clone()),
+            facts,
+            repair,
+            tried: findings.tried.clone(),
+            trying: findings.trying.clone(),
         }
     }
 

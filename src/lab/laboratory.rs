@@ -149,6 +149,7 @@ impl Laboratory {
         Snapshot {
             focus_changes: self.focus_changes,
             explained: self.diagnoses.explained,
+            explains_latest: self.diagnoses.explains_latest,
             explanation: self.diagnoses.explanation(&self.timeline),
             told_read: self.diagnoses.told_read,
             convergence_plan: self.diagnoses.convergence_plan(),
@@ -320,7 +321,8 @@ impl Laboratory {
             Request::Switch(index) => self.start_rewrite(self.timeline.prepare_switch(index)),
             Request::Frame => {}
             Request::Comparison(with) => self.compare_with(with),
-            Request::Explain(about) => self.diagnoses.explained = about,
+            Request::Explain(about) => self.diagnoses.explain(about),
+            Request::ExplainLatest(node, key) => self.diagnoses.explain_latest(node, key),
             Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
             Request::ToggleLuckCurve => self.toggle_luck_survey(),
             Request::Reload(..) if IS_WEB_PAGE => {}

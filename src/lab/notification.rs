@@ -34,6 +34,7 @@ impl StatusMessage {
                 | Self::RunsDiffer(_)
                 | Self::StaleRead
                 | Self::StaleReadReached(_)
+                | Self::LostWrite
         )
     }
 }

@@ -59,6 +59,8 @@ pub enum LaboratoryRequest {
     Switch(usize),
     /// Tries what would help this replica with this key, and explains it in every snapshot; or none.
     Explain(Option<(NodeId, KeyId)>),
+    /// As [`Self::Explain`], but explains the latest anomaly whenever there is one.
+    ExplainLatest(NodeId, KeyId),
     /// Plays the changes of the present explanation under many seeds.
     TryCures,
     /// Finds out when the explained anomaly was decided, or else the last one; or ends that.
@@ -76,10 +78,10 @@ pub enum LaboratoryRequest {
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
-        use LaboratoryRequest::{CancelReplay, Explain, Frame, ToggleLuckCurve, TryCures};
+        use LaboratoryRequest::{CancelReplay, Explain, ExplainLatest, Frame, ToggleLuckCurve, TryCures};
         !matches!(
             self,
-            CancelReplay | Frame | Explain(_) | TryCures | ToggleLuckCurve
+            CancelReplay | Frame | Explain(_) | ExplainLatest(..) | TryCures | ToggleLuckCurve
         )
     }
 }

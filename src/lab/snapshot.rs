@@ -37,6 +37,7 @@ use super::{
     observer_knowledge::{Observer, ObserverKnowledge},
     snapshot_cache::{AnswerCache, SnapshotCache},
     step_focus::answering_step,
+    told_read::anomaly_to_explain,
 };
 
 #[derive(Debug, Clone)]
@@ -70,6 +71,8 @@ pub struct Snapshot {
     pub verdicts: LazyValue<Vec<PropertyVerdict>>,
     /// The replica and the key that a request asked about, and the answer in sentences.
     pub explained: Option<(NodeId, KeyId)>,
+    /// The explanation is about the latest anomaly, if there is one.
+    pub explains_latest: bool,
     pub explanation: Explanation,
     /// The read that the script just judged, or that just ended.
     pub told_read: Option<ToldRead>,
@@ -270,6 +273,7 @@ impl Snapshot {
             events: cache.events.of(timeline),
             verdicts: verdicts_on_demand(&run, ConsistencyChecker::default()),
             explained: None,
+            explains_latest: false,
             explanation: Explanation::default(),
             told_read: None,
             convergence_plan: None,
@@ -357,6 +361,16 @@ impl Snapshot {
     /// The number of lost writes by key, forgotten ones included.
     pub fn lost_writes(&self) -> Vec<(KeyId, u64)> {
         self.run.ledger().lost_by_key(&self.losses)
+    }
+
+    /// Returns the replica and the key of the anomaly or the read that a question "why?" is about now.
+    pub fn place_to_explain(&self) -> Option<(NodeId, KeyId)> {
+        let anomaly = anomaly_to_explain(&self.run, self.told_read);
+        let read = self
+            .told_read
+            .filter(|read| anomaly.as_ref().is_none_or(|it| it.op == Some(read.op)));
+        read.map(|read| (read.node, read.key))
+            .or_else(|| anomaly.map(|anomaly| (anomaly.node, anomaly.key)))
     }
 
     /// The number of anomalies up to the playhead, and on the whole line.

@@ -3,7 +3,11 @@
 use std::sync::{Arc, Mutex};
 
 use super::{Timeline, chart::DiagramCache, events::EventLineCache, freshness::ForecastCache};
-use crate::timeline::KnowledgeReplay;
+use crate::{
+    base::{KeyId, RunPosition, SimTime},
+    sentences::News,
+    timeline::KnowledgeReplay,
+};
 
 #[derive(Debug, Default)]
 pub(super) struct SnapshotCache {
@@ -19,6 +23,16 @@ pub(super) struct AnswerCache {
     pub(super) forecasts: ForecastCache,
     pub(super) diagrams: DiagramCache,
     pub(super) knowledge: KnowledgeReplay,
+    pub(super) busy_news: Option<BusyNews>,
+}
+
+/// The caption of a busy run, which stays for a while so that people can read it.
+#[derive(Debug)]
+pub(super) struct BusyNews {
+    /// The generation of the timeline, the focused key and the last fault.
+    pub(super) key: (u64, KeyId, Option<RunPosition>),
+    pub(super) at: SimTime,
+    pub(super) news: News,
 }
 
 /// One copy is published, a reader still has the one before it, and the third is free.

@@ -1,12 +1,12 @@
-//! The read that people mean when they ask why: the one that the script just judged, or the one that just ended.
+//! What people mean when they ask why: the latest anomaly, or the read that the script just judged.
 
 use std::sync::Arc;
 
-use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject};
+use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject, freshness::find_conflicts};
 use crate::{
     action::KeyOperation,
     base::{KeyId, NodeId, OperationId},
-    check::Anomaly,
+    check::{Anomaly, AnomalyKind},
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -15,6 +15,8 @@ pub struct ToldRead {
     /// The replica that answered. Routing and redirection may lead away from the client's own.
     pub node: NodeId,
     pub key: KeyId,
+    /// The present sentence of the script is about it.
+    pub is_judged: bool,
 }
 
 impl ToldRead {
@@ -26,6 +28,7 @@ impl ToldRead {
             op,
             node: *operation.contacts.last()?,
             key: operation.key,
+            is_judged: false,
         })
     }
 
@@ -69,4 +72,40 @@ impl ToldRead {
             DiagnosisSubject::Anomaly,
         )
     }
+}
+
+/// Returns the anomaly that a question without a subject is about: that of the told read, or else
+/// the latest one. Returns `None` if a conflict or a read that the script judged is newer.
+pub(super) fn anomaly_to_explain(
+    timeline: &Timeline,
+    told: Option<ToldRead>,
+) -> Option<Arc<Anomaly>> {
+    if let Some(read) = told
+        && let DiagnosisSubject::Anomaly(anomaly) = read.subject(timeline)
+        && anomaly.op == Some(read.op)
+    {
+        return Some(anomaly);
+    }
+    let anomalies = timeline.ledger().anomalies();
+    let last = anomalies.iter().next_back()?;
+    let mut in_step = anomalies.in_step(last.at.step);
+    let latest = in_step
+        .find(|anomaly| anomaly.kind == AnomalyKind::LostWrite)
+        .unwrap_or(last);
+    // A lost write is the reason why a fresh read returns another value than the class expected.
+    if let Some(read) = told
+        && read.is_judged
+        && (latest.kind != AnomalyKind::LostWrite || latest.key != read.key)
+    {
+        return None;
+    }
+    let mut newer_writes = timeline
+        .ledger()
+        .records(latest.key)
+        .filter(|record| record.accepted > latest.at);
+    let has_newer_conflict = newer_writes.next().is_some()
+        && find_conflicts(timeline, latest.key)
+            .iter()
+            .any(Option::is_some);
+    (!has_newer_conflict).then(|| Arc::clone(latest))
 }

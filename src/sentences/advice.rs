@@ -1,9 +1,5 @@
-//! What to try next: one line that begins with the keys to press. Its caller clips names and values, so that it fits 77
-//! columns.
-
-use std::fmt;
-
-use unicode_width::UnicodeWidthStr as _;
+//! What to try next: one sentence that begins with the keys to press. Its caller clips names and
+//! values, so that it fits a row of 78 columns.
 
 use crate::{
     action::{NodeFault, ReadConsistency},
@@ -13,22 +9,14 @@ use crate::{
 
 use Tip::{
     AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ChangeClient,
-    ContinueScript, DeliverHeldMessage, EndSplitBrain, ExplainStaleRead, FindLoss, FirstWrite,
-    Follow, Heal, HealAndCompare, HealForStrong, HealOrWrite, InspectFalseBelief, Isolate,
-    IsolateAndWatch, IsolateForTwoClients, Promote, PromoteBeyond, ReachWriteRegion,
-    ReadBeforeCatchUp, ReadInRegion, ReadRouted, Recover, Repair, ReplaceData, RestartOne, Run,
-    RunUntilAgreed, StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone,
-    WriteAs, WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition,
-    WriteForwarded, WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
+    ContinueScript, DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal,
+    HealAndCompare, HealForStrong, HealOrWrite, InspectFalseBelief, Isolate, IsolateAndWatch,
+    IsolateForTwoClients, Promote, PromoteBeyond, ReachWriteRegion, ReadBeforeCatchUp,
+    ReadInRegion, ReadRouted, Recover, Repair, ReplaceData, RestartOne, Run, RunUntilAgreed,
+    StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAs,
+    WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition, WriteForwarded,
+    WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
 };
-
-/// Behind the advice while the clock is paused and messages are on their way: the first that fits.
-pub const PAUSED_HINTS: [&str; 2] = [
-    "   (paused: space lets time run)",
-    "   (paused: space runs)",
-];
-/// Behind the advice until the script of the preset has begun.
-pub const SCRIPT_HINT: &str = "   (n: its story)";
 
 /// The next thing to try.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,13 +32,9 @@ pub enum Tip {
     BeginLesson {
         minutes: u32,
     },
-    // Sentences said so far, and all of them.
-    ContinueScript(usize, usize),
+    ContinueScript,
     WriteInPast,
-    // With the progress of a script that has begun.
-    ExplainStaleRead {
-        script: Option<(usize, usize)>,
-    },
+    ExplainStaleRead,
     Recover {
         fault: NodeFault,
         replica: String,
@@ -67,10 +51,10 @@ pub enum Tip {
     WriteOnThisSide(String),
     WriteBehindPartition(String),
     WriteAcross,
-    // A client, as in the next two: the one to write as, then the one that has written so far.
+    // A client, as in the next: the one to write as, then the one that has written so far.
     WriteAs(String),
     ChangeClient(String),
-    IsolateForTwoClients(String),
+    IsolateForTwoClients,
     Repair(String),
     DeliverHeldMessage,
     StopLoss,
@@ -95,10 +79,7 @@ pub enum Tip {
         role: &'static str,
         by_election: bool,
     },
-    EndSplitBrain {
-        by: Box<Self>,
-        role: &'static str,
-    },
+
     WriteWithMajority {
         primary: String,
         far: String,
@@ -145,184 +126,165 @@ pub enum AfterRecovery {
 }
 
 impl Advice {
-    /// The key, if the selected replica needs no change first.
-    pub fn key_here(&self) -> Option<&'static str> {
-        self.select.is_none().then(|| parts(&self.tip).0)
+    /// Returns the name of the command that the advice is about.
+    pub fn command(&self) -> &'static str {
+        parts(&self.tip).0
     }
-}
 
-impl fmt::Display for Advice {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    /// Returns the sentence. `key` is the key of [`Self::command`], or `:name` if it has none.
+    pub fn text(&self, key: &str) -> String {
+        let purpose = parts(&self.tip).1;
         match &self.select {
-            Some((index @ 0..9, _)) => write!(f, "{} then ", index + 1)?,
-            Some((_, name)) => write!(f, "go to {name}, ")?,
-            None => {}
+            Some((index @ 0..9, _)) => format!("Press {}, then {key} to {purpose}.", index + 1),
+            Some((_, name)) => format!("At {name}, press {key} to {purpose}."),
+            None if key.starts_with(':') => format!("Type {key} to {purpose}."),
+            None => format!("Press {key} to {purpose}."),
         }
-        let (key, text) = parts(&self.tip);
-        if key.starts_with(':') {
-            return write!(f, "type {key} to {text}");
-        }
-        write!(f, "{key}: {text}")
     }
 }
 
-/// The key, and the sentence behind it.
+/// Returns the name of the command, and what it is for.
 #[expect(clippy::too_many_lines, reason = "one arm for each tip")]
 fn parts(tip: &Tip) -> (&'static str, String) {
+    const RUN_UNTIL_AGREED: &str = "run-until-converged";
     match tip {
-        BeginLesson { minutes } => ("n", format!("begin the lesson, {minutes} minutes")),
-        ContinueScript(said, all) => ("n", format!("go on with the story ({said}/{all})")),
-        WriteInPast => (
-            "w",
-            "write here, in the past: a branch begins   space replays   End returns".into(),
+        BeginLesson { minutes } => (
+            "tell-on",
+            format!("begin the lesson, which takes {minutes} minutes"),
         ),
-        ExplainStaleRead {
-            script: Some((said, all)),
-        } => (
-            "e",
-            format!("why was that read stale?   n: go on with the story ({said}/{all})"),
-        ),
-        ExplainStaleRead { script: None } => (
-            "e",
-            "why was that read stale?   g: run until all agree   space: let time run".into(),
-        ),
+        ContinueScript => ("tell-on", "go on with the story".into()),
+        WriteInPast => ("write", "write in the past, which begins a branch".into()),
+        ExplainStaleRead => ("explain", "see why that read was stale".into()),
         Recover {
             fault,
             replica,
             then,
         } => {
-            let info = fault.info();
+            let name = fault.info().name;
             let then = match then {
-                AfterRecovery::HandlesQueue => "then it handles what waits".into(),
+                AfterRecovery::HandlesQueue => String::new(),
                 AfterRecovery::GetsHints { holder, one: true } => {
-                    format!("{holder} hands its hint back")
+                    format!("; {holder} keeps a hint for it")
                 }
-                AfterRecovery::GetsHints { holder, .. } => format!("{holder} hands its hints back"),
-                AfterRecovery::IsEmpty => "it comes back empty".into(),
-                AfterRecovery::KeepsDisk => "its disk is kept".into(),
+                AfterRecovery::GetsHints { holder, .. } => format!("; {holder} keeps hints for it"),
+                AfterRecovery::IsEmpty => "; it comes back empty".into(),
+                AfterRecovery::KeepsDisk => " from its disk".into(),
             };
-            (info.key, format!("{} {replica}; {then}", info.name))
+            (name, format!("{name} {replica}{then}"))
         }
-        ReadRouted(client) => (
-            "r",
-            format!("read as {client}; its route picks the replica   :session changes it"),
+        ReadRouted(client) => ("read", format!("read where the route of {client} leads")),
+        InspectFalseBelief { by, about } => (
+            "inspect",
+            format!("see that {by} wrongly believes {about} down"),
         ),
-        InspectFalseBelief { by, about } => {
-            ("Enter", format!("{by} believes {about} down, yet it is up"))
-        }
-        HealOrWrite => (
-            "P",
-            "heal; or w: write, and see which replicas get it".into(),
-        ),
-        HealAndCompare => ("P", "heal, and see which write survives".into()),
-        WriteOnThisSide(at) => ("w", format!("write on this side too, at {at}")),
-        WriteBehindPartition(at) => ("w", format!("write at {at}, behind the partition")),
-        WriteAcross => ("w", "write across the partition too".into()),
-        WriteAs(client) => (
-            "w",
-            format!("write as {client}; a lost write needs two clients"),
-        ),
+        HealOrWrite => ("heal", "heal, or write and see who gets it".into()),
+        HealAndCompare => ("heal", "heal, and see which write survives".into()),
+        WriteOnThisSide(at) => ("write", format!("write on this side too, at {at}")),
+        WriteBehindPartition(at) => ("write", format!("write at {at}, behind the partition")),
+        WriteAcross => ("write", "write across the partition too".into()),
+        WriteAs(client) => ("write", format!("write as {client} on the other side")),
         ChangeClient(client) => (
-            "i",
+            "client",
             format!("be another client; {client} alone loses no write"),
         ),
-        IsolateForTwoClients(client) => (
-            "p",
-            format!("isolate again; only {client} wrote, and a lost write needs two clients"),
+        IsolateForTwoClients => (
+            "isolate",
+            "cut a replica off, and write as two clients".into(),
         ),
         Repair(replica) => (
-            "f",
-            format!("repair {replica}; it will not catch up by itself"),
+            "repair-now",
+            format!("repair {replica}, which will not catch up by itself"),
         ),
-        DeliverHeldMessage => ("d", "deliver the message that you hold".into()),
-        StopLoss => (":link-faults", "let no link lose anything".into()),
-        Heal => ("P", "heal the partition".into()),
-        ReadBeforeCatchUp(at) => ("r", format!("read at {at} before it catches up")),
+        DeliverHeldMessage => ("messages", "deliver the message that you hold".into()),
+        StopLoss => ("link-faults", "stop the links from losing messages".into()),
+        Heal => ("heal", "heal the partition".into()),
+        ReadBeforeCatchUp(at) => ("read", format!("read at {at} before it catches up")),
         WriteAgain => (
-            "w",
+            "write",
             "write again; nothing else that was tried makes them agree".into(),
         ),
-        RunUntilAgreed => ("g", "run until all replicas agree".into()),
-        SwitchBranch => (":branches", "go over to the branch you left".into()),
-        FindLoss(value) => (",", format!("step back and see how {value} was lost")),
-        FirstWrite(write, at) => ("w", format!("{write} at the selected replica ({at})")),
-        WriteAlone => ("w", "write again; one replica alone never disagrees".into()),
-        Isolate(replica) => ("p", format!("isolate {replica}; then write on both sides")),
-        Run => ("space", "let time run".into()),
-        TryFaults(replica) => (
-            "w",
-            format!("write   x: partition a link   c: crash {replica}   ?: keys"),
+        RunUntilAgreed => (RUN_UNTIL_AGREED, "run until all replicas agree".into()),
+        SwitchBranch => ("branches", "return to the branch that you left".into()),
+        FindLoss(value) => (
+            "step-back",
+            format!("step back and see how {value} was lost"),
         ),
-        Promote => (":promote", "make it primary; no primary is up".into()),
-        PromoteBeyond(old) => (":promote", format!("make it primary; {old} will not know")),
-        RestartOne => ("C", "restart one; every replica is down".into()),
+        FirstWrite(write, at) => ("write", format!("{write} at {at}")),
+        WriteAlone => (
+            "write",
+            "write again; one replica alone never disagrees".into(),
+        ),
+        Isolate(replica) => (
+            "isolate",
+            format!("cut {replica} off, then write on both sides"),
+        ),
+        Run => ("pause", "let time run".into()),
+        TryFaults(replica) => ("crash", format!("crash {replica}, then write elsewhere")),
+        Promote => ("promote", "promote it, because no primary is up".into()),
+        PromoteBeyond(old) => (
+            "promote",
+            format!("promote it; {old} is cut off, and will not know"),
+        ),
+        RestartOne => ("restart", "restart a replica; all are down".into()),
         AwaitFailover { role, by_election } => {
             let how = if *by_election {
                 "the members may elect"
             } else {
                 "the monitors may promote"
             };
-            ("g", format!("run on; no {role} is up, and {how} one"))
+            (RUN_UNTIL_AGREED, format!("run on; {how} a new {role}"))
         }
-        EndSplitBrain { by, role } => {
-            let (key, text) = parts(by);
-            (key, format!("{text}; two believe that they are {role}"))
+        WriteWithMajority { primary, far } => {
+            ("write", format!("write at {primary}; {far} will miss it"))
         }
-        WriteWithMajority { primary, far } => (
-            "w",
-            format!("write at {primary}; {far} misses it   P: heal"),
-        ),
         WriteAtIsolated(primary) => (
-            "w",
-            format!("write at {primary}, isolated; then wait for a failover"),
+            "write",
+            format!("write at {primary}, then wait for a failover"),
         ),
-        WriteAtPrimary => ("w", "write at the primary; a replica refuses".into()),
+        WriteAtPrimary => ("write", "write at the primary; a replica refuses".into()),
         WriteThenRead(primary) => (
-            "w",
+            "write",
             format!("write at {primary}, the primary; then read elsewhere"),
         ),
         IsolateAndWatch(server) => (
-            "p",
-            format!("isolate {server}; then write, and watch the reported lag"),
+            "isolate",
+            format!("cut {server} off, then write and watch its lag"),
         ),
         AdministerDatabase(server) => (
-            "f",
-            format!("see what you can do; the database on {server} is down"),
+            "repair-now",
+            format!("administer the database on {server}, which is down"),
         ),
         AwaitPatroni => (
-            ":faster",
-            "wait less; Patroni may start or promote a primary".into(),
+            "faster",
+            "run faster; Patroni may start or promote a primary".into(),
         ),
         CancelCommit(primary) => (
-            "f",
-            format!("cancel the commit that waits at {primary}; or let it wait"),
+            "repair-now",
+            format!("cancel the commit that waits at {primary}"),
         ),
-        Follow { server, primary } => (
-            "f",
-            format!("tell {server} to follow {primary}; nobody else will"),
-        ),
+        Follow { server, primary } => ("repair-now", format!("tell {server} to follow {primary}")),
         ReplaceData { server, primary } => (
-            "f",
+            "repair-now",
             format!("give {server} the data of {primary}; it is stuck"),
         ),
         ReachWriteRegion(region) => (
-            "P",
+            "heal",
             format!("heal; a write here goes to {region}, behind the partition"),
         ),
         HealForStrong(region) => (
-            "P",
-            format!("heal; strong: no write succeeds while {region} is isolated"),
+            "heal",
+            format!("heal; no strong write succeeds while {region} is cut off"),
         ),
         WriteToBound(region) => (
-            "w",
-            format!("write until {region} is as far behind as allowed   P: heal"),
+            "write",
+            format!("write until {region} is as far behind as allowed"),
         ),
         WriteBeforeHeal(region) => (
-            "w",
-            format!("write; {region} gets it after the partition   P: heal"),
+            "write",
+            format!("write; {region} gets it after the partition"),
         ),
         WriteForwarded(region) => (
-            "w",
+            "write",
             format!("write here; {region} takes all writes, and gets it first"),
         ),
         ReadInRegion {
@@ -332,9 +294,9 @@ fn parts(tip: &Tip) -> (&'static str, String) {
         } => {
             let promise = match (bound, level) {
                 (None, ReadConsistency::Strong) => {
-                    "lacks a write; strong is strong within it only".into()
+                    "lacks a write, and strong holds per region".into()
                 }
-                (None, _) => "lacks a write that another region has acknowledged".into(),
+                (None, _) => "lacks an acknowledged write".into(),
                 (_, ReadConsistency::Strong) => {
                     "lacks a write; a strong read must not miss it".into()
                 }
@@ -349,20 +311,8 @@ fn parts(tip: &Tip) -> (&'static str, String) {
                 }
                 (_, ReadConsistency::Eventual) => "is behind, and eventual promises nothing".into(),
             };
-            ("r", format!("read; {region} {promise}"))
+            ("read", format!("read; {region} {promise}"))
         }
-    }
-}
-
-/// A lost write, and the write that replicas kept instead, if there is one.
-pub fn lost_write_text(lost: &str, winner: Option<&str>, why: &str, width: usize) -> String {
-    let lost_to = winner.map_or_else(String::new, |winner| format!(" to {winner}"));
-    let short = format!("{lost} LOST{lost_to}: {why}");
-    let long = format!("{short}; yet it had been acknowledged");
-    if winner.is_none() || long.width() <= width {
-        long
-    } else {
-        short
     }
 }
 
@@ -376,15 +326,9 @@ pub fn goal_reached_text(needed: usize, best: usize) -> String {
     }
 }
 
-/// The actions left to reach a goal, in full and short.
-pub fn actions_left_text(left: usize) -> (String, String) {
-    match left {
-        0 => ("u: take one back   n: a hint".into(), "u: back".into()),
-        _ => (
-            format!("{} left   n: a hint", pluralize(left as u64, "action")),
-            format!("{left} left"),
-        ),
-    }
+/// Returns how many actions are left to reach a goal.
+pub fn actions_left_text(left: usize) -> String {
+    format!("({} left)", pluralize(left as u64, "action"))
 }
 
 /// The user has no action left, and the run will reach the goal by itself.

@@ -75,6 +75,8 @@ pub enum StatusMessage {
     StaleReadReached(String),
     #[error("{0}")]
     RunsDiffer(String),
+    #[error("a lost write stopped the clock")]
+    LostWrite,
 
     #[error(transparent)]
     Refused(#[from] CommandError),

@@ -272,12 +272,9 @@ fn tips() -> Vec<Tip> {
     let bound = Some((5, SECOND));
     vec![
         Tip::BeginLesson { minutes: 5 },
-        Tip::ContinueScript(3, 9),
+        Tip::ContinueScript,
         Tip::WriteInPast,
-        Tip::ExplainStaleRead {
-            script: Some((3, 9)),
-        },
-        Tip::ExplainStaleRead { script: None },
+        Tip::ExplainStaleRead,
         recover(AfterRecovery::HandlesQueue),
         recover(AfterRecovery::GetsHints {
             holder: ams.clone(),
@@ -324,10 +321,7 @@ fn tips() -> Vec<Tip> {
             role: "primary",
             by_election: true,
         },
-        Tip::EndSplitBrain {
-            by: Box::new(Tip::Heal),
-            role: "primary",
-        },
+        Tip::IsolateForTwoClients,
         Tip::WriteThenRead(ams.clone()),
         Tip::IsolateAndWatch(nyc.clone()),
         Tip::AdministerDatabase(nyc.clone()),
@@ -600,41 +594,20 @@ fn every_sentence() {
         },
     ));
     part("Settings", texts);
-    let tip = |tip| Advice { select: None, tip }.to_string();
+    let tip = |tip| Advice { select: None, tip }.text("k");
     let mut advice: Vec<String> = tips().into_iter().map(tip).collect();
-    advice.extend(
-        [Tip::WriteAs, Tip::ChangeClient, Tip::IsolateForTwoClients]
-            .map(|of| tip(of("ann".into()))),
-    );
+    advice.extend([Tip::WriteAs, Tip::ChangeClient].map(|of| tip(of("ann".into()))));
     for index in [1, 11] {
         advice.push(
             Advice {
                 select: Some((index, "lon".into())),
                 tip: Tip::WriteAcross,
             }
-            .to_string(),
+            .text("w"),
         );
     }
-    advice.extend(
-        PAUSED_HINTS
-            .iter()
-            .chain([&SCRIPT_HINT])
-            .map(|hint| hint.trim().to_owned()),
-    );
-    advice.push(lost_write_text(
-        "jam (w1)",
-        Some("fig (w2)"),
-        "concurrent, last write wins",
-        200,
-    ));
-    advice.push(lost_write_text(
-        "jam (w1)",
-        None,
-        "its tombstone was forgotten",
-        200,
-    ));
     advice.extend([goal_reached_text(3, 3), goal_reached_text(4, 3)]);
-    advice.extend([actions_left_text(1).0, actions_left_text(0).0]);
+    advice.push(actions_left_text(1));
     advice.extend([GOAL_NEEDS_TIME, GOAL_MISSED].map(str::to_owned));
     part("What to try next", advice);
     part(

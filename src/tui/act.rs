@@ -10,6 +10,7 @@
 
 mod cluster;
 mod copy;
+mod explanation;
 mod lanes;
 mod lesson;
 mod look;
@@ -20,7 +21,7 @@ mod time;
 mod typing;
 
 use super::{
-    registry::{self, Action, ActionGroup},
+    registry::Action,
     ui::{
         ActionResult, CommandPlan, Effect, FogMode, ListKind, PromptKind, SidePanel, Ui,
         WatchNotice, next_removal, next_write, palette_entries, preset_entries, session_entries,
@@ -45,6 +46,7 @@ impl Ui {
         {
             return Vec::new();
         }
+        self.close_explanation_before(action);
         if self.question.dismiss(action, snapshot) {
             return Vec::new();
         }
@@ -55,7 +57,7 @@ impl Ui {
             return self.refuse_action(why);
         }
         let view = self.view;
-        self.close_finished_explanation(action, snapshot);
+
         let mut effects = self
             .dispatch(action, snapshot)
             .unwrap_or_else(|why| self.refuse_action(why));
@@ -72,18 +74,6 @@ impl Ui {
         effects
     }
 
-    /// Once the explained replica is fresh again, the next command closes the explanation: the events get its room.
-    fn close_finished_explanation(&mut self, action: Action, snapshot: &Snapshot) {
-        let group = registry::entry(action).map(|entry| entry.group);
-        let is_command = matches!(group, Some(ActionGroup::Data | ActionGroup::Faults));
-        if self.side_panel == SidePanel::Explanation
-            && is_command
-            && !snapshot.is_stale(self.selection.replica)
-        {
-            self.side_panel = SidePanel::Closed;
-        }
-    }
-
     #[cfg_attr(
         not(test),
         expect(clippy::enum_glob_use, reason = "its arms name every action")
@@ -97,6 +87,11 @@ impl Ui {
             && let Some(result) = self.on_settings_action(action, snapshot)
         {
             return result;
+        }
+        if !self.overlay.is_open()
+            && let Some(effects) = self.on_panel_action(action, snapshot)
+        {
+            return Ok(effects);
         }
         // The table can be scrolled while its filter is typed.
         let scrolls = self.is_filtering() && matches!(action, Up | Down);
@@ -154,7 +149,6 @@ impl Ui {
             Answer(_) | Hands(_) | MoreHands | FewerHands | VoteAgain | Reveal => {
                 self.on_question_action(action, snapshot)?
             }
-            Inspect if self.offers_cures(snapshot) => self.open_cures(snapshot),
             Explain => self.toggle_explanation(snapshot),
             Inspect => self.toggle_side_panel(SidePanel::Inspector),
             Filter => self.open_filter(),

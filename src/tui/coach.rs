@@ -1,4 +1,4 @@
-//! Chooses the line of advice from the snapshot: always one, always for this moment. `sentences::Advice` has the words.
+//! Chooses what to try next, for the caption and the key line. `sentences::Advice` has the words.
 //!
 //! ```text
 //! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides, by two clients
@@ -9,84 +9,63 @@ mod partition;
 mod replication;
 mod sql;
 
-use unicode_width::UnicodeWidthStr;
-
 use crate::{
     action::KeyOperation,
-    base::{NodeId, WriteId},
+    base::NodeId,
     check::Loss,
-    data::KeyState,
-    lab::{
-        EventCategory, GoalAttempt, GoalProgress, LessonPrompt, Snapshot, diagnosis::RepairPlan,
-    },
+    lab::{EventCategory, Snapshot, diagnosis::RepairPlan},
     sentences::{
-        self, Advice,
+        Advice,
         Tip::{
             self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite,
             InspectFalseBelief, Isolate, IsolateForTwoClients, ReadBeforeCatchUp, ReadRouted, Run,
             RunUntilAgreed, SwitchBranch, TryFaults, WriteAgain, WriteAlone, WriteInPast,
         },
-        lost_write_text,
     },
     terminal::paint::clip,
 };
 
 use super::{
+    registry::{self, Action, KeymapLayer},
     sql_status::SqlStatus,
-    ui::{Overlay, SidePanel, Ui, next_write},
+    ui::{SidePanel, Ui, next_write},
 };
 use replication::{about_repair, advise, advise_at, clip_name, name, recover};
 
-/// The columns of a line of advice: a terminal has 80, and its mark takes 3.
-pub(super) const MAX_WIDTH: usize = 77;
-
-/// The advice in words, with the keys that let time run and begin the script if these are to be pressed soon.
+/// Returns the advice as a sentence.
 pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
-    let script = &snapshot.script;
-    let not_started = script.next == 0 && script.steps > 0 && snapshot.events.is_empty();
-    if not_started && let Some(lesson) = &snapshot.scenario.lesson {
-        return advise(BeginLesson {
-            minutes: lesson.minutes,
-        })
-        .to_string();
-    }
-    let mut text = choose_advice(ui, snapshot).to_string();
-    let is_paused =
-        !snapshot.is_running() && (!snapshot.view.messages.is_empty() || is_applying(snapshot));
-    let hints: &[&str] = match (is_paused, not_started) {
-        (true, _) if text.contains("space") => &[],
-        (true, _) => &sentences::PAUSED_HINTS,
-        (false, true) => &[sentences::SCRIPT_HINT],
-        (false, false) => &[],
-    };
-    text.push_str(
-        hints
-            .iter()
-            .find(|hint| text.width() + hint.width() <= MAX_WIDTH)
-            .unwrap_or(&""),
-    );
-    text
+    let advice = choose_advice(ui, snapshot);
+    let key = registry::named(advice.command())
+        .and_then(|action| registry::key_in(KeymapLayer::Main, action));
+    advice.text(&key.unwrap_or_else(|| format!(":{}", advice.command())))
 }
 
 fn is_applying(snapshot: &Snapshot) -> bool {
     SqlStatus::all(snapshot).any(SqlStatus::is_applying)
 }
 
-/// The key that the advice begins with; `None` if another replica must be selected first.
-pub(super) fn advised_key(ui: &Ui, snapshot: &Snapshot) -> Option<&'static str> {
-    choose_advice(ui, snapshot).key_here()
+/// Returns the action that the advice names; `None` if another replica must be selected first.
+pub(super) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
+    let advice = choose_advice(ui, snapshot);
+    if advice.select.is_some() {
+        return None;
+    }
+    registry::named(advice.command())
 }
 
 fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
-    let advice = snapshot
-        .is_in_past()
-        .then(|| advise(WriteInPast))
-        .or_else(|| about_stale_read(ui, snapshot))
-        .or_else(|| {
-            Some(advise(
-                script_progress(snapshot).map(|(said, all)| ContinueScript(said, all))?,
-            ))
-        })
+    if let Some(lesson) = &snapshot.scenario.lesson
+        && is_before_story(snapshot)
+    {
+        return advise(BeginLesson {
+            minutes: lesson.minutes,
+        });
+    }
+    if snapshot.is_in_past() {
+        return advise(WriteInPast);
+    }
+    let advice = about_stale_read(ui, snapshot)
+        .or_else(|| is_within_story(snapshot).then(|| advise(ContinueScript)))
         .or_else(|| about_outage(ui, snapshot))
         .or_else(|| about_route(ui, snapshot))
         .or_else(|| sql::about_sql(ui, snapshot))
@@ -113,17 +92,17 @@ fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .is_some_and(|event| event.category == EventCategory::StaleRead);
     let is_stale = snapshot.is_stale(ui.selection.replica);
     let is_open = ui.side_panel == SidePanel::Explanation;
-    (!snapshot.is_running() && is_newest && is_stale && !is_open).then(|| {
-        advise(ExplainStaleRead {
-            script: script_progress(snapshot),
-        })
-    })
+    (!snapshot.is_running() && is_newest && is_stale && !is_open).then(|| advise(ExplainStaleRead))
 }
 
-/// Sentences said and all of them, in the middle of a script.
-fn script_progress(snapshot: &Snapshot) -> Option<(usize, usize)> {
-    let script = &snapshot.script;
-    (script.next > 0 && script.upcoming.is_some()).then_some(script.prompt_counts)
+/// Returns true if the preset has a script, and nothing has happened yet.
+pub(super) fn is_before_story(snapshot: &Snapshot) -> bool {
+    snapshot.script.next == 0 && snapshot.script.steps > 0 && snapshot.events.is_empty()
+}
+
+/// Returns true if the script has begun and has steps left.
+pub(super) fn is_within_story(snapshot: &Snapshot) -> bool {
+    snapshot.script.next > 0 && snapshot.script.upcoming.is_some()
 }
 
 fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
@@ -217,8 +196,8 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
         Tip::IsolateAndWatch(selected)
     } else if tally.partition == 0 {
         Isolate(selected)
-    } else if let Some(client) = partition::only_writer(snapshot) {
-        IsolateForTwoClients(client)
+    } else if partition::has_one_writer(snapshot) {
+        IsolateForTwoClients
     } else if snapshot.is_running() {
         TryFaults(selected)
     } else {
@@ -233,127 +212,4 @@ fn lost_value(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
         return value;
     }
     format!("{}={value}", clip(snapshot.key_name(loss.key), width, "~"))
-}
-
-/// A silently lost write in one sentence, if possible of at most `width` columns.
-pub(super) fn describe_lost_write(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
-    let value_of = |write: WriteId| {
-        let held = snapshot
-            .view
-            .replicas
-            .iter()
-            .flat_map(|replica| &replica.held);
-        let known = snapshot
-            .operations
-            .operations
-            .iter()
-            .rev()
-            .filter_map(|it| it.accepted.as_ref());
-        let mut versions = held
-            .flat_map(KeyState::versions)
-            .chain(known.map(|accepted| &accepted.version));
-        versions
-            .find(|version| version.id == write)
-            .map(|version| clip(&version.value.to_string(), 12, "~"))
-    };
-    let winner = loss.dropped_for.map(|(winner, ..)| match value_of(winner) {
-        Some(value) => format!("{value} ({winner})"),
-        None => winner.to_string(),
-    });
-    let write = format!("{} ({})", lost_value(snapshot, loss, 12), loss.write);
-    lost_write_text(&write, winner.as_deref(), &loss.why, width)
-}
-
-/// What the preset says to the class, a question with its answers.
-pub(super) fn prompt_text(said: &LessonPrompt) -> String {
-    let LessonPrompt::Question { question, choices } = said else {
-        return said.text().to_owned();
-    };
-    let choices = choices
-        .iter()
-        .map(|choice| format!("{}) {}", choice.letter, choice.text));
-    [question.to_string()]
-        .into_iter()
-        .chain(choices)
-        .collect::<Vec<_>>()
-        .join("   ")
-}
-
-/// What the preset's script said last, with the key that goes on.
-pub(super) struct Narration {
-    pub(super) text: String,
-    pub(super) progress: String,
-    /// The same where there is little room.
-    pub(super) short: String,
-}
-
-/// The goal that the class tries to reach, and the commands left for it.
-fn attempt_narration(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Narration {
-    let (goal, allowed) = (&attempt.goal, snapshot.scenario.allowed_actions.as_deref());
-    let task = allowed.map_or_else(
-        || goal.text.to_string(),
-        |allowed| sentences::challenge_text(&goal.text, allowed),
-    );
-    let (left, text) = match attempt.progress() {
-        GoalProgress::Reached(needed) => {
-            let text = sentences::goal_reached_text(needed, goal.actions);
-            let (progress, short) = if allowed.is_some() {
-                sentences::SAVE_ANSWER
-            } else {
-                (ui.next_lesson_label(), "n")
-            };
-            return Narration {
-                text,
-                progress: progress.into(),
-                short: short.into(),
-            };
-        }
-        GoalProgress::ActionsLeft(left) => (left, &*task),
-        GoalProgress::NeedsTime => (0, sentences::GOAL_NEEDS_TIME),
-        GoalProgress::Missed => (0, sentences::GOAL_MISSED),
-    };
-    let (progress, short) = sentences::actions_left_text(left);
-    let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
-    let text = hint.map_or_else(|| text.to_owned(), |hint| format!("A hint: {hint}"));
-    Narration {
-        text,
-        progress,
-        short,
-    }
-}
-
-pub(super) fn narration(ui: &Ui, snapshot: &Snapshot) -> Option<Narration> {
-    if let Some(attempt) = &snapshot.goal_attempt {
-        return Some(attempt_narration(attempt, ui, snapshot));
-    }
-    let script = &snapshot.script;
-    let text = match (script.said.as_ref()?, &script.claim_result) {
-        // It stands below the picture.
-        (LessonPrompt::Question { .. }, _)
-            if matches!(ui.overlay, Overlay::Question) && !ui.is_big() =>
-        {
-            "What do you expect?".into()
-        }
-        (LessonPrompt::Text(text), _) if script.changed_by_user => {
-            format!("You changed this run. The story says: {text}")
-        }
-        (LessonPrompt::Text(text), Some((_, false))) => {
-            format!("This run went another way. The story says: {text}")
-        }
-        (said, _) => said.text().to_owned(),
-    };
-    let (said, all) = script.prompt_counts;
-    let (progress, short) = match &script.upcoming {
-        Some(_) => (
-            format!("n: go on ({said}/{all})"),
-            format!("n ({said}/{all})"),
-        ),
-        None if snapshot.scenario.lesson.is_some() => ("n: what to remember".into(), "n".into()),
-        None => ("the end of the script".into(), "the end".into()),
-    };
-    Some(Narration {
-        text,
-        progress,
-        short,
-    })
 }

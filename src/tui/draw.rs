@@ -35,9 +35,11 @@ use crate::{
 };
 
 use super::{
+    caption::{self, Caption},
     cluster::ClusterPicture,
     fog::FogPicture,
     header::Header,
+    key_line::KeyLine,
     panels,
     tab_bar::TabBar,
     ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
@@ -56,7 +58,6 @@ const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
 const LOW_CARDS: u16 = 2;
 /// A tab with fewer rows than this has no cards above it.
 const MIN_TAB_HEIGHT: u16 = 6;
-const MIN_CAPTION_HEIGHT: u16 = 2;
 
 /// Draws one frame. Returns the position of the cursor while the user types.
 pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
@@ -176,7 +177,7 @@ impl Canvas<'_> {
             Some(panel) => self.draw_panel(panel, below),
             None => self.draw_caption(below),
         }
-        if is_live && panel != Some(Panel::Prompt) {
+        if is_live && panel.is_some_and(|panel| panel != Panel::Prompt) {
             self.draw_status(status);
         }
         if has_tab_bar {
@@ -256,38 +257,25 @@ impl Canvas<'_> {
 
     /// Returns the rows that the caption wants. A long caption grows upwards.
     fn caption_height(&self, width: u16) -> u16 {
-        if let Some(export) = self.ui.export {
-            return export.sentence;
-        }
-        let area = Rect {
-            width,
-            ..self.buffer.area
-        };
-        panels::advice_rows(area, self.ui, self.snapshot).max(MIN_CAPTION_HEIGHT)
+        let reserved = self.ui.export.map_or(0, |export| export.sentence);
+        Caption::new(self.ui, self.snapshot)
+            .height(width)
+            .max(reserved)
     }
 
     fn draw_caption(&mut self, area: Rect) {
-        self.paint(|paint, ui, snapshot| panels::draw_advice(paint, area, ui, snapshot));
+        Caption::new(self.ui, self.snapshot).render(area, self.buffer);
     }
 
-    /// Draws the answer to the last key into the blank row below the caption or the panel.
+    /// Draws the answer to the last key into the blank row below a panel, which hides the caption.
     fn draw_status(&mut self, area: Rect) {
-        let snapshot = self.snapshot;
-        if self.ui.status.line.is_some()
-            || snapshot.replay_status.is_some()
-            || snapshot.run_until.is_some()
-        {
-            self.paint(|paint, ui, snapshot| panels::draw_status_line(paint, area, ui, snapshot));
+        if let Some(notice) = caption::notice(self.ui, self.snapshot) {
+            notice.render(area, self.buffer);
         }
     }
 
     fn draw_key_line(&mut self, area: Rect) {
-        self.paint(|paint, ui, snapshot| {
-            let others = std::mem::take(&mut ui.frame.hints);
-            panels::draw_key_hints(paint, area, ui, snapshot);
-            panels::draw_warning(paint, area, ui);
-            ui.frame.hints.extend(others);
-        });
+        KeyLine::new(self.ui, self.snapshot).render(area, self.buffer, &mut self.frame);
     }
 
     /// Returns the panel that is shown. A prompt comes first, and a side panel covers a question until it is closed.
@@ -321,9 +309,9 @@ impl Canvas<'_> {
 
             Panel::Settings => panels::SettingsPanel::height(width),
 
-            Panel::Explanation => self.old_details_height(width),
+            Panel::Explanation => WhyPanel::new(self.ui, self.snapshot).height(width),
 
-            Panel::Details => self.old_details_height(width),
+            Panel::Details => DetailsPanel::new(self.ui, self.snapshot).height(width),
         }
     }
 
@@ -368,22 +356,11 @@ impl Canvas<'_> {
     }
 
     fn draw_explanation(&mut self, area: Rect) {
-        self.draw_details(area);
+        WhyPanel::new(self.ui, self.snapshot).render(area, self.buffer);
     }
 
     fn draw_details(&mut self, area: Rect) {
-        let [rule, below] = Layout::vertical([Length(1), Fill(1)]).areas(area);
-        self.paint(|paint, ui, snapshot| {
-            panels::draw_details_panel(paint, (rule, below), ui, snapshot)
-        });
-    }
-
-    fn old_details_height(&mut self, width: u16) -> u16 {
-        cells(
-            self.paint(|paint, ui, snapshot| {
-                panels::detail_lines(paint, width, ui, snapshot).len()
-            }) + 1,
-        )
+        DetailsPanel::new(self.ui, self.snapshot).render(area, self.buffer, &mut self.frame);
     }
 
     fn list_height(&self, width: u16) -> u16 {

@@ -98,8 +98,10 @@ impl Repl {
             ReplCommand::Why(node) => {
                 if let Some(node) = node {
                     self.pick(node, &snapshot);
+                    self.explain(say);
+                } else {
+                    self.run_action(Action::Explain, "", &snapshot, say);
                 }
-                self.run_action(Action::Explain, "", &snapshot, say);
             }
             ReplCommand::Act(action, arguments) => {
                 self.run_action(action, arguments, &snapshot, say);

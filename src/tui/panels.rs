@@ -1,9 +1,9 @@
-//! The panels around the cluster: advice, events, details, overlays, hints.
+//! The panels below the cards, and the lists that cover them.
 
 mod cures;
 mod details;
+mod explanation;
 mod footer;
-mod header;
 mod help;
 mod list;
 mod parts;
@@ -14,14 +14,9 @@ mod summary_page;
 mod watch_notice;
 
 pub(super) use cures::draw_cures;
-pub(super) use details::{
-    detail_lines, draw_details_panel, selected_replica_details, selected_replica_summary,
-};
-pub(super) use footer::{
-    draw_events, draw_key_hints, draw_status_line, draw_warning, event_glyph, events_title,
-    status_text,
-};
-pub(super) use header::{advice_rows, draw_advice, sentence_rows};
+pub(super) use details::DetailsPanel;
+pub(super) use explanation::WhyPanel;
+pub(super) use footer::{draw_events, event_glyph, events_title};
 pub(super) use help::HelpPage;
 pub(super) use list::ListPanel;
 pub(super) use prompt::PromptPanel;

@@ -15,9 +15,8 @@ use crate::{
 };
 
 use super::{
-    coach,
+    caption::{prompt_text, sentence_rows},
     draw::draw,
-    panels::sentence_rows,
     ui::{ExportLayout, Toggle, Ui, View},
 };
 
@@ -40,7 +39,7 @@ impl RenderOptions {
     }
 
     pub fn prompt_rows(self, said: &LessonPrompt) -> u16 {
-        sentence_rows(&coach::prompt_text(said), self.size.width)
+        sentence_rows(&prompt_text(said), self.size.width)
     }
 }
 

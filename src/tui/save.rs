@@ -19,13 +19,17 @@ use crate::{
     },
 };
 
-use super::{coach, panels::sentence_rows, picture::render_for_export, ui::Ui};
+use super::{
+    caption::{prompt_text, sentence_rows},
+    picture::render_for_export,
+    ui::Ui,
+};
 
 /// Saves the screen as SVG; gives the confirmation.
 pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result<String, String> {
     let at = snapshot.view.position.at;
     let title = format!("laggard: {} at {at}", snapshot.scenario.title);
-    let said = snapshot.script.said.as_ref().map(coach::prompt_text);
+    let said = snapshot.script.said.as_ref().map(prompt_text);
     let rows = said.map_or(0, |text| sentence_rows(&text, size.width));
     let buffer = render_for_export(ui, &snapshot.clone().without_future(), size, rows);
     let picture = svg::svg(&buffer, ui.theme.kind, &title);

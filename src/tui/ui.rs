@@ -268,16 +268,25 @@ impl Ui {
         published.with_focus(self.selection.key(published))
     }
 
-    /// The request that makes the laboratory explain what the side panel is open on, unless it does already.
+    /// Returns the request that makes the laboratory explain what the panel is open on, unless it does already.
     pub(crate) fn explanation_request(&self, snapshot: &Snapshot) -> Option<LaboratoryRequest> {
-        let wanted = (self.side_panel == SidePanel::Explanation)
-            .then_some((self.selection.replica, snapshot.focus));
-        (wanted != snapshot.explained).then_some(LaboratoryRequest::Explain(wanted))
+        if self.side_panel != SidePanel::Explanation {
+            return snapshot.explained.map(|_| LaboratoryRequest::Explain(None));
+        }
+        let place = (self.selection.replica, snapshot.focus);
+        let follows_latest = self.explanation.follows_latest;
+        if snapshot.explained == Some(place) && snapshot.explains_latest == follows_latest {
+            None
+        } else if follows_latest {
+            Some(LaboratoryRequest::ExplainLatest(place.0, place.1))
+        } else {
+            Some(LaboratoryRequest::Explain(Some(place)))
+        }
     }
 
     /// True if the open explanation has changes that Enter lists with their prices.
     pub(crate) fn offers_cures(&self, snapshot: &Snapshot) -> bool {
-        self.side_panel == SidePanel::Explanation && !snapshot.explanation.preventions.is_empty()
+        self.side_panel == SidePanel::Explanation && snapshot.explanation.choice_count() > 0
     }
 
     /// An open explanation goes on with the new replica.
@@ -285,18 +294,6 @@ impl Ui {
         self.explanation.restart();
         self.selection.replica = NodeId::at(index);
         Vec::new()
-    }
-
-    /// Returns false if the last picture showed no explanation, or all of it.
-    pub(crate) fn scroll_explanation(&mut self, by: isize) -> bool {
-        let hidden = self.frame.hidden_explanation_lines;
-        self.explanation.scroll = self
-            .explanation
-            .scroll
-            .min(hidden)
-            .saturating_add_signed(by)
-            .min(hidden);
-        hidden > 0 && self.side_panel == SidePanel::Explanation
     }
 
     pub(crate) fn scroll_events(&mut self, by: isize, snapshot: &Snapshot) {

@@ -1,4 +1,4 @@
-//! The price of a cure for SQL standbys: how long operations take, and how many reads the primary answers.
+//! The price of a change: how long operations take, and how many reads a SQL primary answers.
 
 use crate::{
     base::{NodeId, SimDuration},
@@ -12,8 +12,7 @@ use crate::{
 /// The successful operations of a run up to its playhead.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct OperationCosts {
-    slowest_write: SimDuration,
-    slowest_read: SimDuration,
+    slowest: SlowestOperations,
     /// `None` after a promotion.
     reads_at_primary: Option<u64>,
     pub(super) lost_writes: u64,
@@ -37,19 +36,11 @@ impl OperationCosts {
         };
         let all = || run.history().operations.iter().filter(is_ok);
         let reads = || all().filter(|operation| operation.act.is_read());
-        let took = |operation: &RunOperation| {
-            Some(operation.returned?.at.at.since(operation.invoked.at.at))
-        };
         let at_primary = reads()
             .filter(|read| read.contacts.last() == Some(&primary))
             .count() as u64;
         Some(Self {
-            slowest_write: all()
-                .filter(|it| !it.act.is_read())
-                .filter_map(took)
-                .max()
-                .unwrap_or_default(),
-            slowest_read: reads().filter_map(took).max().unwrap_or_default(),
+            slowest: SlowestOperations::of(run),
             lost_writes: run.ledger().lost_writes(run.simulation()),
             reads_at_primary: (!run.journal().facts().any(is_promotion)).then_some(at_primary),
         })
@@ -60,9 +51,38 @@ impl OperationCosts {
         let reads = self.reads_at_primary.zip(before.reads_at_primary);
         ChangeCost {
             failed: 0,
-            slowest_write: Some(self.slowest_write).filter(|took| *took > before.slowest_write),
-            slowest_read: Some(self.slowest_read).filter(|took| *took > before.slowest_read),
+            slowest_write: Some(self.slowest.write).filter(|took| *took > before.slowest.write),
+            slowest_read: Some(self.slowest.read).filter(|took| *took > before.slowest.read),
             reads_at_primary: reads.map_or(0, |(now, before)| now.saturating_sub(before)),
         }
+    }
+}
+
+/// The times of the slowest successful write and read of a run, up to its playhead.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct SlowestOperations {
+    pub(super) write: SimDuration,
+    pub(super) read: SimDuration,
+}
+
+impl SlowestOperations {
+    pub(super) fn of(run: &Timeline) -> Self {
+        let mut slowest = Self::default();
+        for operation in run.history().operations.iter() {
+            if let Some(returned) = operation.returned
+                && operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(OperationOutcome::is_ok)
+            {
+                let longest = if operation.act.is_read() {
+                    &mut slowest.read
+                } else {
+                    &mut slowest.write
+                };
+                *longest = returned.at.at.since(operation.invoked.at.at).max(*longest);
+            }
+        }
+        slowest
     }
 }

@@ -4,7 +4,7 @@
 use std::{sync::Arc, task::Poll};
 
 use super::{
-    operation_costs::OperationCosts,
+    operation_costs::{OperationCosts, SlowestOperations},
     target::{PreventionTarget, TIME_LIMIT, TargetKind},
 };
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
     data::CausalOrder,
     lab::{Timeline, command_replay::CommandReplay, freshness::find_conflicts},
     scenario::PresetChange,
-    sentences::{ChangeCost, ChangeResult},
+    sentences::{ChangeCost, ChangeResult, LongerWaits},
     sim::OperationOutcome,
 };
 
@@ -93,6 +93,15 @@ impl ChangedReplay {
             }
         }
         Poll::Pending
+    }
+
+    /// Returns which operations were slower in this run than in the original one.
+    pub(super) fn longer_waits(&self, target: &PreventionTarget) -> LongerWaits {
+        let slowest = SlowestOperations::of(&self.replay.run);
+        LongerWaits {
+            write: (slowest.write > target.slowest.write).then_some(slowest.write),
+            read: (slowest.read > target.slowest.read).then_some(slowest.read),
+        }
     }
 
     /// Returns false if the history has forgotten one of the operations too early.

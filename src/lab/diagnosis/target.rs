@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{
-    operation_costs::OperationCosts,
+    operation_costs::{OperationCosts, SlowestOperations},
     repair_attempt::{BlindOverwrite, DiagnosisSubject, SimulationFork},
 };
 use crate::{
@@ -54,6 +54,7 @@ pub(super) struct PreventionTarget {
     /// The operations that had failed by the present moment.
     pub(super) failed: u64,
     pub(super) costs: Option<OperationCosts>,
+    pub(super) slowest: SlowestOperations,
     pub(super) scenario: Arc<Scenario>,
     pub(super) seed: Seed,
 }
@@ -154,6 +155,7 @@ impl PreventionTarget {
             commands,
             failed,
             costs,
+            slowest: SlowestOperations::of(timeline),
             scenario,
             seed,
         }

@@ -8,6 +8,7 @@ use crate::{
     lab::{
         ClockState, Explanation, Narrator, Timeline, ToldRead,
         diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+        told_read::anomaly_to_explain,
     },
 };
 
@@ -29,6 +30,8 @@ fn moment(timeline: &Timeline) -> Moment {
 pub(super) struct ActiveDiagnoses {
     /// The replica and the key that the user asked about.
     pub(super) explained: Option<(NodeId, KeyId)>,
+    /// The latest anomaly takes the place of that replica, if there is one.
+    pub(super) explains_latest: bool,
     /// The told read of the present moment. A question about its replica and its key is about that read.
     pub(super) told_read: Option<ToldRead>,
     /// Explains that replica, or an anomaly at it.
@@ -38,9 +41,24 @@ pub(super) struct ActiveDiagnoses {
 }
 
 impl ActiveDiagnoses {
+    pub(super) fn explain(&mut self, about: Option<(NodeId, KeyId)>) {
+        self.explained = about;
+        self.explains_latest = false;
+    }
+
+    pub(super) fn explain_latest(&mut self, node: NodeId, key: KeyId) {
+        self.explained = Some((node, key));
+        self.explains_latest = true;
+    }
+
     /// `None` also if the run lacks the replica or the key.
     fn subject(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
         let ((node, key), simulation) = (self.explained?, timeline.simulation());
+        if self.explains_latest
+            && let Some(anomaly) = anomaly_to_explain(timeline, self.told_read)
+        {
+            return Some(DiagnosisSubject::Anomaly(anomaly));
+        }
         let of_replica = || DiagnosisSubject::at(timeline, node, key);
         (node.index() < simulation.scenario().replicas.len()
             && key.index() < simulation.keys().len())
@@ -140,7 +158,13 @@ impl ActiveDiagnoses {
             .filter(|(_, about, _)| *about == subject);
         let untried = DiagnosisResult::default();
         let findings = known.map_or(&untried, |(.., diagnosis)| diagnosis.findings());
-        let read = self.explained_read().map(|read| read.op);
+        let read = match &subject {
+            DiagnosisSubject::Anomaly(anomaly) if self.explains_latest => {
+                self.told_read.filter(|read| anomaly.op == Some(read.op))
+            }
+            _ => self.explained_read(),
+        };
+        let read = read.map(|read| read.op);
         let mut explanation = Narrator { timeline }.explanation(&subject, read, findings);
         if self.subject.is_none() {
             explanation

@@ -22,7 +22,7 @@ use crate::{
 
 use super::diagnoses::ActiveDiagnoses;
 
-/// What the first stale read does to the clock.
+/// What the first stale read does to the clock. Unless it is ignored, a lost write stops the clock too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StaleReadAction {
     /// As `Pause`. The clock also waits after a first write by hand, so that the user has time for a stale read.
@@ -150,6 +150,8 @@ pub struct Laboratory {
     pub(super) first_stale_read: StaleReadAction,
     /// The same, until the first stale read has come.
     pub(super) stale_read_awaited: StaleReadAction,
+    /// The number of lost writes when the laboratory last looked.
+    pub(super) seen_losses: u64,
     /// The time at which the clock will wait for a stale read.
     pub(super) invitation_at: Option<SimTime>,
     pub(super) cache: SnapshotCache,
@@ -197,6 +199,7 @@ impl Laboratory {
             judge: ConsistencyChecker::default(),
             first_stale_read: start.first_stale_read,
             stale_read_awaited: start.first_stale_read,
+            seen_losses: 0,
             invitation_at: None,
             cache: SnapshotCache::default(),
             comparison: None,

@@ -27,6 +27,10 @@ impl Laboratory {
             Some(LessonPrompt::Text(_)) => self.judged_read(),
             None => None,
         };
+        let judged = judged.map(|read| ToldRead {
+            is_judged: true,
+            ..read
+        });
         judged.or_else(|| ToldRead::newest(&self.timeline))
     }
 

@@ -30,6 +30,7 @@ impl Laboratory {
     /// The playhead has moved: the clock stops, and nothing is awaited any more.
     pub(super) fn finish_travel(&mut self) {
         self.run_until = None;
+        self.take_new_loss();
         self.cache.forget_past();
         self.pause();
         self.sync_script_position();
@@ -242,9 +243,10 @@ impl Laboratory {
             .and_then(|run_until| run_until.target.state(&self.timeline))
     }
 
-    /// Stops the clock and returns true at a reached goal, a breakpoint or the first stale read. A fast-forward ignores
-    /// the last two.
+    /// Stops the clock and returns true at a reached goal, a breakpoint, a lost write or the first stale
+    /// read. A fast-forward ignores all but the goal.
     fn check_stops(&mut self) -> bool {
+        let is_new_loss = self.take_new_loss();
         if self
             .goal_attempt
             .as_mut()
@@ -260,7 +262,45 @@ impl Laboratory {
             }
             return false;
         }
-        self.check_breakpoint() || self.check_stale_read()
+        if self.check_breakpoint() {
+            return true;
+        }
+        if is_new_loss && self.stops_at_loss() {
+            self.give_up(StatusMessage::LostWrite);
+            return true;
+        }
+        self.check_stale_read()
+    }
+
+    /// Returns true if a write was lost in the present step, and only once for that step.
+    fn take_new_loss(&mut self) -> bool {
+        let anomalies = self.timeline.ledger().anomalies();
+        let losses = anomalies
+            .of(AnomalyKind::LostWrite)
+            .map_or(0, |losses| losses.count);
+        let seen = mem::replace(&mut self.seen_losses, losses);
+        losses > seen
+            && anomalies
+                .in_step(self.timeline.position().step)
+                .any(|it| it.kind == AnomalyKind::LostWrite)
+    }
+
+    /// A story tells its own losses. A workload may lose a write in every second, so only its first
+    /// loss stops the clock.
+    fn stops_at_loss(&self) -> bool {
+        let is_repeated = self.timeline.simulation().workload_running() && !self.is_first_loss();
+        self.first_stale_read != StaleReadAction::Ignore
+            && self.awaited_by_script().is_none()
+            && !is_repeated
+    }
+
+    fn is_first_loss(&self) -> bool {
+        let losses = self
+            .timeline
+            .ledger()
+            .anomalies()
+            .of(AnomalyKind::LostWrite);
+        losses.is_some_and(|losses| losses.first.at.step == self.timeline.position().step)
     }
 
     /// Stops the clock and returns true at the first stale read, unless the story is about to stop it.
@@ -326,6 +366,7 @@ impl Laboratory {
             self.perform_script_step();
             return;
         }
+
         self.notify(match (stopped, reached) {
             (true, _) => StatusMessage::StaleReadReached(description),
             (false, true) => StatusMessage::Reached(description),

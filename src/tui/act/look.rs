@@ -32,19 +32,6 @@ impl Ui {
         self.open_list(ListKind::Help, parts.concat())
     }
 
-    /// Opens on the read that was just judged or told, wherever it was; else on the selected replica.
-    pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        if self.side_panel != SidePanel::Explanation
-            && let Some(read) = self.explanation.restart()
-        {
-            self.selection.replica = read.node;
-            // The next read or write still comes from the same client.
-            self.selection.keep_client(self.selection.client);
-            self.selection.choose_key(read.key, snapshot);
-        }
-        self.toggle_side_panel(SidePanel::Explanation)
-    }
-
     pub(super) fn cycle_view(&mut self, action: Action) -> Vec<Effect> {
         let count = View::ALL.len();
         let step = if action == Action::NextView {

@@ -60,7 +60,7 @@ impl Ui {
             list.is_touched = true;
         } else if self.side_panel == SidePanel::Settings {
             self.choose_setting(by.signum(), snapshot);
-        } else if !(self.view == View::Replicas && self.scroll_explanation(by)) {
+        } else if !self.move_in_panel(by.signum(), snapshot) {
             (definition(self.view).on_scroll)(self, by, snapshot);
         }
         Vec::new()

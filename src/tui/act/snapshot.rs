@@ -2,13 +2,15 @@
 
 use crate::{
     lab::{Snapshot, StepFocus},
-    tui::ui::{ListKind, Overlay, Ui, View, message_entries, session_entries, verdict_entries},
+    tui::ui::{ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries},
 };
 
 impl Ui {
     pub fn on_snapshot(&mut self, snapshot: &Snapshot) {
         self.follow_script(snapshot);
-        self.explanation.on_snapshot(snapshot);
+        if self.side_panel == SidePanel::Closed {
+            self.explanation.restart();
+        }
         self.selection.on_snapshot(snapshot);
         self.status.on_snapshot(snapshot);
         self.scroll_events(0, snapshot);

@@ -7,7 +7,7 @@ use crate::{
     sentences::Refusal,
     tui::{
         coach,
-        registry::{self, Action, KeymapLayer},
+        registry::Action,
         ui::{
             ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui,
             branch_entries, stop_entries, with_heading,
@@ -72,13 +72,12 @@ impl Ui {
             return self.control_time(Action::TellOn, snapshot);
         }
         if !snapshot.is_in_past() {
-            let advised = coach::advised_key(self, snapshot);
-            let advised = advised.and_then(|key| registry::action_of_key(KeymapLayer::Main, key));
+            let advised = coach::advised_action(self, snapshot);
             // These look back, or only open something to choose from.
             let leads_on = |action: &Action| {
                 !matches!(
                     action,
-                    Action::StepBack | Action::Branches | Action::Inspect
+                    Action::StepBack | Action::Branches | Action::Inspect | Action::Crash
                 )
             };
             if let Some(action) = advised.filter(leads_on) {

@@ -85,11 +85,6 @@ impl Ui {
         if self.overlay.is_typing() {
             return self.edit(action, snapshot);
         }
-        if matches!(action, Action::Up | Action::Down)
-            && self.scroll_explanation(if action == Action::Up { -1 } else { 1 })
-        {
-            return Ok(Vec::new());
-        }
         let (keys, count) = (snapshot.view.keys.len(), snapshot.view.replicas.len());
         let step = match action {
             Action::Client => return Ok(self.next_client(snapshot)),

@@ -57,11 +57,9 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     )
 }
 
-/// The name of the client that has made all writes of the focused key, where every replica takes writes.
-pub(super) fn only_writer(snapshot: &Snapshot) -> Option<String> {
-    let writer = single_client(snapshot, |_| true)
-        .filter(|_| snapshot.view.settings.protocol.has_no_leader())?;
-    Some(client_name(snapshot, writer))
+/// Returns true if one client has made all writes of the focused key, where every replica takes writes.
+pub(super) fn has_one_writer(snapshot: &Snapshot) -> bool {
+    snapshot.view.settings.protocol.has_no_leader() && single_client(snapshot, |_| true).is_some()
 }
 
 /// Leads to a write at one of these replicas, by another client than `writer`.
@@ -118,7 +116,7 @@ fn single_client(snapshot: &Snapshot, is_chosen: impl Fn(WriteId) -> bool) -> Op
 }
 
 fn client_name(snapshot: &Snapshot, client: ClientId) -> String {
-    clip_name(&snapshot.view.clients[client.index()].name)
+    clip_name(&snapshot.client_name(client))
 }
 
 /// The writes of a side that no replica beyond the partition has.

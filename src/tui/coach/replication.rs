@@ -23,23 +23,13 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let mut primaries = members.iter().filter(|node| is_leader(**node, snapshot));
     match (primaries.next(), primaries.next()) {
         (None, _) => Some(about_missing_primary(policy, members, snapshot)),
-        (Some(_), Some(_)) => {
-            let end = match &snapshot.convergence_plan {
-                Some(RepairPlan::Commands(commands, _)) if !commands.is_empty() => {
-                    about_repair(&commands[0], snapshot)
-                }
-                _ if snapshot.view.partitions.is_empty() => advise(Tip::RunUntilAgreed),
-                _ => advise(Tip::Heal),
-            };
-            let tip = Tip::EndSplitBrain {
-                by: Box::new(end.tip),
-                role: policy.leader_name(),
-            };
-            Some(Advice {
-                select: end.select,
-                tip,
-            })
-        }
+        (Some(_), Some(_)) => Some(match &snapshot.convergence_plan {
+            Some(RepairPlan::Commands(commands, _)) if !commands.is_empty() => {
+                about_repair(&commands[0], snapshot)
+            }
+            _ if snapshot.view.partitions.is_empty() => advise(Tip::RunUntilAgreed),
+            _ => advise(Tip::Heal),
+        }),
         (Some(primary), None) => about_isolated_primary(policy, *primary, snapshot).or_else(|| {
             let refuses = policy.writes_elsewhere == NonPrimaryWrites::Refuse;
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
@@ -234,7 +224,7 @@ pub(super) fn name(snapshot: &Snapshot, node: NodeId) -> String {
 
 /// A name or a value, short enough for every line.
 pub(super) fn clip_name(text: &str) -> String {
-    clip(text, 9, "~")
+    clip(text, 9, "…")
 }
 
 /// Brings a replica up again; what it does then.

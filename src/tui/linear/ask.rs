@@ -87,8 +87,13 @@ impl Repl {
     /// Prints the whole explanation of the selected replica, and closes it.
     pub(super) fn explain(&mut self, say: LineOutput<'_>) {
         let about = (self.ui.selection.replica, self.snapshot().focus);
+        let request = if self.ui.explanation.follows_latest {
+            LaboratoryRequest::ExplainLatest(about.0, about.1)
+        } else {
+            LaboratoryRequest::Explain(Some(about))
+        };
         self.ui.side_panel = SidePanel::Closed;
-        self.run_request(LaboratoryRequest::Explain(Some(about)), say);
+        self.run_request(request, say);
         self.laboratory.finish_diagnosis();
         let explanation = self.snapshot().explanation.clone();
         say(&explanation.lines.join("\n"));

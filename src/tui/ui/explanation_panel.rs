@@ -1,27 +1,18 @@
-//! The state of the panel that says why: which read it opens on, and how far it is scrolled.
-
-use crate::lab::{Snapshot, ToldRead};
+//! The state of the panels of `e` and Enter.
 
 #[derive(Debug, Default)]
 pub(crate) struct ExplanationPanel {
-    /// The told read of the last snapshot.
-    seen_read: Option<ToldRead>,
-    /// The same, until the user picks a replica or a key.
-    read: Option<ToldRead>,
-    /// The lines above the first visible one.
+    /// True while the panel explains the latest anomaly. Picking a replica ends that.
+    pub(crate) follows_latest: bool,
+    /// The chosen entry of the list of changes.
+    pub(crate) chosen: usize,
+    /// The rows of the details above the first visible one.
     pub(crate) scroll: usize,
 }
 
 impl ExplanationPanel {
-    pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
-        if self.seen_read != snapshot.told_read {
-            (self.seen_read, self.read) = (snapshot.told_read, snapshot.told_read);
-        }
-    }
-
-    /// Goes back to the first line, and returns the read to explain. From now on the panel explains the selection.
-    pub(crate) fn restart(&mut self) -> Option<ToldRead> {
-        self.scroll = 0;
-        self.read.take()
+    /// Goes back to the top. From now on the panel explains the selection.
+    pub(crate) fn restart(&mut self) {
+        *self = Self::default();
     }
 }

@@ -21,8 +21,8 @@ pub(crate) struct LastFrame {
     pub(crate) views: Vec<(Rect, View)>,
     pub(crate) lanes: Option<LaneLayout>,
     pub(crate) timebar: Option<TimeScale>,
-    /// The lines of the explanation that did not fit.
-    pub(crate) hidden_explanation_lines: usize,
+    /// The rows of the details that did not fit.
+    pub(crate) hidden_detail_rows: usize,
 }
 
 impl LastFrame {

@@ -1,8 +1,9 @@
-//! The line above the key hints: the answer to the last key, and warnings.
+//! The answer to the last key, and warnings. The caption shows them.
 
-use std::fmt;
+use std::{fmt, time::Duration};
 
 use crate::{
+    base::RunPosition,
     lab::{Notification, Snapshot},
     sentences::Refusal,
 };
@@ -21,7 +22,16 @@ pub(crate) struct StatusArea {
     pending: Option<PendingStatus>,
     /// The number of the last notification of the actor.
     seen_notification: u64,
+    /// The position of the last snapshot.
+    position: RunPosition,
+    /// The position of the run when the last key was pressed.
+    asked_at: RunPosition,
+    /// The position of the run when `line` appeared.
+    shown_at: RunPosition,
 }
+
+/// While the clock runs, the answer to a key stays for this wall time.
+const ANSWER_TIME: Duration = Duration::from_secs(4);
 
 /// A sentence that becomes true when the actor executes a command.
 #[derive(Debug)]
@@ -34,11 +44,26 @@ struct PendingStatus {
 impl StatusArea {
     /// Forgets the answer to the last key, but no warning.
     pub(crate) fn clear(&mut self) {
-        (self.line, self.pending) = (None, None);
+        self.line = None;
+        self.pending = None;
+        self.asked_at = self.position;
+    }
+
+    /// Returns true if the answer has been on the screen for long enough.
+    pub(crate) fn is_outdated(&self, snapshot: &Snapshot) -> bool {
+        snapshot.run.position().at.since(self.shown_at.at)
+            > snapshot.speed.virtual_span(ANSWER_TIME)
+    }
+
+    /// Returns true if something notable has happened since the last key. A busy run always has such news.
+    pub(crate) fn has_newer_news(&self, snapshot: &Snapshot) -> bool {
+        let has_moved_on = snapshot.news_step() > self.asked_at.step;
+        has_moved_on && !snapshot.is_busy()
     }
 
     pub(crate) fn show(&mut self, text: impl Into<String>) {
         self.line = Some(StatusLine::Done(text.into()));
+        self.shown_at = self.position;
     }
 
     pub(crate) fn refuse(&mut self, why: impl Into<Refusal>) {
@@ -68,9 +93,11 @@ impl StatusArea {
     }
 
     pub(crate) fn on_snapshot(&mut self, snapshot: &Snapshot) {
+        self.position = snapshot.run.position();
         let Notification { number, message } = &snapshot.notification;
         if *number != self.seen_notification {
             self.seen_notification = *number;
+            self.shown_at = self.position;
             self.line = message.as_ref().map(|message| {
                 let text = message.to_string();
                 if message.is_error() {

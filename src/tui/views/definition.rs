@@ -4,8 +4,8 @@ use crate::{
     lab::Snapshot,
     terminal::paint::{Painter, Position, Rect},
     tui::{
-        panels,
         registry::Action,
+        replica_fields::selected_replica_summary,
         ui::{Effect, Ui},
     },
 };
@@ -34,6 +34,6 @@ impl ViewDefinition {
         on_action: |_, _, _| None,
         on_click: |_, _, _| None,
         on_scroll: Ui::scroll_events,
-        copy: |ui, snapshot| Some(panels::selected_replica_summary(ui, snapshot)),
+        copy: |ui, snapshot| Some(selected_replica_summary(ui, snapshot)),
     };
 }

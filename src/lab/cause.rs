@@ -1,0 +1,348 @@
+//! Finds the plain cause of what an explanation is about. `sentences::CauseStep` has the words.
+
+use crate::{
+    action::NodeFault,
+    base::{KeyId, NodeId, SimDuration, SimTime},
+    check::{
+        Anomaly, AnomalyKind,
+        run_history::{FaultKind, RunOperation},
+    },
+    data::{CausalOrder, ClockKind, KeyState, Timestamp},
+    sentences::{
+        Cause, CauseStep, Confirmation, ConflictRule, CopyState, LossCause, Question, ReadSource,
+        StepKind, StepPart, WriteWords,
+    },
+    sim::OperationOutcome,
+};
+
+use super::{
+    ReplicaFreshness, Snapshot,
+    diagnosis::DiagnosisSubject,
+    write_facts::{short_value, written_version},
+};
+
+const MAX_STEPS: usize = 3;
+/// A step shows at most this many siblings.
+const MAX_CHIPS: usize = 2;
+
+impl Snapshot {
+    /// Returns the plain cause of what is explained; `None` if nothing is.
+    pub fn cause(&self) -> Option<Cause> {
+        let mut cause = match self.explanation.subject.as_ref()? {
+            DiagnosisSubject::Anomaly(anomaly) => self.anomaly_cause(anomaly),
+            DiagnosisSubject::Replica(node, key) => self.replica_cause(*node, *key),
+            DiagnosisSubject::Overwrite(_) => return None,
+        };
+        cause
+            .steps
+            .sort_by_key(|step| step.at.unwrap_or(SimTime(u64::MAX)));
+        Some(cause)
+    }
+
+    fn anomaly_cause(&self, anomaly: &Anomaly) -> Cause {
+        let cause = if anomaly.kind == AnomalyKind::LostWrite {
+            self.lost_write_cause(anomaly)
+        } else {
+            self.stale_read_cause(anomaly)
+        };
+        cause.unwrap_or_else(|| evidence_cause(anomaly))
+    }
+
+    fn stale_read_cause(&self, anomaly: &Anomaly) -> Option<Cause> {
+        let stale = self.stale_read(anomaly)?;
+        let (write, _) = stale.missed?;
+        let words = self.write_words(write)?;
+        let client = self.short_client_name(stale.read);
+        let source = match self.quorum_of(stale.read) {
+            [] => ReadSource::At(self.contact_name(stale.read)),
+            [only] if stale.read.asked.len() == 1 => {
+                ReadSource::Only(self.short_replica_name(*only))
+            }
+            several => ReadSource::Answers(self.short_replica_names(several)),
+        };
+        let found = self.chips(stale.read.key, stale.found);
+        let mut steps = vec![
+            self.write_step(write, &words)?,
+            CauseStep::stale_read(anomaly.at.at, &client, &source, found),
+        ];
+        let copy = self.copy_state(written_version(write)?, stale.replica);
+        // A replica that caught up before the answer explains nothing.
+        if !matches!(copy, CopyState::CaughtUp(at) if at < anomaly.at.at) {
+            let replica = self.short_replica_name(stale.replica);
+            steps.push(CauseStep::copy(
+                self.run.position().at,
+                &words,
+                &replica,
+                copy,
+            ));
+        }
+        let value = self.held_text(stale.read.key, stale.found);
+        Some(Cause {
+            question: Question::Read {
+                client: &client,
+                value: &value,
+            }
+            .text(),
+            steps,
+        })
+    }
+
+    fn lost_write_cause(&self, anomaly: &Anomaly) -> Option<Cause> {
+        let write = self.writing_operation(anomaly.write?)?;
+        let version = written_version(write)?;
+        let words = self.write_words(write)?;
+        let cause = self.loss_cause(version);
+        let mut steps = Vec::new();
+        match cause {
+            LossCause::RolledBack(role) => {
+                steps.push(self.write_step(write, &words)?);
+                steps.extend(self.promotion_step(anomaly, &words, role));
+            }
+            LossCause::StorageLost | LossCause::NeverStored => {
+                steps.push(self.write_step(write, &words)?);
+                steps.extend(self.storage_fault_step(anomaly));
+            }
+            _ => match self.winner_over(version) {
+                Some(winner) if winner.write() < write.write() => {
+                    steps.extend(self.rival_steps(winner, write)?)
+                }
+                Some(winner) => steps.extend(self.rival_steps(write, winner)?),
+                None => steps.push(self.write_step(write, &words)?),
+            },
+        }
+        steps.push(CauseStep::loss(anomaly.at.at, &words, &cause));
+        Some(Cause {
+            question: Question::Loss(&words).text(),
+            steps,
+        })
+    }
+
+    fn write_step(&self, write: &RunOperation, words: &WriteWords) -> Option<CauseStep> {
+        let is_acknowledged = write.answer.as_ref().is_some_and(OperationOutcome::is_ok);
+        let confirmation = match (write.returned, self.quorum_of(write)) {
+            (None, _) => Confirmation::NotAcknowledged,
+            _ if !is_acknowledged => Confirmation::NotAcknowledged,
+            (_, [only]) if write.contacts.last() == Some(only) => Confirmation::Alone,
+            (Some(returned), []) => Confirmation::After(returned.at.at.since(write.invoked.at.at)),
+            (_, several) => Confirmation::By(self.short_replica_names(several)),
+        };
+        Some(CauseStep::write(
+            write.accepted.as_ref()?.at.at,
+            words,
+            &confirmation,
+        ))
+    }
+
+    /// Returns the steps of two writes of one key, with their timestamps if those decide.
+    fn rival_steps(&self, first: &RunOperation, second: &RunOperation) -> Option<[CauseStep; 2]> {
+        let earlier = first.accepted.as_ref()?;
+        let later = second.accepted.as_ref()?;
+        let first_words = self.write_words(first)?;
+        let second_words = self.write_words(second)?;
+        let mut stamps = [None, None];
+        if self.conflict_rule(first.key) == ConflictRule::LastWriteWins {
+            let pair = [earlier.version.stamp, later.version.stamp];
+            stamps = timestamp_texts(pair, self.view.settings.clocks).map(Some);
+        }
+        let is_concurrent = later.version.relation(&earlier.version) == CausalOrder::Concurrent;
+        let unseen = is_concurrent.then_some(&first_words);
+        Some([
+            CauseStep::rival_write(earlier.at.at, &first_words, stamps[0].as_deref(), None),
+            CauseStep::rival_write(later.at.at, &second_words, stamps[1].as_deref(), unseen),
+        ])
+    }
+
+    /// Returns the last promotion before a loss.
+    fn promotion_step(
+        &self,
+        anomaly: &Anomaly,
+        words: &WriteWords,
+        role: &str,
+    ) -> Option<CauseStep> {
+        let record = self.run.ledger().record(anomaly.key, anomaly.write?)?;
+        let promotion = self
+            .promotions(usize::MAX)
+            .find(|promotion| promotion.at <= anomaly.at)?;
+        let lacked_it = record.accepted < promotion.at
+            && record
+                .reflected(promotion.node)
+                .is_none_or(|at| at > promotion.at.at);
+        let replica = self.short_replica_name(promotion.node);
+        Some(CauseStep::promotion(
+            promotion.at.at,
+            &replica,
+            role,
+            lacked_it.then_some(words),
+        ))
+    }
+
+    /// Returns the last crash or loss of a disk between a write and its loss.
+    fn storage_fault_step(&self, anomaly: &Anomaly) -> Option<CauseStep> {
+        let record = self.run.ledger().record(anomaly.key, anomaly.write?)?;
+        let faults = self.operations.faults.iter().rev();
+        let mut between =
+            faults.filter(|fault| (record.accepted..=anomaly.at).contains(&fault.at.at));
+        between.find_map(|found| match found.kind {
+            FaultKind::Node {
+                node,
+                fault: fault @ (NodeFault::Crash | NodeFault::Destroy),
+                ..
+            } => Some(CauseStep::storage_fault(
+                found.at.at.at,
+                &self.short_replica_name(node),
+                fault,
+            )),
+            _ => None,
+        })
+    }
+
+    fn replica_cause(&self, node: NodeId, key: KeyId) -> Cause {
+        let explains_state = key == self.focus && self.explanation.read.is_none();
+        let cause = match self.freshness(node) {
+            ReplicaFreshness::InConflict if explains_state => self.conflict_cause(),
+            ReplicaFreshness::Stale(_) if explains_state => self.stale_replica_cause(node),
+            _ => None,
+        };
+        cause.unwrap_or_else(|| {
+            let facts = self.explanation.facts.iter().take(MAX_STEPS);
+            let read = self
+                .explanation
+                .read
+                .and_then(|read| self.operations.operation(read));
+            let question = match read.map(|read| (read, &read.answer)) {
+                Some((read, Some(OperationOutcome::Found(found)))) => Question::Read {
+                    client: &self.short_client_name(read),
+                    value: &self.held_text(read.key, found),
+                }
+                .text(),
+                _ => Question::Replica(&self.short_replica_name(node)).text(),
+            };
+            Cause {
+                question,
+                steps: facts
+                    .map(|fact| CauseStep::plain(None, StepKind::Past, fact))
+                    .collect(),
+            }
+        })
+    }
+
+    fn conflict_cause(&self) -> Option<Cause> {
+        let [first, second] = self.conflicting_writes()?;
+        let mut steps = Vec::from(self.rival_steps(first, second)?);
+        steps.push(CauseStep::conflict_rule(self.conflict_rule(self.focus)));
+        Some(Cause {
+            question: Question::Conflict.text(),
+            steps,
+        })
+    }
+
+    fn stale_replica_cause(&self, node: NodeId) -> Option<Cause> {
+        let staleness = self.convergence.staleness.get(node.index())?.as_ref()?;
+        let write = self.writing_operation(*staleness.missing.first()?)?;
+        let words = self.write_words(write)?;
+        let replica = self.short_replica_name(node);
+        let now = self.run.position().at;
+        let held = self.chips(self.focus, self.run.simulation().held(node, self.focus));
+        let copy = self.copy_state(written_version(write)?, node);
+        let steps = vec![
+            self.write_step(write, &words)?,
+            CauseStep::stale_replica(now, &replica, held),
+            CauseStep::copy(now, &words, &replica, copy),
+        ];
+        Some(Cause {
+            question: Question::Behind(&replica).text(),
+            steps,
+        })
+    }
+
+    /// Returns a chip for each version of a state.
+    fn chips(&self, key: KeyId, held: &KeyState) -> Vec<StepPart> {
+        if held.versions().is_empty() {
+            return vec![StepPart::Text("nothing.".into())];
+        }
+        let is_crdt = self.view.settings.is_crdt(key);
+        let mut chips = Vec::new();
+        for version in held.versions().iter().take(MAX_CHIPS) {
+            let value = version.value.to_string();
+            let number = if is_crdt {
+                None
+            } else {
+                self.version_number(version.id)
+            };
+            let label = short_value(&value);
+            chips.push(StepPart::version(value, &label, number));
+        }
+        if held.versions().len() > MAX_CHIPS {
+            chips.push(StepPart::Text("and more.".into()));
+        }
+        chips
+    }
+}
+
+/// Returns the evidence of an anomaly that has no steps of its own.
+fn evidence_cause(anomaly: &Anomaly) -> Cause {
+    let first = anomaly.evidence.len().saturating_sub(MAX_STEPS);
+    let mut steps: Vec<CauseStep> = anomaly.evidence[first..]
+        .iter()
+        .map(|evidence| {
+            CauseStep::plain(
+                Some(evidence.at.at),
+                StepKind::Past,
+                format!("{}.", evidence.text),
+            )
+        })
+        .collect();
+    if let Some(last) = steps.last_mut() {
+        last.kind = StepKind::Trouble;
+    }
+    Cause {
+        question: Question::Anomaly(anomaly.kind).text(),
+        steps,
+    }
+}
+
+/// Returns two timestamps with as many decimals as it takes to tell them apart.
+fn timestamp_texts(stamps: [Timestamp; 2], clocks: ClockKind) -> [String; 2] {
+    const MAX_DECIMALS: usize = 9;
+    if clocks == ClockKind::Lamport {
+        return stamps.map(|stamp| stamp.time.to_string());
+    }
+    let seconds = |stamp: Timestamp, decimals: usize| {
+        let sign = if stamp.time < 0 { "-" } else { "" };
+        let seconds = SimDuration(stamp.time.unsigned_abs()).as_secs_f64();
+        format!("{sign}{seconds:.decimals$} s")
+    };
+    let [first, second] = stamps;
+    let decimals =
+        (1..=MAX_DECIMALS).find(|decimals| seconds(first, *decimals) != seconds(second, *decimals));
+    match decimals {
+        Some(decimals) => stamps.map(|stamp| seconds(stamp, decimals)),
+        None if first == second => stamps.map(|stamp| seconds(stamp, 1)),
+        // Hybrid clocks count the events of one instant.
+        None => stamps.map(|stamp| format!("{} + {}", seconds(stamp, 1), stamp.count)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn different_timestamps_never_look_equal() {
+        let texts = |first, second| timestamp_texts([first, second], ClockKind::Hlc);
+        let at = Timestamp::at;
+        assert_eq!(
+            texts(at(2_100_000_000), at(2_600_000_000)),
+            ["2.1 s", "2.6 s"]
+        );
+        assert_eq!(
+            texts(at(2_101_000_000), at(2_103_000_000)),
+            ["2.101 s", "2.103 s"]
+        );
+        assert_eq!(texts(at(-500_000_000), at(0)), ["-0.5 s", "0.0 s"]);
+        assert_eq!(
+            texts(at(0), Timestamp { time: 0, count: 1 }),
+            ["0.0 s + 0", "0.0 s + 1"]
+        );
+    }
+}

@@ -1,0 +1,557 @@
+//! Finds the latest notable event of a run, for the caption. `sentences::News` has the words.
+//!
+//! The newest of the last anomaly, operation, fault and promotion is the event. A state that follows
+//! from it, such as a conflict or convergence, takes its place. A busy run reports totals instead.
+
+use std::sync::{Arc, PoisonError};
+
+use crate::{
+    action::NodeStatus,
+    base::{NodeId, RunPosition, SimDuration, SimTime},
+    check::{
+        Anomaly, AnomalyKind,
+        run_history::{Fault, FaultKind, RunOperation},
+    },
+    net::PartitionShape,
+    protocol::sql::ProcessState,
+    sentences::{Contents, CopyState, Laggard, LossCause, News, Totals, outcome_text},
+    sim::OperationOutcome,
+};
+
+use super::{
+    Snapshot,
+    snapshot_cache::BusyNews,
+    write_facts::{Promotion, written_version},
+};
+
+/// A run is busy if so many operations began within the last [`BUSY_WINDOW`].
+const BUSY_OPERATIONS: usize = 12;
+const BUSY_WINDOW: SimDuration = SimDuration::secs(2);
+/// The caption of a busy run stays for this time, and longer if the clock runs fast.
+const BUSY_PERIOD: SimDuration = SimDuration::secs(1);
+/// A fault leads the caption of a busy run for this time.
+const FAULT_NEWS_TIME: SimDuration = SimDuration::secs(3);
+/// The limit for each search backwards, which keeps a caption cheap.
+const MAX_LOOKBACK: usize = 64;
+/// Heartbeats are facts too, so the search for a promotion goes further.
+const MAX_FACTS: usize = 4_096;
+/// With more copies than this, a caption counts replicas and does not name one.
+const MAX_NAMED_COPIES: usize = 9;
+
+#[derive(Clone, Copy)]
+enum Event<'a> {
+    Anomaly(&'a Anomaly),
+    Operation(&'a RunOperation),
+    Fault(&'a Fault),
+    Promotion(Promotion),
+}
+
+impl Event<'_> {
+    fn at(self) -> RunPosition {
+        match self {
+            Self::Anomaly(anomaly) => anomaly.at,
+            Self::Operation(operation) => operation.returned.unwrap_or(operation.invoked).at,
+            Self::Fault(fault) => fault.at.at,
+            Self::Promotion(promotion) => promotion.at,
+        }
+    }
+}
+
+impl Snapshot {
+    /// Returns the latest notable event of the run.
+    pub fn news(&self) -> News {
+        if self.is_busy() {
+            return self.busy_news();
+        }
+        let Some(event) = self.latest_event() else {
+            return self.start_news();
+        };
+        let state = self.state_after(event);
+        state.unwrap_or_else(|| self.event_news(event))
+    }
+
+    /// Returns the step of the event that [`Self::news`] tells; 0 if nothing has happened.
+    pub fn news_step(&self) -> u64 {
+        self.latest_event().map_or(0, |event| event.at().step)
+    }
+
+    /// Returns true while the clock runs and too much happens to tell each event.
+    pub fn is_busy(&self) -> bool {
+        if !self.is_running() {
+            return false;
+        }
+        let now = self.run.position().at;
+        let earlier = self
+            .operations
+            .operations
+            .iter()
+            .rev()
+            .nth(BUSY_OPERATIONS - 1);
+        self.run.simulation().workload_running()
+            || earlier.is_some_and(|operation| now.since(operation.invoked.at.at) <= BUSY_WINDOW)
+    }
+
+    fn latest_event(&self) -> Option<Event<'_>> {
+        let operations = self.operations.operations.iter().rev().take(MAX_LOOKBACK);
+        let operation = operations
+            .map(Event::Operation)
+            .max_by_key(|event| event.at());
+        let promotion = self
+            .promotions(MAX_FACTS)
+            .next()
+            .filter(|it| self.is_leader(it.node));
+        // Of several events in one step, the last of this list is told.
+        let events = [
+            operation,
+            self.latest_fault().map(Event::Fault),
+            promotion.map(Event::Promotion),
+            self.latest_told_anomaly().map(Event::Anomaly),
+        ];
+        events
+            .into_iter()
+            .flatten()
+            .max_by_key(|event| event.at().step)
+    }
+
+    fn latest_fault(&self) -> Option<&Fault> {
+        let mut faults = self.operations.faults.iter().rev().take(MAX_LOOKBACK);
+        faults.find(|fault| !matches!(fault.kind, FaultKind::Turned(_)))
+    }
+
+    /// A failed operation and split brain have news of their own.
+    fn latest_told_anomaly(&self) -> Option<&Anomaly> {
+        let is_told = |anomaly: &&Arc<Anomaly>| {
+            !matches!(
+                anomaly.kind,
+                AnomalyKind::Unavailable | AnomalyKind::SplitBrain
+            )
+        };
+        let anomalies = self.run.ledger().anomalies();
+        let last = anomalies.iter().rev().take(MAX_LOOKBACK).find(is_told)?;
+        let in_step = anomalies.in_step(last.at.step).filter(is_told);
+        let rank = |anomaly: &&Arc<Anomaly>| {
+            let is_main = matches!(
+                anomaly.kind,
+                AnomalyKind::LostWrite | AnomalyKind::StaleRead
+            );
+            (is_main, anomaly.key == self.focus)
+        };
+        in_step.max_by_key(rank).map(Arc::as_ref)
+    }
+
+    fn start_news(&self) -> News {
+        let value = match self.convergence.groups.as_slice() {
+            [(held, _)] => Some(self.held_text(self.focus, held)),
+            _ => None,
+        };
+        News::Start {
+            copies: self.convergence.copies,
+            value,
+        }
+    }
+
+    /// Returns the present state of the cluster, if it says more than the latest event.
+    fn state_after(&self, event: Event<'_>) -> Option<News> {
+        match event {
+            Event::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite => None,
+            Event::Operation(operation) if operation.answer.is_none() => None,
+            Event::Operation(operation) if is_acknowledged_write(operation) => self
+                .two_leaders()
+                .or_else(|| self.conflict_news(operation))
+                .or_else(|| self.convergence_after(event)),
+            Event::Promotion(_) => self.two_leaders().or_else(|| self.convergence_after(event)),
+            _ => self.convergence_after(event),
+        }
+    }
+
+    fn event_news(&self, event: Event<'_>) -> News {
+        match event {
+            Event::Anomaly(anomaly) => self.anomaly_news(anomaly),
+            Event::Operation(operation) => self.operation_news(operation),
+            Event::Fault(fault) => self.fault_news(fault),
+            Event::Promotion(Promotion { node, cause, .. }) => News::Promoted {
+                replica: self.short_replica_name(node),
+                role: self.leader_role(),
+                cause,
+            },
+        }
+    }
+
+    fn convergence_after(&self, event: Event<'_>) -> Option<News> {
+        let ledger = self.run.ledger();
+        let since = ledger.converged_since?;
+        let [(held, _)] = self.convergence.groups.as_slice() else {
+            return None;
+        };
+        if since <= event.at().at || since <= ledger.disturbed {
+            return None;
+        }
+        let value = || Contents::Value(self.held_text(self.focus, held));
+        let contents = match held.versions() {
+            _ if self.view.settings.is_crdt(self.focus) => value(),
+            [] => value(),
+            [version] => self
+                .version_number(version.id)
+                .map_or_else(value, Contents::Version),
+            siblings => Contents::Siblings(siblings.len()),
+        };
+        Some(News::Converged {
+            copies: self.convergence.copies,
+            contents,
+            took: since.since(ledger.disturbed),
+        })
+    }
+
+    fn is_leader(&self, node: NodeId) -> bool {
+        let replica = self.replica(node);
+        replica.status == NodeStatus::Up
+            && replica
+                .role_label
+                .as_ref()
+                .is_some_and(|label| label.is_leader)
+            && replica
+                .sql
+                .as_ref()
+                .is_none_or(|sql| sql.process == ProcessState::Running)
+    }
+
+    /// Each region has a leader of its own, so only two leaders of one group are news.
+    fn two_leaders(&self) -> Option<News> {
+        let policy = self.view.settings.primary();
+        let share_group = |one: NodeId, other: NodeId| {
+            let group = policy.and_then(|policy| policy.group_of(one));
+            group.is_none_or(|group| group.members.contains(&other))
+        };
+        let leaders: Vec<NodeId> = self
+            .node_ids()
+            .filter(|node| self.is_leader(*node))
+            .collect();
+        let (first, second) = leaders.iter().find_map(|first| {
+            let second = leaders
+                .iter()
+                .find(|second| *second > first && share_group(*first, **second))?;
+            Some((*first, *second))
+        })?;
+        let promoted = self
+            .promotions(MAX_FACTS)
+            .next()
+            .map(|promotion| promotion.at);
+        let mut anomalies = self
+            .run
+            .ledger()
+            .anomalies()
+            .iter()
+            .rev()
+            .take(MAX_LOOKBACK);
+        let both_wrote =
+            anomalies.any(|it| it.kind == AnomalyKind::SplitBrain && Some(it.at) >= promoted);
+        Some(News::TwoLeaders {
+            first: self.short_replica_name(first),
+            second: self.short_replica_name(second),
+            role: self.leader_role(),
+            both_wrote,
+        })
+    }
+
+    fn conflict_news(&self, latest: &RunOperation) -> Option<News> {
+        if latest.key != self.focus {
+            return None;
+        }
+        let [first, second] = self.conflicting_writes()?;
+        Some(News::Conflict {
+            first: self.write_words(first)?,
+            second: self.write_words(second)?,
+            rule: self.conflict_rule(self.focus),
+        })
+    }
+
+    fn anomaly_news(&self, anomaly: &Anomaly) -> News {
+        if anomaly.kind == AnomalyKind::LostWrite {
+            let operation = anomaly
+                .write
+                .and_then(|write| self.writing_operation(write));
+            let version = operation.and_then(written_version);
+            return News::Lost {
+                write: operation.and_then(|operation| self.write_words(operation)),
+                cause: version.map_or(LossCause::Unknown, |version| self.loss_cause(version)),
+            };
+        }
+        self.stale_read_news(anomaly).unwrap_or_else(|| {
+            let client = anomaly
+                .client
+                .map_or_else(String::new, |client| self.client_name(client));
+            let replica = self.short_replica_name(anomaly.node);
+            match anomaly.kind {
+                AnomalyKind::Broken(guarantee) => News::GuaranteeBroken {
+                    client,
+                    replica,
+                    guarantee,
+                },
+                _ => News::StaleReadOfUnknownWrite {
+                    client,
+                    value: "a value".into(),
+                    replica,
+                },
+            }
+        })
+    }
+
+    fn stale_read_news(&self, anomaly: &Anomaly) -> Option<News> {
+        let stale = self.stale_read(anomaly)?;
+        let client = self.short_client_name(stale.read);
+        let replica = self.short_replica_name(stale.replica);
+        let mut value = self.held_text(stale.read.key, stale.found);
+        let Some((write, relation)) = stale.missed else {
+            return Some(News::StaleReadOfUnknownWrite {
+                client,
+                value,
+                replica,
+            });
+        };
+        let version = written_version(write)?;
+        let missed = self.write_words(write)?;
+        if value == missed.text {
+            value = format!("an older {value}");
+        }
+        let record = self.run.ledger().record(version.key, version.id);
+        let answered_at = anomaly.at.at;
+        let lacked_it = |node: &NodeId| {
+            record.is_some_and(|record| {
+                record
+                    .reflected(*node)
+                    .is_none_or(|at| at > stale.read.invoked.at.at)
+            })
+        };
+        let quorum = self.quorum_of(stale.read);
+        let rule = self.view.settings.conflict_resolution(version.key);
+        let was_outranked = stale
+            .found
+            .versions()
+            .iter()
+            .any(|found| rule.prefers(found, version));
+        let answered = if quorum.len() > 1 && !was_outranked && quorum.iter().all(lacked_it) {
+            self.short_replica_names(quorum)
+        } else {
+            Vec::new()
+        };
+        let copy = match self.copy_state(version, stale.replica) {
+            // The replica had the write, so the answer came from elsewhere or had left before.
+            CopyState::CaughtUp(at) if at < answered_at && answered.is_empty() => {
+                return Some(News::StaleReadOfUnknownWrite {
+                    client,
+                    value,
+                    replica: self.contact_name(stale.read),
+                });
+            }
+            copy => copy,
+        };
+        Some(News::StaleRead {
+            client,
+            value,
+            missed,
+            relation,
+            laggard: Laggard { replica, copy },
+            answered,
+        })
+    }
+
+    fn operation_news(&self, operation: &RunOperation) -> News {
+        let client = self.short_client_name(operation);
+        let replica = self.contact_name(operation);
+        let is_read = operation.act.is_read();
+        let quorum = self.quorum_of(operation);
+        match &operation.answer {
+            None => {
+                let required = usize::from(operation.required);
+                let is_counted = self.view.settings.leaderless().is_some()
+                    && required > 1
+                    && quorum.len() < required;
+                let answers = is_counted.then_some((quorum.len(), required));
+                News::Waiting {
+                    client,
+                    replica,
+                    is_read,
+                    answers,
+                }
+            }
+            Some(OperationOutcome::Found(found)) => {
+                let value = self.held_text(operation.key, found);
+                if operation.staleness.is_some() {
+                    return News::StaleReadOfUnknownWrite {
+                        client,
+                        value,
+                        replica,
+                    };
+                }
+                if quorum.len() < 2 {
+                    return News::Read {
+                        client,
+                        value,
+                        replica,
+                    };
+                }
+                let write = found
+                    .single_write()
+                    .and_then(|write| self.writing_operation(write));
+                let confirmed = write.filter(|write| is_acknowledged_write(write));
+                let confirmed = confirmed.map_or(&[][..], |write| self.quorum_of(write));
+                let overlap: Vec<NodeId> = quorum
+                    .iter()
+                    .copied()
+                    .filter(|node| confirmed.contains(node))
+                    .collect();
+                News::QuorumRead {
+                    client,
+                    value,
+                    answered: self.short_replica_names(quorum),
+                    overlap: self.short_replica_names(&overlap),
+                }
+            }
+            Some(outcome) if outcome.is_ok() => self
+                .write_news(operation)
+                .unwrap_or_else(|| self.start_news()),
+            Some(outcome) => {
+                let text =
+                    outcome_text(outcome, (&replica, operation.act.kind()), &self.view.names);
+                News::Failed {
+                    client,
+                    is_read,
+                    is_refusal: outcome.is_refusal(),
+                    reason: text.reason,
+                }
+            }
+        }
+    }
+
+    fn write_news(&self, operation: &RunOperation) -> Option<News> {
+        let version = written_version(operation)?;
+        let write = self.write_words(operation)?;
+        let simulation = self.run.simulation();
+        let record = self.run.ledger().record(version.key, version.id);
+        let owners: Vec<NodeId> = simulation.owners(version.key).collect();
+        let lacks = |node: &NodeId| record.is_some_and(|record| record.reflected(*node).is_none());
+        let mut lacking: Vec<NodeId> = owners.iter().copied().filter(lacks).collect();
+        if owners.len() > MAX_NAMED_COPIES && !lacking.is_empty() {
+            let spread = Some((owners.len() - lacking.len(), owners.len()));
+            return Some(News::Saved {
+                write,
+                laggard: None,
+                spread,
+            });
+        }
+        lacking.sort();
+        if let Some(standby) = simulation
+            .hiding(version)
+            .find(|node| lacking.contains(node) && self.is_up(*node))
+        {
+            let shown = self.held_text(version.key, simulation.held(standby, version.key));
+            return Some(News::NotApplied {
+                write,
+                standby: self.short_replica_name(standby),
+                shown,
+            });
+        }
+        let laggard = lacking.first().map(|node| Laggard {
+            replica: self.short_replica_name(*node),
+            copy: self.copy_state(version, *node),
+        });
+        Some(News::Saved {
+            write,
+            laggard,
+            spread: None,
+        })
+    }
+
+    fn fault_news(&self, fault: &Fault) -> News {
+        let name = |node: &NodeId| self.short_replica_name(*node);
+        match &fault.kind {
+            FaultKind::Node { node, fault, .. } => News::Fault {
+                replica: name(node),
+                fault: *fault,
+            },
+            FaultKind::Partition { shape, .. } => match shape {
+                PartitionShape::Isolate(node) => News::Isolated(name(node)),
+                PartitionShape::Link(one, other) => News::LinkCut(name(one), name(other)),
+                PartitionShape::OneWay { from, to } => News::OneWayCut {
+                    from: name(from),
+                    to: name(to),
+                    other_way_works: !self.blocks(*to, *from),
+                },
+                PartitionShape::Groups(_) => News::Partitioned,
+            },
+            FaultKind::Healed { .. } => News::Healed {
+                remaining: self.view.partitions.len(),
+                differ: !self.convergence.converged(),
+                conflict: self
+                    .conflicting_writes()
+                    .map(|_| self.conflict_rule(self.focus)),
+            },
+            FaultKind::Turned(_) => self.start_news(),
+        }
+    }
+
+    /// Returns the same news for a whole period, unless a fault happens in it.
+    fn busy_news(&self) -> News {
+        let now = self.run.position().at;
+        let period = self
+            .speed
+            .virtual_span(std::time::Duration::from_secs(1))
+            .max(BUSY_PERIOD);
+        let fault = self.latest_fault();
+        let key = (
+            self.run.generation(),
+            self.focus,
+            fault.map(|fault| fault.at.at),
+        );
+        let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = &answers.busy_news
+            && known.key == key
+            && known.at <= now
+            && known.at.0 / period.0 == now.0 / period.0
+        {
+            return known.news.clone();
+        }
+        let news = News::Busy {
+            latest: self.busy_lead(fault, now).map(Box::new),
+            totals: self.totals(now),
+        };
+        answers.busy_news = Some(BusyNews {
+            key,
+            at: now,
+            news: news.clone(),
+        });
+        news
+    }
+
+    fn busy_lead(&self, fault: Option<&Fault>, now: SimTime) -> Option<News> {
+        match fault {
+            Some(fault) if now.since(fault.at.at.at) <= FAULT_NEWS_TIME => {
+                Some(self.fault_news(fault))
+            }
+            _ => self
+                .latest_told_anomaly()
+                .map(|anomaly| self.anomaly_news(anomaly)),
+        }
+    }
+
+    fn totals(&self, at: SimTime) -> Totals {
+        let tally = self.tally;
+        let failed = tally.refused + tally.timed_out;
+        let losses = self.run.ledger().anomalies().of(AnomalyKind::LostWrite);
+        Totals {
+            at,
+            operations: tally.reads + tally.writes + failed,
+            stale_reads: tally.stale_reads,
+            lost_writes: losses.map_or(0, |losses| losses.count),
+            failed,
+        }
+    }
+}
+
+fn is_acknowledged_write(operation: &RunOperation) -> bool {
+    !operation.act.is_read()
+        && operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok)
+}

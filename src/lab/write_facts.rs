@@ -1,0 +1,363 @@
+//! The facts about one write or one read that captions and explanations share.
+
+use crate::{
+    action::{KeyOperation, NodeStatus, SessionGuarantee},
+    base::{KeyId, NodeId, RunPosition, SimDuration, WriteId},
+    check::{
+        Anomaly, AnomalyKind, DeliveryObstacle, LossReason, MissingWriteTrace, explain,
+        run_history::RunOperation,
+    },
+    data::{CausalOrder, ClockKind, KeyState, Version},
+    protocol::{
+        primary::{PromotionCause, ReplicationEvent},
+        sql::SqlEvent,
+    },
+    sentences::{
+        ConflictRule, CopyState, LossCause, MissedWrite, WriteKind, WriteWords, values_text,
+    },
+    sim::{DropReason, EventKind, OperationOutcome},
+    terminal::paint::clip,
+};
+
+use super::{ReplicaFreshness, Snapshot};
+
+/// The columns that a sentence spends on a value at most.
+const VALUE_WIDTH: usize = 16;
+/// The same for the name of a replica, a client or a key.
+const NAME_WIDTH: usize = 12;
+/// A search for a conflict compares at most this many different states.
+const MAX_COMPARED_STATES: usize = 8;
+
+/// A read that missed a write.
+pub(super) struct StaleRead<'a> {
+    pub(super) read: &'a RunOperation,
+    pub(super) found: &'a KeyState,
+    /// The replica that answered, or the coordinator if several did.
+    pub(super) replica: NodeId,
+    /// `None` for the initial value, and once the run has forgotten the write.
+    pub(super) missed: Option<(&'a RunOperation, MissedWrite)>,
+}
+
+/// A replica that became the leader.
+#[derive(Clone, Copy)]
+pub(super) struct Promotion {
+    pub(super) at: RunPosition,
+    pub(super) node: NodeId,
+    pub(super) cause: Option<PromotionCause>,
+}
+
+pub(super) fn short_value(value: &str) -> String {
+    clip(value, VALUE_WIDTH, "…")
+}
+
+fn short_name(name: &str) -> String {
+    clip(name, NAME_WIDTH, "…")
+}
+
+/// Returns the version that an operation wrote.
+pub(super) fn written_version(operation: &RunOperation) -> Option<&Version> {
+    Some(&operation.accepted.as_ref()?.version)
+}
+
+impl Snapshot {
+    pub(super) fn short_replica_name(&self, node: NodeId) -> String {
+        short_name(self.replica_name(node))
+    }
+
+    pub(super) fn short_replica_names(&self, nodes: &[NodeId]) -> Vec<String> {
+        nodes
+            .iter()
+            .map(|node| self.short_replica_name(*node))
+            .collect()
+    }
+
+    pub(super) fn short_client_name(&self, operation: &RunOperation) -> String {
+        short_name(&self.client_name(operation.client))
+    }
+
+    /// Returns the name of the replica that the client of an operation contacted last.
+    pub(super) fn contact_name(&self, operation: &RunOperation) -> String {
+        let contact = operation.contacts.last();
+        contact.map_or_else(|| "?".into(), |node| self.short_replica_name(*node))
+    }
+
+    /// Returns a value for a sentence, with its key unless that is the focused one.
+    fn keyed_value(&self, key: KeyId, value: &str) -> String {
+        if key == self.focus {
+            short_value(value)
+        } else {
+            short_value(&format!("{}={value}", clip(self.key_name(key), 8, "…")))
+        }
+    }
+
+    pub(super) fn held_text(&self, key: KeyId, held: &KeyState) -> String {
+        if held
+            .versions()
+            .iter()
+            .all(|version| version.value.is_tombstone())
+        {
+            return self.keyed_value(key, "nothing");
+        }
+        self.keyed_value(key, &values_text(held))
+    }
+
+    pub(super) fn writing_operation(&self, write: WriteId) -> Option<&RunOperation> {
+        let mut operations = self.operations.operations.iter().rev();
+        operations.find(|operation| operation.write() == Some(write))
+    }
+
+    /// Returns `None` for a read, and for a write that no replica has accepted.
+    pub(super) fn write_words(&self, operation: &RunOperation) -> Option<WriteWords> {
+        let version = written_version(operation)?;
+        let value = version.value.to_string();
+        let (kind, text) = match &*operation.act {
+            KeyOperation::Update(update) => (
+                WriteKind::Update,
+                self.keyed_value(operation.key, &update.to_string()),
+            ),
+            _ if version.value.is_tombstone() => (
+                WriteKind::Deletion,
+                short_name(self.key_name(operation.key)),
+            ),
+            _ => (WriteKind::Value, self.keyed_value(operation.key, &value)),
+        };
+        Some(WriteWords {
+            client: self.short_client_name(operation),
+            replica: self.contact_name(operation),
+            kind,
+            text,
+            value,
+            number: self.version_number(version.id),
+        })
+    }
+
+    /// Returns where the copy of a write for a replica is now.
+    pub(super) fn copy_state(&self, version: &Version, node: NodeId) -> CopyState {
+        let simulation = self.run.simulation();
+        let ledger = self.run.ledger();
+        let story = explain(node, version.key, simulation, ledger);
+        let is_missing = story
+            .staleness
+            .is_some_and(|stale| stale.missing.contains(&version.id));
+        let reflected = ledger
+            .record(version.key, version.id)
+            .and_then(|record| record.reflected(node));
+        match (reflected, simulation.status(node)) {
+            (Some(_), _) if is_missing => CopyState::Overridden,
+            (Some(at), _) => CopyState::CaughtUp(at),
+            (None, NodeStatus::Crashed) => CopyState::ReceiverDown,
+            (None, NodeStatus::Frozen) => CopyState::ReceiverFrozen,
+            (None, NodeStatus::Up) if simulation.hiding(version).any(|other| other == node) => {
+                CopyState::NotApplied
+            }
+            (None, NodeStatus::Up) => {
+                let trace = story.traces.iter().find(|trace| trace.write == version.id);
+                trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(trace))
+            }
+        }
+    }
+
+    fn traced_copy_state(&self, trace: &MissingWriteTrace) -> CopyState {
+        if trace.waits_for.is_some() {
+            return CopyState::HeldBack;
+        }
+        let unhindered = trace
+            .in_flight
+            .iter()
+            .find(|(.., obstacle)| obstacle.is_none());
+        let Some((_, arrives, obstacle)) = unhindered.or(trace.in_flight.first()) else {
+            let dropped = trace.dropped.last();
+            return dropped.map_or(CopyState::Missing, |(reason, at)| {
+                CopyState::Dropped(*reason, *at)
+            });
+        };
+        match obstacle {
+            None => CopyState::InFlight(arrives.since(self.run.position().at)),
+            Some(DeliveryObstacle::Held) => CopyState::HeldByUser,
+            Some(DeliveryObstacle::Dropped(DropReason::Lost)) => CopyState::WillBeLost,
+            Some(
+                DeliveryObstacle::Retried(_) | DeliveryObstacle::Dropped(DropReason::Partition(_)),
+            ) => CopyState::BehindPartition,
+            Some(DeliveryObstacle::Dropped(_)) => CopyState::Missing,
+        }
+    }
+
+    /// Returns the read of an anomaly, if that read missed a write.
+    pub(super) fn stale_read(&self, anomaly: &Anomaly) -> Option<StaleRead<'_>> {
+        let read = self.operations.operation(anomaly.op?)?;
+        let Some(OperationOutcome::Found(found)) = &read.answer else {
+            return None;
+        };
+        let missed = if let Some(staleness) = &read.staleness {
+            let operations = self.operations.operations.iter().rev();
+            let mut writes = operations
+                .filter(|it| it.write().is_some_and(|id| staleness.missing.contains(&id)));
+            match writes.clone().find(|write| write.client == read.client) {
+                Some(own) => Some((own, MissedWrite::Own)),
+                None => writes
+                    .next()
+                    .map(|write| (write, MissedWrite::Acknowledged)),
+            }
+        } else if anomaly.kind == AnomalyKind::Broken(SessionGuarantee::MonotonicReads) {
+            Some((
+                self.writing_operation(anomaly.write?)?,
+                MissedWrite::ReadBefore,
+            ))
+        } else {
+            return None;
+        };
+        let replica = match &*read.answered {
+            [only] if self.view.settings.leaderless().is_some() => *only,
+            _ => anomaly.node,
+        };
+        Some(StaleRead {
+            read,
+            found,
+            replica,
+            missed,
+        })
+    }
+
+    /// Returns the replicas whose answers an operation waited for. Only coordinators of leaderless
+    /// replicas report them.
+    pub(super) fn quorum_of<'a>(&self, operation: &'a RunOperation) -> &'a [NodeId] {
+        if self.view.settings.leaderless().is_some() {
+            &operation.answered
+        } else {
+            &[]
+        }
+    }
+
+    pub(super) fn conflict_rule(&self, key: KeyId) -> ConflictRule {
+        let resolution = self.view.settings.conflict_resolution(key);
+        if resolution.uses_timestamps() {
+            ConflictRule::LastWriteWins
+        } else if resolution.uses_log_order() {
+            ConflictRule::LogOrder
+        } else if resolution.keeps_revisions() {
+            ConflictRule::Winner
+        } else {
+            ConflictRule::Siblings
+        }
+    }
+
+    /// Returns two concurrent writes of the focused key that different replicas hold, the earlier
+    /// one first.
+    pub(super) fn conflicting_writes(&self) -> Option<[&RunOperation; 2]> {
+        let in_conflict =
+            |node: &NodeId| matches!(self.freshness(*node), ReplicaFreshness::InConflict);
+        let groups = self
+            .convergence
+            .groups
+            .iter()
+            .filter(|(_, nodes)| nodes.iter().any(in_conflict));
+        let states: Vec<&KeyState> = groups
+            .map(|(held, _)| held)
+            .take(MAX_COMPARED_STATES)
+            .collect();
+        for here in &states {
+            for there in &states {
+                for first in here
+                    .all_versions()
+                    .iter()
+                    .filter(|version| !there.contains(version))
+                {
+                    let second = there.all_versions().iter().find(|second| {
+                        second.id > first.id
+                            && !here.contains(second)
+                            && first.relation(second) == CausalOrder::Concurrent
+                    });
+                    if let Some(second) = second {
+                        return Some([
+                            self.writing_operation(first.id)?,
+                            self.writing_operation(second.id)?,
+                        ]);
+                    }
+                }
+            }
+        }
+        None
+    }
+
+    /// Returns the write for which the replicas dropped a lost one.
+    pub(super) fn winner_over(&self, lost: &Version) -> Option<&RunOperation> {
+        let (winner, ..) = self.run.ledger().record(lost.key, lost.id)?.dropped_for?;
+        self.writing_operation(winner)
+    }
+
+    pub(super) fn loss_cause(&self, lost: &Version) -> LossCause {
+        let Some(record) = self.run.ledger().record(lost.key, lost.id) else {
+            return LossCause::Unknown;
+        };
+        let reason = record.loss_reason();
+        match reason {
+            LossReason::RolledBack => return LossCause::RolledBack(self.leader_role()),
+            LossReason::TombstonePurged => return LossCause::TombstonePurged,
+            LossReason::StorageLost => return LossCause::StorageLost,
+            LossReason::NeverStored => return LossCause::NeverStored,
+            _ => {}
+        }
+        let Some(winner) = self.winner_over(lost).and_then(written_version) else {
+            return LossCause::Unknown;
+        };
+        let value = if winner.value.is_tombstone() {
+            "a deletion".into()
+        } else {
+            short_value(&winner.value.to_string())
+        };
+        let is_concurrent = winner.relation(lost) == CausalOrder::Concurrent;
+        match reason {
+            _ if self.conflict_rule(lost.key) != ConflictRule::LastWriteWins => {
+                LossCause::Replaced(value)
+            }
+            LossReason::EqualStamps => LossCause::EqualTimestamps(value),
+            LossReason::DeleteWins => LossCause::DeletionWins,
+            LossReason::ClockSkew if winner.stamp > lost.stamp => LossCause::ClockSkew(value),
+            LossReason::Concurrent if is_concurrent && winner.stamp > lost.stamp => {
+                let lead = winner.stamp.time.abs_diff(lost.stamp.time);
+                let is_time = lead > 0 && self.view.settings.clocks != ClockKind::Lamport;
+                LossCause::LaterTimestamp {
+                    lead: is_time.then_some(SimDuration(lead)),
+                }
+            }
+            _ => LossCause::Replaced(value),
+        }
+    }
+
+    pub(super) fn leader_role(&self) -> &'static str {
+        self.view
+            .settings
+            .protocol
+            .leader_role()
+            .unwrap_or("primary")
+    }
+
+    /// Returns the promotions among the `max_facts` newest facts, the newest first.
+    pub(super) fn promotions(&self, max_facts: usize) -> impl Iterator<Item = Promotion> {
+        let max_facts = if self.view.settings.protocol.has_no_leader() {
+            0
+        } else {
+            max_facts
+        };
+        let facts = self.run.journal().unusual_facts().rev().take(max_facts);
+        facts.filter_map(|fact| {
+            let EventKind::Replication { node, news } = &fact.kind else {
+                return None;
+            };
+            let cause = match news {
+                ReplicationEvent::BecamePrimary {
+                    how: PromotionCause::Restarted,
+                    ..
+                } => return None,
+                ReplicationEvent::BecamePrimary { how, .. } => Some(*how),
+                ReplicationEvent::Sql(SqlEvent::Promoted { .. }) => None,
+                _ => return None,
+            };
+            Some(Promotion {
+                at: fact.at,
+                node: *node,
+                cause,
+            })
+        })
+    }
+}

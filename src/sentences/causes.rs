@@ -1,0 +1,370 @@
+//! The plain cause of an anomaly in at most three dated steps, and the names and prices of the
+//! changes that would have prevented it.
+
+use crate::{
+    action::NodeFault,
+    base::{SimDuration, SimTime},
+    check::{AnomalyKind, pluralize},
+    scenario::PresetChange,
+};
+
+use super::{
+    explanations::ChangeCost,
+    text::{capitalize, guarantee_text, short_duration},
+    write_words::{ConflictRule, CopyState, LossCause, WriteKind, WriteWords, name_list},
+};
+
+/// The answer to "why?".
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Cause {
+    pub question: String,
+    pub steps: Vec<CauseStep>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CauseStep {
+    /// `None` if the step is a state, or if its time is not known.
+    pub at: Option<SimTime>,
+    pub kind: StepKind,
+    pub parts: Vec<StepPart>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StepKind {
+    Past,
+    /// The anomaly itself.
+    Trouble,
+    Future,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum StepPart {
+    Text(String),
+    /// A label that the screen draws in the colour of `value`.
+    Chip {
+        value: String,
+        label: String,
+    },
+}
+
+/// Who confirmed a write before its client had the answer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Confirmation {
+    /// Only the replica that the client asked.
+    Alone,
+    By(Vec<String>),
+    /// The write was acknowledged after this time.
+    After(SimDuration),
+    NotAcknowledged,
+}
+
+/// Who answered a read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ReadSource {
+    /// The only replica that was asked.
+    Only(String),
+    /// The replicas whose answers the read waited for.
+    Answers(Vec<String>),
+    /// The replica that the client contacted.
+    At(String),
+}
+
+fn text(text: impl Into<String>) -> StepPart {
+    StepPart::Text(text.into())
+}
+
+impl StepPart {
+    /// Returns the chip `green v2`.
+    pub fn version(value: String, label: &str, number: Option<u32>) -> Self {
+        let label = match number {
+            Some(number) => format!("{label} v{number}"),
+            None => label.to_owned(),
+        };
+        Self::Chip { value, label }
+    }
+
+    fn of(write: &WriteWords) -> Self {
+        match write.kind {
+            WriteKind::Value => Self::version(write.value.clone(), &write.text, write.number),
+            WriteKind::Deletion => Self::version(write.value.clone(), "(deleted)", write.number),
+            WriteKind::Update => Self::version(write.value.clone(), &write.text, None),
+        }
+    }
+}
+
+impl CauseStep {
+    fn new(at: Option<SimTime>, kind: StepKind, parts: Vec<StepPart>) -> Self {
+        Self { at, kind, parts }
+    }
+
+    pub fn plain(at: Option<SimTime>, kind: StepKind, sentence: impl Into<String>) -> Self {
+        Self::new(at, kind, vec![text(sentence)])
+    }
+
+    /// Returns the step without colours.
+    pub fn text(&self) -> String {
+        let words = self.parts.iter().map(|part| match part {
+            StepPart::Text(text) => text.as_str(),
+            StepPart::Chip { label, .. } => label.as_str(),
+        });
+        words.collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the step of a write that a replica or a read misses.
+    pub fn write(at: SimTime, write: &WriteWords, confirmation: &Confirmation) -> Self {
+        let WriteWords {
+            client, replica, ..
+        } = write;
+        let (before, after) = match confirmation {
+            Confirmation::Alone => (
+                format!("{replica} acknowledged"),
+                "and waited for no other replica.".into(),
+            ),
+            Confirmation::By(replicas) => (
+                format!("{client} wrote"),
+                format!("and {} confirmed it.", name_list(replicas)),
+            ),
+            Confirmation::After(SimDuration::ZERO) => (
+                format!("{client} wrote"),
+                format!("at {replica}. It was acknowledged at once."),
+            ),
+            Confirmation::After(took) => (
+                format!("{client} wrote"),
+                format!(
+                    "at {replica}. It was acknowledged after {}.",
+                    short_duration(*took)
+                ),
+            ),
+            Confirmation::NotAcknowledged => (format!("{client} wrote"), format!("at {replica}.")),
+        };
+        Self::new(
+            Some(at),
+            StepKind::Past,
+            vec![text(before), StepPart::of(write), text(after)],
+        )
+    }
+
+    /// Returns the step of one of two writes in a conflict. `unseen` is the earlier write, if this
+    /// one was made without it.
+    pub fn rival_write(
+        at: SimTime,
+        write: &WriteWords,
+        timestamp: Option<&str>,
+        unseen: Option<&WriteWords>,
+    ) -> Self {
+        let mut clauses = vec![format!("at {}", write.replica)];
+        clauses.extend(timestamp.map(|timestamp| format!("timestamp {timestamp}")));
+        clauses.extend(unseen.map(|unseen| format!("unaware of {}", unseen.noun())));
+        let parts = vec![
+            text(format!("{} wrote", write.client)),
+            StepPart::of(write),
+            text(format!("{}.", clauses.join(", "))),
+        ];
+        Self::new(Some(at), StepKind::Past, parts)
+    }
+
+    pub fn stale_read(
+        at: SimTime,
+        client: &str,
+        source: &ReadSource,
+        found: Vec<StepPart>,
+    ) -> Self {
+        let opening = match source {
+            ReadSource::Only(replica) => format!("{client} asked only {replica}, which still had"),
+            ReadSource::Answers(replicas) => {
+                format!(
+                    "{client}'s read waited for {}, and got",
+                    name_list(replicas)
+                )
+            }
+            ReadSource::At(replica) => format!("{client}'s read at {replica} still returned"),
+        };
+        Self::new(
+            Some(at),
+            StepKind::Trouble,
+            [vec![text(opening)], found].concat(),
+        )
+    }
+
+    pub fn stale_replica(now: SimTime, replica: &str, held: Vec<StepPart>) -> Self {
+        Self::new(
+            Some(now),
+            StepKind::Trouble,
+            [vec![text(format!("{replica} still has"))], held].concat(),
+        )
+    }
+
+    /// Returns the step that says where the copy of the missing write is.
+    pub fn copy(now: SimTime, write: &WriteWords, replica: &str, state: CopyState) -> Self {
+        match state {
+            CopyState::InFlight(left) => {
+                let sentence = format!("The copy is in flight, and will reach {replica}.");
+                Self::plain(Some(now + left), StepKind::Future, sentence)
+            }
+            CopyState::CaughtUp(at) => {
+                Self::plain(Some(at), StepKind::Past, format!("{replica} caught up."))
+            }
+            CopyState::Dropped(_, at) => {
+                Self::plain(Some(at), StepKind::Past, state.text(write, replica))
+            }
+            _ => Self::plain(None, StepKind::Future, state.text(write, replica)),
+        }
+    }
+
+    pub fn conflict_rule(rule: ConflictRule) -> Self {
+        Self::plain(
+            None,
+            StepKind::Future,
+            format!("The two writes conflict. {}", rule.text()),
+        )
+    }
+
+    pub fn promotion(at: SimTime, replica: &str, role: &str, lacked: Option<&WriteWords>) -> Self {
+        let parts = match lacked {
+            Some(write) => vec![
+                text(format!("{replica} became the {role} without")),
+                StepPart::of(write),
+            ],
+            None => vec![text(format!("{replica} became the {role}."))],
+        };
+        Self::new(Some(at), StepKind::Past, parts)
+    }
+
+    pub fn storage_fault(at: SimTime, replica: &str, fault: NodeFault) -> Self {
+        let sentence = match fault {
+            NodeFault::Destroy => format!("{replica} lost its disk."),
+            _ => format!("{replica} crashed, and lost what it had only in memory."),
+        };
+        Self::plain(Some(at), StepKind::Past, sentence)
+    }
+
+    pub fn loss(at: SimTime, write: &WriteWords, cause: &LossCause) -> Self {
+        let reason = match cause {
+            LossCause::LaterTimestamp { .. } => "Last write wins keeps the later timestamp".into(),
+            LossCause::ClockSkew(_) => "A clock was wrong, and the timestamps decide".into(),
+            LossCause::EqualTimestamps(winner) => {
+                format!("The timestamps are equal, and {winner} wins the tie")
+            }
+            LossCause::DeletionWins => "A deletion wins a tie of timestamps".into(),
+            LossCause::Replaced(winner) => format!("The replicas kept {winner}"),
+            LossCause::RolledBack(role) => format!("The {role}'s log decides, and lacks the write"),
+            LossCause::TombstonePurged => "The tombstone was forgotten too early".into(),
+            LossCause::StorageLost | LossCause::Unknown => "No other copy was left".into(),
+            LossCause::NeverStored => "No replica ever stored the write".into(),
+        };
+        let parts = vec![
+            text(format!("{reason}, so")),
+            StepPart::of(write),
+            text("is lost."),
+        ];
+        Self::new(Some(at), StepKind::Trouble, parts)
+    }
+}
+
+/// What an explanation is about.
+#[derive(Debug, Clone, Copy)]
+pub enum Question<'a> {
+    Read { client: &'a str, value: &'a str },
+    Loss(&'a WriteWords),
+    Conflict,
+    Behind(&'a str),
+    Replica(&'a str),
+    Anomaly(AnomalyKind),
+}
+
+impl Question<'_> {
+    pub fn text(self) -> String {
+        match self {
+            Self::Read { client, value } => format!("Why did {client} read {value}?"),
+            Self::Loss(write) if write.kind == WriteKind::Value => {
+                format!("Why is {}'s {} lost?", write.client, write.text)
+            }
+            Self::Loss(write) => format!("Why is {}'s write lost?", write.client),
+            Self::Conflict => "Why do the replicas disagree?".into(),
+            Self::Behind(replica) => format!("Why is {replica} behind?"),
+            Self::Replica(replica) => format!("How does {replica} stand?"),
+            Self::Anomaly(AnomalyKind::StaleRead) => "Why was the read stale?".into(),
+            Self::Anomaly(AnomalyKind::LostWrite) => "Why is the write lost?".into(),
+            Self::Anomaly(AnomalyKind::SplitBrain) => "Why is this split brain?".into(),
+            Self::Anomaly(AnomalyKind::Unavailable) => "Why did the operation fail?".into(),
+            Self::Anomaly(AnomalyKind::Broken(guarantee)) => {
+                format!("Why is \"{}\" broken?", guarantee_text(guarantee))
+            }
+        }
+    }
+}
+
+/// The times of the slowest write and the slowest read of a changed run, where they are longer than
+/// without the change.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct LongerWaits {
+    pub write: Option<SimDuration>,
+    pub read: Option<SimDuration>,
+}
+
+/// Returns the description of a change without its last, explaining clause.
+pub fn change_name(change: &PresetChange) -> &str {
+    let description = change.description.as_str();
+    let clauses = [
+        ", who waits",
+        " (looked after",
+        " instead of last write wins",
+    ];
+    let end = clauses
+        .iter()
+        .filter_map(|clause| description.find(clause))
+        .min();
+    &description[..end.unwrap_or(description.len())]
+}
+
+/// Returns the name of a change as an entry of a list. The name of a real setting keeps its case.
+pub fn change_title(change: &PresetChange) -> String {
+    let name = change_name(change);
+    let first_word = name.split(' ').next().unwrap_or_default();
+    if first_word.contains(['_', '=', '`']) {
+        name.to_owned()
+    } else {
+        capitalize(name)
+    }
+}
+
+/// Returns what a change that prevented the anomaly cost in the run with that change.
+pub fn price_text(change: &PresetChange, cost: ChangeCost, waits: LongerWaits) -> String {
+    let mut parts = Vec::new();
+    if cost.failed > 0 {
+        parts.push(format!(
+            "{} failed",
+            pluralize(cost.failed, "more operation")
+        ));
+    }
+    match (
+        waits.write.map(short_duration),
+        waits.read.map(short_duration),
+    ) {
+        (Some(write), Some(read)) if write == read => {
+            parts.push(format!("each waits up to {write}"))
+        }
+        (Some(write), Some(read)) => parts.push(format!("writes wait {write}, reads {read}")),
+        (Some(write), None) => parts.push(format!("a write waits {write}")),
+        (None, Some(read)) => parts.push(format!("a read waits {read}")),
+        (None, None) => {}
+    }
+    if cost.reads_at_primary > 0 {
+        parts.push(format!(
+            "{} at the primary",
+            pluralize(cost.reads_at_primary, "more read")
+        ));
+    }
+    if change
+        .set
+        .iter()
+        .any(|set| set.ends_with("conflicts=siblings"))
+    {
+        parts.push("readers must merge values".into());
+    }
+    if parts.is_empty() {
+        "no extra wait in this run".into()
+    } else {
+        parts.join(", ")
+    }
+}

@@ -1,0 +1,543 @@
+//! The latest notable event of a run, as the two sentences of a caption: who did what, and what
+//! follows from it. With ordinary names, each of the two fits a row of 78 columns.
+
+use crate::{
+    action::{NodeFault, SessionGuarantee},
+    base::{SimDuration, SimTime},
+    check::pluralize,
+    protocol::primary::PromotionCause,
+};
+
+use super::{
+    text::{capitalize, guarantee_text, short_duration},
+    write_words::{
+        ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, name_list,
+    },
+};
+
+/// The text of a caption.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Headline {
+    /// What has happened.
+    pub lead: String,
+    /// What follows from it; may be empty.
+    pub rest: String,
+}
+
+/// A replica that lacks a write, and where its copy is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Laggard {
+    pub replica: String,
+    pub copy: CopyState,
+}
+
+/// How a read relates to the write that it missed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MissedWrite {
+    /// The reader made the write, and it was acknowledged.
+    Own,
+    /// An earlier read of the same client returned it.
+    ReadBefore,
+    /// Another client made it, and it was acknowledged.
+    Acknowledged,
+}
+
+/// The counts of a busy run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Totals {
+    pub at: SimTime,
+    pub operations: u64,
+    pub stale_reads: u64,
+    pub lost_writes: u64,
+    pub failed: u64,
+}
+
+/// One notable event or state. A `String` is the name of a replica unless its field says otherwise.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum News {
+    /// Nothing has happened. `value` is `None` if the replicas differ.
+    Start {
+        copies: usize,
+        value: Option<String>,
+    },
+    /// A client waits. `answers` counts the replicas that have answered, and those that must.
+    Waiting {
+        client: String,
+        replica: String,
+        is_read: bool,
+        answers: Option<(usize, usize)>,
+    },
+    /// `spread` counts the replicas that have the write, and all replicas of a large cluster.
+    Saved {
+        write: WriteWords,
+        laggard: Option<Laggard>,
+        spread: Option<(usize, usize)>,
+    },
+    /// A standby has received a write and still shows `shown`.
+    NotApplied {
+        write: WriteWords,
+        standby: String,
+        shown: String,
+    },
+    Read {
+        client: String,
+        value: String,
+        replica: String,
+    },
+    /// `overlap` confirmed the write that the read returned, and answered the read.
+    QuorumRead {
+        client: String,
+        value: String,
+        answered: Vec<String>,
+        overlap: Vec<String>,
+    },
+    /// `answered` is empty unless several replicas answered and none of them had the write.
+    StaleRead {
+        client: String,
+        value: String,
+        missed: WriteWords,
+        relation: MissedWrite,
+        laggard: Laggard,
+        answered: Vec<String>,
+    },
+    /// A stale read whose missing write has no known client.
+    StaleReadOfUnknownWrite {
+        client: String,
+        value: String,
+        replica: String,
+    },
+    Failed {
+        client: String,
+        is_read: bool,
+        is_refusal: bool,
+        reason: String,
+    },
+    /// `write` is `None` once the run has forgotten it.
+    Lost {
+        write: Option<WriteWords>,
+        cause: LossCause,
+    },
+    Conflict {
+        first: WriteWords,
+        second: WriteWords,
+        rule: ConflictRule,
+    },
+    GuaranteeBroken {
+        client: String,
+        replica: String,
+        guarantee: SessionGuarantee,
+    },
+    Converged {
+        copies: usize,
+        contents: Contents,
+        took: SimDuration,
+    },
+    Promoted {
+        replica: String,
+        role: &'static str,
+        cause: Option<PromotionCause>,
+    },
+    TwoLeaders {
+        first: String,
+        second: String,
+        role: &'static str,
+        both_wrote: bool,
+    },
+    Fault {
+        replica: String,
+        fault: NodeFault,
+    },
+    Isolated(String),
+    LinkCut(String, String),
+    OneWayCut {
+        from: String,
+        to: String,
+        other_way_works: bool,
+    },
+    Partitioned,
+    /// `conflict` is the rule that will decide a conflict, if the replicas hold one.
+    Healed {
+        remaining: usize,
+        differ: bool,
+        conflict: Option<ConflictRule>,
+    },
+    /// Too much happens to tell each event.
+    Busy {
+        latest: Option<Box<Self>>,
+        totals: Totals,
+    },
+}
+
+/// What replicas that agree hold.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Contents {
+    Version(u32),
+    Siblings(usize),
+    Value(String),
+}
+
+impl News {
+    /// Returns true if the event is an anomaly or a conflict, which `e` can explain.
+    pub fn is_trouble(&self) -> bool {
+        match self {
+            Self::Busy { totals, .. } => totals.stale_reads + totals.lost_writes > 0,
+            Self::StaleRead { .. }
+            | Self::StaleReadOfUnknownWrite { .. }
+            | Self::Lost { .. }
+            | Self::Conflict { .. }
+            | Self::GuaranteeBroken { .. } => true,
+            Self::TwoLeaders { both_wrote, .. } => *both_wrote,
+            _ => false,
+        }
+    }
+
+    pub fn headline(&self) -> Headline {
+        Headline {
+            lead: self.lead(),
+            rest: self.rest(),
+        }
+    }
+
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]
+    fn lead(&self) -> String {
+        match self {
+            Self::Start { value: None, .. } => "The replicas hold different values.".into(),
+            Self::Start {
+                copies,
+                value: Some(value),
+            } => {
+                format!("{} {value}.", capitalize(&all_hold(*copies, " replicas")))
+            }
+            Self::Waiting {
+                client,
+                replica,
+                is_read,
+                ..
+            } => {
+                format!(
+                    "{client}'s {} at {replica} waits for an answer.",
+                    operation_noun(*is_read)
+                )
+            }
+            Self::Saved { write, .. } => {
+                format!("{} {} at {}.", write.client, write.saved(), write.replica)
+            }
+            Self::NotApplied { write, standby, .. } => {
+                format!(
+                    "{standby} has received {}, but has not applied it yet.",
+                    write.noun()
+                )
+            }
+            Self::Read {
+                client,
+                value,
+                replica,
+            } => format!("{client} read {value} at {replica}."),
+            Self::QuorumRead {
+                client,
+                value,
+                answered,
+                ..
+            } => {
+                format!(
+                    "{client} read {value}, after answers from {}.",
+                    name_list(answered)
+                )
+            }
+            Self::StaleRead {
+                client,
+                value,
+                missed,
+                relation,
+                laggard,
+                ..
+            } => match relation {
+                MissedWrite::Own => format!("{client} {} and then read {value}.", missed.saved()),
+                MissedWrite::ReadBefore => {
+                    format!(
+                        "{client} had seen {}, and then read {value}.",
+                        missed.noun()
+                    )
+                }
+                MissedWrite::Acknowledged => format!(
+                    "{client} read {value} at {}, although {} had {}.",
+                    laggard.replica,
+                    missed.client,
+                    missed.saved()
+                ),
+            },
+            Self::StaleReadOfUnknownWrite {
+                client,
+                value,
+                replica,
+            } => {
+                format!("{client} read {value} at {replica}, which was stale.")
+            }
+            Self::Failed {
+                client,
+                is_read: true,
+                ..
+            } => format!("{client}'s read failed."),
+            Self::Failed {
+                client,
+                is_refusal: true,
+                ..
+            } => {
+                format!("{client}'s write was refused, and nothing was written.")
+            }
+            Self::Failed { client, .. } => {
+                format!("{client}'s write ended in an error, but it may have happened.")
+            }
+            Self::Lost { write: None, .. } => "An acknowledged write is lost.".into(),
+            Self::Lost {
+                write: Some(write), ..
+            } => {
+                format!(
+                    "{} {}, and that acknowledged write is lost.",
+                    write.client,
+                    write.saved()
+                )
+            }
+            Self::Conflict { first, second, .. } => format!(
+                "{} {} at {}, and {} {} at {}.",
+                first.client,
+                first.wrote(),
+                first.replica,
+                second.client,
+                second.wrote(),
+                second.replica
+            ),
+            Self::GuaranteeBroken {
+                client,
+                replica,
+                guarantee,
+            } if guarantee.is_read_guarantee() => {
+                format!("{client}'s read at {replica} missed a version that {client} knew.")
+            }
+            Self::GuaranteeBroken {
+                client, replica, ..
+            } => {
+                format!("{replica} showed a write of {client} without a write that came before it.")
+            }
+            Self::Converged {
+                copies, contents, ..
+            } => {
+                let contents = match contents {
+                    Contents::Version(number) => format!("version {number}"),
+                    Contents::Siblings(count) => format!("the same {count} siblings"),
+                    Contents::Value(value) => value.clone(),
+                };
+                format!(
+                    "The replicas have converged: {} {contents}.",
+                    all_hold(*copies, "")
+                )
+            }
+            Self::Promoted { replica, role, .. } => format!("{replica} is the new {role}."),
+            Self::TwoLeaders {
+                first,
+                second,
+                role,
+                ..
+            } => {
+                format!("{first} and {second} both believe that they are the {role}.")
+            }
+            Self::Fault { replica, fault } => match fault {
+                NodeFault::Crash => format!("{replica} has crashed."),
+                NodeFault::Stop => format!("{replica} was shut down."),
+                NodeFault::Restart => format!("{replica} is up again."),
+                NodeFault::Destroy => format!("{replica} has lost its disk."),
+                NodeFault::Freeze => format!("{replica} is frozen."),
+                NodeFault::Thaw => format!("{replica} has thawed."),
+            },
+            Self::Isolated(replica) => format!("A partition cuts {replica} off."),
+            Self::LinkCut(one, other) => format!("The link between {one} and {other} is cut."),
+            Self::OneWayCut { from, to, .. } => format!("The link from {from} to {to} is cut."),
+            Self::Partitioned => "A partition divides the replicas.".into(),
+            Self::Healed { .. } => "The partition has healed.".into(),
+            Self::Busy {
+                latest: Some(latest),
+                ..
+            } => latest.lead(),
+            Self::Busy { latest: None, .. } => "Clients keep the replicas busy.".into(),
+        }
+    }
+
+    fn rest(&self) -> String {
+        match self {
+            Self::Waiting {
+                answers: Some((answered, required)),
+                ..
+            } => {
+                format!("It needs {required} replicas, and has {answered} so far.")
+            }
+            Self::Saved {
+                spread: Some((have, all)),
+                ..
+            } => format!("It has reached {have} of {all} replicas."),
+            Self::Saved {
+                write,
+                laggard: Some(laggard),
+                ..
+            } => laggard.copy.text(write, &laggard.replica),
+            Self::NotApplied { shown, .. } => format!("Until then it holds {shown}."),
+            Self::Read { .. } => "That read was fresh.".into(),
+            Self::QuorumRead { overlap, .. } if overlap.is_empty() => "That read was fresh.".into(),
+            Self::QuorumRead { overlap, .. } => {
+                format!(
+                    "The quorums overlap: {} also confirmed the write.",
+                    name_list(overlap)
+                )
+            }
+            Self::StaleRead {
+                missed, answered, ..
+            } if !answered.is_empty() => {
+                format!(
+                    "The read missed it: {} answered without {}.",
+                    name_list(answered),
+                    missed.version()
+                )
+            }
+            Self::StaleRead {
+                missed, laggard, ..
+            } => stale_replica_text(missed, laggard),
+            Self::StaleReadOfUnknownWrite { .. } => {
+                "The read missed a version that it should have seen.".into()
+            }
+            Self::Failed { reason, .. } => format!("{reason}."),
+            Self::Lost { cause, .. } => cause.text(),
+            Self::Conflict { rule, .. } => format!("Neither write saw the other. {}", rule.text()),
+            Self::GuaranteeBroken { guarantee, .. } => {
+                format!("This breaks \"{}\".", guarantee_text(*guarantee))
+            }
+            Self::Converged { took, .. } => format!("That took {}.", short_duration(*took)),
+            Self::Promoted {
+                cause: Some(PromotionCause::FailedOver),
+                ..
+            } => "The monitors promoted it.".into(),
+            Self::Promoted {
+                cause: Some(PromotionCause::Elected),
+                ..
+            } => "The members elected it.".into(),
+            Self::TwoLeaders {
+                both_wrote: true, ..
+            } => "Both have taken writes. This is split brain.".into(),
+            Self::TwoLeaders { .. } => "If both take writes, that is split brain.".into(),
+            Self::Fault {
+                fault: NodeFault::Crash | NodeFault::Stop | NodeFault::Destroy,
+                ..
+            } => "It answers nothing until it restarts.".into(),
+            Self::Fault {
+                fault: NodeFault::Freeze,
+                ..
+            } => "It keeps its data, and messages to it wait.".into(),
+            Self::Isolated(_) | Self::Partitioned | Self::LinkCut(..) => {
+                "No message crosses it.".into()
+            }
+            Self::OneWayCut {
+                other_way_works: true,
+                ..
+            } => "The other direction still works.".into(),
+            Self::Healed { remaining: 1, .. } => "Another partition remains.".into(),
+            Self::Healed {
+                remaining: count @ 2..,
+                ..
+            } => format!("{count} other partitions remain."),
+            Self::Healed {
+                conflict: Some(rule),
+                ..
+            } => format!("Two writes conflict. {}", rule.text()),
+            Self::Healed { differ: true, .. } => "The replicas still differ.".into(),
+            Self::Busy { totals, .. } => totals.text(),
+            _ => String::new(),
+        }
+    }
+}
+
+/// Says how the replica stands that gave a stale answer.
+fn stale_replica_text(missed: &WriteWords, laggard: &Laggard) -> String {
+    let Laggard { replica, copy } = laggard;
+    match copy {
+        CopyState::InFlight(left) => {
+            let subject = if missed.kind == WriteKind::Update {
+                "It".into()
+            } else {
+                capitalize(&missed.version())
+            };
+            let behind = if missed.kind == WriteKind::Update {
+                "lacks the update"
+            } else {
+                "is behind"
+            };
+            format!(
+                "{replica} {behind}. {subject} arrives there in {}.",
+                short_duration(*left)
+            )
+        }
+        _ => copy.text(missed, replica),
+    }
+}
+
+impl Totals {
+    fn text(self) -> String {
+        let mut troubles = Vec::new();
+        if self.stale_reads > 0 {
+            troubles.push(pluralize(self.stale_reads, "stale read"));
+        }
+        if self.lost_writes > 0 {
+            troubles.push(pluralize(self.lost_writes, "lost write"));
+        }
+        if self.failed > 0 {
+            troubles.push(format!("{} failed", self.failed));
+        }
+        if troubles.is_empty() {
+            troubles.push("none stale, lost or failed".into());
+        }
+        format!(
+            "By {}: {}, {}.",
+            short_duration(self.at.since(SimTime::ZERO)),
+            pluralize(self.operations, "operation"),
+            troubles.join(", ")
+        )
+    }
+}
+
+fn operation_noun(is_read: bool) -> &'static str {
+    if is_read { "read" } else { "write" }
+}
+
+/// Returns `all three hold`, with `noun` behind the number.
+fn all_hold(copies: usize, noun: &str) -> String {
+    match copies {
+        0 | 1 => "the only copy holds".into(),
+        2 => format!("both{noun} hold"),
+        _ => format!("all {}{noun} hold", count_word(copies)),
+    }
+}
+
+/// Returns the caption of the fog of war.
+pub fn fog_headline(observer: &str) -> Headline {
+    Headline {
+        lead: format!("You see only what {observer} can know."),
+        rest: "It may be out of date.".into(),
+    }
+}
+
+/// Splits a text of a lesson behind its first sentence.
+pub fn split_first_sentence(text: &str) -> Headline {
+    let ends = text
+        .match_indices(['.', '!', '?'])
+        .map(|(index, _)| index + 1);
+    let mut ends = ends.map(|end| {
+        if text[end..].starts_with('"') {
+            end + 1
+        } else {
+            end
+        }
+    });
+    let end = ends.find(|end| text[*end..].starts_with(char::is_whitespace));
+    let (lead, rest) = text.split_at(end.unwrap_or(text.len()));
+    Headline {
+        lead: lead.to_owned(),
+        rest: rest.trim_start().to_owned(),
+    }
+}

@@ -1,0 +1,230 @@
+//! Words about one write that captions and explanations share: what it wrote, where its copy is,
+//! and why it is lost.
+
+use crate::{
+    base::{SimDuration, SimTime},
+    sim::DropReason,
+};
+
+use super::text::{capitalize, short_duration};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WriteKind {
+    Value,
+    Deletion,
+    /// A change of a counter or a set.
+    Update,
+}
+
+/// A write as sentences name it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WriteWords {
+    pub client: String,
+    /// The replica that the client asked.
+    pub replica: String,
+    pub kind: WriteKind,
+    /// The shortened value or update. For a deletion, the name of the key.
+    pub text: String,
+    /// The whole value, which decides its colour.
+    pub value: String,
+    pub number: Option<u32>,
+}
+
+impl WriteWords {
+    /// Returns what the client did, for an acknowledged write: `saved green`.
+    pub(super) fn saved(&self) -> String {
+        match self.kind {
+            WriteKind::Value => format!("saved {}", self.text),
+            WriteKind::Deletion => format!("deleted {}", self.text),
+            WriteKind::Update => format!("saved \"{}\"", self.text),
+        }
+    }
+
+    /// Returns what the client did, whatever the answer was: `wrote green`.
+    pub(super) fn wrote(&self) -> String {
+        match self.kind {
+            WriteKind::Value => format!("wrote {}", self.text),
+            WriteKind::Deletion | WriteKind::Update => self.saved(),
+        }
+    }
+
+    /// Returns `green`, `the deletion` or `the update`.
+    pub(super) fn noun(&self) -> String {
+        match self.kind {
+            WriteKind::Value => self.text.clone(),
+            WriteKind::Deletion => "the deletion".into(),
+            WriteKind::Update => "the update".into(),
+        }
+    }
+
+    /// Returns `version 2`, or the noun of a write that has no version.
+    pub(super) fn version(&self) -> String {
+        match self.number {
+            Some(number) if self.kind != WriteKind::Update => format!("version {number}"),
+            _ => self.noun(),
+        }
+    }
+}
+
+/// Where the copy of a write for one replica is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CopyState {
+    /// It arrives after this time.
+    InFlight(SimDuration),
+    /// It is in flight, and a partition is in its way.
+    BehindPartition,
+    /// It is in flight, and the link will lose it.
+    WillBeLost,
+    HeldByUser,
+    Dropped(DropReason, SimTime),
+    ReceiverDown,
+    ReceiverFrozen,
+    /// A standby has it in its log.
+    NotApplied,
+    /// It has arrived, and waits for a write on which it depends.
+    HeldBack,
+    /// It has arrived, and the conflict rule prefers the replica's own value.
+    Overridden,
+    /// The replica has not missed it since this time.
+    CaughtUp(SimTime),
+    /// The replica lacks it, and no more is known.
+    Missing,
+}
+
+impl CopyState {
+    pub(super) fn text(self, write: &WriteWords, replica: &str) -> String {
+        let version = write.version();
+        match self {
+            Self::InFlight(left) => {
+                format!(
+                    "{} reaches {replica} in {}.",
+                    capitalize(&version),
+                    short_duration(left)
+                )
+            }
+            Self::BehindPartition => format!("A partition blocks the copy for {replica}."),
+            Self::WillBeLost => format!("The link will lose the copy for {replica}."),
+            Self::HeldByUser => format!("You hold the copy for {replica} back."),
+            Self::Dropped(DropReason::Partition(_), _) => {
+                format!("A partition stopped the copy for {replica}.")
+            }
+            Self::Dropped(DropReason::Lost, _) => format!("The link lost the copy for {replica}."),
+            Self::Dropped(DropReason::Down, _) => {
+                format!("{replica} was down when its copy arrived.")
+            }
+            Self::Dropped(DropReason::InboxFull | DropReason::Expired, _) => {
+                format!("{replica} dropped its copy while it was frozen.")
+            }
+            Self::ReceiverDown => format!("{replica} is down, and lacks {version}."),
+            Self::ReceiverFrozen => format!("{replica} is frozen, and lacks {version}."),
+            Self::NotApplied => {
+                format!("{replica} has received {version}, but has not applied it yet.")
+            }
+            Self::HeldBack => {
+                format!("{replica} holds {version} back until an earlier write arrives.")
+            }
+            Self::Overridden => {
+                format!("The conflict rule prefers the value at {replica} to {version}.")
+            }
+            Self::CaughtUp(_) => format!("{replica} has caught up since."),
+            Self::Missing => format!("{replica} lacks {version}."),
+        }
+    }
+}
+
+/// How replicas decide between two concurrent writes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ConflictRule {
+    LastWriteWins,
+    Siblings,
+    /// One revision is shown, and the other one is kept hidden.
+    Winner,
+    LogOrder,
+}
+
+impl ConflictRule {
+    pub(super) fn text(self) -> &'static str {
+        match self {
+            Self::LastWriteWins => "The later timestamp will win.",
+            Self::Siblings => "Both are kept, as siblings.",
+            Self::Winner => "One will show, and the other is kept hidden.",
+            Self::LogOrder => "Only one log can stay.",
+        }
+    }
+}
+
+/// What decided that an acknowledged write is lost.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum LossCause {
+    /// A concurrent write has a timestamp that is later by `lead`. Logical clocks have no lead.
+    LaterTimestamp {
+        lead: Option<SimDuration>,
+    },
+    /// The lost write was made later, but has the earlier timestamp. The text is the winner's value.
+    ClockSkew(String),
+    EqualTimestamps(String),
+    DeletionWins,
+    /// The replicas kept this value in its place.
+    Replaced(String),
+    /// The log of the leader, which has this role, does not contain it.
+    RolledBack(&'static str),
+    TombstonePurged,
+    StorageLost,
+    NeverStored,
+    Unknown,
+}
+
+impl LossCause {
+    pub(super) fn text(&self) -> String {
+        match self {
+            Self::LaterTimestamp { lead: Some(lead) } => {
+                format!(
+                    "Neither write had seen the other. The later timestamp won, by {}.",
+                    short_duration(*lead)
+                )
+            }
+            Self::LaterTimestamp { lead: None } => {
+                "Neither write had seen the other. The larger timestamp won.".into()
+            }
+            Self::ClockSkew(winner) => {
+                format!("It was written after {winner}, but a clock gave it the earlier timestamp.")
+            }
+            Self::EqualTimestamps(winner) => {
+                format!("Two writes had equal timestamps, and {winner} won the tie.")
+            }
+            Self::DeletionWins => {
+                "A deletion had the same timestamp, and a deletion wins a tie.".into()
+            }
+            Self::Replaced(winner) => format!("The replicas kept {winner} in its place."),
+            Self::RolledBack(role) => {
+                format!("It was rolled back, because the {role}'s log does not contain it.")
+            }
+            Self::TombstonePurged => {
+                "Its tombstone was forgotten, and the deleted value came back.".into()
+            }
+            Self::StorageLost => "The replicas that had it lost their disk or their memory.".into(),
+            Self::NeverStored => "No replica ever stored it.".into(),
+            Self::Unknown => "No replica holds it any more.".into(),
+        }
+    }
+}
+
+/// Returns a small number as a word.
+pub(super) fn count_word(count: usize) -> String {
+    const WORDS: [&str; 10] = [
+        "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
+    ];
+    WORDS
+        .get(count)
+        .map_or_else(|| count.to_string(), |word| (*word).to_owned())
+}
+
+/// Returns `a, b and c`, or `5 replicas` for more than three.
+pub(super) fn name_list(names: &[String]) -> String {
+    match names {
+        [] => "no replica".into(),
+        [one] => one.clone(),
+        [first @ .., last] if names.len() <= 3 => format!("{} and {last}", first.join(", ")),
+        _ => format!("{} replicas", names.len()),
+    }
+}

@@ -1,0 +1,94 @@
+//! What keys do with the panels of `e` and Enter.
+
+use crate::{
+    lab::{CompareWith, LaboratoryRequest, Snapshot},
+    tui::{
+        registry::{self, Action, ActionGroup},
+        ui::{Effect, SidePanel, Ui},
+    },
+};
+
+impl Ui {
+    /// Opens the explanation of the latest anomaly, or else of the selected replica; or closes it.
+    pub(super) fn toggle_explanation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        self.explanation.restart();
+        if self.side_panel == SidePanel::Explanation {
+            self.side_panel = SidePanel::Closed;
+            return Vec::new();
+        }
+        self.side_panel = SidePanel::Explanation;
+        self.explanation.follows_latest = true;
+        if let Some((node, key)) = snapshot.place_to_explain() {
+            self.selection.replica = node;
+            // The next read or write still comes from the same client.
+            self.selection.keep_client(self.selection.client);
+            self.selection.choose_key(key, snapshot);
+        }
+        // Experiments need a clock that stands. A run to a condition ends by itself, and may be
+        // heading for the very anomaly that the user asks about.
+        let has_anomaly = snapshot.anomaly_counts().0 > 0;
+        if has_anomaly && snapshot.is_running() && snapshot.run_until.is_none() {
+            return vec![Effect::Request(LaboratoryRequest::Pause)];
+        }
+        Vec::new()
+    }
+
+    /// Closes the explanation before an action whose result the caption tells.
+    pub(super) fn close_explanation_before(&mut self, action: Action) {
+        let group = registry::entry(action).map(|entry| entry.group);
+        let is_command = matches!(group, Some(ActionGroup::Data | ActionGroup::Faults));
+        let tells = matches!(
+            action,
+            Action::TellOn | Action::TellBack | Action::Forward | Action::Backward
+        );
+        let closes = match self.side_panel {
+            SidePanel::Explanation => tells || is_command || action == Action::RunUntilConverged,
+            SidePanel::Inspector => tells,
+            SidePanel::Closed | SidePanel::Settings => false,
+        };
+        if closes {
+            self.side_panel = SidePanel::Closed;
+            self.explanation.restart();
+        }
+    }
+
+    /// Handles the keys that the open panel takes for itself. Returns `None` for any other.
+    pub(super) fn on_panel_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
+        match action {
+            Action::Up => self.move_in_panel(-1, snapshot).then(Vec::new),
+            Action::Down => self.move_in_panel(1, snapshot).then(Vec::new),
+            Action::Inspect if self.offers_cures(snapshot) => Some(self.accept_change(snapshot)),
+            _ => None,
+        }
+    }
+
+    /// Moves the choice of the explanation, or scrolls the details. Returns false if nothing can move.
+    pub(super) fn move_in_panel(&mut self, by: isize, snapshot: &Snapshot) -> bool {
+        let (position, last) = match self.side_panel {
+            SidePanel::Closed | SidePanel::Settings => return false,
+            SidePanel::Explanation => (
+                &mut self.explanation.chosen,
+                snapshot.explanation.choice_count().saturating_sub(1),
+            ),
+            SidePanel::Inspector => (&mut self.explanation.scroll, self.frame.hidden_detail_rows),
+        };
+        *position = (*position).min(last).saturating_add_signed(by).min(last);
+        last > 0
+    }
+
+    /// Compares the run with the chosen change. The last entry opens the list of all changes.
+    fn accept_change(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let Some(change) = snapshot
+            .explanation
+            .preventions
+            .get(self.explanation.chosen)
+        else {
+            return self.open_cures(snapshot);
+        };
+        self.compare_with(CompareWith::Change(change.clone()), None)
+    }
+}

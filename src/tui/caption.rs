@@ -1,0 +1,317 @@
+//! The caption: a bold lead that says what has just happened, then what follows or what to try next.
+//!
+//! The first of these that exists is shown: a warning or a refusal; the sentence or the goal of a
+//! lesson; the answer to the last key, unless the run has newer news; the news of the run.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    text::Line,
+    widgets::{Paragraph, Widget},
+};
+
+use crate::{
+    lab::{GoalAttempt, GoalProgress, LessonPrompt, Snapshot, StatusMessage},
+    sentences::{self, Headline, News, split_first_sentence},
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+};
+
+use super::{
+    coach,
+    flow::flow,
+    ui::{Overlay, StatusLine, Ui, observer_name},
+};
+
+/// A caption takes this many rows even if it needs fewer, so that the picture above it stands still.
+const MIN_HEIGHT: u16 = 2;
+/// The same below [`NARROW_WIDTH`], where most captions wrap.
+const MIN_NARROW_HEIGHT: u16 = 4;
+const NARROW_WIDTH: u16 = 58;
+
+#[derive(Debug, Clone)]
+pub(crate) struct Caption<'a> {
+    styles: Styles<'a>,
+    pub(crate) headline: Headline,
+    /// The lead is a refusal or a warning.
+    is_trouble: bool,
+    /// What to try next. It is left out where it would need a further row.
+    pub(crate) advice: Option<String>,
+    /// The answer to the last key, below the sentence of a lesson.
+    note: Option<String>,
+}
+
+impl<'a> Caption<'a> {
+    /// Returns the caption of the screen. An exported picture gets that of its snapshot.
+    pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
+        let styles = ui.styles();
+        if ui.export.is_some() {
+            return Self::of_snapshot(snapshot, styles);
+        }
+        if let Some(trouble) = trouble(ui) {
+            return Self {
+                is_trouble: true,
+                ..Self::plain(styles, trouble, "")
+            };
+        }
+        if let Some(replay) = &snapshot.replay_status {
+            return Self::plain(styles, replay, "Any key stops it.");
+        }
+        if let Some(headline) = lesson_headline(ui, snapshot) {
+            return Self {
+                note: answer(ui, snapshot),
+                ..Self::of_headline(styles, headline)
+            };
+        }
+        if let Some(observer) = ui.fog.observer(&ui.selection) {
+            let headline = sentences::fog_headline(observer_name(observer, snapshot));
+            return Self {
+                note: answer(ui, snapshot),
+                ..Self::of_headline(styles, headline)
+            };
+        }
+        let news = snapshot.news();
+        let advice = advice(ui, snapshot, &news);
+        let mut headline = news.headline();
+        if let Some(answer) = answer(ui, snapshot) {
+            headline = Headline {
+                lead: answer,
+                rest: headline.lead,
+            };
+        }
+        Self {
+            advice,
+            ..Self::of_headline(styles, headline)
+        }
+    }
+
+    /// Returns the sentence of the script or else the news of the run. It names no keys.
+    pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
+        let headline = match &snapshot.script.said {
+            Some(said) => split_first_sentence(&prompt_text(said)),
+            None => snapshot.news().headline(),
+        };
+        Self::of_headline(styles, headline)
+    }
+
+    pub(crate) fn of_headline(styles: Styles<'a>, headline: Headline) -> Self {
+        Self {
+            styles,
+            headline,
+            is_trouble: false,
+            advice: None,
+            note: None,
+        }
+    }
+
+    pub(crate) fn plain(
+        styles: Styles<'a>,
+        lead: impl Into<String>,
+        rest: impl Into<String>,
+    ) -> Self {
+        Self::of_headline(
+            styles,
+            Headline {
+                lead: lead.into(),
+                rest: rest.into(),
+            },
+        )
+    }
+
+    /// Returns the rows that the caption wants at this width.
+    pub(crate) fn height(&self, width: u16) -> u16 {
+        cells(self.lines(width).len()).max(min_height(width))
+    }
+
+    pub(crate) fn lines(&self, width: u16) -> Vec<Line<'static>> {
+        let styles = self.styles;
+        let lead = if self.is_trouble {
+            styles.span(format!("× {}", self.headline.lead), ColourRole::Trouble)
+        } else {
+            styles.span(&self.headline.lead, ColourRole::Title)
+        };
+        let rest = styles.span(&self.headline.rest, ColourRole::Text);
+        let rows = usize::from(min_height(width));
+        let paragraphs = |paragraphs: &[&[_]]| -> Vec<Line<'static>> {
+            paragraphs
+                .iter()
+                .flat_map(|spans| flow(spans, width))
+                .collect()
+        };
+        // The layouts in the order of preference. The first that fits is taken, or else the last.
+        let mut layouts = Vec::new();
+        if let Some(advice) = &self.advice {
+            let advice = styles.span(advice, ColourRole::Text);
+            layouts.push(paragraphs(&[
+                &[lead.clone()],
+                &[rest.clone(), advice.clone()],
+            ]));
+            layouts.push(paragraphs(&[&[lead.clone(), rest.clone()], &[advice]]));
+        }
+        layouts.push(paragraphs(&[&[lead.clone()], &[rest.clone()]]));
+        let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
+        let mut lines = fitting.unwrap_or_else(|| paragraphs(&[&[lead, rest]]));
+        if let Some(note) = &self.note {
+            lines.extend(flow(&[styles.span(note, ColourRole::Dim)], width));
+        }
+        lines
+    }
+}
+
+impl Widget for &Caption<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let mut lines = self.lines(area.width);
+        if lines.len() > usize::from(area.height) {
+            lines.truncate(usize::from(area.height));
+            if let Some(last) = lines.last_mut() {
+                last.push_span("…");
+            }
+        }
+        Paragraph::new(lines).render(area, buffer);
+    }
+}
+
+/// Returns the rows that a text of the script takes on a screen of this width.
+pub(crate) fn sentence_rows(text: &str, screen_width: u16) -> u16 {
+    /// Both margins of a wide screen.
+    const MARGINS: u16 = 6;
+    let ui = Ui::default();
+    let caption = Caption::of_headline(ui.styles(), split_first_sentence(text));
+    caption.height(screen_width.saturating_sub(MARGINS))
+}
+
+fn min_height(width: u16) -> u16 {
+    if width < NARROW_WIDTH {
+        MIN_NARROW_HEIGHT
+    } else {
+        MIN_HEIGHT
+    }
+}
+
+/// Returns the refusal or the answer to the last key as one line, for where a panel hides the caption.
+pub(crate) fn notice(ui: &Ui, snapshot: &Snapshot) -> Option<Line<'static>> {
+    let styles = ui.styles();
+    let span = match trouble(ui) {
+        Some(trouble) => styles.span(format!("× {trouble}"), ColourRole::Trouble),
+        None => styles.span(answer(ui, snapshot)?, ColourRole::Dim),
+    };
+    Some(Line::from(span))
+}
+
+/// Returns the reason why the last key did nothing, or else the oldest warning.
+fn trouble(ui: &Ui) -> Option<String> {
+    match &ui.status.line {
+        Some(StatusLine::Refused(why)) => Some(why.to_string()),
+        _ => ui.status.warnings.first().cloned(),
+    }
+}
+
+/// Returns the answer to the last key, unless the news of the run is newer or says the same.
+fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
+    let Some(StatusLine::Done(text)) = &ui.status.line else {
+        return None;
+    };
+    let message = snapshot
+        .notification
+        .message
+        .as_ref()
+        .filter(|message| message.to_string() == *text);
+    let is_told_by_news = match message {
+        Some(
+            StatusMessage::StaleRead
+            | StatusMessage::StaleReadReached(_)
+            | StatusMessage::LostWrite
+            | StatusMessage::WaitsForRead,
+        ) => true,
+        Some(StatusMessage::Anomaly(_)) => snapshot.news().is_trouble(),
+        Some(StatusMessage::Reached(_)) => matches!(snapshot.news(), News::Converged { .. }),
+        // The news does not tell these, and they come in the same step as their command.
+        Some(_) => ui.status.is_outdated(snapshot),
+        None => ui.status.is_outdated(snapshot) || ui.status.has_newer_news(snapshot),
+    };
+    (!is_told_by_news).then(|| text.clone())
+}
+
+fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
+    if let Some(server) = &ui.options.server {
+        return Some(format!("Serving {}", server.join_url(0)));
+    }
+    if let Some(condition) = &snapshot.run_until {
+        return Some(format!("Running until {condition}."));
+    }
+    // The key line offers the explanation, and the caption needs its room for the cause.
+    let is_anomaly = news.is_trouble() && !matches!(news, News::Conflict { .. });
+    if is_anomaly || matches!(news, News::Busy { .. }) {
+        return None;
+    }
+    Some(coach::advice(ui, snapshot))
+}
+
+/// Returns what the script says to the class. A question comes with its choices.
+pub(crate) fn prompt_text(said: &LessonPrompt) -> String {
+    let LessonPrompt::Question { question, choices } = said else {
+        return said.text().to_owned();
+    };
+    let mut parts = vec![question.to_string()];
+    parts.extend(
+        choices
+            .iter()
+            .map(|choice| format!("{}) {}", choice.letter, choice.text)),
+    );
+    parts.join("   ")
+}
+
+/// Returns the goal of a lesson, or what the script said last.
+fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
+    if let Some(attempt) = &snapshot.goal_attempt {
+        return Some(goal_headline(attempt, ui, snapshot));
+    }
+    let script = &snapshot.script;
+    let told_as_story = |lead: &str, text: &str| Headline {
+        lead: lead.into(),
+        rest: format!("The story says: {text}"),
+    };
+    Some(match (script.said.as_ref()?, &script.claim_result) {
+        // The panel has the question.
+        (LessonPrompt::Question { .. }, _) if matches!(ui.overlay, Overlay::Question) => {
+            split_first_sentence("What do you expect?")
+        }
+        (LessonPrompt::Text(text), _) if script.changed_by_user => {
+            told_as_story("You changed this run.", text)
+        }
+        (LessonPrompt::Text(text), Some((_, false))) => {
+            told_as_story("This run went another way.", text)
+        }
+        (said, _) => split_first_sentence(said.text()),
+    })
+}
+
+fn goal_headline(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Headline {
+    let goal = &attempt.goal;
+    let left = match attempt.progress() {
+        GoalProgress::Reached(needed) => {
+            return split_first_sentence(&sentences::goal_reached_text(needed, goal.actions));
+        }
+        GoalProgress::ActionsLeft(left) => left,
+        GoalProgress::NeedsTime | GoalProgress::Missed => 0,
+    };
+    let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
+    let text = match (
+        hint,
+        attempt.progress(),
+        snapshot.scenario.allowed_actions.as_deref(),
+    ) {
+        (Some(hint), ..) => format!("A hint: {hint}"),
+        (None, GoalProgress::NeedsTime, _) => sentences::GOAL_NEEDS_TIME.to_owned(),
+        (None, GoalProgress::Missed, _) => sentences::GOAL_MISSED.to_owned(),
+        (None, _, Some(allowed)) => sentences::challenge_text(&goal.text, allowed),
+        (None, _, None) => goal.text.to_string(),
+    };
+    let mut headline = split_first_sentence(&text);
+    if left > 0 {
+        headline.rest = format!("{} {}", headline.rest, sentences::actions_left_text(left));
+    }
+    headline
+}

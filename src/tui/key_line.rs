@@ -1,0 +1,367 @@
+//! The last row: at most five keys that suit the moment and the open panel or tab, and help.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{StatefulWidget, Widget},
+};
+
+use crate::{
+    lab::{GoalAttempt, GoalProgress, Snapshot},
+    sentences::News,
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+};
+
+use super::{
+    coach,
+    registry::{self, Action, KeymapLayer},
+    ui::{LastFrame, SidePanel, SummaryPage, Ui, View},
+};
+
+pub(crate) const MAX_KEYS: usize = 5;
+/// The columns between two keys.
+const GAP: u16 = 3;
+
+/// A key and what it does now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct KeyHint {
+    pub(crate) key: String,
+    pub(crate) label: &'static str,
+    /// What a click does. `None` for a pair of arrows.
+    pub(crate) action: Option<Action>,
+}
+
+#[derive(Debug)]
+pub(crate) struct KeyLine<'a> {
+    styles: Styles<'a>,
+    pub(crate) hints: Vec<KeyHint>,
+    help: Option<KeyHint>,
+}
+
+/// Collects hints, the most useful first.
+struct Hints {
+    layer: KeymapLayer,
+    hints: Vec<KeyHint>,
+}
+
+impl Hints {
+    /// Adds an action, unless the line has it already, or the layer has no key for it.
+    fn add(&mut self, action: Action, label: &'static str) {
+        if self.hints.iter().all(|hint| hint.action != Some(action)) {
+            self.hints.extend(hint(self.layer, action, label));
+        }
+    }
+
+    fn add_arrows(&mut self, key: &str, label: &'static str) {
+        self.hints.push(KeyHint {
+            key: key.to_owned(),
+            label,
+            action: None,
+        });
+    }
+
+    /// Adds an action under its usual name.
+    fn add_usual(&mut self, action: Action, snapshot: &Snapshot) {
+        let label = match action {
+            Action::PauseOrRun if snapshot.is_running() => "pause",
+            Action::PauseOrRun if snapshot.is_in_past() => "replay",
+            Action::PauseOrRun => "run",
+            Action::Isolate => "cut off",
+            Action::RunUntilConverged => "until all agree",
+            Action::Inspect => "details",
+            Action::Knobs => "settings",
+            Action::TellBack => "back",
+            Action::Compare if snapshot.comparison.is_some() => "end comparison",
+            _ => registry::entry(action).map_or("", |entry| entry.label),
+        };
+        self.add(action, label);
+    }
+
+    fn add_all(&mut self, actions: &[Action], snapshot: &Snapshot) {
+        for action in actions {
+            self.add_usual(*action, snapshot);
+        }
+    }
+}
+
+fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHint> {
+    let key = match registry::key_in(layer, action)? {
+        key if key == "space" => "Space".to_owned(),
+        key => key,
+    };
+    // The name of a command of the palette needs no label.
+    let label = if key.len() > 1 && key.starts_with(':') {
+        ""
+    } else {
+        label
+    };
+    Some(KeyHint {
+        key,
+        label,
+        action: Some(action),
+    })
+}
+
+impl<'a> KeyLine<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
+        let layer = ui.layer();
+        let mut hints = Hints {
+            layer,
+            hints: Vec::new(),
+        };
+        if !ui.status.warnings.is_empty() {
+            hints.add(Action::Close, "close the warning");
+        }
+        match layer {
+            KeymapLayer::Main | KeymapLayer::Operations => add_main_keys(&mut hints, ui, snapshot),
+            KeymapLayer::Question => {
+                hints.add(Action::Answer(0), "answer");
+                hints.add(Action::Reveal, "reveal");
+                hints.add(Action::MoreHands, "one more hand");
+                hints.add(Action::VoteAgain, "vote again");
+            }
+            KeymapLayer::Choice | KeymapLayer::Help => {
+                hints.add_arrows("↑↓", "choose");
+                hints.add(Action::Accept, "accept");
+                hints.add(Action::Close, "close");
+            }
+            _ => {
+                for entry in registry::hints(layer).filter(|entry| entry.action != Action::Help) {
+                    hints.add_usual(entry.action, snapshot);
+                }
+            }
+        }
+        hints.hints.truncate(MAX_KEYS);
+        Self {
+            styles: ui.styles(),
+            hints: hints.hints,
+            help: hint(layer, Action::Help, "help"),
+        }
+    }
+
+    fn line(&self, hint: &KeyHint) -> Line<'static> {
+        let key = self.styles.span(&hint.key, ColourRole::Accent);
+        if hint.label.is_empty() {
+            return Line::from(key);
+        }
+        Line::from(vec![
+            key,
+            Span::raw(" "),
+            self.styles.span(hint.label, ColourRole::Dim),
+        ])
+    }
+
+    fn render_hint(&self, hint: &KeyHint, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        self.line(hint).render(area, buffer);
+        frame.hints.extend(hint.action.map(|action| (area, action)));
+    }
+}
+
+impl StatefulWidget for &KeyLine<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let width = |hint: &KeyHint| cells(self.line(hint).width());
+        let help_width = self.help.as_ref().map_or(0, width);
+        let [mut rest, help_area] = Layout::horizontal([Fill(1), Length(help_width)])
+            .spacing(2)
+            .areas(area);
+        for hint in &self.hints {
+            if width(hint) > rest.width {
+                break;
+            }
+            let [place, _, others] = Layout::horizontal([
+                Length(width(hint)),
+                Length(GAP.min(rest.width - width(hint))),
+                Fill(1),
+            ])
+            .areas(rest);
+            self.render_hint(hint, place, buffer, frame);
+            rest = others;
+        }
+        if let Some(help) = &self.help {
+            self.render_hint(help, help_area, buffer, frame);
+        }
+    }
+}
+
+fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    if ui.summary_page != SummaryPage::Hidden {
+        hints.add_all(
+            &[
+                Action::TellOn,
+                Action::TellBack,
+                Action::Close,
+                Action::Quit,
+            ],
+            snapshot,
+        );
+        return;
+    }
+    if ui.views.join.is_open {
+        hints.add(Action::Close, "close");
+        return;
+    }
+    match ui.side_panel {
+        SidePanel::Explanation => add_explanation_keys(hints, ui, snapshot),
+        SidePanel::Inspector => {
+            hints.add_arrows("←→", "another replica");
+            hints.add_all(
+                &[Action::Close, Action::Explain, Action::PauseOrRun],
+                snapshot,
+            );
+        }
+        SidePanel::Settings => {
+            hints.add_arrows("↑↓", "choose");
+            hints.add_arrows("←→", "change");
+            hints.add(Action::Inspect, "type");
+            hints.add_all(&[Action::Undo, Action::Close], snapshot);
+        }
+        SidePanel::Closed => {
+            add_story_keys(hints, ui, snapshot);
+            add_tab_keys(hints, ui, snapshot);
+        }
+    }
+}
+
+fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let explanation = &snapshot.explanation;
+    if snapshot.is_running() {
+        hints.add_usual(Action::PauseOrRun, snapshot);
+    }
+    if explanation.choice_count() > 1 {
+        hints.add_arrows("↑↓", "choose");
+    }
+    if ui.explanation.chosen < explanation.preventions.len() {
+        hints.add(Action::Inspect, "compare side by side");
+    } else if explanation.choice_count() > 0 {
+        hints.add(Action::Inspect, "list them");
+    }
+    hints.add(Action::Close, "close");
+    hints.add_arrows("←→", "a replica");
+}
+
+fn add_story_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let script = &snapshot.script;
+    match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
+        Some(GoalProgress::Reached(_)) if snapshot.scenario.allowed_actions.is_some() => {
+            hints.add(Action::Save, "save your answer");
+        }
+        Some(GoalProgress::Reached(_)) => hints.add(Action::TellOn, "go on"),
+        Some(GoalProgress::ActionsLeft(1..)) => hints.add(Action::TellOn, "a hint"),
+        Some(_) => {
+            hints.add(Action::Undo, "take one back");
+            hints.add(Action::TellOn, "a hint");
+        }
+        None if coach::is_within_story(snapshot) => {
+            hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
+        }
+        None if script.said.is_some() && snapshot.scenario.lesson.is_some() => {
+            hints.add(Action::TellOn, "what to remember");
+            hints.add_usual(Action::TellBack, snapshot);
+        }
+        None if coach::is_before_story(snapshot) && ui.view == View::Replicas => {
+            if snapshot.scenario.lesson.is_some() {
+                hints.add(Action::TellOn, "begin");
+            } else {
+                hints.add_all(&[Action::Write, Action::Read], snapshot);
+                hints.add(Action::TellOn, "play the story");
+            }
+        }
+        None => {}
+    }
+}
+
+fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    match ui.view {
+        View::Replicas => add_replica_keys(hints, ui, snapshot),
+        View::Timeline => {
+            hints.add_arrows("←→", "choose an event");
+            hints.add(Action::Inspect, "go there");
+            hints.add_all(&[Action::Explain, Action::PauseOrRun], snapshot);
+        }
+        View::Events | View::Operations => {
+            hints.add_arrows("↑↓", "choose");
+            hints.add(Action::Inspect, "go there");
+            hints.add_all(&[Action::Explain, Action::Filter], snapshot);
+        }
+        View::Metrics => hints.add_all(
+            &[
+                Action::PauseOrRun,
+                Action::Write,
+                Action::Read,
+                Action::Knobs,
+            ],
+            snapshot,
+        ),
+    }
+}
+
+fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+    let news = snapshot.news();
+    let has_several_keys = snapshot.view.keys.len() > 1;
+    if snapshot.is_busy() {
+        hints.add_all(&[Action::PauseOrRun, Action::Explain], snapshot);
+    } else if news.is_trouble() && !snapshot.has_question() {
+        hints.add_usual(Action::Explain, snapshot);
+    }
+    if snapshot.comparison.is_some() {
+        hints.add_all(&[Action::PauseOrRun, Action::Compare], snapshot);
+    }
+    if snapshot.is_in_past() {
+        hints.add_all(
+            &[
+                Action::PauseOrRun,
+                Action::StepBack,
+                Action::StepForward,
+                Action::ToLatest,
+            ],
+            snapshot,
+        );
+    }
+    let is_told = coach::is_within_story(snapshot) || snapshot.goal_attempt.is_some();
+    if !is_told && !snapshot.is_busy() {
+        if let Some(action) = coach::advised_action(ui, snapshot) {
+            hints.add_usual(action, snapshot);
+        }
+        if !snapshot.is_running() {
+            hints.add_usual(Action::PauseOrRun, snapshot);
+        }
+        if matches!(news, News::Lost { .. }) {
+            hints.add_all(&[Action::StepBack, Action::Compare], snapshot);
+        }
+    }
+    if !snapshot.view.partitions.is_empty() {
+        hints.add_usual(Action::Heal, snapshot);
+    }
+    if coach::is_within_story(snapshot) {
+        if !snapshot.is_running() && snapshot.script.waits_for.is_some() {
+            hints.add_usual(Action::PauseOrRun, snapshot);
+        }
+        hints.add_usual(Action::Explain, snapshot);
+        hints.add_usual(
+            if has_several_keys {
+                Action::NextKey
+            } else {
+                Action::Knobs
+            },
+            snapshot,
+        );
+        return;
+    }
+    hints.add_all(&[Action::Write, Action::Read], snapshot);
+    if has_several_keys {
+        hints.add_usual(Action::NextKey, snapshot);
+    }
+    if snapshot.view.partitions.is_empty() && snapshot.view.replicas.len() > 1 {
+        hints.add_usual(Action::Isolate, snapshot);
+    }
+    hints.add_all(&[Action::PauseOrRun, Action::Knobs], snapshot);
+}

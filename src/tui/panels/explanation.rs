@@ -1,0 +1,291 @@
+//! The panel of `e`: the plain cause in at most three dated steps, then the changes that prevented
+//! it in an experiment, each with its price.
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{Block, Borders, Cell, Paragraph, Row, StatefulWidget, Table, TableState, Widget},
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    base::SimTime,
+    lab::{
+        Snapshot,
+        diagnosis::{ChangeResult, TestedChange},
+    },
+    sentences::{
+        Cause, CauseStep, StepKind, StepPart, change_name, change_title, price_text, short_duration,
+    },
+    terminal::{
+        paint::{cells, clip},
+        theme::{ColourRole, Styles},
+    },
+    tui::{flow::flow, ui::Ui},
+};
+
+/// The list shows this many changes at once, and scrolls to the others.
+const MAX_VISIBLE_CHOICES: usize = 4;
+/// Below this width there is no column for prices. The price of the chosen change stands below the list.
+const MIN_TABLE_WIDTH: u16 = 58;
+const MIN_PRICE_WIDTH: usize = 26;
+const ALL_CHANGES: &str = "All changes, over many seeds …";
+
+pub(crate) struct WhyPanel<'a> {
+    styles: Styles<'a>,
+    snapshot: &'a Snapshot,
+    cause: Cause,
+    chosen: usize,
+}
+
+impl<'a> WhyPanel<'a> {
+    pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot) -> Self {
+        let cause = snapshot.cause().unwrap_or_else(|| Cause {
+            question: "Why?".into(),
+            steps: Vec::new(),
+        });
+        let last = snapshot.explanation.choice_count().saturating_sub(1);
+        Self {
+            styles: ui.styles(),
+            snapshot,
+            cause,
+            chosen: ui.explanation.chosen.min(last),
+        }
+    }
+
+    /// Returns the rows that the panel wants at this width. With fewer, it drops its blank rows first.
+    pub(crate) fn height(&self, width: u16) -> u16 {
+        let parts = [
+            cells(self.cause_lines(width).len()),
+            self.list_height(),
+            cells(self.note_lines(width).len()),
+        ];
+        let gaps = cells(parts.iter().filter(|height| **height > 0).count());
+        parts
+            .iter()
+            .fold(1 + gaps, |sum, height| sum.saturating_add(*height))
+    }
+
+    fn list_height(&self) -> u16 {
+        match self.snapshot.explanation.choice_count() {
+            0 => 0,
+            count => 1 + cells(count.min(MAX_VISIBLE_CHOICES)),
+        }
+    }
+
+    fn cause_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let times: Vec<String> = self.cause.steps.iter().map(time_text).collect();
+        let time_width = times.iter().map(|time| time.width()).max().unwrap_or(0);
+        let gap = if width < MIN_TABLE_WIDTH { " " } else { "  " };
+        let mut lines = Vec::new();
+        for (step, time) in self.cause.steps.iter().zip(times) {
+            let (mark, mark_role, text_role) = match step.kind {
+                StepKind::Past => ("●", ColourRole::Text, ColourRole::Text),
+                StepKind::Trouble => ("×", ColourRole::Trouble, ColourRole::Text),
+                StepKind::Future => ("○", ColourRole::Dim, ColourRole::Dim),
+            };
+            let time = if time_width == 0 {
+                time
+            } else {
+                format!("{time:>time_width$}{gap}")
+            };
+            let mut margin = vec![
+                self.styles.span(time, ColourRole::Dim),
+                self.styles.span(format!("{mark}{gap}"), mark_role),
+            ];
+            let indent: usize = margin.iter().map(Span::width).sum();
+            let spans: Vec<Span<'static>> = step
+                .parts
+                .iter()
+                .map(|part| self.span(part, text_role))
+                .collect();
+            for line in flow(&spans, width.saturating_sub(cells(indent))) {
+                lines.push(Line::from([margin, line.spans].concat()));
+                margin = vec![Span::raw(" ".repeat(indent))];
+            }
+        }
+        if let Some(repair) = &self.snapshot.explanation.repair {
+            lines.extend(flow(&[self.styles.span(repair, ColourRole::Text)], width));
+        }
+        lines
+    }
+
+    fn span(&self, part: &StepPart, role: ColourRole) -> Span<'static> {
+        match part {
+            StepPart::Text(text) => self.styles.span(text, role),
+            StepPart::Chip { value, label } => self.styles.chip(value, label),
+        }
+    }
+
+    fn helpful_changes(&self) -> impl Iterator<Item = (&'a TestedChange, String)> {
+        self.snapshot
+            .explanation
+            .tried
+            .iter()
+            .filter_map(|tested| match tested.result {
+                ChangeResult::Prevented(cost) => {
+                    Some((tested, price_text(&tested.change, cost, tested.waits)))
+                }
+                _ => None,
+            })
+    }
+
+    /// Returns the lines below the list: the changes that did not help, or the state of the experiments.
+    fn note_lines(&self, width: u16) -> Vec<Line<'static>> {
+        let explanation = &self.snapshot.explanation;
+        let mut lines = Vec::new();
+        if width < MIN_TABLE_WIDTH
+            && let Some((_, price)) = self.helpful_changes().nth(self.chosen)
+        {
+            lines.extend(flow(
+                &[self
+                    .styles
+                    .span(format!("Its price: {price}"), ColourRole::Text)],
+                width,
+            ));
+        }
+        let names = |matches: fn(ChangeResult) -> bool| {
+            let changes = explanation
+                .tried
+                .iter()
+                .filter(|tested| matches(tested.result));
+            changes
+                .map(|tested| change_name(&tested.change))
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
+        let refused = names(|result| {
+            matches!(
+                result,
+                ChangeResult::Refused | ChangeResult::RefusedOneOfTwo
+            )
+        });
+        let useless = names(|result| result == ChangeResult::Same);
+        let mut notes = Vec::new();
+        if self.snapshot.is_running() {
+            notes.push("Pause the clock, and experiments find out what would help.".to_owned());
+        } else if let Some(change) = &explanation.trying {
+            notes.push(format!("Trying {change} …"));
+        }
+        if !refused.is_empty() {
+            notes.push(format!("Fails the operation instead: {refused}"));
+        }
+        if !useless.is_empty() {
+            notes.push(format!("No help: {useless}"));
+        }
+        for note in notes {
+            lines.push(Line::from(
+                self.styles
+                    .span(clip(&note, usize::from(width), "…"), ColourRole::Dim),
+            ));
+        }
+        lines
+    }
+
+    fn render_list(&self, area: Rect, buffer: &mut Buffer) {
+        let styles = self.styles;
+        let mut entries: Vec<(String, String)> = self
+            .helpful_changes()
+            .map(|(tested, price)| (change_title(&tested.change), price))
+            .collect();
+        let heading = if entries.is_empty() && self.snapshot.explanation.trying.is_none() {
+            "No single change helped"
+        } else {
+            "What would have helped"
+        };
+        let width = usize::from(area.width);
+        let price_width = if area.width < MIN_TABLE_WIDTH || entries.is_empty() {
+            0
+        } else {
+            let widest_price = entries
+                .iter()
+                .map(|(_, price)| price.width())
+                .max()
+                .unwrap_or(0);
+            let widest_name = entries
+                .iter()
+                .map(|(name, _)| name.width())
+                .max()
+                .unwrap_or(0);
+            let beside_names = width.saturating_sub(widest_name.max(ALL_CHANGES.width()) + 6);
+            beside_names.max(widest_price.clamp(MIN_PRICE_WIDTH, width / 2))
+        };
+        let name_width = width.saturating_sub(price_width + 3);
+        entries.push((ALL_CHANGES.into(), String::new()));
+        let last = entries.len() - 1;
+        let rows = entries.iter().enumerate().map(|(index, (name, price))| {
+            let role = match index {
+                _ if index == self.chosen => ColourRole::Selected,
+                _ if index == last => ColourRole::Dim,
+                _ => ColourRole::Text,
+            };
+            let name = styles.span(format!(" {} ", clip(name, name_width, "…")), role);
+            Row::new([Cell::from(name), Cell::from(clip(price, price_width, "…"))])
+        });
+        let header = Row::new([
+            styles.span(heading, ColourRole::Title),
+            styles.span("its price", ColourRole::Dim),
+        ]);
+        let table = Table::new(rows, [Fill(1), Length(cells(price_width))]).header(header);
+        StatefulWidget::render(
+            table,
+            area,
+            buffer,
+            &mut TableState::new().with_selected(self.chosen),
+        );
+    }
+}
+
+impl Widget for &WhyPanel<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let title = self
+            .styles
+            .span(format!("{} ", self.cause.question), ColourRole::Title);
+        let block = Block::new()
+            .borders(Borders::TOP)
+            .border_style(self.styles.style(ColourRole::Border))
+            .title(title);
+        let inner = block.inner(area);
+        block.render(area, buffer);
+
+        let cause = self.cause_lines(area.width);
+        let notes = self.note_lines(area.width);
+        // The cause gets its rows first, then the list, the notes, and the gaps between them.
+        let mut free = inner.height;
+        let mut take = |wanted: u16| {
+            let given = wanted.min(free);
+            free -= given;
+            given
+        };
+        let cause_height = take(cells(cause.len()));
+        let list_height = take(self.list_height());
+        let notes_height = take(cells(notes.len()));
+        let above_list = take(list_height.min(1));
+        let above_cause = take(1);
+        let above_notes = take(notes_height.min(1));
+        let heights = [
+            above_cause,
+            cause_height,
+            above_list,
+            list_height,
+            above_notes,
+            notes_height,
+        ];
+        let [_, cause_area, _, list_area, _, notes_area] =
+            Layout::vertical(heights.map(Length)).areas(inner);
+        Paragraph::new(cause).render(cause_area, buffer);
+        if !list_area.is_empty() {
+            self.render_list(list_area, buffer);
+        }
+        Paragraph::new(notes).render(notes_area, buffer);
+    }
+}
+
+fn time_text(step: &CauseStep) -> String {
+    step.at
+        .map_or_else(String::new, |at| short_duration(at.since(SimTime::ZERO)))
+}

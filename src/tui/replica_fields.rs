@@ -1,0 +1,507 @@
+//! Everything about the selected replica as named fields, for the panel of details and for the clipboard.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    action::SessionMechanism,
+    base::{KeyId, NodeId, SimDuration, WriteId, describe_skew},
+    check::pluralize,
+    data::{ClockKind, Timestamp, Version},
+    lab::{ReplicaFreshness, Snapshot},
+    protocol::primary::{ConnectionState, MemberRole},
+    sentences::{guarantee_text, short_duration, values_text},
+    sim::{NodeStatus, RegionView, ReplicaView, UpstreamView},
+    terminal::paint::join,
+};
+
+use super::{
+    outage_label::{OutageLabel, describe_messages},
+    sql_status::SqlStatus,
+    ui::{SidePanel, Ui, badges},
+};
+
+#[derive(Debug)]
+pub(super) struct Field {
+    /// Empty if the field continues the one before it.
+    pub(super) name: &'static str,
+    /// A value that stands before the text, in its colour.
+    pub(super) value: Option<String>,
+    pub(super) text: String,
+    pub(super) is_trouble: bool,
+}
+
+#[derive(Default)]
+struct Fields(Vec<Field>);
+
+impl Fields {
+    fn add(&mut self, name: &'static str, text: &str) -> &mut Field {
+        self.0.push(Field {
+            name,
+            value: None,
+            text: text.to_owned(),
+            is_trouble: false,
+        });
+        let last = self.0.len() - 1;
+        &mut self.0[last]
+    }
+
+    fn add_trouble(&mut self, name: &'static str, text: &str) {
+        self.add(name, text).is_trouble = true;
+    }
+}
+
+pub(super) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
+    let node = ui.selection.replica;
+    let view = snapshot.replica(node);
+    let mut fields = Fields::default();
+    if let Some(away) = OutageLabel::of_replica(view) {
+        fields.add_trouble(
+            "status",
+            &format!("{}; {}", away.large, describe_messages(view).1),
+        );
+    }
+    add_contents(&mut fields, node, snapshot);
+    let (state, is_trouble) = freshness_text(node, snapshot);
+    fields.add("state", &state).is_trouble = is_trouble;
+    match SqlStatus::of(node, snapshot) {
+        Some(sql) => {
+            for (name, text) in sql.fields() {
+                fields.add(name, &text);
+            }
+        }
+        None => add_member(&mut fields, view, snapshot),
+    }
+    add_beliefs(&mut fields, node, snapshot);
+    add_hints(&mut fields, view, snapshot);
+    add_waiting_writes(&mut fields, view);
+    add_session(&mut fields, ui, snapshot);
+    let side = snapshot.view.sides.iter().find(|side| side.contains(&node));
+    if let Some(side) = side
+        && snapshot.view.sides.len() > 1
+    {
+        fields.add(
+            "reaches",
+            &join(side.iter().map(|node| snapshot.replica_name(*node)), " "),
+        );
+    }
+    fields.add("clock", &describe_skew(view.skew));
+    fields.add("messages", &traffic_text(node, snapshot));
+    fields.add("run", &run_text(snapshot));
+    fields.0
+}
+
+/// Adds each version with its timestamp and its dot, and the version vector.
+fn add_contents(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
+    if snapshot.hidden_replica() == Some(node) {
+        fields.add("value", "?");
+        return;
+    }
+    let held = &snapshot.replica(node).held[snapshot.focus.index()];
+    let name = if held.all_versions().len() > 1 {
+        "sibling"
+    } else {
+        "value"
+    };
+    for version in held.all_versions() {
+        fields.add(name, &origin_text(version, snapshot)).value = Some(version.value.to_string());
+        if version.value.is_tombstone() {
+            add_tombstone(fields, node, version.stamp, snapshot);
+        }
+    }
+    if held.is_empty() {
+        let owns_key = snapshot.replica(node).owns[snapshot.focus.index()];
+        fields.add(
+            "value",
+            if owns_key {
+                "nothing"
+            } else {
+                "holds no copy of this key"
+            },
+        );
+    }
+    let vector = snapshot.vector(node);
+    let entry = |(actor, counter)| format!("{} {counter}", snapshot.actor_name(actor));
+    fields.add(
+        "vector",
+        &format!("[{}]", join(vector.entries().map(entry), ", ")),
+    );
+}
+
+fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
+    let mut parts = vec![snapshot.version_text(version.id)];
+    if version.dot.counter == 0 {
+        parts.push("the initial value".into());
+        return parts.join(", ");
+    }
+    let Timestamp { time, count } = version.stamp;
+    let mut stamp = if snapshot.view.settings.clocks == ClockKind::Lamport {
+        time.to_string()
+    } else {
+        let sign = if time < 0 { "-" } else { "" };
+        format!(
+            "{sign}{:.3} s",
+            SimDuration(time.unsigned_abs()).as_secs_f64()
+        )
+    };
+    if count > 0 {
+        stamp = format!("{stamp} + {count}");
+    }
+    parts.push(format!("timestamp {stamp}"));
+    parts.push(format!(
+        "dot {}·{}",
+        snapshot.actor_name(version.dot.node),
+        version.dot.counter
+    ));
+    if snapshot.convergence.unconfirmed.contains(&version.id) {
+        parts.push("unconfirmed: its client got an error".into());
+    }
+    parts.join(", ")
+}
+
+/// Returns how the replica compares with the acknowledged writes, and whether that is trouble.
+fn freshness_text(node: NodeId, snapshot: &Snapshot) -> (String, bool) {
+    match snapshot.freshness(node) {
+        ReplicaFreshness::Fresh => ("fresh: no acknowledged write is newer".into(), false),
+        ReplicaFreshness::Hidden => ("hidden for the question".into(), false),
+        ReplicaFreshness::InConflict => (
+            "IN CONFLICT: another replica holds a concurrent write".into(),
+            true,
+        ),
+        ReplicaFreshness::Stale(stale) => {
+            let behind = short_duration(snapshot.view.position.at.since(stale.since));
+            let missing = join(
+                stale
+                    .missing
+                    .iter()
+                    .map(|write| snapshot.version_text(*write)),
+                " ",
+            );
+            (
+                format!(
+                    "STALE: {} behind for {behind}; misses {missing}",
+                    stale.versions
+                ),
+                true,
+            )
+        }
+    }
+}
+
+fn traffic_text(node: NodeId, snapshot: &Snapshot) -> String {
+    let view = &snapshot.view;
+    let incoming = view
+        .messages
+        .iter()
+        .filter(|message| message.to == node)
+        .count();
+    let outgoing = view
+        .messages
+        .iter()
+        .filter(|message| message.from == node)
+        .count();
+    let waiting = view
+        .open
+        .iter()
+        .filter(|(_, coordinator)| *coordinator == node)
+        .count();
+    let traffic = format!("{incoming} in, {outgoing} out");
+    match waiting {
+        0 => traffic,
+        1 => format!("{traffic}; 1 client waits"),
+        _ => format!("{traffic}; {waiting} clients wait"),
+    }
+}
+
+/// Returns the seed and the counters of the whole run.
+fn run_text(snapshot: &Snapshot) -> String {
+    let tally = snapshot.tally;
+    let mut parts = vec![
+        format!("seed {}", snapshot.seed.0),
+        pluralize(tally.writes, "write"),
+        pluralize(tally.reads, "read"),
+    ];
+    let mut counts = vec![
+        (tally.refused + tally.timed_out, "failed operation"),
+        (tally.lost + tally.partition + tally.down, "dropped message"),
+    ];
+    // These would help to answer a question.
+    if !snapshot.has_question() {
+        counts.push((tally.stale_reads, "stale read"));
+        counts.push((
+            snapshot.lost_writes().iter().map(|(_, count)| count).sum(),
+            "lost write",
+        ));
+    }
+    for (count, noun) in counts {
+        if count > 0 {
+            parts.push(pluralize(count, noun));
+        }
+    }
+    parts.join(", ")
+}
+
+/// The replicas that it believes down, and its wrong beliefs.
+fn add_beliefs(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
+    let view = snapshot.replica(node);
+    if view.status != NodeStatus::Up || !snapshot.view.settings.protocol.has_no_leader() {
+        return;
+    }
+    let belief = |(index, other): (usize, &ReplicaView)| {
+        let believes_down = view.believes_down.contains(&NodeId::at(index));
+        let text = match (believes_down, OutageLabel::of(other.status)) {
+            _ if index == node.index() => return None,
+            (false, None) => return None,
+            (true, None) => "down, yet it is up".to_owned(),
+            (true, Some(_)) if other.status == NodeStatus::Crashed => "down".to_owned(),
+            (true, Some(away)) => format!("down; it is {}", away.word),
+            (false, Some(away)) => format!("up, yet it is {}", away.word),
+        };
+        Some(format!("{} {text}", other.name))
+    };
+    let beliefs = join(
+        snapshot.view.replicas.iter().enumerate().filter_map(belief),
+        "; ",
+    );
+    if !beliefs.is_empty() {
+        fields.add("believes", &beliefs);
+    }
+}
+
+/// How long the replica keeps a tombstone.
+fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: &Snapshot) {
+    let settings = &snapshot.view.settings;
+    if !settings.protocol.has_no_leader() {
+        return;
+    }
+    let Some(rules) = settings.protocol.tombstones() else {
+        fields.add("", "deleted; that is remembered for ever");
+        return;
+    };
+    if settings.clocks == ClockKind::Lamport {
+        return;
+    }
+    let now = i128::from(snapshot.view.position.at.0) + i128::from(snapshot.replica(node).skew);
+    let left = i128::from(stamp.time) + i128::from(rules.gc_grace.0) - now;
+    if let Ok(left @ 1..) = u64::try_from(left) {
+        fields.add(
+            "",
+            &format!(
+                "deleted; remembered for {} more at least",
+                SimDuration(left)
+            ),
+        );
+    } else {
+        let text = "deleted; its grace is over: it may be forgotten any time";
+        fields.add_trouble("", text);
+    }
+}
+
+/// Its role in a replica set: term, data set, offset, lag.
+fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
+    use MemberRole::{Primary, Replica};
+    let Some(member) = &view.member else {
+        if let Some(label) = &view.role_label {
+            fields.add("role", &label.name);
+        }
+        return;
+    };
+    let title = snapshot
+        .view
+        .settings
+        .protocol
+        .leader_role()
+        .unwrap_or("primary");
+    let role = match member.role {
+        Primary if view.status == NodeStatus::Crashed => format!("was {title}"),
+        Primary => title.to_owned(),
+        Replica { of: Some(of) } => format!("replica of {}", snapshot.replica_name(of)),
+        Replica { of: None } => "replica of nobody".to_owned(),
+    };
+    fields.add(
+        "role",
+        &format!("{role}, term {}, data set {}", member.term, member.replid),
+    );
+    let behind = match (member.role, member.behind) {
+        (Primary, _) | (_, Some(0)) => String::new(),
+        (Replica { of: None }, None) => ", nobody to compare with".into(),
+        (Replica { .. }, Some(bytes)) => format!(", {bytes} bytes behind its {title}"),
+        (Replica { of: Some(_) }, None) => format!(", its log and its {title}'s have parted"),
+    };
+    fields.add("offset", &format!("{}{behind}", member.offset));
+    if let Replica { of: Some(of) } = member.role {
+        let of = snapshot.replica_name(of);
+        let heard = member.lag.map_or_else(
+            || format!("{of} does not know how far it is"),
+            |lag| format!("{of} heard its offset {lag} ago"),
+        );
+        let link = match member.link {
+            ConnectionState::Up { .. } => "up",
+            ConnectionState::Connecting { .. } => "connecting",
+            ConnectionState::Down => "down",
+        };
+        fields.add("link", &format!("{link}; {heard}"));
+    }
+    if let Some(view) = &member.region {
+        add_region(fields, view, member.role, snapshot);
+    }
+    if let (count @ 1.., writes) = &member.rolled_back {
+        fields.add(
+            "undone",
+            &format!("{count} rolled back: {}", join(writes, " ")),
+        );
+    }
+    if let Some(saved) = member.saved {
+        fields.add(
+            "on disk",
+            &format!("up to offset {saved}: a crash loses what came after"),
+        );
+    }
+}
+
+/// How its region takes writes. A leader also shows how far it has applied the logs of other regions.
+fn add_region(fields: &mut Fields, view: &RegionView, role: MemberRole, snapshot: &Snapshot) {
+    let Some(regions) = snapshot.view.settings.regions() else {
+        return;
+    };
+    let takes = match regions.one_log {
+        None => "takes writes and ships them to the others; the last writer wins".to_owned(),
+        Some(log) if *view.name == *regions.names[log.write_region] => {
+            "takes all writes; the others apply its log".to_owned()
+        }
+        Some(log) => {
+            format!(
+                "applies the log of {}, which takes all writes",
+                regions.names[log.write_region]
+            )
+        }
+    };
+    fields.add("region", &format!("{}: {takes}", view.name));
+    if role == MemberRole::Primary {
+        for upstream in &view.upstreams {
+            fields.add("", &describe_upstream(upstream));
+        }
+    }
+}
+
+fn describe_upstream(upstream: &UpstreamView) -> String {
+    let link = match upstream.link {
+        ConnectionState::Up { .. } => "connected",
+        ConnectionState::Connecting { .. } => "connecting",
+        ConnectionState::Down => "no link",
+    };
+    let behind = match upstream.behind {
+        None => "how far behind is not known".to_owned(),
+        Some(0) => "has all of its log".to_owned(),
+        Some(bytes) => format!("{bytes} bytes of its log are yet to come"),
+    };
+    format!("from {}: {link}; {behind}", upstream.from)
+}
+
+/// `hints  2 for nyc: w4 w5`.
+fn add_hints(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
+    let mut targets: BTreeMap<NodeId, Vec<WriteId>> = BTreeMap::new();
+    for hint in &view.hints {
+        targets.entry(hint.target).or_default().push(hint.write);
+    }
+    for (index, (target, writes)) in targets.iter().enumerate() {
+        let name = if index == 0 { "hints" } else { "" };
+        let (count, target) = (writes.len(), snapshot.replica_name(*target));
+        fields.add(
+            name,
+            &format!("{count} for {target}: {}", join(writes, " ")),
+        );
+    }
+}
+
+/// Writes that wait for others on which they depend.
+fn add_waiting_writes(fields: &mut Fields, view: &ReplicaView) {
+    for (index, waiting) in view.held_back.iter().enumerate() {
+        let name = if index == 0 { "waiting" } else { "" };
+        let missing = join(waiting.waits_for.iter().map(|(_, write)| write), " ");
+        let text = format!("{} is held back until {missing} is here", waiting.write);
+        fields.add_trouble(name, &text);
+    }
+}
+
+/// The selected client's verdicts, its session guarantees and its token.
+fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
+    let Some(client) = snapshot.view.clients.get(ui.selection.client.index()) else {
+        return;
+    };
+    let policy = &client.policy;
+    let checks = snapshot.run.ledger().guarantee_tallies(ui.selection.client);
+    if checks.iter().any(|badge| badge.checks > 0) {
+        let badges = badges(ui.selection.client, ui.glyphs, snapshot);
+        fields.add("verdicts", &format!("{}: {badges}", client.name));
+    }
+    if policy.guarantees.is_empty() {
+        return;
+    }
+    let promised = join(
+        policy
+            .guarantees
+            .iter()
+            .map(|guarantee| guarantee_text(*guarantee)),
+        ", ",
+    );
+    fields.add(
+        "client",
+        &format!(
+            "{} is promised {promised}, by {}",
+            client.name,
+            policy.mechanism.name()
+        ),
+    );
+    if policy.mechanism == SessionMechanism::Token {
+        let entries = client
+            .required_versions
+            .iter()
+            .filter(|(_, writes)| !writes.is_empty());
+        let entry = |(key, writes): &(KeyId, Vec<WriteId>)| {
+            format!("{} {}", snapshot.key_name(*key), join(writes, " "))
+        };
+        let token = join(entries.map(entry), ", ");
+        fields.add(
+            "token",
+            if token.is_empty() {
+                "empty: any replica may serve it"
+            } else {
+                &token
+            },
+        );
+    }
+}
+
+/// Returns what is copied and its text: the selected replica in one line, or its details if they are open.
+pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String, String) {
+    let node = ui.selection.replica;
+    let name = snapshot.replica_name(node);
+    if ui.side_panel == SidePanel::Inspector {
+        let mut lines = vec![format!("replica   {name}")];
+        for Field {
+            name, value, text, ..
+        } in replica_fields(ui, snapshot)
+        {
+            lines.push(format!(
+                "{name:<9} {}",
+                join(value.into_iter().chain([text]), " ")
+            ));
+        }
+        return (format!("all about {name}"), lines.join("\n"));
+    }
+    let view = snapshot.replica(node);
+    let mut parts = vec![format!("{} {name}", node.index() + 1)];
+    if snapshot.hidden_replica() != Some(node) {
+        let held = &view.held[snapshot.focus.index()];
+        parts.push(values_text(held));
+        parts.extend(
+            held.versions()
+                .iter()
+                .map(|version| snapshot.version_text(version.id)),
+        );
+    }
+    parts.extend(view.role_label.as_ref().map(|role| role.name.to_string()));
+    parts.extend(OutageLabel::of_replica(view).map(|away| away.large.to_owned()));
+    parts.push(freshness_text(node, snapshot).0);
+    (format!("the line of {name}"), parts.join("  "))
+}
