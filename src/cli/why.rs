@@ -116,6 +116,7 @@ fn parse_question(timeline: &mut Timeline, what: &str) -> Result<WhyQuestion, St
         timeline.seek(read.at);
         let subject = Some(
             ToldRead {
+                is_judged: false,
                 op: read.op,
                 node: read.node,
                 key: read.key,
@@ -261,7 +262,7 @@ fn to_json(
         }
         RepairPlan::Nothing => json!({"hands": null}),
     });
-    let tried = findings.tried.iter().map(|TestedChange { change, result }| {
+    let tried = findings.tried.iter().map(|TestedChange { change, result, .. }| {
         let (result, cost) = match result {
             ChangeResult::Prevented(cost) => ("prevented", Some(cost)),
             ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => ("refused", None),

@@ -27,5 +27,5 @@ pub fn challenge_text(goal: &str, allowed: &[String]) -> String {
     format!("{goal} Allowed: {}.", allowed.join(", "))
 }
 
-/// After the goal of a challenge, in full and short.
-pub const SAVE_ANSWER: (&str, &str) = (":save keeps your answer", ":save");
+/// What to do once the goal of a challenge is reached.
+pub const SAVE_ANSWER: &str = "The command :save keeps your answer.";

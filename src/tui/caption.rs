@@ -292,7 +292,11 @@ fn goal_headline(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Headlin
     let goal = &attempt.goal;
     let left = match attempt.progress() {
         GoalProgress::Reached(needed) => {
-            return split_first_sentence(&sentences::goal_reached_text(needed, goal.actions));
+            let mut text = sentences::goal_reached_text(needed, goal.actions);
+            if snapshot.scenario.allowed_actions.is_some() {
+                text = format!("{text} {}", sentences::SAVE_ANSWER);
+            }
+            return split_first_sentence(&text);
         }
         GoalProgress::ActionsLeft(left) => left,
         GoalProgress::NeedsTime | GoalProgress::Missed => 0,

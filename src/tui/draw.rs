@@ -309,9 +309,9 @@ impl Canvas<'_> {
 
             Panel::Settings => panels::SettingsPanel::height(width),
 
-            Panel::Explanation => WhyPanel::new(self.ui, self.snapshot).height(width),
+            Panel::Explanation => panels::WhyPanel::new(self.ui, self.snapshot).height(width),
 
-            Panel::Details => DetailsPanel::new(self.ui, self.snapshot).height(width),
+            Panel::Details => panels::DetailsPanel::new(self.ui, self.snapshot).height(width),
         }
     }
 
@@ -356,11 +356,15 @@ impl Canvas<'_> {
     }
 
     fn draw_explanation(&mut self, area: Rect) {
-        WhyPanel::new(self.ui, self.snapshot).render(area, self.buffer);
+        panels::WhyPanel::new(self.ui, self.snapshot).render(area, self.buffer);
     }
 
     fn draw_details(&mut self, area: Rect) {
-        DetailsPanel::new(self.ui, self.snapshot).render(area, self.buffer, &mut self.frame);
+        panels::DetailsPanel::new(self.ui, self.snapshot).render(
+            area,
+            self.buffer,
+            &mut self.frame,
+        );
     }
 
     fn list_height(&self, width: u16) -> u16 {

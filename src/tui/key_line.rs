@@ -252,7 +252,7 @@ fn add_story_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     let script = &snapshot.script;
     match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
         Some(GoalProgress::Reached(_)) if snapshot.scenario.allowed_actions.is_some() => {
-            hints.add(Action::Save, "save your answer");
+            hints.add(Action::Save, "");
         }
         Some(GoalProgress::Reached(_)) => hints.add(Action::TellOn, "go on"),
         Some(GoalProgress::ActionsLeft(1..)) => hints.add(Action::TellOn, "a hint"),

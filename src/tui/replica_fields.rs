@@ -73,7 +73,7 @@ pub(super) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     }
     add_beliefs(&mut fields, node, snapshot);
     add_hints(&mut fields, view, snapshot);
-    add_waiting_writes(&mut fields, view);
+    add_waiting_writes(&mut fields, view, snapshot);
     add_session(&mut fields, ui, snapshot);
     let side = snapshot.view.sides.iter().find(|side| side.contains(&node));
     if let Some(side) = side
@@ -127,6 +127,13 @@ fn add_contents(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
     );
 }
 
+fn version_list(writes: &[WriteId], snapshot: &Snapshot) -> String {
+    join(
+        writes.iter().map(|write| snapshot.version_text(*write)),
+        " ",
+    )
+}
+
 fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
     let mut parts = vec![snapshot.version_text(version.id)];
     if version.dot.counter == 0 {
@@ -169,13 +176,7 @@ fn freshness_text(node: NodeId, snapshot: &Snapshot) -> (String, bool) {
         ),
         ReplicaFreshness::Stale(stale) => {
             let behind = short_duration(snapshot.view.position.at.since(stale.since));
-            let missing = join(
-                stale
-                    .missing
-                    .iter()
-                    .map(|write| snapshot.version_text(*write)),
-                " ",
-            );
+            let missing = version_list(&stale.missing, snapshot);
             (
                 format!(
                     "STALE: {} behind for {behind}; misses {missing}",
@@ -347,7 +348,7 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     if let (count @ 1.., writes) = &member.rolled_back {
         fields.add(
             "undone",
-            &format!("{count} rolled back: {}", join(writes, " ")),
+            &format!("{count} rolled back: {}", version_list(writes, snapshot)),
         );
     }
     if let Some(saved) = member.saved {
@@ -397,7 +398,7 @@ fn describe_upstream(upstream: &UpstreamView) -> String {
     format!("from {}: {link}; {behind}", upstream.from)
 }
 
-/// `hints  2 for nyc: w4 w5`.
+/// `hints  2 for nyc: v4 v5`.
 fn add_hints(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     let mut targets: BTreeMap<NodeId, Vec<WriteId>> = BTreeMap::new();
     for hint in &view.hints {
@@ -408,17 +409,26 @@ fn add_hints(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         let (count, target) = (writes.len(), snapshot.replica_name(*target));
         fields.add(
             name,
-            &format!("{count} for {target}: {}", join(writes, " ")),
+            &format!("{count} for {target}: {}", version_list(writes, snapshot)),
         );
     }
 }
 
 /// Writes that wait for others on which they depend.
-fn add_waiting_writes(fields: &mut Fields, view: &ReplicaView) {
+fn add_waiting_writes(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     for (index, waiting) in view.held_back.iter().enumerate() {
         let name = if index == 0 { "waiting" } else { "" };
-        let missing = join(waiting.waits_for.iter().map(|(_, write)| write), " ");
-        let text = format!("{} is held back until {missing} is here", waiting.write);
+        let missing = join(
+            waiting
+                .waits_for
+                .iter()
+                .map(|(_, write)| snapshot.version_text(*write)),
+            " ",
+        );
+        let text = format!(
+            "{} is held back until {missing} is here",
+            snapshot.version_text(waiting.write)
+        );
         fields.add_trouble(name, &text);
     }
 }
@@ -457,9 +467,7 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
             .required_versions
             .iter()
             .filter(|(_, writes)| !writes.is_empty());
-        let entry = |(key, writes): &(KeyId, Vec<WriteId>)| {
-            format!("{} {}", snapshot.key_name(*key), join(writes, " "))
-        };
+        let entry = |(_, writes): &(KeyId, Vec<WriteId>)| version_list(writes, snapshot);
         let token = join(entries.map(entry), ", ");
         fields.add(
             "token",

@@ -8,7 +8,7 @@ use crate::{
     tui::{
         registry::Action,
         timebar,
-        ui::{Effect, Overlay, SidePanel, Ui, View},
+        ui::{Effect, Overlay, SidePanel, Ui},
         views::definition,
     },
 };
