@@ -78,7 +78,9 @@ pub enum LaboratoryRequest {
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
     pub(super) fn changes_the_run(&self) -> bool {
-        use LaboratoryRequest::{CancelReplay, Explain, ExplainLatest, Frame, ToggleLuckCurve, TryCures};
+        use LaboratoryRequest::{
+            CancelReplay, Explain, ExplainLatest, Frame, ToggleLuckCurve, TryCures,
+        };
         !matches!(
             self,
             CancelReplay | Frame | Explain(_) | ExplainLatest(..) | TryCures | ToggleLuckCurve

@@ -47,7 +47,7 @@ impl Ui {
             )),
             (Action::TellOn | Action::Forward, Some(attempt)) => Some(match attempt.progress() {
                 GoalProgress::Reached(_) if snapshot.scenario.allowed_actions.is_some() => {
-                    Ok(self.done(SAVE_ANSWER.0))
+                    Ok(self.done(SAVE_ANSWER))
                 }
                 GoalProgress::Reached(_) => self.open_next_lesson(),
                 _ => self.give_hint(attempt),

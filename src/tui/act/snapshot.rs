@@ -2,7 +2,9 @@
 
 use crate::{
     lab::{Snapshot, StepFocus},
-    tui::ui::{ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries},
+    tui::ui::{
+        ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries,
+    },
 };
 
 impl Ui {

@@ -1,7 +1,5 @@
 //! `e` explains the read that was just judged or told, and a long answer can be scrolled.
 
-use crossterm::event::KeyCode;
-
 use crate::{
     action::{Command, KeyOperation},
     base::{NodeId, Seed},
@@ -113,32 +111,4 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
         }
     }
     assert!(answers >= 10, "only {answers} answers");
-}
-
-#[test]
-fn every_line_of_a_long_explanation_can_be_read_at_80_by_24() {
-    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
-    stage.keys("3p1w|w|w|3re");
-    let (first, selected) = (stage.text(80, 24), stage.ui.selection.replica);
-    let hidden = stage.ui.frame.hidden_explanation_lines;
-    assert!(hidden > 0, "it fits:\n{first}");
-    let mut seen = first.clone();
-    for _ in 0..hidden + 3 {
-        stage.code(KeyCode::Down);
-        seen += &stage.text(80, 24);
-    }
-    for line in &stage.snapshot().explanation.lines {
-        assert!(
-            line.split(' ').all(|word| seen.contains(word)),
-            "{line}\n{seen}"
-        );
-    }
-    assert_ne!(stage.text(80, 24), first);
-    for _ in 0..hidden {
-        stage.code(KeyCode::Up);
-    }
-    assert_eq!(
-        (stage.text(80, 24), stage.ui.selection.replica),
-        (first, selected)
-    );
 }

@@ -84,7 +84,11 @@ fn a_write_on_its_way_to_another_region_is_told_of_and_then_no_more() {
 #[test]
 fn behind_a_partition_the_far_region_of_one_log_cannot_write_and_the_other_may_until_the_bound() {
     let mut stage = stage("cosmos-levels");
-    advises(&mut stage, "5", "w: write here; us takes all writes");
+    advises(
+        &mut stage,
+        "5",
+        "Press w to write here; us takes all writes",
+    );
     let partition = crate::action::Command::Partition {
         name: None,
         shape: crate::net::PartitionShape::Groups(vec![(0..4).map(crate::base::NodeId).collect()]),

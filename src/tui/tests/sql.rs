@@ -37,13 +37,21 @@ fn advises(stage: &mut Stage, keys: &str, expected: &str) {
 #[test]
 fn a_standby_shows_what_it_has_received_and_what_it_has_applied() {
     let mut stage = stage("postgres-saved-profile");
-    advises(&mut stage, "2", "1 then w: write at db1, the primary");
+    advises(
+        &mut stage,
+        "2",
+        "Press 1, then w to write at db1, the primary",
+    );
     stage.keys("1ww");
     stage.wait(100);
     stage.frame();
     card_shows(&mut stage, 2, &["received 2, applied 0", "STALE"]);
     assert!(stage.text(80, 24).contains("next: db2 and 1 more apply w1"));
-    advises(&mut stage, "", "2 then r: read at db2 before it catches up");
+    advises(
+        &mut stage,
+        "",
+        "Press 2, then r to read at db2 before it catches up",
+    );
     stage.keys("2");
     assert!(stage.text(200, 55).contains("readers do not see w1 w2"));
     stage.keys("|");
@@ -67,7 +75,7 @@ fn a_waiting_commit_stands_on_the_card_and_can_be_cancelled() {
     advises(
         &mut stage,
         "2z1w|",
-        "f: cancel the commit that waits at db1",
+        "Press f to cancel the commit that waits at db1",
     );
     card_shows(&mut stage, 1, &["PRIMARY 1 commit waits", "open"]);
     assert!(stage.text(200, 55).contains("synchronous: db2; 1 waits"));
@@ -84,13 +92,21 @@ fn the_advice_leads_through_a_failover_by_hand() {
         stage.refusal(),
         Some(&Refusal::AlreadyPrimary("db1".into()))
     );
-    advises(&mut stage, "2:promote⏎|1w|3", "f: tell db3 to follow db2");
+    advises(
+        &mut stage,
+        "2:promote⏎|1w|3",
+        "Press f to tell db3 to follow db2",
+    );
     card_shows(&mut stage, 3, &["follows db1"]);
-    advises(&mut stage, "f⏎|", "f: give db3 the data of db2");
+    advises(&mut stage, "f⏎|", "Press f to give db3 the data of db2");
     card_shows(&mut stage, 3, &["cannot follow"]);
     stage.keys("frewind to db2⏎|");
     card_shows(&mut stage, 3, &["DB DOWN"]);
-    advises(&mut stage, "||", "1 then f: tell db1 to follow db2");
+    advises(
+        &mut stage,
+        "||",
+        "Press 1, then f to tell db1 to follow db2",
+    );
     stage.keys("1fcopy db2⏎|||");
     assert!(
         stage.snapshot().convergence.converged(),
@@ -105,10 +121,10 @@ fn a_database_can_be_down_while_its_host_is_up() {
     advises(
         &mut stage,
         "fkill⏎",
-        "f: see what you can do; the database on db1 is down",
+        "Press f to administer the database on db1",
     );
     card_shows(&mut stage, 1, &["DB DOWN", "was PRIMARY"]);
-    advises(&mut stage, "|2", "F: promote it");
+    advises(&mut stage, "|2", "Type :promote to promote it");
     stage.keys("1f⏎|");
     card_shows(&mut stage, 1, &["fresh"]);
     stage.keys("zf");
@@ -218,7 +234,7 @@ fn no_screen_of_a_sql_database_has_the_words_of_redis() {
                 );
             }
             let advice = coach::advice(&stage.ui, &stage.snapshot());
-            assert!(advice.chars().count() <= coach::MAX_WIDTH, "{advice}");
+            assert!(advice.chars().count() <= 78, "{advice}");
         }
     }
 }

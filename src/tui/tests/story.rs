@@ -2,9 +2,12 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::coach::{self, MAX_WIDTH};
+use crate::tui::coach;
 
 use super::stage::{Stage, favourite_colour};
+
+/// The columns of a caption on a screen of 80.
+const MAX_WIDTH: usize = 78;
 
 fn advice(stage: &Stage) -> String {
     let snapshot = stage.snapshot();
