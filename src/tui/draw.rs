@@ -383,10 +383,13 @@ impl Canvas<'_> {
         if *kind == ListKind::Cures
             && let Some(ranking) = &self.snapshot.explanation.cures
         {
-            let list = list.clone();
-            self.frame.cursor = self.paint(|paint, _, snapshot| {
-                panels::draw_cures(paint, area, (&list, ranking), snapshot)
-            });
+            let page = panels::CuresPage {
+                list,
+                ranking,
+                snapshot: self.snapshot,
+                styles: self.ui.styles(),
+            };
+            page.render(area, self.buffer, &mut self.frame);
         } else if self.ui.overlay.shows_help_page() {
             let styles = self.ui.styles();
             panels::HelpPage { styles }.render(area, self.buffer);

@@ -94,6 +94,7 @@ impl Hints {
 fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHint> {
     let key = match registry::key_in(layer, action)? {
         key if key == "space" => "Space".to_owned(),
+        key if key == "Down" => "↓".to_owned(),
         key => key,
     };
     // The name of a command of the palette needs no label.
@@ -126,6 +127,10 @@ impl<'a> KeyLine<'a> {
                 hints.add(Action::Reveal, "reveal");
                 hints.add(Action::MoreHands, "one more hand");
                 hints.add(Action::VoteAgain, "vote again");
+            }
+            KeymapLayer::Help if ui.overlay.shows_help_page() => {
+                hints.add(Action::Down, "all other keys");
+                hints.add(Action::Close, "close");
             }
             KeymapLayer::Choice | KeymapLayer::Help => {
                 hints.add_arrows("↑↓", "choose");

@@ -13,7 +13,7 @@ mod settings;
 mod summary_page;
 mod watch_notice;
 
-pub(super) use cures::draw_cures;
+pub(super) use cures::CuresPage;
 pub(super) use details::DetailsPanel;
 pub(super) use explanation::WhyPanel;
 pub(super) use footer::{draw_events, event_glyph, events_title};

@@ -1,5 +1,14 @@
-//! The list of cures: a line of figures for each, and below them the settings of the selected one.
+//! The page of all changes: a row of figures for each, and below them the settings of the chosen one.
 
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Position, Rect,
+    },
+    text::Line,
+    widgets::{Block, Borders, Clear, List, ListState, Paragraph, StatefulWidget, Widget},
+};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
@@ -7,161 +16,166 @@ use crate::{
     scenario::units::group_digits,
     statistics::{CureRanking, FigureTable, RankedCure, own_settings},
     terminal::{
-        paint::{
-            ColourRole, Line, Painter, Position, Rect, RemainingArea, Span, cells, centred, wrap,
-        },
+        paint::{cells, clip},
         shell::set_options,
+        theme::{ColourRole, Styles},
     },
-    tui::ui::{FilterList, ListChoice, ListEntry},
+    tui::{
+        flow::flow,
+        ui::{FilterList, LastFrame, ListChoice, ListEntry},
+    },
 };
 
 /// Names are cut down to this width before the figures lose detail, and to half of it before columns are cut off.
 const MIN_NAME_WIDTH: usize = 24;
-/// The frame, the mark of the selection, and a blank on each side.
-const MARGINS: usize = 5;
-/// The name of the selected cure, its `--set`, and the settings of the real system.
-const DETAIL_ROWS: u16 = 4;
+/// The rule, the name of the chosen change, its `--set`, and the settings of the real system.
+const SETTINGS_HEIGHT: u16 = 5;
+/// The settings are left out unless the list keeps this many rows.
+const MIN_LIST_HEIGHT: u16 = 4;
 
-/// Returns the position of the text cursor.
-#[expect(clippy::too_many_lines, reason = "one table")]
-pub(crate) fn draw_cures(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    (list, ranking): (&FilterList, &CureRanking),
-    snapshot: &Snapshot,
-) -> Option<Position> {
-    let table = FigureTable::new(
-        &ranking.rows(),
-        usize::from(area.width).saturating_sub(MIN_NAME_WIDTH + MARGINS),
-    );
-    let widest = list
-        .entries
-        .iter()
-        .map(|entry| entry.text.width())
-        .max()
-        .unwrap_or(0);
-    let width = cells((widest + table.width() + MARGINS).max(72)).min(area.width);
-    let notes = wrap(&table.notes.join(" "), width.saturating_sub(4));
-    let height = cells(list.entries.len() + notes.len() + 6).saturating_add(DETAIL_ROWS);
-    let area = centred(area, width, height);
-    paint.clear(area);
-    let title = format!(
-        "Cures, over seeds 1 to {}: Enter shows one beside this run",
-        group_digits(ranking.runs)
-    );
-    let mut rows = RemainingArea(paint.frame(area, &title));
-    let names = usize::from(width)
-        .saturating_sub(table.width() + MARGINS)
-        .max(MIN_NAME_WIDTH / 2);
-    let line = |paint: &Painter<'_>, name: &str, figures: &str, role: ColourRole| {
-        let text = format!(
-            " {}{}",
-            paint.pad(name, names),
-            figures.replace('±', paint.glyphs.plus_minus)
-        );
-        Line::from(vec![
-            Span::raw(paint.glyphs.mark(role)),
-            paint.span(text.trim_end(), role),
-        ])
-    };
-    let (top, filter) = (rows.take_top(3), format!("/ {}", list.filter));
-    paint.line(
-        top,
-        0,
-        &line(paint, &filter, &table.heading[0], ColourRole::Dim),
-    );
-    paint.line(top, 1, &line(paint, "", &table.heading[1], ColourRole::Dim));
-    paint.line(
-        top,
-        2,
-        &line(paint, "as it is", &table.rows[0], ColourRole::Text),
-    );
-    let shown = list.filtered();
-    let find = |entry: &ListEntry| {
-        ranking
+pub(crate) struct CuresPage<'a> {
+    pub(crate) list: &'a FilterList,
+    pub(crate) ranking: &'a CureRanking,
+    pub(crate) snapshot: &'a Snapshot,
+    pub(crate) styles: Styles<'a>,
+}
+
+impl CuresPage<'_> {
+    fn rule(&self, title: &str) -> Block<'static> {
+        Block::new()
+            .borders(Borders::TOP)
+            .border_style(self.styles.style(ColourRole::Border))
+            .title(self.styles.span(format!("{title} "), ColourRole::Title))
+    }
+
+    /// Returns the place of an entry in the ranking; `None` for a heading.
+    fn rank_of(&self, entry: &ListEntry) -> Option<usize> {
+        let ListChoice::Compare(CompareWith::Change(change), _) = &entry.choice else {
+            return None;
+        };
+        self.ranking
             .cures
             .iter()
-            .position(|cure| is_entry_of(entry, cure))
-    };
-    if rows.0.height > DETAIL_ROWS + 4 {
-        let details = rows.take_bottom(DETAIL_ROWS + 1);
-        paint.rule(
-            Rect {
-                height: 1,
-                ..details
-            },
-            "the chosen cure",
-        );
-        if let Some(index) = shown.get(list.selected).and_then(|entry| find(entry)) {
-            draw_settings(paint, details, &ranking.cures[index], snapshot);
-        }
+            .position(|cure| cure.change == *change)
     }
-    let below = rows.take_bottom(cells(notes.len()).min(rows.0.height / 3));
-    for (row, note) in (0..).zip(notes) {
-        paint.text(
-            below,
-            row,
-            format!(" {}", note.replace('±', paint.glyphs.plus_minus)),
-            ColourRole::Dim,
-        );
+
+    fn settings_lines(&self, cure: &RankedCure, width: u16) -> Vec<Line<'static>> {
+        let own = own_settings(&self.snapshot.scenario, &cure.change).unwrap_or_default();
+        let spans = [
+            self.styles
+                .span(&cure.change.description, ColourRole::Title),
+            self.styles.span(own, ColourRole::Text),
+            self.styles
+                .span(set_options(&cure.change.set), ColourRole::Dim),
+        ];
+        spans
+            .into_iter()
+            .flat_map(|span| flow(&[span], width))
+            .collect()
     }
-    // The row below the selected one shows that there is more.
-    let first = (list.selected + 2)
-        .min(shown.len())
-        .saturating_sub(usize::from(rows.0.height));
-    for (row, (index, entry)) in (0..rows.0.height).zip(shown.iter().enumerate().skip(first)) {
-        let role = if index == list.selected {
-            ColourRole::Selected
-        } else {
-            ColourRole::Text
+}
+
+impl StatefulWidget for CuresPage<'_> {
+    type State = LastFrame;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
+        let styles = self.styles;
+        let block = self.rule(&format!(
+            "All changes, over seeds 1 to {}",
+            group_digits(self.ranking.runs)
+        ));
+        let inner = block.inner(area);
+        Clear.render(area, buffer);
+        block.render(area, buffer);
+
+        let width = usize::from(area.width);
+        let table = FigureTable::new(
+            &self.ranking.rows(),
+            width.saturating_sub(MIN_NAME_WIDTH + 1),
+        );
+        let widest_name = self
+            .list
+            .entries
+            .iter()
+            .map(|entry| entry.text.width())
+            .max()
+            .unwrap_or(0);
+        let name_width = width
+            .saturating_sub(table.width() + 1)
+            .min(widest_name)
+            .max(MIN_NAME_WIDTH / 2);
+        let plus_minus = |text: &str| text.replace('±', styles.glyphs.plus_minus);
+        let row = |name: &str, figures: &str, role: ColourRole| {
+            let name = clip(name, name_width, "…");
+            let padding = " ".repeat(name_width.saturating_sub(name.width()));
+            Line::from(styles.span(format!(" {name}{padding}{}", plus_minus(figures)), role))
         };
-        match find(entry) {
-            Some(cure) => paint.line(
-                rows.0,
-                row,
-                &line(paint, &entry.text, &table.rows[cure + 1], role),
-            ),
-            None => paint.text(rows.0, row, format!(" {}", entry.label), ColourRole::Title),
-        }
-    }
-    if shown.is_empty() && !list.filter.is_empty() {
-        paint.text(
-            rows.0,
-            0,
-            "  nothing matches; Ctrl-U erases",
-            ColourRole::Dim,
+        let notes = flow(
+            &[styles.span(plus_minus(&table.notes.join(" ")), ColourRole::Dim)],
+            area.width,
         );
-    }
-    let cursor = Position::new(
-        top.x.saturating_add(2 + cells(filter.width().min(names))),
-        top.y,
-    );
-    top.contains(cursor).then_some(cursor)
-}
+        let filter = format!("/ {}", self.list.filter);
+        let head = vec![
+            row(&filter, &table.heading[0], ColourRole::Dim),
+            row("", &table.heading[1], ColourRole::Dim),
+            row("as it is", &table.rows[0], ColourRole::Text),
+        ];
+        let below_head = inner.height.saturating_sub(cells(head.len()));
+        let settings_height = if below_head >= SETTINGS_HEIGHT + MIN_LIST_HEIGHT {
+            SETTINGS_HEIGHT
+        } else {
+            0
+        };
+        let notes_height = cells(notes.len()).min((below_head - settings_height) / 3);
+        let heights = [
+            Length(cells(head.len())),
+            Fill(1),
+            Length(notes_height),
+            Length(settings_height),
+        ];
+        let [head_area, list_area, notes_area, settings_area] =
+            Layout::vertical(heights).areas(inner);
+        Paragraph::new(head).render(head_area, buffer);
+        Paragraph::new(notes).render(notes_area, buffer);
 
-fn is_entry_of(entry: &ListEntry, cure: &RankedCure) -> bool {
-    matches!(&entry.choice, ListChoice::Compare(CompareWith::Change(change), _) if *change == cure.change)
-}
-
-/// Draws below the first row of `area`.
-fn draw_settings(paint: &mut Painter<'_>, area: Rect, cure: &RankedCure, snapshot: &Snapshot) {
-    let own = own_settings(&snapshot.scenario, &cure.change).unwrap_or_default();
-    let texts = [
-        (cure.change.description.clone(), ColourRole::Advice),
-        (own, ColourRole::Text),
-        (set_options(&cure.change.set), ColourRole::Dim),
-    ];
-    let width = area.width.saturating_sub(2);
-    let lines = texts
-        .iter()
-        .flat_map(|(text, role)| wrap(text, width).into_iter().map(move |line| (line, *role)));
-    let mut lines: Vec<_> = lines.filter(|(line, _)| !line.is_empty()).collect();
-    // The last row takes the rest, and ends in an ellipsis.
-    let rest = lines.split_off(lines.len().min(usize::from(DETAIL_ROWS)));
-    if let Some((last, _)) = lines.last_mut() {
-        last.extend(rest.iter().flat_map(|(line, _)| [" ", line]));
-    }
-    for (row, (line, role)) in (1..).zip(lines) {
-        paint.text(area, row, format!(" {line}"), role);
+        let shown = self.list.filtered();
+        let items = shown.iter().enumerate().map(|(index, entry)| {
+            let role = if index == self.list.selected {
+                ColourRole::Selected
+            } else {
+                ColourRole::Text
+            };
+            match self.rank_of(entry) {
+                Some(rank) => row(&entry.text, &table.rows[rank + 1], role),
+                None => Line::from(styles.span(entry.label.as_str(), ColourRole::Title)),
+            }
+        });
+        let mut state = ListState::default().with_selected(Some(self.list.selected));
+        StatefulWidget::render(
+            List::new(items).scroll_padding(1),
+            list_area,
+            buffer,
+            &mut state,
+        );
+        if shown.is_empty() && !self.list.filter.is_empty() {
+            let notice = styles.span(" nothing matches; Ctrl-U erases", ColourRole::Dim);
+            notice.render(list_area, buffer);
+        }
+        if let Some(rank) = shown
+            .get(self.list.selected)
+            .and_then(|entry| self.rank_of(entry))
+        {
+            let lines = self.settings_lines(&self.ranking.cures[rank], area.width);
+            Paragraph::new(lines)
+                .block(self.rule("The chosen change"))
+                .render(settings_area, buffer);
+        }
+        let cursor = Position::new(
+            head_area
+                .x
+                .saturating_add(1 + cells(filter.width().min(name_width))),
+            head_area.y,
+        );
+        frame.cursor = head_area.contains(cursor).then_some(cursor);
     }
 }

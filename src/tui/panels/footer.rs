@@ -4,21 +4,8 @@
 use crate::{
     lab::{EventCategory, EventLine, Snapshot, TimePrecision},
     terminal::paint::{ColourRole, Line, Painter, Rect, RemainingArea, Span, cells, wrap_words},
-    tui::{
-        outage_label,
-        ui::{StatusLine, Ui},
-    },
+    tui::{outage_label, ui::Ui},
 };
-
-/// A refusal has a mark.
-pub(crate) fn status_text(paint: &Painter<'_>, status: &StatusLine) -> Line<'static> {
-    let role = if matches!(status, StatusLine::Refused(_)) {
-        ColourRole::Error
-    } else {
-        ColourRole::Text
-    };
-    paint.span_line(format!(" {} {status}", paint.glyphs.mark(role)), role)
-}
 
 /// The heading. After scrolling it shows the number of newer events instead.
 pub(crate) fn events_title(title: &str, ui: &Ui) -> String {
