@@ -1,9 +1,11 @@
 //! The replicas of a snapshot, by their ids.
 
 use crate::{
+    action::{SessionGuarantee, SessionMechanism},
     base::{ClientId, KeyId, NodeId, WriteId},
+    check::run_history::RunOperation,
     sentences::capitalize,
-    sim::{NodeStatus, ReplicaView},
+    sim::{NodeStatus, OperationOutcome, ReplicaView},
 };
 
 use super::{Snapshot, related_keys::related_key};
@@ -31,6 +33,30 @@ impl Snapshot {
     /// Returns what people call a write: `v2`, or `cart:v2` if the run has several keys.
     pub fn version_text(&self, write: WriteId) -> String {
         self.run.ledger().version_text(write, self.run.simulation())
+    }
+
+    /// Returns the newest version of a key that a client's session token demands of a read.
+    pub fn token_version(&self, client: ClientId, key: KeyId) -> Option<WriteId> {
+        let view = self.view.clients.get(client.index())?;
+        if view.policy.mechanism != SessionMechanism::Token {
+            return None;
+        }
+        let has = |guarantee| view.policy.guarantees.contains(&guarantee);
+        let demands = |operation: &RunOperation, write: WriteId| match &operation.answer {
+            Some(OperationOutcome::Found(found)) => {
+                has(SessionGuarantee::MonotonicReads) && found.contains_id(write)
+            }
+            _ => has(SessionGuarantee::ReadYourWrites) && operation.write() == Some(write),
+        };
+        let is_demanded = |write: &WriteId| {
+            let mut operations = self.operations.operations.iter().rev();
+            operations.any(|operation| operation.client == client && demands(operation, *write))
+        };
+        let (_, writes) = view
+            .required_versions
+            .iter()
+            .find(|(known, _)| *known == key)?;
+        writes.iter().copied().filter(is_demanded).max()
     }
 
     /// Returns the name of a client as sentences write it: `Ann`.

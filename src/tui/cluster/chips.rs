@@ -59,9 +59,10 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             _ => message.held_since().map(|_| "held".to_owned()),
         };
         let has_data = message.carries.is_some() && carries_data(message.kind);
-        // The answer of a hidden replica would tell its value.
-        let is_telling = snapshot.has_question() && message.kind == MessageKind::ReadReply;
-        if (has_data || note.is_some()) && !is_telling && message.from != message.to {
+        // An answer may tell what a question hides, and one that comes too late has no effect.
+        let is_pointless = message.kind == MessageKind::ReadReply
+            && (snapshot.has_question() || !has_open_read(snapshot, message.to));
+        if (has_data || note.is_some()) && !is_pointless && message.from != message.to {
             chips.push(Chip {
                 message: message.clone(),
                 note,
@@ -76,6 +77,16 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
         )
     });
     chips
+}
+
+fn has_open_read(snapshot: &Snapshot, coordinator: NodeId) -> bool {
+    let open = snapshot
+        .view
+        .open
+        .iter()
+        .filter(|(_, node)| *node == coordinator);
+    open.filter_map(|(op, _)| snapshot.operations.operation(*op))
+        .any(|operation| operation.act.is_read())
 }
 
 /// Among many messages, only the writes of the shown keys keep their chips.

@@ -6,11 +6,12 @@ use ratatui::{
 };
 
 use crate::{
-    action::{Command, KeyOperation, RoutingPolicy, SessionMechanism},
+    action::{Command, KeyOperation, RoutingPolicy},
     base::{NodeId, OperationId},
     check::run_history::RunOperation,
     data::{CrdtUpdate, KeyState, Value},
     lab::Snapshot,
+    sentences::short_duration,
     sim::{ClientView, OperationOutcome},
     terminal::{
         paint::{cells, clip},
@@ -55,6 +56,8 @@ pub(super) struct ClientLine {
     pub(super) forms: [Line<'static>; 3],
     /// True if a load balancer chose the replica.
     pub(super) is_balanced: bool,
+    /// True if the answer is a thing of the past.
+    pub(super) is_faded: bool,
 }
 
 /// The operations whose quorums are drawn.
@@ -117,6 +120,7 @@ pub(super) fn client_lines(
                 operation: None,
                 forms: Detail::ALL.map(|_| styles.span(&name, ColourRole::Dim).into()),
                 is_balanced: false,
+                is_faded: false,
             });
         }
     }
@@ -139,8 +143,15 @@ pub(super) fn operation_line(
         node,
         operation: Some(operation.op),
         forms: Detail::ALL.map(|detail| words.line(detail)),
+        is_faded: words.is_outdated(),
         is_balanced: went_through_balancer(&view.snapshot, operation),
     })
+}
+
+/// Returns how long a client waited for an answer that did not come at once: `· took 280 ms`.
+pub(super) fn waiting_time(operation: &RunOperation) -> Option<String> {
+    let waited = operation.returned?.at.at.since(operation.invoked.at.at);
+    (waited.0 > 0).then(|| format!("· took {}", short_duration(waited)))
 }
 
 /// Returns true if a load balancer chooses the replicas for this client.
@@ -216,6 +227,9 @@ impl OperationWords<'_> {
             parts.extend(
                 self.responders()
                     .map(|text| self.styles.span(text, ColourRole::Dim)),
+            );
+            parts.extend(
+                waiting_time(self.operation).map(|text| self.styles.span(text, ColourRole::Dim)),
             );
         }
         let mut line = Line::default();
@@ -353,8 +367,7 @@ impl OperationWords<'_> {
     fn token(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
         let client = snapshot.view.clients.get(self.operation.client.index())?;
-        if client.policy.mechanism != SessionMechanism::Token || client.policy.guarantees.is_empty()
-        {
+        if client.policy.guarantees.is_empty() {
             return None;
         }
         let operations = snapshot.operations.operations.iter().rev();
@@ -362,12 +375,14 @@ impl OperationWords<'_> {
         if own.next()?.op != self.operation.op {
             return None;
         }
-        let required = &client.required_versions;
-        let (_, writes) = required.iter().find(|(key, _)| *key == self.view.key())?;
-        Some(format!(
-            "· token {}",
-            short_version(snapshot, *writes.iter().max()?)
-        ))
+        let write = snapshot.token_version(self.operation.client, self.view.key())?;
+        Some(format!("· token {}", short_version(snapshot, write)))
+    }
+
+    /// Returns true if a fault, a repair or a new setting came after the answer.
+    fn has_cluster_changed(&self) -> bool {
+        let last_change = self.view.snapshot.operations.faults.last();
+        last_change.is_some_and(|change| self.operation.returned < Some(change.at))
     }
 
     /// Returns true if the replica has moved on since its answer.
@@ -385,6 +400,7 @@ impl OperationWords<'_> {
         };
         match (&self.operation.answer, &self.operation.accepted) {
             (Some(OperationOutcome::Found(found)), _) => is_ahead_of(found),
+            (Some(outcome), _) if !outcome.is_ok() && self.has_cluster_changed() => true,
             (Some(_), Some(accepted)) => {
                 held.as_crdt().is_none()
                     && !held.contains(&accepted.version)

@@ -151,13 +151,18 @@ impl KeyView {
             Value::Set(elements) => Face::Set(self.set_elements(elements, state)),
             _ => self.face(value),
         };
+        let version = if total == 0 {
+            vec!["version 1".to_owned(), "v1".to_owned()]
+        } else {
+            vec![
+                format!("has {seen} of {total} {noun}"),
+                format!("{seen}/{total}"),
+            ]
+        };
         Card {
             colour: colour_of(value),
             face,
-            version: vec![
-                format!("has {seen} of {total} {noun}"),
-                format!("{seen}/{total}"),
-            ],
+            version,
             ..Card::default()
         }
     }
@@ -274,7 +279,7 @@ impl KeyView {
             let leads = [
                 format!("hint for {target} "),
                 format!("hint→{} ", clip(target, 3, "…")),
-                "hint".to_owned(),
+                "hint ".to_owned(),
             ];
             badges.extend(self.write_badge(hint.write, &leads, styles));
         }

@@ -16,7 +16,7 @@ use crate::{
 
 use super::{
     canvas::{Canvas, first_fitting, middle},
-    clients::{operation_line, recent_operations},
+    clients::{operation_line, recent_operations, waiting_time},
     scene::{Placement, Scene},
 };
 
@@ -53,6 +53,13 @@ impl<'a> Quorums<'a> {
         }
         quorums.write.take_if(|write| write.answered.is_empty());
         quorums.read.take_if(|read| read.answered.is_empty());
+        // Brackets explain an answer only as long as the cards show what led to it.
+        let is_faded = |operation: &RunOperation| {
+            operation_line(scene.focus(), operation, scene.styles).is_some_and(|it| it.is_faded)
+        };
+        if quorums.read.or(quorums.write).is_some_and(is_faded) {
+            return Self::default();
+        }
         quorums
     }
 
@@ -156,10 +163,14 @@ pub(super) fn draw_read(
     let [_, brief, bare] = line.forms;
     let mut forms = vec![brief.clone(), bare];
     if let Some(remark) = read_remark(scene, quorums, read) {
-        forms.insert(
-            0,
-            brief + styles.span(format!(" · {remark}"), ColourRole::Dim),
-        );
+        let remarked = brief + styles.span(format!(" · {remark}"), ColourRole::Dim);
+        forms.insert(0, remarked.clone());
+        if let Some(time) = waiting_time(read) {
+            forms.insert(
+                0,
+                remarked + styles.span(format!(" {time}"), ColourRole::Dim),
+            );
+        }
     }
     if let Some(line) = first_fitting(forms, area.width) {
         canvas.put(canvas.centred_on(stem, line.width()), area.y + 1, line);
@@ -186,6 +197,9 @@ pub(super) fn write_remark(write: &RunOperation, styles: Styles<'_>) -> Line<'st
     if write.returned.is_none() {
         return Line::default();
     }
-    let text = format!(" · {} confirmed", write.answered.len());
+    let mut text = format!(" · {} confirmed", write.answered.len());
+    if let Some(time) = waiting_time(write) {
+        text = format!("{text} {time}");
+    }
     styles.span(text, ColourRole::Dim).into()
 }

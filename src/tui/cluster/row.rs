@@ -323,15 +323,45 @@ impl<'a> CardRow<'a> {
             };
             bracket.draw(&mut canvas, area.y + 1, ColourRole::Text, styles);
         }
-        lines.retain(|line| anchor_of(anchors, line.node).is_some());
-        let anchored = |line| AnchoredLine {
-            line,
-            anchor: anchor_of(anchors, line.node).unwrap_or(area.x),
-        };
-        let anchored: Vec<AnchoredLine<'_>> = lines.iter().map(anchored).collect();
-        let drawn = draw_lines(&mut canvas, &anchored, styles);
-        lines.truncate(drawn);
-        lines
+        let mut drawn = Vec::new();
+        for side in self.between_walls(area) {
+            let mut anchored = Vec::new();
+            for line in &lines {
+                if let Some(anchor) = anchor_of(anchors, line.node)
+                    && (side.left()..side.right()).contains(&anchor)
+                {
+                    anchored.push(AnchoredLine { line, anchor });
+                }
+            }
+            let count = draw_lines(&mut Canvas::new(side, buffer), &anchored, styles);
+            drawn.extend(anchored[..count].iter().map(|it| it.line.clone()));
+        }
+        drawn
+    }
+
+    /// Returns the parts of an area on each side. No wall reaches above a strip.
+    fn between_walls(&self, area: Rect) -> Vec<Rect> {
+        if self.has_strip() {
+            return vec![area];
+        }
+        let mut parts = Vec::new();
+        let mut left = area.left();
+        for &wall in &self.walls {
+            parts.push(Rect::new(
+                left,
+                area.y,
+                wall.saturating_sub(left + 1),
+                area.height,
+            ));
+            left = wall + 2;
+        }
+        parts.push(Rect::new(
+            left,
+            area.y,
+            area.right().saturating_sub(left),
+            area.height,
+        ));
+        parts
     }
 
     /// Draws the load balancer, with a line to each replica that it has just chosen.

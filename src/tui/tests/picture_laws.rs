@@ -121,7 +121,7 @@ impl<'a> Picture<'a> {
             let held = snapshot.run.simulation().held(node, snapshot.focus);
             let number = held.versions()[0].number;
             let pattern = match held.as_crdt() {
-                Some(_) => r"has \d+ of \d+|\d+/\d+".to_owned(),
+                Some(_) => r"has \d+ of \d+|\d+/\d+|v1|version 1".to_owned(),
                 None => format!(r"(v|version ){number}\b"),
             };
             let footer = self.text_of(area.rows().next_back().expect("a row"));
