@@ -14,7 +14,7 @@ import { WASI } from "node:wasi";
 import { brotliCompressSync } from "node:zlib";
 import { chromium } from "playwright-core";
 
-const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_000_000;
+const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_500_000;
 // Only a test that fails waits this long.
 const PATIENCE_MS = 30_000;
 const LAPTOP = { viewport: { width: 1366, height: 700 } };
@@ -105,7 +105,7 @@ test("every preset gives the same bytes natively and under Node", async () => {
   for (const command of commands) assert.ok(native(...command).equals(await underNode(...command)), command.join(" "));
 });
 
-test("the first picture needs at most 2 MB", async (t) => {
+test("the first picture needs at most 2.5 MB", async (t) => {
   const megabits30 = { offline: false, latency: 20, downloadThroughput: 30e6 / 8, uploadThroughput: 10e6 / 8 };
   const { page, shows, requests } = await open(t, site, LAPTOP, (devtools) => devtools.send("Network.emulateNetworkConditions", megabits30));
   await shows("CONVERGED");

@@ -1,8 +1,8 @@
 //! `laggard play` in a terminal: the keys that the screen shows, the progress, the votes of phones.
 
-use std::{fs, path::Path};
+use std::{fs, path::Path, thread};
 
-use crate::{Pty, folder, served::request, with};
+use crate::{LAGGARD, Pty, WHILE, folder, in_a_shell_ready, served::request, with};
 
 const DOWN: &str = "\x1b[B";
 
@@ -107,4 +107,52 @@ fn enter_takes_the_move_that_most_phones_vote_for() {
     pty.wait("a win, and a new vote", |terminal| {
         terminal.text().contains("You won") && !terminal.text().contains("vote")
     });
+}
+
+#[test]
+fn keys_that_are_typed_during_an_animation_all_act() {
+    let mut pty = play(&["1"], &folder("game-ahead"));
+    answer(&mut pty, &[("Begin the story", "\r2\r\r")]);
+    pty.wait_text("never promised");
+}
+
+#[test]
+fn a_held_win_writes_nothing() {
+    let mut pty = play(&["1"], &folder("game-idle"));
+    win_first_level(&mut pty);
+    pty.wait_text("q quit");
+    thread::sleep(WHILE / 10);
+    let before = pty.look().raw().len();
+    thread::sleep(WHILE);
+    assert_eq!(pty.look().raw().len(), before);
+}
+
+#[test]
+fn control_z_and_control_l_work_in_the_laboratory_the_game_and_the_notes() {
+    for (arguments, text) in [
+        ("", "oslo"),
+        ("play 1", "Begin the story"),
+        ("notes", "no lesson is open"),
+    ] {
+        let mut pty = in_a_shell_ready(&folder("game-suspend"));
+        pty.send(format!("'{LAGGARD}' {arguments}\n"));
+        pty.wait_text(text);
+        pty.send("\x1a");
+        pty.wait("the shell", |terminal| {
+            !terminal.alternate() && terminal.text().contains("Stopped")
+        });
+        pty.assert_restored();
+        for keys in ["fg\n", "\x0c"] {
+            let before = pty.look().raw().len();
+            pty.send(keys);
+            pty.wait("a repainted screen", |terminal| {
+                let is_cleared =
+                    String::from_utf8_lossy(&terminal.raw()[before..]).contains("\x1b[2J");
+                is_cleared && terminal.alternate() && terminal.text().contains(text)
+            });
+            assert!(pty.is_raw(), "laggard {arguments}");
+        }
+        pty.send("q");
+        pty.wait("the shell", |terminal| !terminal.alternate());
+    }
 }

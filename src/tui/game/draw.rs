@@ -34,6 +34,8 @@ use crate::{
 const WIDE: u16 = 100;
 /// The rows for the last events while the story is not over.
 const EVENT_ROWS: u16 = 2;
+/// The rows that the picture does not need before the story begins.
+const WIRE_ROWS: u16 = 2;
 
 /// Draws the game, and returns the areas that keys and clicks refer to.
 pub(super) fn draw(game: &GameScreen, buffer: &mut Buffer) -> DrawnAreas {
@@ -88,6 +90,9 @@ impl StatefulWidget for PageWidget<'_> {
         if snapshot.is_some() {
             wanted.picture = ClusterPicture::preferred_height(body.as_size());
             wanted.events = self.event_rows();
+            if self.page.log().is_empty() && !self.page.is_turn() {
+                wanted.picture = wanted.picture.saturating_sub(WIRE_ROWS);
+            }
         }
         let text_rows = body.height.saturating_sub(wanted.prompt + wanted.menu + 2);
         let text = self.text_lines(wrapper, text_rows);
@@ -207,8 +212,11 @@ impl PageWidget<'_> {
             .map(|played| wrapper.move_line(&played.text))
             .collect();
         let rows = usize::from(below.height).saturating_sub(lines.len());
-        let log = self.page.log_until(snapshot.run.position());
-        lines.extend(wrapper.last_entries(&log, rows));
+        // A verdict tells the last event itself, so a few rows of the log would only repeat it.
+        if self.page.is_turn() || self.game.is_animating() || rows > EVENT_ROWS.into() {
+            let log = self.page.log_until(snapshot.run.position());
+            lines.extend(wrapper.last_entries(&log, rows));
+        }
         Text::from(lines).render(below, buffer);
     }
 

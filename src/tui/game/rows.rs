@@ -68,9 +68,11 @@ impl PageRows {
         free.grow(&mut rows.menu, self.menu);
         free.grow(&mut rows.events, self.events);
         let above_picture = free.gap(has_picture);
-        free.grow(&mut rows.picture, self.picture);
+        // The last row of the picture is mostly blank.
+        free.grow(&mut rows.picture, self.picture.saturating_sub(1));
         let below_menu = free.gap(true);
         let above_menu = free.gap(self.prompt > 0);
+        free.grow(&mut rows.picture, self.picture);
         let below_events = free.gap(has_picture);
         let events = if has_picture { Fill(1) } else { Length(0) };
         let [text, _, picture, events, _, prompt, _, menu, _] = Layout::vertical([

@@ -17,6 +17,7 @@ use crate::{
 const MAX_TEXT_WIDTH: u16 = 110;
 /// The columns of a time in the log, with the gap behind it.
 const TIME_WIDTH: u16 = 9;
+const NO_BREAK_SPACE: char = '\u{a0}';
 pub(super) const MOVE_LABEL: &str = "your move: ";
 
 /// Wraps text to the width of a page.
@@ -99,11 +100,26 @@ impl<'a> TextWrapper<'a> {
     }
 }
 
+/// Wraps text without parting a time from its unit.
 fn wrap(text: &str, width: u16) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();
     }
-    wrap_words(text, (width, width), usize::MAX, "")
+    let mut glued = String::new();
+    for word in text.split_whitespace() {
+        let is_unit = ["s", "ms", "min"].contains(&word.trim_end_matches(['.', ',', ':']));
+        if is_unit && glued.ends_with(|last: char| last.is_ascii_digit()) {
+            glued.push(NO_BREAK_SPACE);
+        } else if !glued.is_empty() {
+            glued.push(' ');
+        }
+        glued.push_str(word);
+    }
+    let lines = wrap_words(&glued, (width, width), usize::MAX, "");
+    lines
+        .iter()
+        .map(|line| line.replace(NO_BREAK_SPACE, " "))
+        .collect()
 }
 
 fn first_sentence(text: &str) -> &str {
