@@ -30,7 +30,7 @@ use crate::{
 use super::{
     CannotTravel, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand, Notification,
     ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline, ToldRead,
-    chart::SpaceTimeDiagram,
+    chart::{Detail, KeyChart},
     diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
     explanation::preview_deliveries,
     freshness::{find_conflicts, staleness, unconfirmed},
@@ -336,15 +336,13 @@ impl Snapshot {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The space-time diagram of this width around the playhead.
-    pub fn diagram(&self, width: SimDuration) -> Arc<SpaceTimeDiagram> {
-        let diagram = self.answers().diagrams.of(&self.run, self.focus, width);
-        if self.run.is_in_past() == self.is_in_past() {
-            return diagram;
-        }
-        Arc::new(
-            SpaceTimeDiagram::clone(&diagram).until(self.view.position.at, &self.view.messages),
-        )
+    /// Returns the history of the focused key on this branch, also after the playhead.
+    pub fn chart(&self) -> Arc<KeyChart> {
+        let detail = match self.actual_speed {
+            Some(_) => Detail::Samples,
+            None => Detail::EveryStep,
+        };
+        self.answers().chart.of(&self.run, self.focus, detail)
     }
 
     /// The predicted staleness of reads of the focused key with the present settings, or why there is no prediction.

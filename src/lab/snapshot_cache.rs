@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use super::{Timeline, chart::DiagramCache, events::EventLineCache, freshness::ForecastCache};
+use super::{Timeline, chart::ChartCache, events::EventLineCache, freshness::ForecastCache};
 use crate::{
     base::{KeyId, RunPosition, SimTime},
     sentences::News,
@@ -21,7 +21,7 @@ pub(super) struct SnapshotCache {
 #[derive(Debug, Default)]
 pub(super) struct AnswerCache {
     pub(super) forecasts: ForecastCache,
-    pub(super) diagrams: DiagramCache,
+    pub(super) chart: ChartCache,
     pub(super) knowledge: KnowledgeReplay,
     pub(super) busy_news: Option<BusyNews>,
 }

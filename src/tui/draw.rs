@@ -41,6 +41,7 @@ use super::{
     header::Header,
     key_line::KeyLine,
     panels,
+    ribbons::{Bookmark, Ribbons},
     tab_bar::TabBar,
     ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
     views::{self, ComparisonPicture, definition},
@@ -208,7 +209,7 @@ impl Canvas<'_> {
         self.frame.views.push((area, view));
         match view {
             View::Replicas => self.draw_replicas_tab(area),
-            View::Timeline => self.draw_old_view(View::Timeline, area),
+            View::Timeline => self.draw_ribbons(area),
             View::Events => self.draw_old_view(View::Events, area),
             View::Operations => self.draw_old_view(View::Operations, area),
             View::Metrics => self.draw_old_view(View::Metrics, area),
@@ -250,9 +251,25 @@ impl Canvas<'_> {
         StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
     }
 
-    /// Draws the ribbons under the cards.
+    /// Draws the ribbons. Only their own tab has room for causes and for the luck curve.
     fn draw_ribbons(&mut self, area: Rect) {
-        self.draw_old_view(View::Timeline, area);
+        let mut ribbons = Ribbons::new(self.snapshot, self.ui.styles());
+        if self.ui.export.is_none() {
+            let bookmarks = self.ui.marks.iter().map(|mark| Bookmark {
+                number: mark.number,
+                at: mark.at.at,
+            });
+            ribbons = ribbons.bookmarks(bookmarks.collect());
+        }
+        if self.ui.view == View::Timeline {
+            ribbons = ribbons
+                .selected(self.ui.selection.replica)
+                .with_luck_curve();
+            if self.ui.views.timeline.shows_causes {
+                ribbons = ribbons.with_causes();
+            }
+        }
+        ribbons.render(area, self.buffer, &mut self.frame.ribbons);
     }
 
     /// Returns the rows that the caption wants. A long caption grows upwards.

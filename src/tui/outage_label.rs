@@ -1,12 +1,7 @@
 //! Colour and words for a replica that is not up.
 
 use crate::{
-    action::NodeStatus,
-    base::NodeId,
-    lab::chart::{FaultInterval, FaultIntervalKind},
-    protocol::sql::ProcessState,
-    sim::ReplicaView,
-    terminal::theme::ColourRole,
+    action::NodeStatus, protocol::sql::ProcessState, sim::ReplicaView, terminal::theme::ColourRole,
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,14 +40,6 @@ impl OutageLabel {
                 large,
             })
         })
-    }
-
-    /// `None` for the interval of a partition.
-    pub(super) fn of_interval(bar: &FaultInterval) -> Option<(NodeId, Self)> {
-        match bar.kind {
-            FaultIntervalKind::Away(node, status) => Some((node, Self::of(status)?)),
-            FaultIntervalKind::Partition(_) => None,
-        }
     }
 }
 

@@ -23,13 +23,14 @@ mod prompts;
 mod properties;
 mod random;
 pub(crate) mod regions;
+mod ribbons;
 mod sizes;
 mod sql;
 pub(crate) mod stage;
 mod story;
-mod timebar;
 mod told;
 mod tour;
+mod travel;
 mod truth;
 mod verdicts;
 

@@ -7,23 +7,22 @@ mod events;
 mod join;
 mod metrics;
 mod operations;
-mod space_time;
 mod states;
 mod table;
+mod timeline;
 
 use super::ui::{SidePanel, Ui};
 
 pub(super) use compare::{ComparisonPicture, branch_candidates};
 pub(super) use definition::ViewDefinition;
 pub(super) use join::JoinPage;
-pub(super) use space_time::LaneLayout;
 pub(super) use states::ViewStates;
 pub use table::View;
 
 pub(super) fn definition(view: View) -> &'static ViewDefinition {
     match view {
         View::Replicas => &compare::VIEW,
-        View::Timeline => &space_time::VIEW,
+        View::Timeline => &timeline::VIEW,
         View::Events => &events::VIEW,
         View::Operations => &operations::VIEW,
         View::Metrics => &metrics::VIEW,

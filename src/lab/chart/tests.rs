@@ -1,16 +1,17 @@
-//! A chart tells what happened, whether it is looked at from the present or from the past; a cone agrees with following
-//! every path.
+//! A chart tells what happened, wherever the playhead is. A causal past agrees with following every
+//! path.
 
 use std::{collections::BTreeSet, sync::Arc};
 
 use super::*;
 use crate::{
     action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault, NodeStatus},
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
+    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
     lab::{CommandSource, Timeline},
     net::PartitionShape,
     scenario::Scenario,
+    sim::{DropReason, EventKind},
 };
 
 const KEY: KeyId = KeyId(0);
@@ -75,227 +76,185 @@ fn ask(node: u16, act: KeyOperation) -> ClientOperation {
     }
 }
 
-fn diagram(timeline: &Timeline, window: (SimTime, SimTime)) -> SpaceTimeDiagram {
-    SpaceTimeDiagram::of(&Arc::new(timeline.copy(None)), window, KEY)
+fn chart(timeline: &Timeline) -> Arc<KeyChart> {
+    ChartCache::default().of(timeline, KEY, Detail::EveryStep)
 }
 
-const WINDOW: (SimTime, SimTime) = (SimTime(0), SimTime(12_000_000_000));
+fn seconds(count: u64) -> SimTime {
+    SimTime(SimDuration::secs(count).0)
+}
+
+fn values(chart: &KeyChart, node: usize) -> Vec<String> {
+    let text = |holding: &Holding| {
+        let held = holding.held.as_ref().expect("no step is skipped");
+        crate::sentences::values_text(held)
+    };
+    let mut values: Vec<String> = chart.holdings[node].iter().map(text).collect();
+    values.dedup();
+    values
+}
 
 #[test]
 fn the_chart_is_the_same_from_the_present_and_from_anywhere_in_the_past() {
     let mut timeline = timeline();
-    let present = diagram(&timeline, WINDOW);
-    assert!(
-        !present.events.is_empty() && present.arrows.len() > 6 && present.calls.len() == 4,
-        "{present:?}"
-    );
-    for seconds in [11, 8, 5, 2, 0] {
-        timeline.seek_time(SimTime(seconds * 1_000_000_000));
-        assert_eq!(diagram(&timeline, WINDOW), present, "seen from {seconds} s");
+    let present = format!("{:?}", chart(&timeline));
+    for second in [11, 8, 5, 2, 0] {
+        timeline.seek_time(seconds(second));
+        assert_eq!(format!("{:?}", chart(&timeline)), present, "at {second} s");
     }
 }
 
 #[test]
-fn a_window_in_the_middle_tells_the_same_of_its_stretch() {
+fn a_chart_that_grows_with_the_run_equals_one_made_at_its_end() {
+    let line = timeline();
+    let mut growing = line.restarted();
+    let mut cache = ChartCache::default();
+    while growing.replay_step(line.log(), line.end()) == Ok(true) {
+        cache.of(&growing, KEY, Detail::EveryStep);
+    }
+    let grown = cache.of(&growing, KEY, Detail::EveryStep);
+    assert_eq!(format!("{grown:?}"), format!("{:?}", chart(&line)));
+}
+
+#[test]
+fn the_chart_has_values_operations_stopped_messages_and_the_partition() {
+    let chart = chart(&timeline());
+    for node in 0..3 {
+        assert_eq!(values(&chart, node), ["blue", "green", "red"]);
+    }
+    assert_eq!(chart.marks.as_ref().map(Vec::len), Some(4));
+    let cut = &chart.cuts[0];
+    assert_eq!(cut.from.at, seconds(2));
+    assert_eq!(cut.to.map(|it| it.at), Some(seconds(6)));
+    let wires = chart.wires.iter().flatten();
+    let stopped = wires
+        .filter(|it| it.end.and_then(|end| end.dropped) == Some(DropReason::Partition(cut.id)));
+    let mut receivers: Vec<NodeId> = stopped.map(|wire| wire.to).collect();
+    receivers.sort();
+    assert_eq!(
+        receivers,
+        [NodeId(0), NodeId(1)],
+        "repeated gossip has one wire"
+    );
+}
+
+#[test]
+fn a_branch_replaces_the_old_future() {
     let mut timeline = timeline();
-    let whole = diagram(&timeline, WINDOW);
-    timeline.seek_time(SimTime(9_000_000_000));
-    let window = (SimTime(4_000_000_000), SimTime(8_000_000_000));
-    let part = diagram(&timeline, window);
-    let inside = |spot: &&DiagramEvent| spot.at.at >= window.0 && spot.at.at <= window.1;
-    let told: Vec<&String> = whole
-        .events
-        .iter()
-        .filter(inside)
-        .map(|spot| &*spot.text)
-        .collect();
-    assert_eq!(
-        part.events
-            .iter()
-            .map(|spot| &*spot.text)
-            .collect::<Vec<_>>(),
-        told
-    );
-    assert_eq!(part.known, window);
-    let kinds = |chart: &SpaceTimeDiagram| {
-        chart
-            .bars
-            .iter()
-            .map(|bar| bar.kind.clone())
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(
-        kinds(&part),
-        kinds(&whole),
-        "the partition began before and ended within"
-    );
-}
-
-#[test]
-fn lanes_show_what_each_replica_held() {
-    let chart = diagram(&timeline(), WINDOW);
-    let held = |node: usize| -> Vec<&str> {
-        chart.visible_values[node]
-            .iter()
-            .map(|holding| holding.value.as_deref().unwrap_or("nothing"))
-            .collect()
-    };
-    assert_eq!(held(0), ["blue", "green", "red"]);
-    assert_eq!(held(1), ["blue", "green", "red"]);
-    assert_eq!(held(2), ["blue", "green", "red"]);
-}
-
-#[test]
-fn a_stretch_is_stale_from_when_a_newer_write_was_acknowledged_until_that_came() {
-    let chart = diagram(&timeline(), WINDOW);
-    let seconds = |node: usize| -> Vec<Option<u64>> {
-        let since =
-            |holding: &VisibleValue| holding.stale_since.map(|since| since.0 / 1_000_000_000);
-        chart.visible_values[node].iter().map(since).collect()
-    };
-    // Green is written at the first at 1 s, red on top of it at the third at 3 s.
-    assert_eq!(seconds(0), [None, Some(3), None]);
-    assert_eq!(seconds(1), [Some(1), Some(3), None]);
-    assert_eq!(seconds(2), [Some(1), None, None]);
-    let then = chart.until(SimTime(2_000_000_000), &[]);
-    assert_eq!(
-        then.visible_values[0]
-            .last()
-            .map(|holding| holding.stale_since),
-        Some(None),
-        "red was not written yet"
-    );
-}
-
-#[test]
-fn who_loses_its_disk_was_not_stale_before_for_what_it_comes_to_again() {
-    let mut timeline = timeline();
+    let mut cache = ChartCache::default();
+    cache.of(&timeline, KEY, Detail::EveryStep);
+    timeline.seek_time(SimTime(2_500_000_000));
+    let crash = Command::Fault(NodeFault::Crash, NodeId(0));
     timeline
-        .apply(
-            Command::Fault(NodeFault::Destroy, NodeId(0)),
-            CommandSource::Program,
-        )
+        .apply(crash, CommandSource::Program)
         .expect("accepted");
-    timeline.advance_to(SimTime(13_000_000_000));
-    timeline
-        .apply(
-            Command::Fault(NodeFault::Restart, NodeId(0)),
-            CommandSource::Program,
-        )
-        .expect("accepted");
-    timeline.advance_to(SimTime(20_000_000_000));
-    let chart = diagram(&timeline, (SimTime(0), SimTime(20_000_000_000)));
-    let lane: Vec<_> = chart.visible_values[0]
-        .iter()
-        .map(|it| (it.value.as_deref(), it.stale_since.is_some()))
-        .collect();
-    let red = (Some("red"), false);
-    assert_eq!(
-        lane,
-        [
-            (Some("blue"), false),
-            (Some("green"), true),
-            red,
-            (None, true),
-            red
-        ]
-    );
+    timeline.advance_to(seconds(60));
+    let chart = cache.of(&timeline, KEY, Detail::EveryStep);
+    assert_eq!(values(&chart, 2), ["blue", "green"]);
 }
 
 #[test]
-fn a_cone_is_what_following_every_path_finds() {
-    let chart = diagram(&timeline(), WINDOW);
-    for spot in &chart.events {
-        let cone = CausalCone::of(&chart, spot.node, spot.order);
-        let here = (spot.node, spot.order);
-        for other in &chart.events {
-            let there = (other.node, other.order);
-            let expected = match (leads(&chart, there, here), leads(&chart, here, there)) {
-                (true, true) => CausalRelation::Here,
-                (true, false) => CausalRelation::Past,
-                (false, true) => CausalRelation::Future,
-                (false, false) => CausalRelation::Concurrent,
-            };
-            assert_eq!(
-                cone.event_relation(other.node, other.order),
-                expected,
-                "{other:?} seen from {spot:?}"
-            );
-        }
-    }
-    let all: BTreeSet<u8> = chart
-        .events
-        .iter()
-        .flat_map(|one| chart.events.iter().map(move |two| (one, two)))
-        .map(|(one, two)| {
-            CausalCone::of(&chart, one.node, one.order).event_relation(two.node, two.order) as u8
-        })
-        .collect();
-    assert_eq!(all.len(), 4, "the run has all four relations");
-}
-
-/// Whether a path leads from one place to the other: on along a lane, over messages, and through clients.
-fn leads(chart: &SpaceTimeDiagram, from: (NodeId, u32), to: (NodeId, u32)) -> bool {
-    let mut seen: BTreeSet<(NodeId, u32)> = BTreeSet::new();
-    let mut open = vec![from];
-    while let Some((node, order)) = open.pop() {
-        if node == to.0 && order <= to.1 {
-            return true;
-        }
-        if !seen.insert((node, order)) {
-            continue;
-        }
-        for arrow in &chart.arrows {
-            if let Some((ended, DeliveryOutcome::Delivered)) = arrow.ended
-                && arrow.from == node
-                && arrow.sent.order >= order
-            {
-                open.push((arrow.to, ended.order));
-            }
-        }
-        for call in &chart.calls {
-            let Some(answer) = &call.answered else {
-                continue;
-            };
-            if answer.node != node || answer.at.order < order {
-                continue;
-            }
-            let later = chart.calls.iter().filter(|later| {
-                later.client == call.client && later.asked.order >= answer.at.order
-            });
-            open.extend(later.map(|later| (later.node, later.asked.order)));
-        }
-    }
-    false
-}
-
-#[test]
-fn who_crashes_while_it_is_frozen_is_frozen_no_longer() {
+fn a_replica_that_crashes_while_it_is_frozen_is_frozen_no_longer() {
     let mut timeline = timeline();
-    for (at, fault) in [
-        (12, NodeFault::Freeze),
-        (13, NodeFault::Crash),
-        (14, NodeFault::Restart),
-    ] {
-        timeline.advance_to(SimTime(at * 1_000_000_000));
+    let faults = [NodeFault::Freeze, NodeFault::Crash, NodeFault::Restart];
+    for (second, fault) in (12..).zip(faults) {
+        timeline.advance_to(seconds(second));
+        let command = Command::Fault(fault, NodeId(0));
         timeline
-            .apply(Command::Fault(fault, NodeId(0)), CommandSource::Program)
+            .apply(command, CommandSource::Program)
             .expect("accepted");
     }
-    let chart = diagram(&timeline, (SimTime(0), SimTime(20_000_000_000)));
-    let ends = |kind| {
-        chart
-            .bars
-            .iter()
-            .find(|bar| bar.kind == kind)
-            .and_then(|bar| bar.to)
-    };
+    let chart = chart(&timeline);
+    let last = chart.holdings[0]
+        .iter()
+        .filter(|it| it.from.at >= seconds(12));
+    let statuses: Vec<NodeStatus> = last.map(|it| it.status).collect();
     assert_eq!(
-        ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Frozen)),
-        Some(SimTime(13_000_000_000))
+        statuses,
+        [NodeStatus::Frozen, NodeStatus::Crashed, NodeStatus::Up]
     );
-    assert_eq!(
-        ends(FaultIntervalKind::Away(NodeId(0), NodeStatus::Crashed)),
-        Some(SimTime(14_000_000_000))
-    );
+}
+
+#[test]
+fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
+    let preset =
+        "{title: Busy, network: {latency: 5ms}, workload: {rate: 1000/s, reads: 0%, keys: [x]}}";
+    let scenario = Scenario::from_text("busy.yaml", preset.as_bytes()).expect("a preset");
+    let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
+    let mut cache = ChartCache::default();
+    // The last jumps are too long to follow step by step.
+    let looks = (1..20).map(|it| (it, Detail::EveryStep));
+    for (second, detail) in looks.chain([(21, Detail::Samples), (120, Detail::EveryStep)]) {
+        timeline.advance_to(seconds(second));
+        let chart = cache.of(&timeline, KEY, detail);
+        assert!(chart.wires.is_none() && chart.marks.is_none() && chart.busy.len() <= 256);
+        for (node, holdings) in timeline.simulation().node_ids().zip(&chart.holdings) {
+            assert!(holdings.len() <= 1_024);
+            let last = holdings.last().and_then(|it| it.held.as_ref());
+            assert_eq!(last, Some(timeline.simulation().held(node, KEY)));
+            let is_skipped = holdings.iter().any(|it| it.held.is_none());
+            assert_eq!(is_skipped, second > 20);
+        }
+    }
+}
+
+/// Returns the replicas that `node` may have influenced from `start` to `end`, going forward.
+fn influenced(
+    timeline: &Timeline,
+    node: NodeId,
+    start: RunPosition,
+    end: RunPosition,
+) -> BTreeSet<NodeId> {
+    let mut replicas = BTreeSet::from([node]);
+    let mut messages = BTreeSet::new();
+    // The run has one client, who waits for each answer.
+    let mut contact = node;
+    let mut has_client = false;
+    for fact in timeline
+        .journal()
+        .facts()
+        .filter(|it| it.at.step <= end.step)
+    {
+        if let EventKind::Asked { node, .. } = fact.kind {
+            contact = node;
+        }
+        match fact.kind {
+            _ if fact.at.step < start.step => {}
+            EventKind::Sent { message, from, .. } if replicas.contains(&from) => {
+                messages.insert(message);
+            }
+            EventKind::Delivered { message, to, .. } if messages.contains(&message) => {
+                replicas.insert(to);
+            }
+            EventKind::Answered { .. } if replicas.contains(&contact) => has_client = true,
+            EventKind::Asked { node, .. } if has_client => {
+                replicas.insert(node);
+            }
+            _ => {}
+        }
+    }
+    replicas
+}
+
+#[test]
+fn a_causal_past_is_what_following_every_path_finds() {
+    let timeline = timeline();
+    let chart = chart(&timeline);
+    let events = || chart.events.iter().filter_map(|it| Some((it.node?, it.at)));
+    let mut concurrent = 0;
+    for (node, at) in events() {
+        let past = CausalPast::of(&timeline, node, at);
+        for (other, earlier) in events().filter(|it| it.1.step < at.step) {
+            let is_cause = influenced(&timeline, other, earlier, at).contains(&node);
+            assert_eq!(
+                past.contains(other, earlier),
+                is_cause,
+                "{earlier:?} and {at:?}"
+            );
+            if !is_cause {
+                concurrent += 1;
+            }
+        }
+    }
+    assert!(concurrent > 0);
 }

@@ -1,17 +1,18 @@
-//! The lanes under the timeline: the curve of an anomaly with its turning point.
+//! The luck curve of an anomaly, and its turning point.
 
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
     sentences::{LuckFinding, Refusal},
-    tui::ui::{ActionResult, Effect, SidePanel, Ui},
+    tui::ui::{ActionResult, Effect, SidePanel, Ui, View},
 };
 
 impl Ui {
-    /// The curve takes the room of the explanation.
+    /// The curve stands in the Timeline tab, which an explanation would cover.
     pub(super) fn toggle_luck_curve(&mut self) -> Vec<Effect> {
         if self.side_panel == SidePanel::Explanation {
             self.side_panel = SidePanel::Closed;
         }
+        self.view = View::Timeline;
         vec![Effect::Request(LaboratoryRequest::ToggleLuckCurve)]
     }
 

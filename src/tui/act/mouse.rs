@@ -1,4 +1,5 @@
-//! Clicks select a card, mark an answer or press a key hint. The wheel scrolls.
+//! Clicks select a card, mark an answer or press a key hint. A click or a drag on the ribbons
+//! travels in time. The wheel scrolls.
 
 use ratatui::layout::Position;
 
@@ -7,7 +8,6 @@ use crate::{
     system::events::{MouseButton, MouseEvent, MouseEventKind},
     tui::{
         registry::Action,
-        timebar,
         ui::{Effect, Overlay, SidePanel, Ui},
         views::definition,
     },
@@ -15,9 +15,14 @@ use crate::{
 
 impl Ui {
     pub(crate) fn on_mouse(&mut self, mouse: MouseEvent, snapshot: &Snapshot) -> Vec<Effect> {
+        let at = Position::new(mouse.column, mouse.row);
         match mouse.kind {
             MouseEventKind::Down(MouseButton::Left) => {
-                self.on_click(Position::new(mouse.column, mouse.row), snapshot)
+                self.views.timeline.is_dragging = false;
+                self.on_click(at, snapshot)
+            }
+            MouseEventKind::Drag(MouseButton::Left) if self.views.timeline.is_dragging => {
+                self.drag_playhead(at, snapshot)
             }
             MouseEventKind::ScrollDown => self.on_scroll(3, snapshot),
             MouseEventKind::ScrollUp => self.on_scroll(-3, snapshot),
@@ -43,12 +48,8 @@ impl Ui {
         {
             return effects;
         }
-        if let Some(time) = self
-            .frame
-            .timebar
-            .and_then(|bar| timebar::time_at(bar, at, self, snapshot))
-        {
-            return self.go_to(time.min(snapshot.end.at), snapshot);
+        if let Some(effects) = self.click_ribbons(at, snapshot) {
+            return effects;
         }
         let card = self.frame.cards.iter().position(|card| card.contains(at));
         card.map_or_else(Vec::new, |index| self.select_replica(index))

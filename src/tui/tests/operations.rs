@@ -214,7 +214,7 @@ fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
 fn a_click_chooses_a_row_and_the_wheel_scrolls() {
     let mut stage = Stage::after(3, "wwwwww⇥⇥⇥");
     stage.text(80, 24);
-    let (place, third) = stage.ui.views.operations.rows[2];
+    let (place, third) = stage.ui.frame.list.items[2];
     let mut mouse = |kind| {
         let event = MouseEvent {
             kind,

@@ -206,14 +206,10 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
     let snapshot = stage.snapshot();
     stage
         .ui
-        .on_mouse(mouse(MouseEventKind::ScrollDown, 5, 5), &snapshot);
-    assert!(
-        stage.text(80, 24).contains("newer above"),
-        "{}",
-        stage.text(80, 24)
-    );
+        .on_mouse(mouse(MouseEventKind::ScrollUp, 5, 5), &snapshot);
+    assert!(stage.ui.views.chosen_event.is_some());
     stage.keys("⎋");
-    assert_eq!(stage.ui.scroll, 0);
+    assert_eq!(stage.ui.views.chosen_event, None);
     assert!(
         stage
             .ui
@@ -292,14 +288,21 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
             Overlay::Choice(_, list) => list.selected,
             other => panic!("a list is up, not {other:?}"),
         };
-        let (before, scroll, snapshot) = (bar(&stage), stage.ui.scroll, stage.snapshot());
+        let (before, scroll, snapshot) = (
+            bar(&stage),
+            stage.ui.views.chosen_event.clone(),
+            stage.snapshot(),
+        );
         assert!(
             stage
                 .ui
                 .on_mouse(mouse(MouseEventKind::ScrollDown, 40, 10), &snapshot)
                 .is_empty()
         );
-        assert!(bar(&stage) > before && stage.ui.scroll == scroll, "{keys}");
+        assert!(
+            bar(&stage) > before && stage.ui.views.chosen_event == scroll,
+            "{keys}"
+        );
         stage
             .ui
             .on_mouse(mouse(MouseEventKind::ScrollUp, 40, 10), &snapshot);

@@ -64,21 +64,11 @@ fn sweep(name: &str, stage: &mut Stage, sizes: impl Iterator<Item = (u16, u16)>)
         );
         let ui = &stage.ui;
         let hints = ui.frame.hints.iter().map(|(place, _)| *place);
-        let is_table = ui
-            .frame
-            .views
-            .iter()
-            .any(|(_, view)| *view == View::Operations);
-        let rows = ui
-            .views
-            .operations
-            .rows
-            .iter()
-            .filter(|_| is_table)
-            .map(|(place, _)| *place);
+        let rows = ui.frame.list.items.iter().map(|(place, _)| *place);
         let rest = ui
             .frame
-            .timebar
+            .ribbons
+            .as_ref()
             .map(|bar| bar.area)
             .into_iter()
             .chain(ui.frame.views.iter().map(|(place, _)| *place));

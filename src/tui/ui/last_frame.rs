@@ -2,11 +2,7 @@
 
 use ratatui::layout::{Position, Rect, Size};
 
-use crate::tui::{
-    registry::Action,
-    timebar::TimeScale,
-    views::{LaneLayout, View},
-};
+use crate::tui::{registry::Action, ribbons::RibbonsLayout, views::View};
 
 #[derive(Debug, Default)]
 pub(crate) struct LastFrame {
@@ -19,8 +15,7 @@ pub(crate) struct LastFrame {
     /// The choices of an open question.
     pub(crate) choices: Vec<Rect>,
     pub(crate) views: Vec<(Rect, View)>,
-    pub(crate) lanes: Option<LaneLayout>,
-    pub(crate) timebar: Option<TimeScale>,
+    pub(crate) ribbons: Option<RibbonsLayout>,
     /// The rows of the details that did not fit.
     pub(crate) hidden_detail_rows: usize,
 }

@@ -1,14 +1,19 @@
 //! The state of each view and page.
 
-use super::{
-    compare::CompareViewState, join::JoinViewState, operations::OperationsViewState,
-    space_time::SpaceTimeViewState,
-};
+use super::{compare::CompareViewState, join::JoinViewState, operations::OperationsViewState};
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {
-    pub(crate) space_time: SpaceTimeViewState,
+    pub(crate) timeline: TimelineViewState,
     pub(crate) operations: OperationsViewState,
     pub(crate) join: JoinViewState,
     pub(crate) compare: CompareViewState,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct TimelineViewState {
+    /// True while the causal past of an event is highlighted.
+    pub(crate) shows_causes: bool,
+    /// True if the last click was on the ribbons, so that a drag moves the playhead.
+    pub(crate) is_dragging: bool,
 }

@@ -1,8 +1,6 @@
-//! The timeline bar, marks, and what to run until.
+//! Marks, undo, and what to run until.
 
 use std::sync::Arc;
-
-use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
 use crate::{
     base::{KeyId, Probability, SimDuration, SimTime},
@@ -16,90 +14,6 @@ use crate::{
 };
 
 use super::stage::{Stage, favourite_colour};
-
-/// The row with the bar, if the screen has one.
-fn bar(stage: &mut Stage, width: u16, height: u16) -> Option<String> {
-    let text = stage.text(width, height);
-    let place = stage.ui.frame.timebar?;
-    text.lines()
-        .nth(usize::from(place.area.y))
-        .map(str::to_owned)
-}
-
-fn click(stage: &mut Stage, column: u16) {
-    let row = stage.ui.frame.timebar.expect("a bar").area.y;
-    let kind = MouseEventKind::Down(MouseButton::Left);
-    let mouse = MouseEvent {
-        kind,
-        column,
-        row,
-        modifiers: KeyModifiers::NONE,
-    };
-    let snapshot = stage.snapshot();
-    let effects = stage.ui.on_mouse(mouse, &snapshot);
-    stage.obey(effects);
-}
-
-#[test]
-fn the_projector_shows_the_bar_when_time_stands_and_keeps_its_cards_in_place() {
-    let mut stage = Stage::after(3, "w|");
-    assert_eq!(bar(&mut stage, 80, 24), None);
-    let cards = stage.ui.frame.cards.clone();
-    stage.keys(" ");
-    let shown = bar(&mut stage, 80, 24).expect("the clock stands");
-    assert!(
-        shown.starts_with(" 0 w") && shown.ends_with('s'),
-        "{shown:?}"
-    );
-    assert_eq!(stage.ui.frame.cards, cards);
-    assert_eq!(bar(&mut stage, 60, 18), None, "never on the smallest tier");
-    stage.keys(" |");
-    assert!(
-        bar(&mut stage, 200, 55).is_some(),
-        "always where there is room"
-    );
-}
-
-#[test]
-fn keys_anomalies_branches_and_marks_stand_where_they_fell_and_a_click_goes_there() {
-    let mut stage = Stage::after(3, "||w|2r |p||:mark⏎ ");
-    let wrong = stage
-        .snapshot()
-        .run
-        .known_anomalies()
-        .iter()
-        .next()
-        .expect("an anomaly")
-        .at
-        .at;
-    let shown = bar(&mut stage, 80, 24).expect("the clock stands");
-    assert!(
-        shown.contains('w') && shown.contains('⚑') && shown.contains('p'),
-        "{shown}"
-    );
-    let scale = stage.ui.frame.timebar.expect("a bar");
-    click(&mut stage, scale.column(wrong));
-    assert_eq!(
-        stage.snapshot().view.position.at,
-        wrong,
-        "what stands in the column is gone to exactly"
-    );
-    assert!(stage.snapshot().is_in_past());
-    stage.keys(":mark⏎1w");
-    let head = stage.snapshot().end.at;
-    assert_eq!((head, stage.snapshot().fork_points().len()), (wrong, 1));
-    let shown = bar(&mut stage, 80, 24).expect("the clock stands");
-    assert!(
-        !shown.contains('p'),
-        "what was left behind is not on this line: {shown}"
-    );
-    click(&mut stage, scale.area.right() - 1);
-    assert_eq!(
-        stage.snapshot().view.position.at,
-        head,
-        "never beyond the head"
-    );
-}
 
 #[test]
 fn a_mark_on_another_line_is_gone_to_by_its_time_and_never_beyond_the_head() {
@@ -163,7 +77,7 @@ fn the_clock_runs_until_the_next_event_of_a_kind_and_stops_there() {
 }
 
 #[test]
-fn what_goes_wrong_without_a_key_stands_on_the_bar_as_it_happens() {
+fn what_goes_wrong_without_a_key_is_known_as_it_happens() {
     let mut scenario = favourite_colour(3);
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,

@@ -1,0 +1,462 @@
+//! Extends a chart step by step. A second simulation repeats the branch up to its end, so the
+//! chart does not depend on the playhead, and a frame pays only for the steps since the last one.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd};
+use crate::{
+    action::{NodeStatus, OperationKind},
+    base::{ClientId, KeyId, MessageId, NodeId, OperationId, RunPosition, Seed, SimTime, WriteId},
+    data::Version,
+    lab::{LoggedCommand, Timeline},
+    protocol::MessageKind,
+    sim::{DropReason, EventKind, Fact, OperationOutcome, Simulation},
+};
+
+/// A follower that is further behind than this skips the older steps.
+const MAX_STEPS: u64 = 300_000;
+/// The same for [`Detail::Samples`].
+const MAX_STEPS_WHEN_SAMPLING: u64 = 2_000;
+/// A skipped period is invisible if the run is this many times as long.
+const COLUMNS: u64 = 256;
+/// The number of recent versions that messages may name.
+const MAX_VERSIONS: usize = 1_024;
+
+/// How closely the chart follows the run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::lab) enum Detail {
+    EveryStep,
+    /// One state for each frame, because the machine has no time to run everything twice.
+    Samples,
+}
+
+/// The chart that was asked for last, with the means to extend it.
+#[derive(Debug, Default)]
+pub(in crate::lab) struct ChartCache(Option<(Follower, Arc<KeyChart>)>);
+
+impl ChartCache {
+    /// Returns the chart of `key` up to the end of the timeline's branch.
+    pub(in crate::lab) fn of(
+        &mut self,
+        line: &Timeline,
+        key: KeyId,
+        detail: Detail,
+    ) -> Arc<KeyChart> {
+        self.0.take_if(|(follower, _)| !follower.is_on(line, key));
+        let (follower, chart) = self.0.get_or_insert_with(|| {
+            let follower = Follower::new(&line.restarted(), line, key);
+            let mut chart = KeyChart::new(follower.simulation.node_ids().count());
+            follower.record_everything(&mut chart);
+            (follower, Arc::new(chart))
+        });
+        if follower.simulation.position().step < line.end().step {
+            follower.catch_up(line, detail, Arc::make_mut(chart));
+        }
+        Arc::clone(chart)
+    }
+}
+
+#[derive(Debug)]
+struct Follower {
+    simulation: Simulation,
+    key: KeyId,
+    seed: Seed,
+    generation: u64,
+    /// The index of the next command in the log.
+    cursor: usize,
+    /// The command before it, by which the follower recognises its branch.
+    last_command: Option<LoggedCommand>,
+    flights: BTreeMap<MessageId, Flight>,
+    /// The unanswered operations on the key.
+    requests: BTreeMap<OperationId, Request>,
+    versions: BTreeMap<WriteId, Arc<Version>>,
+}
+
+/// A message in flight.
+#[derive(Debug)]
+struct Flight {
+    from: NodeId,
+    to: NodeId,
+    kind: MessageKind,
+    sent: RunPosition,
+    due: SimTime,
+    /// The version that it carries, if that is one of the chart's key.
+    version: Option<Arc<Version>>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Request {
+    client: ClientId,
+    node: NodeId,
+    kind: OperationKind,
+}
+
+impl Flight {
+    fn wire(&self, version: Arc<Version>) -> Wire {
+        Wire {
+            from: self.from,
+            to: self.to,
+            sent: self.sent,
+            due: self.due,
+            version,
+            end: None,
+        }
+    }
+}
+
+impl Follower {
+    /// Returns a follower of `line` that stands at the playhead of `start`.
+    fn new(start: &Timeline, line: &Timeline, key: KeyId) -> Self {
+        let cursor = start.applied_commands();
+        Self {
+            simulation: start.simulation().clone(),
+            key,
+            seed: line.seed(),
+            generation: line.generation(),
+            cursor,
+            last_command: line.log()[..cursor].last().cloned(),
+            flights: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            versions: BTreeMap::new(),
+        }
+    }
+
+    /// Returns true if the steps so far are those of `line`.
+    fn is_on(&self, line: &Timeline, key: KeyId) -> bool {
+        let shared_log = line.log().get(..self.cursor);
+        self.key == key
+            && self.seed == line.seed()
+            && self.generation == line.generation()
+            && Arc::ptr_eq(self.simulation.scenario(), line.simulation().scenario())
+            && self.simulation.position().step <= line.end().step
+            && shared_log.is_some_and(|log| log.last() == self.last_command.as_ref())
+    }
+
+    fn catch_up(&mut self, line: &Timeline, detail: Detail, chart: &mut KeyChart) {
+        let end = line.end();
+        let behind = end.step - self.simulation.position().step;
+        if detail == Detail::Samples && behind > MAX_STEPS_WHEN_SAMPLING && !line.is_in_past() {
+            self.skip_to(line, line, chart);
+        } else if behind > MAX_STEPS {
+            self.skip_to(&shortly_before_end(line), line, chart);
+        }
+        let mut facts = Vec::new();
+        for step in self.simulation.position().step..end.step {
+            facts.clear();
+            match line.log().get(self.cursor) {
+                Some(logged) if logged.at.step == step => {
+                    self.simulation.advance_clock(logged.at.at);
+                    let repeated = self.simulation.apply(&logged.command, &mut facts);
+                    debug_assert!(repeated.is_ok(), "a logged command is accepted again");
+                    self.cursor += 1;
+                }
+                _ => {
+                    self.simulation.step(&mut facts);
+                }
+            }
+            self.record_step(&facts, chart);
+        }
+        self.last_command = line.log()[..self.cursor].last().cloned();
+        if chart.wires.is_none() {
+            self.flights.clear();
+        }
+        let in_flight = self.flights.values();
+        chart.in_flight = in_flight.filter_map(|it| self.news_of(it)).collect();
+    }
+
+    /// Continues at the playhead of `start`. The steps in between leave no details.
+    fn skip_to(&mut self, start: &Timeline, line: &Timeline, chart: &mut KeyChart) {
+        let from = self.simulation.position();
+        let to = start.position();
+        if to.step <= from.step {
+            return;
+        }
+        if to.at.since(from.at).0 > to.at.0 / COLUMNS {
+            for node in self.simulation.node_ids() {
+                let unknown = Holding {
+                    from,
+                    held: None,
+                    status: NodeStatus::Up,
+                };
+                chart.add_holding(node, unknown);
+            }
+        }
+        chart.add_busy_period(from.at..to.at);
+        chart.disagreements.clear();
+        chart.events.clear();
+        chart.wires = None;
+        chart.marks = None;
+        *self = Self::new(start, line, self.key);
+        self.record_everything(chart);
+    }
+
+    /// Records the present state without knowing how it came about.
+    fn record_everything(&self, chart: &mut KeyChart) {
+        for node in self.simulation.node_ids() {
+            self.record_holding(node, chart);
+        }
+        self.record_partitions(chart);
+        chart.set_disagreement(self.replicas_differ(), None);
+    }
+
+    fn record_step(&mut self, facts: &[Fact], chart: &mut KeyChart) {
+        let now = self.simulation.position();
+        let mut changed = Vec::new();
+        for fact in facts {
+            let node = match fact.kind {
+                EventKind::Stored { node, key, .. }
+                | EventKind::Discarded { node, key, .. }
+                | EventKind::Purged { node, key, .. }
+                    if key == self.key =>
+                {
+                    node
+                }
+                EventKind::NodeFault { node, .. } | EventKind::Replication { node, .. } => node,
+                EventKind::PartitionStarted { .. } | EventKind::PartitionHealed { .. } => {
+                    self.record_partitions(chart);
+                    chart.add_event(now, None);
+                    continue;
+                }
+                _ => continue,
+            };
+            if self.record_holding(node, chart) {
+                chart.add_event(now, Some(node));
+                changed.push(node);
+            }
+        }
+        if !changed.is_empty() {
+            chart.set_disagreement(self.replicas_differ(), Some(now));
+        }
+        for fact in facts {
+            self.record_operation(fact, chart);
+            if chart.wires.is_some() {
+                self.record_message(fact, facts, &changed, chart);
+            }
+        }
+    }
+
+    /// Returns true if the replica has changed.
+    fn record_holding(&self, node: NodeId, chart: &mut KeyChart) -> bool {
+        // A monitor has an id too, but holds no data.
+        let Some(holdings) = chart.holdings.get(node.index()) else {
+            return false;
+        };
+        let held = self.simulation.held(node, self.key);
+        let status = self.simulation.status(node);
+        let is_same = |last: &Holding| last.held.as_ref() == Some(held) && last.status == status;
+        if holdings.last().is_some_and(is_same) {
+            return false;
+        }
+        let holding = Holding {
+            from: self.simulation.position(),
+            held: Some(held.clone()),
+            status,
+        };
+        chart.add_holding(node, holding);
+        true
+    }
+
+    fn replicas_differ(&self) -> bool {
+        if self.key.index() >= self.simulation.keys().len() {
+            return false;
+        }
+        let owners = self.simulation.owners(self.key);
+        let mut states = owners.map(|node| self.simulation.held(node, self.key));
+        let first = states.next();
+        states.any(|state| Some(state) != first)
+    }
+
+    fn record_partitions(&self, chart: &mut KeyChart) {
+        let now = self.simulation.position();
+        let active = self.simulation.partitions().active();
+        for cut in &mut chart.cuts {
+            if cut.to.is_none() && active.iter().all(|partition| partition.id != cut.id) {
+                cut.to = Some(now);
+            }
+        }
+        for partition in active {
+            if chart.cuts.iter().all(|cut| cut.id != partition.id) {
+                chart.add_cut(Cut {
+                    id: partition.id,
+                    shape: partition.shape.clone(),
+                    from: RunPosition {
+                        at: partition.since,
+                        ..now
+                    },
+                    to: None,
+                });
+            }
+        }
+    }
+
+    fn record_operation(&mut self, fact: &Fact, chart: &mut KeyChart) {
+        let (op, request, kind) = match &fact.kind {
+            EventKind::Asked {
+                op,
+                client,
+                node,
+                key,
+                action,
+                ..
+            } if *key == self.key => {
+                let request = Request {
+                    client: *client,
+                    node: *node,
+                    kind: action.kind(),
+                };
+                self.requests.insert(*op, request);
+                return;
+            }
+            EventKind::Redirected { op, to, .. } => {
+                if let Some(request) = self.requests.get_mut(op) {
+                    request.node = *to;
+                }
+                return;
+            }
+            EventKind::Accepted { op, node, version } if version.key == self.key => {
+                self.versions.insert(version.id, Arc::clone(version));
+                if self.versions.len() > MAX_VERSIONS {
+                    self.versions.pop_first();
+                }
+                let Some(&request) = self.requests.get(op) else {
+                    return;
+                };
+                let node = *node;
+                let kind = MarkKind::Wrote(version.value.clone());
+                (*op, Request { node, ..request }, kind)
+            }
+            EventKind::Answered { op, outcome } => {
+                let Some(request) = self.requests.remove(op) else {
+                    return;
+                };
+                let kind = match outcome {
+                    OperationOutcome::Found(_) => MarkKind::Read,
+                    _ if outcome.is_refusal() => MarkKind::Refused(request.kind),
+                    _ if outcome.is_uncertain() => MarkKind::Unanswered(request.kind),
+                    _ => return,
+                };
+                (*op, request, kind)
+            }
+            _ => return,
+        };
+        chart.add_mark(OperationMark {
+            at: fact.at,
+            op,
+            client: request.client,
+            node: request.node,
+            kind,
+        });
+    }
+
+    /// `step` has all facts of this step, and `changed` the replicas that it has changed.
+    fn record_message(
+        &mut self,
+        fact: &Fact,
+        step: &[Fact],
+        changed: &[NodeId],
+        chart: &mut KeyChart,
+    ) {
+        match fact.kind {
+            EventKind::Sent {
+                message,
+                from,
+                to,
+                kind,
+                carries,
+                arrives,
+                ..
+            } => {
+                let flight = Flight {
+                    from,
+                    to,
+                    kind,
+                    sent: fact.at,
+                    due: arrives,
+                    version: carries.and_then(|write| self.versions.get(&write).cloned()),
+                };
+                self.flights.insert(message, flight);
+            }
+            EventKind::Delivered { message, to, .. } => {
+                let Some(flight) = self.flights.remove(&message) else {
+                    return;
+                };
+                let was_stored = step.iter().any(|it| it.kind.changes_data());
+                if was_stored && changed.contains(&to) {
+                    let versions = self.simulation.held(to, self.key).all_versions();
+                    let carried = versions
+                        .iter()
+                        .find(|it| Some(*it) == flight.version.as_ref());
+                    if let Some(version) = carried.or(versions.iter().max_by_key(|it| it.id)) {
+                        let end = WireEnd {
+                            at: fact.at,
+                            dropped: None,
+                        };
+                        chart.add_wire(flight.wire(Arc::clone(version)), end);
+                    }
+                } else if !flight.kind.is_gossip() {
+                    self.record_first_attempt(&flight, None, chart);
+                }
+            }
+            EventKind::Dropped {
+                message, reason, ..
+            } => {
+                if let Some(flight) = self.flights.remove(&message) {
+                    self.record_first_attempt(&flight, Some(reason), chart);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Records a message whose new data was not stored. Its repetitions would say nothing more.
+    fn record_first_attempt(
+        &self,
+        flight: &Flight,
+        dropped: Option<DropReason>,
+        chart: &mut KeyChart,
+    ) {
+        let Some(wire) = self.news_of(flight) else {
+            return;
+        };
+        let is_same = |other: &Wire| {
+            other.from == wire.from
+                && other.to == wire.to
+                && other.version.id == wire.version.id
+                && other.end.is_some_and(|end| end.dropped == dropped)
+        };
+        if !chart.wires.iter().flatten().any(is_same) {
+            let at = self.simulation.position();
+            chart.add_wire(wire, WireEnd { at, dropped });
+        }
+    }
+
+    /// Returns the wire of a message that copies a version to a replica which lacks it.
+    fn news_of(&self, flight: &Flight) -> Option<Wire> {
+        let version = flight.version.as_ref()?;
+        let is_answer = matches!(
+            flight.kind,
+            MessageKind::ReadReply | MessageKind::ForwardReply | MessageKind::Digest
+        );
+        let held = self.simulation.held(flight.to, self.key);
+        let is_known = held.contains(version)
+            || (held.as_crdt().is_none()
+                && held.all_versions().iter().any(|it| it.covers(version)));
+        if is_answer || is_known {
+            return None;
+        }
+        Some(flight.wire(Arc::clone(version)))
+    }
+}
+
+/// Returns a copy of `line` whose playhead is at most [`MAX_STEPS`] before the end.
+fn shortly_before_end(line: &Timeline) -> Timeline {
+    let end = line.end();
+    let time_per_step = end.at.0 / end.step;
+    let mut copy = line.copy(None);
+    copy.seek_time(SimTime(end.at.0 - time_per_step * (MAX_STEPS / 2)));
+    let step = copy.position().step;
+    if step > end.step || end.step - step > MAX_STEPS {
+        copy.seek(end);
+    }
+    copy
+}

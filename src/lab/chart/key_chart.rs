@@ -1,0 +1,249 @@
+//! The parts of a chart. Each list has a limit, so a chart stays small however long the run is.
+
+use std::{collections::VecDeque, ops::Range, sync::Arc};
+
+use crate::{
+    action::{NodeStatus, OperationKind},
+    base::{ClientId, NodeId, OperationId, PartitionId, RunPosition, SimTime},
+    data::{KeyState, Value, Version},
+    net::PartitionShape,
+    sim::DropReason,
+};
+
+/// The limit for wires, marks, cuts, disagreements and busy periods.
+const MAX_DETAILS: usize = 256;
+const MAX_EVENTS: usize = 4_096;
+/// A replica with more holdings than this keeps only the last one of each short period.
+const MAX_HOLDINGS: usize = 1_024;
+
+/// The history of one key, from the beginning of a branch to its end.
+#[derive(Debug, Clone, Default)]
+pub struct KeyChart {
+    /// By replica, oldest first. No list is empty.
+    pub holdings: Vec<Vec<Holding>>,
+    /// The messages that brought data, or were stopped on their way. `None` if there were too many.
+    pub wires: Option<Vec<Wire>>,
+    /// The messages with new data that are still in flight at the end.
+    pub in_flight: Vec<Wire>,
+    /// The operations of clients. `None` if there were too many.
+    pub marks: Option<Vec<OperationMark>>,
+    /// The latest partitions.
+    pub cuts: VecDeque<Cut>,
+    /// The latest periods in which the replicas differed.
+    pub disagreements: VecDeque<Disagreement>,
+    /// The latest events, oldest first.
+    pub events: VecDeque<ChartEvent>,
+    /// The periods in which something happened, sorted and disjoint. Each includes its end.
+    pub busy: Vec<Range<SimTime>>,
+    /// Of the holdings that begin within the same period of this many nanoseconds, the last is kept.
+    resolution: u64,
+}
+
+/// The state of one replica from a position on.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Holding {
+    pub from: RunPosition,
+    /// `None` for a part of a long run that the chart has skipped.
+    pub held: Option<KeyState>,
+    pub status: NodeStatus,
+}
+
+/// A message with data.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Wire {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub sent: RunPosition,
+    /// The planned time of its arrival.
+    pub due: SimTime,
+    /// The newest version that it carries or brings about.
+    pub version: Arc<Version>,
+    /// `None` while it is in flight.
+    pub end: Option<WireEnd>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct WireEnd {
+    pub at: RunPosition,
+    /// `None` if the message arrived.
+    pub dropped: Option<DropReason>,
+}
+
+/// What a client did at a replica.
+#[derive(Debug, Clone, PartialEq)]
+pub struct OperationMark {
+    pub at: RunPosition,
+    pub op: OperationId,
+    pub client: ClientId,
+    pub node: NodeId,
+    pub kind: MarkKind,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum MarkKind {
+    /// The replica accepted this value or update.
+    Wrote(Value),
+    Read,
+    /// The operation certainly did not happen.
+    Refused(OperationKind),
+    /// The client does not know whether the operation happened.
+    Unanswered(OperationKind),
+}
+
+/// A partition with its period.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Cut {
+    pub id: PartitionId,
+    pub shape: PartitionShape,
+    pub from: RunPosition,
+    pub to: Option<RunPosition>,
+}
+
+/// A period in which the replicas of the key held different states.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Disagreement {
+    /// `None` if it began in a part of the run that the chart has skipped.
+    pub from: Option<RunPosition>,
+    pub to: Option<RunPosition>,
+}
+
+/// A step that left a trace in the chart.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ChartEvent {
+    pub at: RunPosition,
+    /// `None` for a partition.
+    pub node: Option<NodeId>,
+}
+
+impl KeyChart {
+    pub(super) fn new(replicas: usize) -> Self {
+        Self {
+            holdings: vec![Vec::new(); replicas],
+            wires: Some(Vec::new()),
+            marks: Some(Vec::new()),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the first time of the chart.
+    pub fn beginning(&self) -> SimTime {
+        let first = self.holdings.first().and_then(|holdings| holdings.first());
+        first.map_or(SimTime::ZERO, |holding| holding.from.at)
+    }
+
+    /// Returns the last event at `node` up to `now`.
+    pub fn last_event_at(&self, node: NodeId, now: RunPosition) -> Option<RunPosition> {
+        let mut events = self.events.iter().rev();
+        let event = events.find(|event| event.node == Some(node) && event.at.step <= now.step)?;
+        Some(event.at)
+    }
+
+    pub(super) fn add_holding(&mut self, node: NodeId, holding: Holding) {
+        let holdings = &mut self.holdings[node.index()];
+        if holdings.len() > 1
+            && holdings
+                .last()
+                .is_some_and(|last| share_period(last, &holding, self.resolution))
+        {
+            holdings.pop();
+        }
+        let now = holding.from.at;
+        holdings.push(holding);
+        if holdings.len() > MAX_HOLDINGS {
+            let periods = MAX_HOLDINGS as u64 / 2;
+            self.coarsen((now.0 / periods + 1).next_power_of_two());
+        }
+    }
+
+    fn coarsen(&mut self, resolution: u64) {
+        self.resolution = resolution;
+        for holdings in &mut self.holdings {
+            let mut later = holdings.split_off(1);
+            later.reverse();
+            later.dedup_by(|earlier, last| share_period(earlier, last, resolution));
+            holdings.extend(later.into_iter().rev());
+        }
+    }
+
+    pub(super) fn add_wire(&mut self, wire: Wire, end: WireEnd) {
+        self.add_busy_period(wire.sent.at..end.at.at);
+        self.add_event(end.at, Some(wire.to));
+        let end = Some(end);
+        push_or_give_up(&mut self.wires, Wire { end, ..wire });
+    }
+
+    pub(super) fn add_mark(&mut self, mark: OperationMark) {
+        self.add_event(mark.at, Some(mark.node));
+        push_or_give_up(&mut self.marks, mark);
+    }
+
+    pub(super) fn add_cut(&mut self, cut: Cut) {
+        push_latest(&mut self.cuts, cut, MAX_DETAILS);
+    }
+
+    /// Records whether the replicas differ from `at` on. `None` stands for an unknown position.
+    pub(super) fn set_disagreement(&mut self, differ: bool, at: Option<RunPosition>) {
+        let open = self.disagreements.back_mut().filter(|it| it.to.is_none());
+        match (open, differ) {
+            (Some(open), false) => open.to = at,
+            (None, true) => {
+                let disagreement = Disagreement { from: at, to: None };
+                push_latest(&mut self.disagreements, disagreement, MAX_DETAILS);
+            }
+            (Some(_), true) | (None, false) => {}
+        }
+    }
+
+    pub(super) fn add_event(&mut self, at: RunPosition, node: Option<NodeId>) {
+        let event = ChartEvent { at, node };
+        if self.events.back() != Some(&event) {
+            push_latest(&mut self.events, event, MAX_EVENTS);
+            self.add_busy_period(at.at..at.at);
+        }
+    }
+
+    /// Adds a period that ends no earlier than all others.
+    pub(super) fn add_busy_period(&mut self, mut period: Range<SimTime>) {
+        while let Some(last) = self.busy.pop_if(|last| last.end >= period.start) {
+            period.start = period.start.min(last.start);
+        }
+        self.busy.push(period);
+        if self.busy.len() > MAX_DETAILS {
+            self.close_short_pauses();
+        }
+    }
+
+    /// Joins the busy periods across the shorter half of the pauses between them.
+    fn close_short_pauses(&mut self) {
+        let pauses = self.busy.windows(2).map(|it| it[1].start.since(it[0].end));
+        let mut pauses: Vec<_> = pauses.collect();
+        pauses.sort();
+        let median = pauses[pauses.len() / 2];
+        self.busy.dedup_by(|later, earlier| {
+            let is_short = later.start.since(earlier.end) <= median;
+            if is_short {
+                earlier.end = later.end;
+            }
+            is_short
+        });
+    }
+}
+
+fn share_period(one: &Holding, other: &Holding, resolution: u64) -> bool {
+    resolution > 0 && one.from.at.0 / resolution == other.from.at.0 / resolution
+}
+
+/// Appends an item, or drops the whole list if nobody could tell its items apart any more.
+fn push_or_give_up<T>(list: &mut Option<Vec<T>>, item: T) {
+    match list {
+        Some(items) if items.len() < MAX_DETAILS => items.push(item),
+        _ => *list = None,
+    }
+}
+
+fn push_latest<T>(list: &mut VecDeque<T>, item: T, limit: usize) {
+    if list.len() == limit {
+        list.pop_front();
+    }
+    list.push_back(item);
+}

@@ -1,0 +1,316 @@
+//! Time as ribbons: one for each replica, in the colour of the value that it held at each time.
+//!
+//! ```text
+//!                      ▼ Ann wrote
+//! oslo    blue v1 ░░░░░ green v2 ▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓▓      bands
+//!                      ╰─────────────╮                  wires
+//!                 Ben read, STALE ▼  ▼                  marks
+//! lima    blue v1 ░░░░░░░░░░░░░░░░░░░ green v2 ▓▓▓
+//!        ┬─────────────┬─────────────┬────────────      axis, ruler
+//!        0             1 s           2 s       now
+//! ```
+
+mod axis;
+mod bands;
+mod grid;
+mod luck;
+mod marks;
+mod rows;
+mod ruler;
+mod scene;
+mod wires;
+
+use std::ops::Range;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::Line,
+    widgets::{Paragraph, StatefulWidget, Widget, Wrap},
+};
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    base::{NodeId, RunPosition, SimDuration, SimTime},
+    lab::{
+        Snapshot,
+        chart::{CausalPast, Holding, KeyChart},
+    },
+    net::PartitionShape,
+    sentences::short_duration,
+    terminal::{
+        paint::{cells, clip},
+        theme::{ColourRole, Styles},
+    },
+};
+
+use axis::TimeAxis;
+use grid::{Content, Grid};
+use rows::{Lane, Rows};
+pub(super) use ruler::Bookmark;
+pub(super) use scene::RibbonsLayout;
+use scene::Scene;
+
+const MIN_AXIS_WIDTH: u16 = 12;
+/// While the clock runs, the axis makes room for messages that arrive within this time.
+const LOOKAHEAD: SimDuration = SimDuration::secs(10);
+
+/// The ribbons of the shown key. The widget reports where they stand, for the mouse.
+pub(super) struct Ribbons<'a> {
+    snapshot: &'a Snapshot,
+    styles: Styles<'a>,
+    selected: Option<NodeId>,
+    bookmarks: Vec<Bookmark>,
+    shows_causes: bool,
+    shows_luck_curve: bool,
+}
+
+impl<'a> Ribbons<'a> {
+    pub(super) fn new(snapshot: &'a Snapshot, styles: Styles<'a>) -> Self {
+        Self {
+            snapshot,
+            styles,
+            selected: None,
+            bookmarks: Vec::new(),
+            shows_causes: false,
+            shows_luck_curve: false,
+        }
+    }
+
+    pub(super) fn selected(mut self, node: NodeId) -> Self {
+        self.selected = Some(node);
+        self
+    }
+
+    pub(super) fn bookmarks(mut self, bookmarks: Vec<Bookmark>) -> Self {
+        self.bookmarks = bookmarks;
+        self
+    }
+
+    /// Highlights the causal past of the last event at the selected replica.
+    pub(super) fn with_causes(mut self) -> Self {
+        self.shows_causes = true;
+        self
+    }
+
+    /// Draws the luck curve below the axis, if the snapshot has one.
+    pub(super) fn with_luck_curve(mut self) -> Self {
+        self.shows_luck_curve = true;
+        self
+    }
+
+    /// Returns the last position that may be shown. The future would answer an open question.
+    fn end(&self) -> RunPosition {
+        let playhead = self.snapshot.run.position();
+        if self.snapshot.has_question() || !self.snapshot.is_in_past() {
+            playhead
+        } else {
+            self.snapshot.end
+        }
+    }
+
+    /// Returns the replicas from top to bottom, sorted by the sides of the latest partition. Those
+    /// without a copy of the key are left out unless all have two rows.
+    fn replicas(&self, chart: &KeyChart, height: u16) -> Vec<NodeId> {
+        let mut nodes: Vec<NodeId> = self.snapshot.node_ids().collect();
+        if 2 * nodes.len() > usize::from(height) {
+            let simulation = self.snapshot.run.simulation();
+            let has_value = |it: &Holding| it.held.as_ref().is_some_and(|held| !held.is_empty());
+            nodes.retain(|node| {
+                simulation.is_owner(*node, self.snapshot.focus)
+                    || chart.holdings[node.index()].iter().any(has_value)
+            });
+        }
+        // A group is named by its first and last replica, so groups keep the order.
+        if nodes.len() <= usize::from(height) {
+            let cuts = chart.cuts.iter();
+            for cut in cuts.filter(|cut| cut.from.step <= self.end().step) {
+                sort_by_side(&mut nodes, &cut.shape);
+            }
+        }
+        nodes
+    }
+
+    fn axis(&self, chart: &KeyChart, width: u16) -> TimeAxis {
+        let end = self.end();
+        let mut last = end.at;
+        let mut busy: Vec<Range<SimTime>> = chart.busy.clone();
+        let looks_ahead = self.snapshot.is_running() && !self.snapshot.is_in_past();
+        for wire in chart.in_flight.iter().filter(|it| it.sent.step <= end.step) {
+            if looks_ahead {
+                last = last.max(wire.due.min(end.at + LOOKAHEAD));
+            }
+            busy.push(wire.sent.at..last);
+        }
+        busy.retain(|period| period.start <= last);
+        busy.sort_by_key(|period| period.start);
+        TimeAxis::new(width, chart.beginning()..last, &busy)
+    }
+
+    fn name(&self, lane: &Lane) -> String {
+        match lane.nodes[..] {
+            [first, .., last] => format!("{}–{}", first.index() + 1, last.index() + 1),
+            [node] => self.snapshot.replica_name(node).to_owned(),
+            [] => String::new(),
+        }
+    }
+
+    fn draw_names(&self, rows: &Rows, area: Rect, buffer: &mut Buffer) {
+        for lane in &rows.lanes {
+            let name = clip(&self.name(lane), usize::from(area.width) - 1, "…");
+            let role = match self.selected {
+                Some(node) if lane.nodes.contains(&node) => ColourRole::Accent,
+                _ => ColourRole::Title,
+            };
+            let y = lane.rows.start.midpoint(lane.rows.end - 1);
+            buffer.set_string(area.x, y, name, self.styles.style(role));
+        }
+    }
+
+    /// Returns the highlighted causal past, if there is one, and a sentence about it.
+    fn causes(&self, chart: &KeyChart) -> Option<(Option<CausalPast>, String)> {
+        let node = self.selected?;
+        if !self.shows_causes || self.snapshot.has_question() {
+            return None;
+        }
+        if self.snapshot.is_running() {
+            let sentence = "The causes of an event appear when the clock stops.";
+            return Some((None, sentence.to_owned()));
+        }
+        let name = self.snapshot.replica_name(node);
+        let Some(event) = chart.last_event_at(node, self.snapshot.run.position()) else {
+            return Some((None, format!("No event at {name} is shown up to here.")));
+        };
+        let past = CausalPast::of(&self.snapshot.run, node, event);
+        let time = |at: RunPosition| short_duration(at.at.since(SimTime::ZERO));
+        let limit = match past.known_since.step {
+            0 => String::new(),
+            _ => format!(", traced back to {}", time(past.known_since)),
+        };
+        let at = time(event);
+        let sentence = format!("Bright: what may have caused the event at {name} at {at}{limit}.");
+        Some((Some(past), sentence))
+    }
+}
+
+impl StatefulWidget for Ribbons<'_> {
+    type State = Option<RibbonsLayout>;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, state: &mut Self::State) {
+        let area = area.intersection(buffer.area);
+        let snapshot = self.snapshot;
+        let chart = snapshot.chart();
+        let (causes, legend) = self.causes(&chart).unwrap_or_default();
+        let legend_height = cells(legend.width().div_ceil(usize::from(area.width.max(1))));
+        let mut curve = snapshot.luck_curve.as_ref();
+        if !self.shows_luck_curve || snapshot.has_question() {
+            curve = None;
+        }
+        let curve_height = curve.map_or(0, |it| luck::height(it, self.styles, area.width));
+        let least = cells(chart.holdings.len()).min(3) + ruler::HEIGHT;
+        let below = (legend_height + curve_height).min(area.height.saturating_sub(least));
+        let height = area.height.saturating_sub(below + ruler::HEIGHT);
+        if height == 0 {
+            return;
+        }
+
+        let rows = Rows::new(&self.replicas(&chart, height), area.y..area.y + height);
+        let longest_name = rows.lanes.iter().map(|it| self.name(it).width()).max();
+        let names_width = (cells(longest_name.unwrap_or(0)) + 2).min(area.width / 4);
+        let [drawn, below] =
+            Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
+        let [names, plot] = Layout::horizontal([Length(names_width.max(5)), Fill(1)]).areas(drawn);
+        if plot.width < MIN_AXIS_WIDTH {
+            return;
+        }
+        let layout = RibbonsLayout {
+            area: plot,
+            axis: self.axis(&chart, plot.width),
+            rows,
+        };
+        let scene = Scene {
+            snapshot,
+            styles: self.styles,
+            chart: &chart,
+            layout: &layout,
+            end: self.end(),
+            hidden: snapshot.hidden_replica(),
+            causes: causes.as_ref(),
+        };
+
+        for lane in &layout.rows.lanes {
+            bands::draw(scene, lane, buffer);
+        }
+        self.draw_names(&layout.rows, names, buffer);
+        draw_between_ribbons(scene, buffer);
+        ruler::draw(scene, &self.bookmarks, buffer);
+        let [curve_area, legend_area] =
+            Layout::vertical([Length(curve_height), Fill(1)]).areas(below);
+        if let Some(curve) = curve {
+            luck::draw(scene, curve, curve_area, buffer);
+        }
+        Paragraph::new(self.styles.span(legend, ColourRole::Dim))
+            .wrap(Wrap { trim: true })
+            .render(legend_area, buffer);
+        *state = Some(layout);
+    }
+}
+
+/// Moves the replicas of each side together, and otherwise keeps their order.
+fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
+    if matches!(
+        shape,
+        PartitionShape::Groups(_) | PartitionShape::Isolate(_)
+    ) {
+        let before = nodes.to_vec();
+        nodes.sort_by_key(|node| before.iter().position(|it| !shape.blocks(*it, *node)));
+    }
+}
+
+fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
+    let layout = scene.layout;
+    let mut grid = Grid::new(layout.area, &layout.rows, buffer);
+    if layout.rows.gap > 0 {
+        wires::draw_walls(scene, &mut grid);
+        wires::draw_wires(scene, &mut grid);
+        marks::draw(scene, &mut grid);
+        wires::label_walls(scene, &mut grid);
+    }
+    if let Some(note) = note(scene) {
+        let note = Line::from(scene.styles.span(format!(" {note}"), ColourRole::Dim));
+        let start = layout.area.right().saturating_sub(cells(note.width()));
+        let columns = start..layout.area.right();
+        if grid.all(columns, layout.area.y, |it| it == Content::Free) {
+            grid.text(start, layout.area.y, &note);
+        }
+    }
+}
+
+/// Returns the remark above the ribbons. Mostly it says how long the replicas have differed.
+fn note(scene: Scene<'_>) -> Option<String> {
+    if scene.snapshot.has_question() {
+        return None;
+    }
+    if scene.layout.rows.lanes.iter().any(|it| it.nodes.len() > 1) {
+        return Some("a ribbon shows the oldest value in its group".to_owned());
+    }
+    if scene.chart.marks.is_none() {
+        return Some("too much has happened to mark each operation".to_owned());
+    }
+    let now = scene.playhead();
+    let mut periods = scene.chart.disagreements.iter().rev();
+    let last = periods.find(|it| it.from.is_none_or(|from| from.step <= now.step))?;
+    let from = last.from?.at;
+    let (verb, to) = match last.to {
+        Some(to) if to.step <= now.step => ("last differed", to.at),
+        _ => ("have differed", now.at),
+    };
+    if to == from {
+        return None;
+    }
+    let duration = short_duration(to.since(from));
+    Some(format!("the replicas {verb} for {duration}"))
+}

@@ -1,0 +1,270 @@
+//! The time axis of the ribbons. It covers the whole run and shortens long idle stretches. Its
+//! scale grows in round jumps, so that the columns of the past stay as they are between two jumps.
+
+use std::{cmp::Reverse, ops::Range};
+
+use crate::{base::SimTime, tui::scale::round_up};
+
+const MILLISECOND: u64 = 1_000_000;
+const SECOND: u64 = 1_000 * MILLISECOND;
+const MINUTE: u64 = 60 * SECOND;
+/// The length of the axis while nothing has happened.
+const FIRST_SPAN: u64 = 5 * SECOND;
+/// The fewest columns of a shortened stretch, and the most.
+const IDLE_COLUMNS: Range<u64> = 4..12;
+/// The fewest columns between two ticks.
+const TICK_DISTANCE: u64 = 10;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct TimeAxis {
+    /// The first instant of each column, in nanoseconds. A last entry ends the last column.
+    starts: Vec<u64>,
+    /// The columns of the shortened stretches.
+    idle: Vec<Range<usize>>,
+    /// The nanoseconds in each of the other columns.
+    scale: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Tick {
+    pub(super) column: u16,
+    pub(super) label: String,
+}
+
+impl TimeAxis {
+    /// Fits `period`, including its end, into `width` columns. The `busy` periods are never
+    /// shortened; they must be sorted by their starts.
+    pub(super) fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
+        let width = u64::from(width.max(1));
+        let (first, last) = (period.start.0, period.end.0.max(period.start.0));
+        let pauses = long_pauses(first..last, busy, width / (2 * IDLE_COLUMNS.start + 2));
+        let count = pauses.len() as u64;
+        let idle_columns = (width / 2 / count.max(1))
+            .min(width / 7)
+            .clamp(IDLE_COLUMNS.start, IDLE_COLUMNS.end);
+        let idle_time: u64 = pauses.iter().map(|pause| pause.end - pause.start).sum();
+        let mut span = round_span(last - first - idle_time);
+        if busy.is_empty() {
+            span = span.max(FIRST_SPAN);
+        }
+        // Each stretch between two pauses may need one more column for its last instant.
+        let free = width.saturating_sub(count * (idle_columns + 1) + 1).max(1);
+        let mut axis = Self {
+            starts: Vec::new(),
+            idle: Vec::new(),
+            scale: span.div_ceil(free).max(1),
+        };
+
+        let mut time = first;
+        for pause in &pauses {
+            if pause.start > first || busy.first().is_some_and(|it| it.start.0 <= first) {
+                while time <= pause.start {
+                    axis.starts.push(time);
+                    time = time.saturating_add(axis.scale);
+                }
+            }
+            // A pause at the end takes all remaining columns, and includes the last instant.
+            let is_last = pause.end == last && busy.iter().all(|it| it.start.0 != last);
+            let (columns, end) = if is_last {
+                let left = width.saturating_sub(axis.starts.len() as u64);
+                (left.max(1), last.saturating_add(1))
+            } else {
+                (idle_columns, pause.end)
+            };
+            time = time.min(end);
+            let start = axis.starts.len();
+            let length = (end - time) / columns;
+            axis.starts
+                .extend((0..columns).map(|it| time + it * length));
+            axis.idle.push(start..axis.starts.len());
+            time = end;
+        }
+        while axis.starts.len() as u64 <= width {
+            axis.starts.push(time);
+            time = time.saturating_add(axis.scale);
+        }
+        axis.starts
+            .truncate(usize::try_from(width).unwrap_or(0) + 1);
+        axis
+    }
+
+    pub(super) fn width(&self) -> u16 {
+        to_column(self.starts.len() - 1)
+    }
+
+    /// Returns the column of a time, or the nearest one.
+    pub(crate) fn column(&self, at: SimTime) -> u16 {
+        let after = self.starts.partition_point(|start| *start <= at.0);
+        to_column(after.saturating_sub(1)).min(self.width() - 1)
+    }
+
+    /// Returns the period of a column, without its end.
+    pub(crate) fn period(&self, column: u16) -> Range<SimTime> {
+        let index = usize::from(column.min(self.width() - 1));
+        SimTime(self.starts[index])..SimTime(self.starts[index + 1])
+    }
+
+    pub(super) fn is_idle(&self, column: u16) -> bool {
+        self.idle.iter().any(|it| it.contains(&usize::from(column)))
+    }
+
+    /// Returns ticks at round times. A stretch without a round time has one at its beginning.
+    pub(super) fn ticks(&self) -> Vec<Tick> {
+        let step = tick_step(self.scale.saturating_mul(TICK_DISTANCE));
+        let width = self.starts.len() - 1;
+        let firsts = [0].into_iter().chain(self.idle.iter().map(|it| it.end));
+        let ends = self.idle.iter().map(|it| it.start).chain([width]);
+        let mut ticks = Vec::new();
+        for (first, end) in firsts.zip(ends) {
+            if first >= width {
+                break;
+            }
+            let (from, to) = (self.starts[first], self.starts[end.min(width)]);
+            let round = from.div_ceil(step)..to.div_ceil(step);
+            let mut times: Vec<u64> = round.map(|count| count * step).collect();
+            if times.is_empty() {
+                times.push(from);
+            }
+            ticks.extend(times.into_iter().map(|time| Tick {
+                column: self.column(SimTime(time)),
+                label: tick_label(time, step),
+            }));
+        }
+        ticks
+    }
+}
+
+fn to_column(index: usize) -> u16 {
+    u16::try_from(index).unwrap_or(u16::MAX)
+}
+
+/// Returns at most `limit` pauses, sorted by time. Each is more than twice as long as all that is
+/// not shortened.
+fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<Range<u64>> {
+    let mut pauses = Vec::new();
+    let mut time = period.start;
+    for it in busy.iter().take_while(|it| it.start.0 <= period.end) {
+        if it.start.0 > time {
+            pauses.push(time..it.start.0);
+        }
+        time = time.max(it.end.0);
+    }
+    if time < period.end {
+        pauses.push(time..period.end);
+    }
+    let length = |pause: &Range<u64>| pause.end - pause.start;
+    pauses.sort_by_key(|pause| Reverse(length(pause)));
+    let mut kept = period.end - period.start - pauses.iter().map(length).sum::<u64>();
+    // Events that take no time give no measure of what is long.
+    let least = if kept == 0 { FIRST_SPAN } else { 0 };
+    while let Some(shortest) = pauses.last() {
+        let is_long = kept > 0 && length(shortest) / 2 > kept.max(least);
+        if is_long && pauses.len() as u64 <= limit {
+            break;
+        }
+        kept += length(shortest);
+        pauses.pop();
+    }
+    pauses.sort_by_key(|pause| pause.start);
+    pauses
+}
+
+/// Rounds a duration up by at most a third.
+fn round_span(nanos: u64) -> u64 {
+    let unit = 10_u64.pow(nanos.max(10).ilog10() - 1);
+    let spans = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100].map(|it| unit.saturating_mul(it));
+    let span = spans.into_iter().find(|span| *span >= nanos);
+    span.unwrap_or(u64::MAX)
+}
+
+/// Returns the first round distance between ticks that is at least `least`.
+fn tick_step(least: u64) -> u64 {
+    if least <= 20 * SECOND {
+        round_up(least)
+    } else if least <= 30 * SECOND {
+        30 * SECOND
+    } else {
+        round_up(least.div_ceil(MINUTE)).saturating_mul(MINUTE)
+    }
+}
+
+/// Returns a time with as many decimals as ticks `step` apart need: `2.5 s`, `40 ms`.
+fn tick_label(time: u64, step: u64) -> String {
+    let (unit, name) = match time {
+        0 => return "0".to_owned(),
+        _ if step >= MINUTE && time.is_multiple_of(MINUTE) => (MINUTE, "min"),
+        _ if time < SECOND && step < 100 * MILLISECOND => (MILLISECOND, "ms"),
+        _ => (SECOND, "s"),
+    };
+    let decimals = unit.ilog10().saturating_sub(step.ilog10());
+    let scale = 10_u64.pow(decimals);
+    let rounded = time.saturating_add(unit / scale / 2) / (unit / scale);
+    let fraction = format!("{:0width$}", rounded % scale, width = decimals as usize);
+    match fraction.trim_end_matches('0') {
+        "" => format!("{} {name}", rounded / scale),
+        fraction => format!("{}.{fraction} {name}", rounded / scale),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn millis(period: Range<u64>) -> Range<SimTime> {
+        SimTime(period.start * MILLISECOND)..SimTime(period.end * MILLISECOND)
+    }
+
+    fn labels(axis: &TimeAxis) -> Vec<String> {
+        axis.ticks().into_iter().map(|tick| tick.label).collect()
+    }
+
+    #[test]
+    fn ticks_are_round() {
+        let axis = TimeAxis::new(100, millis(0..2_900), &[millis(700..2_900)]);
+        let expected = ["0", "0.5 s", "1 s", "1.5 s", "2 s", "2.5 s", "3 s"];
+        assert_eq!(labels(&axis), expected);
+        let axis = TimeAxis::new(60, millis(0..600_000), &[millis(0..600_000)]);
+        assert_eq!(labels(&axis)[..3], ["0", "2 min", "4 min"]);
+    }
+
+    #[test]
+    fn long_pauses_leave_most_columns_to_what_happened() {
+        let busy = [millis(60_000..60_003), millis(90_000..90_002)];
+        let axis = TimeAxis::new(100, millis(0..500_000), &busy);
+        let columns = |it: &Range<SimTime>| axis.column(it.end) - axis.column(it.start);
+        assert!(busy.iter().map(columns).sum::<u16>() > 50);
+        assert!(labels(&axis).contains(&"60.002 s".to_owned()));
+    }
+
+    #[test]
+    fn the_axis_of_a_busy_run_changes_rarely() {
+        let axis = |end| TimeAxis::new(180, millis(0..end), &[millis(0..end)]);
+        let changes = (100..1_000).filter(|it| axis(it * 100) != axis(it * 100 + 100));
+        assert!(changes.count() <= 10);
+    }
+
+    proptest! {
+        #[test]
+        fn each_time_lies_in_its_column(
+            width in 8..250_u16,
+            lengths in prop::collection::vec((0..12_u32, 0..10_u64), 1..40),
+        ) {
+            let mut times = Vec::new();
+            let mut end = 0;
+            for (power, digit) in lengths {
+                end += digit * 10_u64.pow(power);
+                times.push(SimTime(end));
+            }
+            let busy: Vec<_> = times.chunks_exact(2).map(|it| it[0]..it[1]).collect();
+            let axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
+            prop_assert_eq!(axis.width(), width);
+            prop_assert!(axis.starts.is_sorted());
+            prop_assert!(axis.ticks().len() <= usize::from(width));
+            for time in times {
+                prop_assert!(axis.period(axis.column(time)).contains(&time), "{time:?}");
+            }
+        }
+    }
+}

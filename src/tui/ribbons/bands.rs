@@ -1,0 +1,315 @@
+//! Draws the ribbons themselves. A column has the fill of the value that the replica held at the
+//! end of the column's period.
+
+use std::ops::Range;
+
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::Style,
+    text::{Line, Span},
+    widgets::Widget,
+};
+use unicode_width::UnicodeWidthStr;
+
+use super::{rows::Lane, scene::Scene};
+use crate::{
+    action::NodeStatus,
+    data::{KeyState, Value, Version},
+    lab::chart::Holding,
+    terminal::{
+        paint::{cells, clip},
+        theme::{ColourRole, Styles, compact_value},
+    },
+};
+
+/// Siblings beyond this number are only counted.
+const MAX_SIBLINGS: usize = 3;
+const MAX_VALUE_WIDTH: usize = 28;
+
+/// Neighbouring columns that show the same holding.
+struct Stretch<'a> {
+    columns: Range<u16>,
+    holding: &'a Holding,
+}
+
+pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
+    let layout = scene.layout;
+    let area_of = |columns: &Range<u16>| {
+        let rows = &lane.rows;
+        let width = columns.end - columns.start;
+        Rect::new(
+            layout.area.x + columns.start,
+            rows.start,
+            width,
+            rows.end - rows.start,
+        )
+    };
+    let columns = 0..layout.axis.column(scene.end.at) + 1;
+    if scene.hidden.is_some_and(|it| lane.nodes.contains(&it)) {
+        return draw_grey(scene.styles, "?", area_of(&columns), buffer);
+    }
+    let bright_end = bright_end(scene, lane);
+    let stretches = stretches(scene, lane, columns.end);
+    for stretch in &stretches {
+        let area = area_of(&stretch.columns);
+        let Some(held) = &stretch.holding.held else {
+            paint(area, "·", scene.styles.style(ColourRole::Border), buffer);
+            continue;
+        };
+        let status = match lane.nodes.len() {
+            1 => stretch.holding.status,
+            _ => NodeStatus::Up,
+        };
+        if status == NodeStatus::Crashed {
+            draw_crash(scene.styles, area, buffer);
+            continue;
+        }
+        if held.versions().is_empty() {
+            draw_absence(scene, lane, area, buffer);
+            continue;
+        }
+        draw_values(scene.styles, held, status, area, buffer);
+        if stretch.columns.end > bright_end {
+            let faded = stretch.columns.start.max(bright_end)..stretch.columns.end;
+            fade(scene.styles, held, area_of(&faded), buffer);
+        }
+    }
+    if let Some(last) = stretches.last()
+        && scene.chart.marks.is_some()
+    {
+        let free = area_of(&(columns.end..layout.axis.width()));
+        draw_label_behind(scene.styles, last, free, buffer);
+    }
+}
+
+/// Returns the first column that is faded.
+fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
+    let last = match scene.causes {
+        Some(causes) => lane.nodes.iter().filter_map(|it| causes.last_of(*it)).max(),
+        None => Some(scene.playhead()),
+    };
+    last.map_or(0, |last| scene.layout.axis.column(last.at) + 1)
+}
+
+/// Divides the first `width` columns. A group of replicas shows the oldest value among them.
+fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
+    let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
+    for node in &lane.nodes {
+        let all = &scene.chart.holdings[node.index()];
+        let holdings = &all[..all.partition_point(|it| scene.has_happened(it.from))];
+        let mut index = 0;
+        for (column, oldest) in (0..).zip(&mut shown) {
+            let end = scene.layout.axis.period(column).end;
+            while holdings.get(index + 1).is_some_and(|it| it.from.at < end) {
+                index += 1;
+            }
+            let Some(holding) = holdings.get(index) else {
+                break;
+            };
+            if oldest.is_none_or(|other| newest_number(holding) < newest_number(other)) {
+                *oldest = Some(holding);
+            }
+        }
+    }
+    let mut stretches: Vec<Stretch<'_>> = Vec::new();
+    for (column, holding) in (0..).zip(shown.into_iter().flatten()) {
+        match stretches.last_mut() {
+            Some(last)
+                if last.holding.held == holding.held
+                    && (last.holding.status == holding.status || lane.nodes.len() > 1) =>
+            {
+                last.columns.end = column + 1;
+            }
+            _ => stretches.push(Stretch {
+                columns: column..column + 1,
+                holding,
+            }),
+        }
+    }
+    stretches
+}
+
+fn newest_number(holding: &Holding) -> Option<u32> {
+    let versions = holding.held.as_ref()?.versions();
+    versions.iter().map(|version| version.number).max()
+}
+
+fn paint(area: Rect, symbol: &str, style: Style, buffer: &mut Buffer) {
+    for position in area.positions() {
+        buffer[position].set_symbol(symbol).set_style(style);
+    }
+}
+
+/// Returns the row of a ribbon that has its label.
+fn label_row(area: Rect) -> Rect {
+    Rect {
+        y: area.y + area.height.saturating_sub(1) / 2,
+        height: 1,
+        ..area
+    }
+}
+
+/// Draws the first of `labels` that fits. Returns false if none does.
+fn draw_label<'a>(
+    labels: impl IntoIterator<Item = Line<'a>>,
+    area: Rect,
+    buffer: &mut Buffer,
+) -> bool {
+    let mut labels = labels.into_iter();
+    let Some(label) = labels.find(|it| it.width() <= usize::from(area.width)) else {
+        return false;
+    };
+    label.render(label_row(area), buffer);
+    true
+}
+
+fn draw_grey(styles: Styles<'_>, text: &str, area: Rect, buffer: &mut Buffer) {
+    let chip = styles.grey_chip(text);
+    let symbol = if styles.has_fills() { " " } else { "░" };
+    paint(area, symbol, chip.style, buffer);
+    draw_label([Line::from(chip)], area, buffer);
+}
+
+fn draw_absence(scene: Scene<'_>, lane: &Lane, area: Rect, buffer: &mut Buffer) {
+    let simulation = scene.snapshot.run.simulation();
+    let mut nodes = lane.nodes.iter();
+    if nodes.any(|node| simulation.is_owner(*node, scene.snapshot.focus)) {
+        return draw_grey(scene.styles, "nothing", area, buffer);
+    }
+    let border = scene.styles.style(ColourRole::Border);
+    paint(label_row(area), "╌", border, buffer);
+    let label = scene.styles.span(" no copy ", ColourRole::Dim);
+    draw_label([Line::from(label)], area, buffer);
+}
+
+fn draw_crash(styles: Styles<'_>, area: Rect, buffer: &mut Buffer) {
+    paint(
+        label_row(area),
+        "╌",
+        styles.style(ColourRole::Trouble),
+        buffer,
+    );
+    let labels = ["× down ", "×"].map(|it| Line::from(styles.span(it, ColourRole::Trouble)));
+    draw_label(labels, area, buffer);
+}
+
+fn draw_values(
+    styles: Styles<'_>,
+    held: &KeyState,
+    status: NodeStatus,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
+    let versions = held.versions();
+    let value = versions[0].value.to_string();
+    let fill = styles.fill(&value);
+    if !styles.is_filled(&value) {
+        paint(area, "░", fill, buffer);
+    } else if versions.len() > 1 && styles.has_fills() {
+        draw_sibling_stripes(styles, held, area, buffer);
+    } else if status == NodeStatus::Frozen {
+        paint(area, "╌", fill, buffer);
+    } else {
+        paint(area, " ", fill, buffer);
+    }
+    let mut is_labelled = false;
+    if area.width >= 4 {
+        let forms = [LabelForm::Full, LabelForm::Short].into_iter();
+        let labels = forms.map(|form| label(styles, held, form));
+        is_labelled = draw_label(labels, area, buffer);
+    }
+    // Values without a colour of their own need a line between them.
+    let first = Rect { width: 1, ..area };
+    let continues = area.x > 0 && Some(buffer[(area.x - 1, area.y)].bg) == fill.bg;
+    if continues || (!is_labelled && !styles.has_fills()) {
+        paint(first, "▏", fill, buffer);
+    }
+}
+
+/// Fills the upper half with the first sibling, and the lower half with the second.
+fn draw_sibling_stripes(styles: Styles<'_>, held: &KeyState, area: Rect, buffer: &mut Buffer) {
+    let versions = held.versions();
+    let stripes = versions.len().min(MAX_SIBLINGS);
+    let halves = 2 * usize::from(area.height);
+    let colour = |half: usize| {
+        let version = &versions[half * stripes.min(halves) / halves];
+        let fill = styles.fill(&version.value.to_string());
+        fill.bg.unwrap_or_default()
+    };
+    for (index, row) in area.rows().enumerate() {
+        let style = Style::new().fg(colour(2 * index)).bg(colour(2 * index + 1));
+        paint(row, "▀", style, buffer);
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LabelForm {
+    /// `green v2`.
+    Full,
+    /// `v2`.
+    Short,
+}
+
+fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm) -> Line<'static> {
+    let versions = held.versions();
+    let chip = |version: &Version| {
+        let text = label_text(version, held, form);
+        styles.chip(&version.value.to_string(), text)
+    };
+    let shown = versions.iter().take(MAX_SIBLINGS);
+    let mut chips: Vec<Span<'_>> = shown.map(|version| chip(version)).collect();
+    if versions.len() > MAX_SIBLINGS {
+        chips.push(styles.grey_chip(format!("+{} more", versions.len() - MAX_SIBLINGS)));
+    }
+    Line::from(chips)
+}
+
+/// A counter or a set is the sum of many writes, so it has no version.
+fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
+    let value = match version.value {
+        Value::Tombstone if held.as_crdt().is_some() => "nothing".to_owned(),
+        Value::Tombstone => "deleted".to_owned(),
+        _ => compact_value(&version.value.to_string()).to_string(),
+    };
+    match (form, held.as_crdt()) {
+        (LabelForm::Full, None) => {
+            format!("{} v{}", clip(&value, MAX_VALUE_WIDTH, "…"), version.number)
+        }
+        (LabelForm::Short, None) => format!("v{}", version.number),
+        (LabelForm::Full, Some(_)) => clip(&value, 2 * MAX_VALUE_WIDTH, "…"),
+        (LabelForm::Short, Some(_)) => clip(&value, MAX_VALUE_WIDTH / 3, "…"),
+    }
+}
+
+/// Names the present value to the right of the ribbon if it is too new to have a label.
+fn draw_label_behind(styles: Styles<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
+    let Some(held) = &last.holding.held else {
+        return;
+    };
+    let [version] = held.versions() else {
+        return;
+    };
+    let short = label_text(version, held, LabelForm::Short);
+    let has_label = cells(short.width() + 2).max(4) <= last.columns.end - last.columns.start;
+    if has_label || last.holding.status == NodeStatus::Crashed {
+        return;
+    }
+    let texts = [label_text(version, held, LabelForm::Full), short];
+    let labels = texts.map(|text| Line::from(styles.span(format!(" {text}"), ColourRole::Text)));
+    draw_label(labels, free, buffer);
+}
+
+fn fade(styles: Styles<'_>, held: &KeyState, area: Rect, buffer: &mut Buffer) {
+    let value = held.versions()[0].value.to_string();
+    let style = Style::reset().patch(styles.faded_chip(&value, "").style);
+    for position in area.positions() {
+        let cell = &mut buffer[position];
+        cell.set_style(style);
+        match cell.symbol() {
+            "▀" => cell.set_symbol(" "),
+            " " | "░" if !styles.has_fills() => cell.set_symbol("·"),
+            _ => cell,
+        };
+    }
+}

@@ -1,0 +1,233 @@
+//! Draws the operations of clients, lost writes and freezes as marks beside the ribbons.
+
+use std::cmp::Reverse;
+
+use ratatui::text::{Line, Span};
+
+use super::{
+    grid::{Content, Grid},
+    scene::Scene,
+};
+use crate::{
+    action::{NodeStatus, OperationKind},
+    base::{NodeId, RunPosition},
+    check::AnomalyKind,
+    data::{CrdtUpdate, Value},
+    lab::chart::{MarkKind, OperationMark},
+    terminal::{
+        paint::{cells, clip},
+        theme::ColourRole,
+    },
+};
+
+/// With fewer columns than this for each mark, only those of trouble are drawn.
+const COLUMNS_PER_MARK: usize = 3;
+
+struct Mark {
+    at: RunPosition,
+    node: NodeId,
+    /// The client, or nothing.
+    who: String,
+    what: String,
+    /// `STALE`, for example.
+    trouble: Option<&'static str>,
+}
+
+/// Draws each mark with the longest text that has room. Trouble comes first, then the newest.
+pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    let operations = scene.chart.marks.iter().flatten();
+    let mut marks: Vec<Mark> = operations.map(|it| operation(scene, it)).collect();
+    marks.extend(losses(scene));
+    marks.extend(freezes(scene));
+    marks.retain(|mark| scene.has_happened(mark.at));
+    let limit = usize::from(scene.layout.area.width) / COLUMNS_PER_MARK;
+    if marks.len() > limit {
+        marks.retain(|mark| mark.trouble.is_some());
+    }
+    if marks.len() > limit {
+        return;
+    }
+    marks.sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.at.step)));
+    for mark in &marks {
+        place(scene, mark, grid);
+    }
+}
+
+fn operation(scene: Scene<'_>, mark: &OperationMark) -> Mark {
+    let noun = |kind| match kind {
+        OperationKind::Read => "read".to_owned(),
+        OperationKind::Write => "write".to_owned(),
+    };
+    let mut who = clip(&scene.snapshot.client_name(mark.client), 12, "…");
+    let (what, trouble) = match &mark.kind {
+        MarkKind::Wrote(value) => (write_verb(value), None),
+        MarkKind::Read if is_stale(scene, mark) => ("read".to_owned(), Some("STALE")),
+        MarkKind::Read => ("read".to_owned(), None),
+        MarkKind::Refused(kind) => (noun(*kind), Some("REFUSED")),
+        MarkKind::Unanswered(kind) => (noun(*kind), Some("NO ANSWER")),
+    };
+    if matches!(mark.kind, MarkKind::Refused(_) | MarkKind::Unanswered(_)) {
+        who = match who.as_str() {
+            "You" => "Your".to_owned(),
+            _ => format!("{who}'s"),
+        };
+    }
+    Mark {
+        at: mark.at,
+        node: mark.node,
+        who,
+        what,
+        trouble,
+    }
+}
+
+fn write_verb(value: &Value) -> String {
+    let short = |value: &Value| clip(&value.to_string(), 12, "…");
+    match value {
+        Value::Tombstone => "deleted".to_owned(),
+        Value::Update(update) => match &**update {
+            CrdtUpdate::Increment(amount) => format!("added {amount}"),
+            CrdtUpdate::Decrement(amount) => format!("subtracted {amount}"),
+            CrdtUpdate::Add(element) => format!("added {}", short(element)),
+            CrdtUpdate::Remove(element) => format!("removed {}", short(element)),
+        },
+        _ => "wrote".to_owned(),
+    }
+}
+
+/// No read is called stale while the class has a question to answer.
+fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
+    let mut anomalies = scene.snapshot.run.known_anomalies().in_step(read.at.step);
+    !scene.snapshot.has_question()
+        && anomalies.any(|it| it.kind == AnomalyKind::StaleRead && it.op == Some(read.op))
+}
+
+fn losses(scene: Scene<'_>) -> Vec<Mark> {
+    let snapshot = scene.snapshot;
+    let anomalies = snapshot.run.known_anomalies();
+    let has_losses = anomalies.of(AnomalyKind::LostWrite).is_some();
+    if !has_losses || snapshot.has_question() || scene.chart.marks.is_none() {
+        return Vec::new();
+    }
+    let mut marks = Vec::new();
+    for anomaly in anomalies.iter() {
+        if anomaly.kind == AnomalyKind::LostWrite && anomaly.key == snapshot.focus {
+            let number = anomaly.write.and_then(|it| snapshot.version_number(it));
+            marks.push(Mark {
+                at: anomaly.at,
+                node: anomaly.node,
+                who: String::new(),
+                what: number.map_or_else(|| "a write".to_owned(), |it| format!("v{it}")),
+                trouble: Some("LOST"),
+            });
+        }
+    }
+    marks
+}
+
+fn freezes(scene: Scene<'_>) -> Vec<Mark> {
+    let mut marks = Vec::new();
+    for lane in &scene.layout.rows.lanes {
+        let node = lane.nodes[0];
+        for pair in scene.chart.holdings[node.index()].windows(2) {
+            if pair[1].status == NodeStatus::Frozen && pair[0].status != NodeStatus::Frozen {
+                marks.push(Mark {
+                    at: pair[1].from,
+                    node,
+                    who: String::new(),
+                    what: String::new(),
+                    trouble: Some("frozen"),
+                });
+            }
+        }
+    }
+    marks
+}
+
+/// Returns the texts of a mark, the longest first.
+fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
+    let is_faded = scene.is_faded(mark.node, mark.at);
+    let span = |text: &str, role| {
+        let role = if is_faded { ColourRole::Dim } else { role };
+        scene.styles.span(text, role)
+    };
+    let mut full = Vec::new();
+    if !mark.who.is_empty() {
+        full.push(span(&format!("{} ", mark.who), ColourRole::Title));
+    }
+    full.push(span(&mark.what, ColourRole::Text));
+    let Some(trouble) = mark.trouble else {
+        return [full, vec![span(&mark.what, ColourRole::Text)], Vec::new()];
+    };
+    if !mark.who.is_empty() {
+        full.push(span(", ", ColourRole::Text));
+    } else if !mark.what.is_empty() {
+        full.push(span(" ", ColourRole::Text));
+    }
+    let trouble = span(trouble, ColourRole::Trouble);
+    full.push(trouble.clone());
+    [full, vec![trouble], Vec::new()]
+}
+
+fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
+    let rows = &scene.layout.rows;
+    let Some(lane) = rows.lane_of(mark.node) else {
+        return;
+    };
+    let ribbon = &rows.lanes[lane].rows;
+    let mut sides = vec![(ribbon.start - 1, "▼")];
+    // In a narrow gap, a text below a ribbon would seem to belong to the next one.
+    if rows.gap > 1 || lane + 1 == rows.lanes.len() {
+        sides.push((ribbon.end, "▲"));
+    }
+    let x = scene.layout.x(mark.at.at);
+    let is_free: fn(Content) -> bool = |content| content == Content::Free;
+    let is_line: fn(Content) -> bool = |content| content != Content::Solid;
+    let [full, short, none] = texts(scene, mark);
+    let attempts = match mark.trouble {
+        Some(_) => vec![
+            (&full, is_free),
+            (&short, is_free),
+            (&short, is_line),
+            (&none, is_line),
+        ],
+        None => vec![(&full, is_free), (&short, is_free), (&none, is_free)],
+    };
+    for (text, has_room) in attempts {
+        let role = match mark.trouble {
+            _ if scene.is_faded(mark.node, mark.at) => ColourRole::Dim,
+            Some(_) => ColourRole::Trouble,
+            None => ColourRole::Text,
+        };
+        for (y, arrow) in sides.iter().copied() {
+            let arrow = match mark.trouble {
+                Some(_) if text.is_empty() => scene.styles.span("×", role),
+                _ => scene.styles.span(arrow, role),
+            };
+            for (start, line) in arrangements(x, arrow, text) {
+                if grid.all(start..start + cells(line.width()), y, has_room) {
+                    return grid.text(start, y, &line);
+                }
+            }
+        }
+    }
+}
+
+/// Returns the text to the right of an arrow in column `x`, and to its left, each with its first
+/// column. A blank keeps it apart from the next text.
+fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u16, Line<'static>)> {
+    if text.is_empty() {
+        return vec![(x, Line::from(arrow))];
+    }
+    let mut padded = vec![Span::raw(" ")];
+    padded.extend_from_slice(text);
+    padded.push(Span::raw(" "));
+    let mut right = Line::from(arrow.clone());
+    right.extend(padded.clone());
+    let mut left = Line::from(padded);
+    let left_start = x.checked_sub(cells(left.width()));
+    left.push_span(arrow);
+    let mut arrangements = vec![(x, right)];
+    arrangements.extend(left_start.map(|start| (start, left)));
+    arrangements
+}

@@ -1,0 +1,68 @@
+//! What all parts of the ribbons are drawn from.
+
+use ratatui::layout::{Position, Rect};
+
+use super::{axis::TimeAxis, rows::Rows};
+use crate::{
+    base::{NodeId, RunPosition, SimTime},
+    lab::{
+        Snapshot,
+        chart::{CausalPast, KeyChart},
+    },
+    terminal::theme::Styles,
+};
+
+/// Where the ribbons stand on the screen.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct RibbonsLayout {
+    /// The columns of the axis, and the rows from the first mark to the labels of the axis.
+    pub(crate) area: Rect,
+    pub(crate) axis: TimeAxis,
+    pub(crate) rows: Rows,
+}
+
+impl RibbonsLayout {
+    /// Returns the screen column of a time.
+    pub(crate) fn x(&self, at: SimTime) -> u16 {
+        self.area.x + self.axis.column(at)
+    }
+
+    /// Returns the replica whose ribbon is at a position.
+    pub(crate) fn replica_at(&self, at: Position) -> Option<NodeId> {
+        let mut lanes = self.rows.lanes.iter();
+        let lane = lanes.find(|lane| lane.rows.contains(&at.y))?;
+        lane.nodes.first().copied()
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Scene<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) styles: Styles<'a>,
+    pub(super) chart: &'a KeyChart,
+    pub(super) layout: &'a RibbonsLayout,
+    /// Nothing after this position is drawn.
+    pub(super) end: RunPosition,
+    /// The replica whose value would answer the open question.
+    pub(super) hidden: Option<NodeId>,
+    /// If it is set, everything outside it is faded.
+    pub(super) causes: Option<&'a CausalPast>,
+}
+
+impl Scene<'_> {
+    pub(super) fn playhead(&self) -> RunPosition {
+        self.snapshot.run.position()
+    }
+
+    pub(super) fn has_happened(&self, at: RunPosition) -> bool {
+        at.step <= self.end.step
+    }
+
+    /// Returns true for what happens after the playhead, or outside the highlighted causal past.
+    pub(super) fn is_faded(&self, node: NodeId, at: RunPosition) -> bool {
+        match self.causes {
+            Some(causes) => !causes.contains(node, at),
+            None => at.step > self.playhead().step,
+        }
+    }
+}

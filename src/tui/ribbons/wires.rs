@@ -1,0 +1,223 @@
+//! Draws messages as wires between the ribbons, and partitions as lines that stop them.
+
+use std::ops::RangeInclusive;
+
+use ratatui::{layout::Position, style::Style, text::Line};
+
+use super::{
+    grid::{Content, DOWN, Grid, LEFT, RIGHT, UP},
+    scene::Scene,
+};
+use crate::{
+    base::NodeId,
+    lab::chart::{Cut, Wire},
+    net::PartitionShape,
+    sim::DropReason,
+    terminal::{paint::cells, theme::ColourRole},
+};
+
+/// With fewer columns than this for each wire, the wires would run together.
+const COLUMNS_PER_WIRE: usize = 3;
+
+/// Returns the partitions that have begun.
+pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
+    let cuts = scene.chart.cuts.iter();
+    cuts.filter(move |cut| scene.has_happened(cut.from))
+}
+
+pub(super) fn cut_columns(scene: Scene<'_>, cut: &Cut) -> RangeInclusive<u16> {
+    let end = cut.to.filter(|to| scene.has_happened(*to));
+    scene.layout.x(cut.from.at)..=scene.layout.x(end.unwrap_or(scene.end).at)
+}
+
+/// Returns the lanes that have the partition right below them.
+fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
+    let rows = &scene.layout.rows;
+    match cut.shape {
+        PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
+            let lanes = rows.lane_of(from).zip(rows.lane_of(to));
+            lanes.map(|(from, to)| from.min(to)).into_iter().collect()
+        }
+        PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
+            let node = |lane: usize| rows.lanes[lane].nodes[0];
+            let uppers = 0..rows.lanes.len().saturating_sub(1);
+            let is_cut = |upper: &usize| cut.shape.blocks(node(*upper), node(upper + 1));
+            uppers.filter(is_cut).collect()
+        }
+    }
+}
+
+pub(super) fn draw_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    let style = scene.styles.style(ColourRole::Trouble);
+    for cut in cuts(scene) {
+        for upper in lanes_above(scene, cut) {
+            let row = scene.layout.rows.wall_row(upper);
+            grid.wall(cut_columns(scene, cut), row, style);
+        }
+    }
+}
+
+/// Names each partition where its line is free, as far to the right as possible.
+pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    let name = |node: NodeId| scene.snapshot.replica_name(node);
+    for cut in cuts(scene) {
+        let text = match cut.shape {
+            PartitionShape::Link(from, to) => format!(" {} ↔ {} cut ", name(from), name(to)),
+            PartitionShape::OneWay { from, to } => format!(" {} → {} cut ", name(from), name(to)),
+            PartitionShape::Groups(_) | PartitionShape::Isolate(_) => " partition ".to_owned(),
+        };
+        let (first, last) = cut_columns(scene, cut).into_inner();
+        for upper in lanes_above(scene, cut) {
+            let row = scene.layout.rows.wall_row(upper);
+            for text in [text.as_str(), " cut "] {
+                let label = Line::from(scene.styles.span(text, ColourRole::Trouble));
+                let width = cells(label.width());
+                let is_free = |x: &u16| grid.all(*x..x + width, row, |it| it == Content::Wall);
+                if let Some(x) = (first + 1..last.saturating_sub(width)).rfind(is_free) {
+                    grid.text(x, row, &label);
+                    break;
+                }
+            }
+        }
+    }
+}
+
+/// Draws the wires unless there are too many. Of two wires that would overlap, the first is drawn.
+pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
+    let Some(ended) = &scene.chart.wires else {
+        return;
+    };
+    let is_shown = |wire: &&Wire| {
+        let is_hidden = scene.hidden == Some(wire.to) || scene.hidden == Some(wire.from);
+        scene.has_happened(wire.sent) && !is_hidden
+    };
+    let all = ended.iter().chain(&scene.chart.in_flight);
+    let wires: Vec<&Wire> = all.filter(is_shown).collect();
+    if wires.len() * COLUMNS_PER_WIRE > usize::from(scene.layout.area.width) {
+        return;
+    }
+    for wire in wires {
+        if let Some(route) = Route::of(scene, wire) {
+            route.draw(grid);
+        }
+    }
+}
+
+/// The way of one wire: along its first column to a track, along the track, and on to its tip.
+struct Route {
+    first_column: u16,
+    last_column: u16,
+    /// The rows from the sender's ribbon to the tip, without the ribbon.
+    rows: Vec<u16>,
+    /// The indexes in `rows` of the possible tracks, the best first.
+    tracks: Vec<usize>,
+    /// The sides of a cell towards the sender, and towards the receiver.
+    back: u8,
+    ahead: u8,
+    style: Style,
+    /// `None` for a message in flight.
+    tip: Option<(&'static str, Style)>,
+}
+
+impl Route {
+    fn of(scene: Scene<'_>, wire: &Wire) -> Option<Self> {
+        let layout = scene.layout;
+        let from = layout.rows.lane_of(wire.from)?;
+        let to = layout.rows.lane_of(wire.to)?;
+        let (sender, receiver) = (&layout.rows.lanes[from].rows, &layout.rows.lanes[to].rows);
+        let is_downward = from < to;
+        let mut rows: Vec<u16> = if is_downward {
+            (sender.end..receiver.start).collect()
+        } else {
+            (receiver.end..sender.start).rev().collect()
+        };
+
+        let end = wire.end.filter(|end| scene.has_happened(end.at));
+        let dropped = end.and_then(|end| end.dropped);
+        if let Some(DropReason::Partition(id)) = dropped
+            && let Some(cut) = cuts(scene).find(|cut| cut.id == id)
+        {
+            let uppers = lanes_above(scene, cut).into_iter();
+            let walls: Vec<u16> = uppers.map(|it| layout.rows.wall_row(it)).collect();
+            if let Some(index) = rows.iter().position(|row| walls.contains(row)) {
+                rows.truncate(index + 1);
+            }
+        }
+        let tip_index = rows.len().checked_sub(1)?;
+        let is_in_last_gap = |index: &usize| !layout.rows.is_ribbon(rows[*index]);
+        let mut tracks: Vec<usize> = (0..tip_index).rev().take_while(is_in_last_gap).collect();
+        tracks.push(tip_index);
+
+        let is_faded = match end {
+            Some(end) if scene.causes.is_some() => {
+                dropped.is_some() || scene.is_faded(wire.to, end.at)
+            }
+            None if scene.causes.is_some() => true,
+            _ => scene.is_faded(wire.from, wire.sent),
+        };
+        let style = if is_faded {
+            scene.styles.style(ColourRole::Border)
+        } else {
+            scene.styles.ink(&wire.version.value.to_string())
+        };
+        let tip = end.map(|_| match (dropped, is_downward) {
+            (Some(_), _) => ("×", scene.styles.style(ColourRole::Trouble)),
+            (None, true) => ("▼", style),
+            (None, false) => ("▲", style),
+        });
+        let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
+        Some(Self {
+            first_column: layout.x(wire.sent.at),
+            last_column: layout.x(end.map_or(scene.end.at, |end| end.at.at)),
+            rows,
+            tracks,
+            back,
+            ahead,
+            style,
+            tip,
+        })
+    }
+
+    fn draw(&self, grid: &mut Grid<'_>) {
+        let (first, last) = (self.first_column, self.last_column);
+        let is_passable = |content| match content {
+            Content::Free => true,
+            Content::Lines(sides) => sides & (LEFT | RIGHT) == 0,
+            Content::Wall | Content::Solid => false,
+        };
+        let is_free = |track: &&usize| grid.all(first + 1..last, self.rows[**track], is_passable);
+        let tip_index = self.rows.len() - 1;
+        if let Some(&track) = self.tracks.iter().find(is_free) {
+            self.draw_line(track, grid);
+        } else if !matches!(self.tip, Some(("×", _))) {
+            return;
+        }
+        if let Some((symbol, style)) = self.tip {
+            let at = Position::new(last, self.rows[tip_index]);
+            grid.put(at, symbol, style, Content::Solid);
+        }
+    }
+
+    fn draw_line(&self, track: usize, grid: &mut Grid<'_>) {
+        let (first, last) = (self.first_column, self.last_column);
+        let track_row = self.rows[track];
+        for row in &self.rows[..track] {
+            grid.join(first, *row, UP | DOWN, self.style);
+        }
+        if first < last {
+            grid.join(first, track_row, self.back | RIGHT, self.style);
+        }
+        for x in first + 1..last {
+            grid.join(x, track_row, LEFT | RIGHT, self.style);
+        }
+        if self.tip.is_none() {
+            let at = Position::new(last, track_row);
+            return grid.put(at, "►", self.style, Content::Solid);
+        }
+        let entry = if first < last { LEFT } else { self.back };
+        grid.join(last, track_row, entry | self.ahead, self.style);
+        for row in &self.rows[track + 1..] {
+            grid.join(last, *row, UP | DOWN, self.style);
+        }
+    }
+}

@@ -1,0 +1,325 @@
+//! The ribbons: their colours are true, they keep secrets, and they lead through time.
+
+use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
+
+use super::stage::{Stage, rows};
+use crate::{
+    action::NodeStatus,
+    base::SimTime,
+    lab::{self, Snapshot, Timeline, paused_snapshot},
+    scenario::Scenario,
+    terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
+    tui::{
+        ribbons::{Ribbons, RibbonsLayout},
+        ui::{Ui, View},
+    },
+};
+
+fn layout(stage: &Stage) -> RibbonsLayout {
+    stage.ui.frame.ribbons.clone().expect("ribbons")
+}
+
+fn mouse(stage: &mut Stage, kind: MouseEventKind, column: u16, row: u16) {
+    let modifiers = KeyModifiers::NONE;
+    let event = MouseEvent {
+        kind,
+        column,
+        row,
+        modifiers,
+    };
+    let snapshot = stage.snapshot();
+    let effects = stage.ui.on_mouse(event, &snapshot);
+    stage.obey(effects);
+}
+
+fn assert_shows(stage: &mut Stage, words: &[&str]) {
+    let text = stage.text(80, 24);
+    for word in words {
+        assert!(text.contains(word), "no {word} in\n{text}");
+    }
+}
+
+fn render(ui: &Ui, snapshot: &Snapshot, area: Rect) -> (Buffer, Option<RibbonsLayout>) {
+    let mut buffer = Buffer::empty(area);
+    let mut layout = None;
+    Ribbons::new(snapshot, ui.styles()).render(area, &mut buffer, &mut layout);
+    (buffer, layout)
+}
+
+/// Compares each column with a plain replay up to the column's last instant.
+fn assert_true_colours(name: &str, line: &Timeline) -> usize {
+    let key = line.simulation().scenario().focus;
+    let snapshot = paused_snapshot(line, key, None);
+    let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
+    ui.assign_colours(&snapshot);
+    let (buffer, layout) = render(&ui, &snapshot, Rect::new(0, 0, 100, 40));
+    let layout = layout.expect("ribbons");
+    let is_thinned = snapshot.chart().marks.is_none();
+    let mut replay = line.restarted();
+    let mut compared = 0;
+    for column in 0..=layout.axis.column(line.end().at) {
+        let last = SimTime(layout.axis.period(column).end.0.saturating_sub(1));
+        let until = crate::base::RunPosition::end_of_instant(last);
+        replay.replay_to(
+            line,
+            if last < line.end().at {
+                until
+            } else {
+                line.end()
+            },
+        );
+        if is_thinned && last < line.end().at {
+            continue;
+        }
+        for lane in &layout.rows.lanes {
+            let [node] = lane.nodes[..] else { continue };
+            let cell = &buffer[(layout.area.x + column, lane.rows.start)];
+            let simulation = replay.simulation();
+            let expected = match simulation.held(node, key).versions() {
+                _ if simulation.status(node) == NodeStatus::Crashed => None,
+                [version] => ui.styles().fill(&version.value.to_string()).bg,
+                _ => continue,
+            };
+            assert_eq!(
+                cell.bg,
+                expected.unwrap_or_default(),
+                "{name}: {node:?} at {last}"
+            );
+            compared += 1;
+        }
+    }
+    compared
+}
+
+#[test]
+fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
+    let mut compared = 0;
+    for (name, _) in crate::scenario::builtin::builtin_presets() {
+        let scenario = std::sync::Arc::new(Scenario::find(name).expect("built in"));
+        let report = lab::run(&scenario, scenario.seed, |_, _| {});
+        compared += assert_true_colours(name, &report.timeline);
+    }
+    assert!(compared > 5_000, "{compared}");
+}
+
+#[test]
+fn a_stale_read_is_told_by_marks_a_wire_and_a_note() {
+    let mut stage = Stage::after(3, "|w|2r⇥");
+    let words = [
+        "blue v1",
+        "green v2",
+        "wrote",
+        "read, STALE",
+        "►",
+        "have differed for 1 s",
+        "now",
+    ];
+    assert_shows(&mut stage, &words);
+}
+
+#[test]
+fn a_partition_sorts_the_ribbons_and_stops_wires_and_a_lost_write_is_marked() {
+    let mut stage = Stage::after(3, "2p|w|1w|||· ⇥");
+    assert_shows(&mut stage, &["━", " partition ", "×"]);
+    let order: Vec<usize> = layout(&stage)
+        .rows
+        .lanes
+        .iter()
+        .map(|it| it.nodes[0].index())
+        .collect();
+    assert_eq!(order, [0, 2, 1]);
+    stage.keys("Pg||||||||");
+    assert_shows(&mut stage, &["LOST"]);
+}
+
+#[test]
+fn crashes_and_freezes_are_named() {
+    let mut stage = Stage::after(3, "|2c3:freeze⏎||· ⇥");
+    assert_shows(&mut stage, &["× down", "frozen"]);
+}
+
+#[test]
+fn ribbons_stand_under_the_cards_only_on_a_tall_screen() {
+    let mut stage = Stage::after(3, "w|");
+    stage.text(80, 24);
+    assert_eq!(stage.ui.frame.ribbons, None);
+    stage.text(120, 36);
+    assert!(layout(&stage).area.y >= stage.ui.frame.cards[0].bottom());
+}
+
+#[test]
+fn many_replicas_are_grouped_and_no_size_panics() {
+    for (replicas, keys) in [
+        (1, "w|"),
+        (3, "2p|w|1w|||P|||3c|"),
+        (12, "2pw||3r"),
+        (200, "w|||"),
+    ] {
+        let stage = Stage::after(replicas, keys);
+        let snapshot = stage.snapshot();
+        for width in [0, 1, 5, 16, 17, 18, 25, 40, 81] {
+            for height in 0..30 {
+                let (_, layout) = render(&stage.ui, &snapshot, Rect::new(3, 2, width, height));
+                let Some(layout) = layout else {
+                    assert!(width < 25 || height < 3);
+                    continue;
+                };
+                let shown: usize = layout.rows.lanes.iter().map(|it| it.nodes.len()).sum();
+                assert_eq!(shown, replicas);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_click_goes_to_an_anomaly_exactly_and_a_drag_never_beyond_the_end() {
+    let mut stage = Stage::after(3, "||w|2r |p||:mark⏎ ⇥");
+    let anomaly = stage
+        .snapshot()
+        .run
+        .known_anomalies()
+        .positions()
+        .next()
+        .expect("one");
+    let end = stage.snapshot().end;
+    assert_shows(&mut stage, &["─1"]);
+    let ribbons = layout(&stage);
+    let row = ribbons.rows.lanes[0].rows.start;
+    let left = MouseButton::Left;
+    mouse(
+        &mut stage,
+        MouseEventKind::Down(left),
+        ribbons.x(anomaly.at),
+        row,
+    );
+    assert_eq!(stage.snapshot().view.position, anomaly);
+    assert_eq!(stage.ui.selection.replica, ribbons.rows.lanes[0].nodes[0]);
+    assert_shows(&mut stage, &["▲ 3 s", "partition"]);
+    assert_eq!(layout(&stage), ribbons, "travel moves no column");
+    mouse(&mut stage, MouseEventKind::Drag(left), 0, 0);
+    assert_eq!(stage.snapshot().view.position.at, SimTime::ZERO);
+    mouse(&mut stage, MouseEventKind::Drag(left), 79, 0);
+    assert_eq!(stage.snapshot().view.position, end);
+
+    mouse(
+        &mut stage,
+        MouseEventKind::Down(left),
+        ribbons.x(anomaly.at),
+        row,
+    );
+    stage.keys("w");
+    assert_shows(&mut stage, &["╲"]);
+    assert!(
+        !stage.text(80, 24).contains('━'),
+        "the partition is on the old branch"
+    );
+}
+
+#[test]
+fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
+    let mut stage = Stage::after(3, "|w|||· ⇥");
+    stage.theme(ThemeKind::Dark, ColourDepth::True);
+    let mut visited = Vec::new();
+    for code in [KeyCode::Left, KeyCode::Left, KeyCode::Left, KeyCode::Right] {
+        stage.code(code);
+        visited.push((
+            stage.snapshot().view.position.at.0 / 1_000_000_000,
+            stage.ui.selection.replica.index(),
+        ));
+    }
+    assert_eq!(visited[2], (1, 0), "the write");
+    assert_eq!(visited[0].0, 3);
+    assert_eq!(visited[1], visited[3]);
+
+    let before = stage.buffer(80, 24);
+    stage.keys("⏎");
+    assert_shows(&mut stage, &["what may have caused the event"]);
+    let after = stage.buffer(80, 24);
+    let ribbons = layout(&stage);
+    let is_bright = |node: usize, second: u64| {
+        let x = ribbons.x(SimTime(second * 1_000_000_000)) - 1;
+        let y = ribbons.rows.lanes[node].rows.start;
+        let bright = before.content.iter().any(|cell| {
+            cell.bg == after[(x, y)].bg && cell.modifier.contains(ratatui::style::Modifier::BOLD)
+        });
+        assert_ne!(after[(x, y)].bg, ratatui::style::Color::Reset);
+        bright
+    };
+    assert!(is_bright(0, 1) && is_bright(visited[3].1, 3));
+    assert!(!is_bright(0, 3), "what the sender did later is no cause");
+}
+
+#[test]
+fn an_open_question_hides_its_replica_and_the_verdicts() {
+    let mut questions = 0;
+    let mut stage = Stage::new(Scenario::find("lesson-lag").expect("built in"));
+    for _ in 0..30 {
+        stage.keys("n");
+        stage.wait_for_script();
+        let snapshot = stage.snapshot();
+        let Some(hidden) = snapshot.hidden_replica() else {
+            continue;
+        };
+        questions += 1;
+        let (buffer, layout) = render(&stage.ui, &snapshot, Rect::new(0, 0, 80, 12));
+        let text = rows(&buffer);
+        let lanes = layout.expect("ribbons").rows.lanes;
+        let lane = lanes
+            .iter()
+            .find(|it| it.nodes == [hidden])
+            .expect("its ribbon");
+        let ribbon = &text[usize::from(lane.rows.start)];
+        assert!(ribbon.ends_with('?'), "{ribbon}");
+        let text = text.join("\n");
+        assert!(
+            !text.contains("STALE") && !text.contains("differed"),
+            "{text}"
+        );
+    }
+    assert!(questions > 0);
+}
+
+#[test]
+fn under_load_a_frame_changes_only_the_newest_columns() {
+    let preset = "{title: Busy, cluster: {replicas: 5}, network: {latency: 400ms}, workload: {rate: 200/s, reads: 50%, keys: 3}}";
+    let scenario = Scenario::from_text("busy.yaml", preset.as_bytes()).expect("a preset");
+    let mut line = Timeline::new(std::sync::Arc::new(scenario), crate::base::Seed(1));
+    let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
+    let mut series = lab::SnapshotSeries::default();
+    let mut last: Option<Buffer> = None;
+    let mut changed = 0;
+    for frame in 0..100 {
+        line.advance_to(SimTime(10_100_000_000 + frame * 15_000_000));
+        let snapshot = series.take(&line, crate::base::KeyId(0));
+        ui.assign_colours(&snapshot);
+        let (buffer, _) = render(&ui, &snapshot, Rect::new(0, 0, 194, 20));
+        changed += last.map_or(0, |last| last.diff(&buffer).len());
+        last = Some(buffer);
+    }
+    assert!(changed < 100 * 20, "{changed} cells");
+    let text = rows(&last.expect("a frame")).join("\n");
+    assert!(!text.contains(['▼', '╰']), "{text}");
+}
+
+#[test]
+fn the_events_tab_lists_the_oldest_first_and_enter_goes_to_the_chosen_one() {
+    let mut stage = Stage::after(3, "|w|2r ||· ⇥⇥");
+    assert_eq!(stage.ui.view, View::Events);
+    let text = stage.text(80, 24);
+    let line = |words: &str| text.lines().position(|it| it.contains(words));
+    let write = line("wrote  green v2").unwrap_or_else(|| panic!("{text}"));
+    assert!(Some(write) < line("read  blue v1  STALE"), "{text}");
+    assert!(
+        text.lines()
+            .nth(write)
+            .is_some_and(|it| it.contains("ams") && it.ends_with(" w"))
+    );
+    for _ in 0..10 {
+        stage.code(KeyCode::Up);
+    }
+    stage.code(KeyCode::Down);
+    stage.keys("⏎");
+    assert_eq!(stage.snapshot().view.position.at, SimTime(2_000_000_000));
+    assert_eq!(stage.ui.selection.replica.index(), 1);
+}

@@ -1,0 +1,129 @@
+//! The keys of the Timeline tab, and travel in time by a click on the ribbons.
+
+use ratatui::layout::Position;
+
+use crate::{
+    base::{RunPosition, SimTime},
+    lab::{LaboratoryRequest, Snapshot, chart::ChartEvent},
+    tui::{
+        registry::Action,
+        ui::{Effect, Ui},
+    },
+};
+
+use super::definition::ViewDefinition;
+
+pub(super) const VIEW: ViewDefinition = ViewDefinition {
+    on_action: Ui::on_timeline_action,
+    ..ViewDefinition::DEFAULT
+};
+
+impl Ui {
+    fn on_timeline_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+        let state = &mut self.views.timeline;
+        match action {
+            Action::Inspect if state.shows_causes => state.shows_causes = false,
+            Action::Close if state.shows_causes => state.shows_causes = false,
+            Action::Inspect => {
+                state.shows_causes = true;
+                if snapshot.is_running() {
+                    return Some(vec![Effect::Request(LaboratoryRequest::Pause)]);
+                }
+            }
+            Action::Left => return Some(self.go_to_previous_event(snapshot)),
+            Action::Right => return Some(self.go_to_next_event(snapshot)),
+            Action::Up => self.select_next_ribbon(-1),
+            Action::Down => self.select_next_ribbon(1),
+            _ => return None,
+        }
+        Some(Vec::new())
+    }
+
+    fn go_to_previous_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let now = snapshot.run.position();
+        let chart = snapshot.chart();
+        let is_before = |event: &&ChartEvent| event.at.step <= now.step && event.at != now;
+        match chart.events.iter().rfind(is_before) {
+            Some(event) => self.go_to_event(*event),
+            // The chart of a busy run has forgotten its older events.
+            None if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::StepBack)],
+            None => vec![seek(snapshot.run.beginning())],
+        }
+    }
+
+    fn go_to_next_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let now = snapshot.run.position();
+        let chart = snapshot.chart();
+        match chart.events.iter().position(|it| it.at.step > now.step) {
+            Some(0) if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::Step)],
+            Some(index) => self.go_to_event(chart.events[index]),
+            None if snapshot.is_in_past() => vec![Effect::Request(LaboratoryRequest::ToEnd)],
+            None => self.refuse_action("this is the latest moment; Space lets time go on"),
+        }
+    }
+
+    fn go_to_event(&mut self, event: ChartEvent) -> Vec<Effect> {
+        if let Some(node) = event.node {
+            self.select_replica(node.index());
+        }
+        vec![seek(event.at)]
+    }
+
+    /// Selects the replica whose ribbon is `by` places further down.
+    fn select_next_ribbon(&mut self, by: isize) {
+        let Some(layout) = &self.frame.ribbons else {
+            return;
+        };
+        let lanes = &layout.rows.lanes;
+        let selected = self.selection.replica;
+        let index = lanes.iter().position(|it| it.nodes.contains(&selected));
+        let next = index.map_or(Some(0), |index| index.checked_add_signed(by));
+        if let Some(lane) = next.and_then(|next| lanes.get(next)) {
+            self.select_replica(lane.nodes[0].index());
+        }
+    }
+
+    /// Goes to the time under the mouse, and selects the replica there. Returns `None` outside
+    /// the ribbons.
+    pub(crate) fn click_ribbons(
+        &mut self,
+        at: Position,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
+        let layout = self.frame.ribbons.as_ref()?;
+        if !layout.area.contains(at) {
+            return None;
+        }
+        if let Some(node) = layout.replica_at(at) {
+            self.select_replica(node.index());
+        }
+        self.views.timeline.is_dragging = true;
+        Some(self.drag_playhead(at, snapshot))
+    }
+
+    /// Goes to the column of the mouse: to an anomaly or an event in it, or else to its beginning.
+    pub(crate) fn drag_playhead(&self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
+        let Some(layout) = &self.frame.ribbons else {
+            return Vec::new();
+        };
+        let period = layout.axis.period(at.x.saturating_sub(layout.area.x));
+        let is_inside = |it: &RunPosition| period.contains(&it.at);
+        let anomaly = snapshot.run.known_anomalies().positions().find(is_inside);
+        let chart = snapshot.chart();
+        let event = chart.events.iter().map(|it| it.at).rfind(is_inside);
+        let mut bookmarks = self.marks.iter().map(|mark| mark.at.at);
+        let time: SimTime = bookmarks
+            .find(|at| period.contains(at))
+            .unwrap_or(period.start);
+        let request = match anomaly.or(event) {
+            Some(position) => LaboratoryRequest::Seek(position),
+            None if period.end <= snapshot.end.at => LaboratoryRequest::SeekTime(time),
+            None => LaboratoryRequest::ToEnd,
+        };
+        vec![Effect::Request(request)]
+    }
+}
+
+fn seek(position: RunPosition) -> Effect {
+    Effect::Request(LaboratoryRequest::Seek(position))
+}
