@@ -79,6 +79,8 @@ pub(super) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
             text,
             cause: None,
             value: None,
+            number: None,
+            node: Some(anomaly.node),
         }
     };
     timeline

@@ -34,6 +34,10 @@ pub struct EventLine {
     pub cause: Option<Arc<str>>,
     /// The value it is about, for its colour and shape.
     pub value: Option<String>,
+    /// The version that a read returned. `None` for a counter or a set, and for other events.
+    pub number: Option<u32>,
+    /// The replica at which it happened.
+    pub node: Option<NodeId>,
 }
 
 /// The kind of an event; the screen gives each a glyph and a style.
@@ -92,6 +96,8 @@ impl Narrator<'_> {
             text: String::new(),
             cause,
             value,
+            number: number_read(&fact.kind),
+            node: self.place(&fact.kind),
         })
     }
 
@@ -194,6 +200,14 @@ impl Narrator<'_> {
             }
             Asked { .. } | Sent { .. } | Delivered { .. } | Queued { .. } => return None,
         })
+    }
+
+    /// Returns the replica of an event, or the one that gave an answer.
+    fn place(self, event: &EventKind) -> Option<NodeId> {
+        match event {
+            Answered { op, .. } => Some(self.timeline.ledger().answered(*op)?.node),
+            _ => node_of(event),
+        }
     }
 
     /// The value that a fact is about.
@@ -319,6 +333,16 @@ impl Narrator<'_> {
             CommandSource::Script(line) => Some(format!("line {line}").into()),
             CommandSource::Program => None,
         }
+    }
+}
+
+fn number_read(event: &EventKind) -> Option<u32> {
+    match event {
+        Answered {
+            outcome: OperationOutcome::Found(held),
+            ..
+        } if held.as_crdt().is_none() => Some(held.versions().first()?.number),
+        _ => None,
     }
 }
 

@@ -37,14 +37,17 @@ use crate::{
 use super::{
     caption::{self, Caption},
     cluster::ClusterPicture,
+    event_list::EventList,
     fog::FogPicture,
     header::Header,
     key_line::KeyLine,
+    metrics::Metrics,
+    operations::OperationsTable,
     panels,
     ribbons::{Bookmark, Ribbons},
     tab_bar::TabBar,
     ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
-    views::{self, ComparisonPicture, definition},
+    views::{self, ComparisonPicture},
 };
 
 /// A terminal needs one of these sizes: wide and low, or narrow and tall as a phone.
@@ -210,9 +213,9 @@ impl Canvas<'_> {
         match view {
             View::Replicas => self.draw_replicas_tab(area),
             View::Timeline => self.draw_ribbons(area),
-            View::Events => self.draw_old_view(View::Events, area),
-            View::Operations => self.draw_old_view(View::Operations, area),
-            View::Metrics => self.draw_old_view(View::Metrics, area),
+            View::Events => self.draw_events(area),
+            View::Operations => self.draw_operations(area),
+            View::Metrics => self.draw_metrics(area),
         }
     }
 
@@ -249,6 +252,36 @@ impl Canvas<'_> {
         let picture =
             ClusterPicture::new(snapshot, self.ui.styles()).selected(self.ui.selection.replica);
         StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
+    }
+
+    fn draw_events(&mut self, area: Rect) {
+        let list = EventList {
+            snapshot: self.snapshot,
+            styles: self.ui.styles(),
+            chosen: self.ui.views.chosen_event.as_ref(),
+            previous: &self.ui.frame.list,
+        };
+        list.render(area, self.buffer, &mut self.frame.list);
+    }
+
+    fn draw_operations(&mut self, area: Rect) {
+        let view = &self.ui.views.operations;
+        let table = OperationsTable {
+            snapshot: self.snapshot,
+            styles: self.ui.styles(),
+            state: &view.table,
+            is_explaining: view.is_explaining,
+            previous: &self.ui.frame.list,
+        };
+        table.render(area, self.buffer, &mut self.frame.list);
+    }
+
+    fn draw_metrics(&mut self, area: Rect) {
+        let metrics = Metrics {
+            snapshot: self.snapshot,
+            styles: self.ui.styles(),
+        };
+        metrics.render(area, self.buffer);
     }
 
     /// Draws the ribbons. Only their own tab has room for causes and for the luck curve.
@@ -445,10 +478,6 @@ impl Canvas<'_> {
         let [rest, area] = Layout::vertical([Fill(1), Length(notice.height())]).areas(body);
         notice.render(area, self.buffer);
         rest
-    }
-
-    fn draw_old_view(&mut self, view: View, area: Rect) {
-        self.draw_old_definition(definition(view), area);
     }
 
     fn draw_old_definition(&mut self, view: &views::ViewDefinition, area: Rect) {

@@ -3,7 +3,6 @@
 mod cures;
 mod details;
 mod explanation;
-mod footer;
 mod help;
 mod list;
 mod parts;
@@ -16,7 +15,6 @@ mod watch_notice;
 pub(super) use cures::CuresPage;
 pub(super) use details::DetailsPanel;
 pub(super) use explanation::WhyPanel;
-pub(super) use footer::{draw_events, event_glyph, events_title};
 pub(super) use help::HelpPage;
 pub(super) use list::ListPanel;
 pub(super) use prompt::PromptPanel;

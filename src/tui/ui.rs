@@ -104,8 +104,6 @@ pub struct Ui {
     pub(crate) side_panel: SidePanel,
     pub(crate) settings: SettingsState,
     pub(crate) explanation: ExplanationPanel,
-    /// How far the event list is scrolled back.
-    pub(crate) scroll: usize,
     pub(crate) fog: FogMode,
     pub(crate) marks: Vec<TimelineMark>,
     pub(crate) question: QuestionPanel,
@@ -294,11 +292,6 @@ impl Ui {
         self.explanation.restart();
         self.selection.replica = NodeId::at(index);
         Vec::new()
-    }
-
-    pub(crate) fn scroll_events(&mut self, by: isize, snapshot: &Snapshot) {
-        let last = snapshot.events.len().saturating_sub(1);
-        self.scroll = self.scroll.saturating_add_signed(by).min(last);
     }
 
     pub(crate) fn toggle_side_panel(&mut self, panel: SidePanel) -> Vec<Effect> {

@@ -5,7 +5,6 @@ mod compare;
 mod definition;
 mod events;
 mod join;
-mod metrics;
 mod operations;
 mod states;
 mod table;
@@ -25,7 +24,7 @@ pub(super) fn definition(view: View) -> &'static ViewDefinition {
         View::Timeline => &timeline::VIEW,
         View::Events => &events::VIEW,
         View::Operations => &operations::VIEW,
-        View::Metrics => &metrics::VIEW,
+        View::Metrics => &ViewDefinition::DEFAULT,
     }
 }
 

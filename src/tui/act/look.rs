@@ -47,7 +47,7 @@ impl Ui {
         self.view = view;
         self.side_panel = SidePanel::Closed;
         self.views.join.is_open = false;
-        self.scroll = 0;
+        self.views.chosen_event = None;
         Vec::new()
     }
 
@@ -76,7 +76,6 @@ impl Ui {
             Overlay::None if self.side_panel != SidePanel::Closed => {
                 self.side_panel = SidePanel::Closed;
             }
-            Overlay::None if self.scroll > 0 => self.scroll = 0,
             Overlay::None => {
                 self.view = View::Replicas;
                 return self.back_to_question();

@@ -15,7 +15,6 @@ impl Ui {
         }
         self.selection.on_snapshot(snapshot);
         self.status.on_snapshot(snapshot);
-        self.scroll_events(0, snapshot);
         self.refilter(snapshot);
         self.refresh_lists(snapshot);
         self.refresh_cures(snapshot);

@@ -1,24 +1,15 @@
-//! The filter, the selection and the scroll position of the table. The selection is an operation's ID, so it stays when rows
+//! The filter and the selection of the table. The selection is an operation's ID, so it stays when rows
 //! are added or forgotten. A row must match all words of the filter: `client:bob kind:read stale`.
 
 use super::row::{RowSource, TableRow};
-
-/// Rows filtered at a time. Between two batches the screen draws and answers keys.
-pub(crate) const FILTER_BATCH: usize = 20_000;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TableState {
     /// An ID; `None`: always the newest.
     selected: Option<u64>,
-    /// The first row of the last picture.
-    top: usize,
-    /// The number of rows in the last picture; `None` before the first.
-    page: Option<usize>,
     filter_text: String,
-    /// The IDs of the matching rows found so far.
+    /// The IDs of the matching rows.
     matching: Vec<u64>,
-    /// The number of rows filtered so far.
-    scanned: usize,
 }
 
 impl TableState {
@@ -32,31 +23,14 @@ impl TableState {
 
     pub(crate) fn set_filter(&mut self, typed: &str) {
         typed.clone_into(&mut self.filter_text);
-        self.restart_filter();
+        self.matching.clear();
     }
 
-    /// Filters all rows again, because they may have changed.
-    pub(crate) fn restart_filter(&mut self) {
-        (self.scanned, self.matching) = (0, Vec::new());
-    }
-
-    /// Filters up to `limit` more rows. Returns true if there are still more.
-    pub(crate) fn filter_more_rows(&mut self, source: &dyn RowSource, limit: usize) -> bool {
-        if !self.is_filtered() {
-            return false;
-        }
-        let end = source.count().min(self.scanned.saturating_add(limit));
+    /// Filters all rows again, because they or the filter may have changed.
+    pub(crate) fn refilter(&mut self, source: &dyn RowSource) {
         let filter = self.filter_text.to_lowercase();
-        let matching = (self.scanned..end).filter(|index| matches(&filter, &source.row(*index)));
-        self.matching.extend(matching.map(|index| source.id(index)));
-        self.scanned = end;
-        end < source.count()
-    }
-
-    /// The filtered share of all rows in percent; `None` when the filter is done.
-    pub(crate) fn progress(&self, source: &dyn RowSource) -> Option<usize> {
-        let count = source.count();
-        (self.is_filtered() && self.scanned < count).then(|| self.scanned * 100 / count)
+        let matching = (0..source.count()).filter(|index| matches(&filter, &source.row(*index)));
+        self.matching = matching.map(|index| source.id(index)).collect();
     }
 
     /// The number of rows that the filter shows.
@@ -116,35 +90,11 @@ impl TableState {
             .selected_row(source)
             .saturating_add_signed(by)
             .min(last);
-        let is_complete = !self.is_filtered() || self.scanned >= source.count();
-        let index = self
-            .source_index(source, to)
-            .filter(|_| to < last || !is_complete);
-        self.selected = index.map(|index| source.id(index));
-    }
-
-    pub(crate) fn move_pages(&mut self, source: &dyn RowSource, pages: isize) {
-        let page = isize::try_from(self.page.unwrap_or(10).saturating_sub(1).max(1)).unwrap_or(1);
-        self.move_selection(source, page.saturating_mul(pages));
-    }
-
-    /// True if the newest operation is always selected.
-    pub(crate) fn follows_newest(&self) -> bool {
-        self.selected.is_none()
-    }
-
-    /// Scrolls the table. Returns the rows to draw, with the selected one among them, if possible not at the edge.
-    pub(super) fn window(&mut self, source: &dyn RowSource, rows: usize) -> std::ops::Range<usize> {
-        let (count, at) = (self.count(source), self.selected_row(source));
-        self.page = Some(rows);
-        let margin = usize::from(rows > 4);
-        let highest = at.saturating_sub(margin);
-        let lowest = (at + margin + 1).saturating_sub(rows);
-        self.top = self
-            .top
-            .clamp(lowest.min(highest), highest)
-            .min(count.saturating_sub(rows));
-        self.top..count.min(self.top + rows)
+        let index = self.source_index(source, to);
+        self.selected = match index {
+            Some(index) if to < last => Some(source.id(index)),
+            _ => None,
+        };
     }
 }
 
@@ -185,10 +135,7 @@ fn matches(filter: &str, row: &TableRow) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{
-        super::row::{CellStyle, FaultMark, TableColumn},
-        *,
-    };
+    use super::{super::row::CellStyle, *};
     use crate::terminal::theme::ColourRole;
 
     /// Operations named by numbers; each says its name.
@@ -197,9 +144,6 @@ mod tests {
     impl RowSource for Numbers {
         fn count(&self) -> usize {
             self.0.len()
-        }
-        fn columns(&self) -> &[TableColumn] {
-            &[]
         }
         fn row(&self, place: usize) -> TableRow {
             TableRow {
@@ -213,15 +157,6 @@ mod tests {
         fn id(&self, place: usize) -> u64 {
             self.0[place]
         }
-        fn faults(&self, _: u64, _: u64) -> Vec<FaultMark> {
-            Vec::new()
-        }
-        fn end(&self) -> u64 {
-            0
-        }
-        fn time_label(&self, _: u64) -> Option<String> {
-            None
-        }
     }
 
     #[test]
@@ -232,7 +167,7 @@ mod tests {
         let more = Numbers((0..9).collect());
         assert_eq!(browser.selected(&more), Some(8));
         browser.move_selection(&more, -2);
-        assert!(!browser.follows_newest());
+        assert!(browser.selected.is_some());
         let later = Numbers((5..20).collect());
         assert_eq!(browser.selected(&later), Some(1), "6 is still chosen");
         let much_later = Numbers((10..20).collect());
@@ -242,19 +177,17 @@ mod tests {
             "the nearest that is left"
         );
         browser.move_selection(&much_later, 100);
-        assert!(browser.follows_newest());
+        assert!(browser.selected.is_none());
         assert_eq!(browser.selected(&Numbers(Vec::new())), None);
     }
 
     #[test]
-    fn a_filter_is_asked_in_slices_and_gives_way_to_a_choice_that_it_hides() {
+    fn a_filter_gives_way_to_a_choice_that_it_hides() {
         let all = Numbers((0..100).collect());
         let mut browser = TableState::default();
         browser.set_filter("7");
-        assert!(browser.filter_more_rows(&all, 50));
-        assert_eq!((browser.progress(&all), browser.count(&all)), (Some(50), 5));
-        assert!(!browser.filter_more_rows(&all, 50));
-        assert_eq!((browser.progress(&all), browser.count(&all)), (None, 19));
+        browser.refilter(&all);
+        assert_eq!(browser.count(&all), 19);
         browser.select(&all, 71);
         assert_eq!(
             (browser.is_filtered(), browser.selected(&all)),
@@ -265,26 +198,6 @@ mod tests {
             (browser.is_filtered(), browser.selected(&all)),
             (false, Some(50))
         );
-    }
-
-    #[test]
-    fn the_chosen_one_is_always_on_the_page() {
-        for count in [0, 1, 5, 200] {
-            let all = Numbers((0..count).collect());
-            for rows in [0, 1, 2, 5, 30, 500] {
-                let mut browser = TableState::default();
-                for by in [0, -3, 1, -100, 7, 1_000, -1, isize::MIN, isize::MAX] {
-                    browser.move_selection(&all, by);
-                    let window = browser.window(&all, rows);
-                    assert!(window.len() <= rows);
-                    let at = browser.selected_row(&all);
-                    assert!(
-                        count == 0 || rows == 0 || window.contains(&at),
-                        "{at} in {window:?} of {count}"
-                    );
-                }
-            }
-        }
     }
 
     fn row() -> TableRow {

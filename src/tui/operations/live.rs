@@ -4,28 +4,25 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    action::Command,
-    base::SimTime,
+    action::NodeStatus,
     check::{
         WriteOutcome, history,
         run_history::{Fault, FaultKind, RunOperation, Standing, Wrongs},
     },
+    data::{Value, Version},
     lab::{Snapshot, TimePrecision},
     sentences::{
         anomaly_text, answer_text, guarantee_abbreviation, outcome_text, request_text,
         standing_text, write_outcome_text,
     },
     sim::OperationOutcome,
-    terminal::paint::{
-        ColourRole::{self, Dim, Error, Fresh, Lost, Stale, Text},
-        cells,
+    terminal::{
+        paint::cells,
+        theme::ColourRole::{self, Dim, Text, Trouble},
     },
-    tui::outage_label,
 };
 
-use super::row::{
-    CellStyle, FaultMark, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow, truncated,
-};
+use super::row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated};
 
 /// Borrowed for one picture or one key.
 pub(crate) struct RunRows<'a> {
@@ -63,10 +60,10 @@ impl<'a> RunRows<'a> {
             TableColumn::new("asked", time, time, 0),
             TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
             TableColumn::new("key", key.min(6), key.min(20), 3),
-            TableColumn::new("operation", 14, 34, 0),
+            TableColumn::new("operation", 17, 28, 0),
             TableColumn::new("level", level.min(5), level, 5),
             TableColumn::new("heard", 5, 5, 4),
-            TableColumn::new("verdict", 16, 34, 0),
+            TableColumn::new("verdict", 15, 30, 0),
         ];
         let wrongs = Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies());
         Self {
@@ -77,12 +74,27 @@ impl<'a> RunRows<'a> {
         }
     }
 
+    pub(super) fn columns(&self) -> &[TableColumn] {
+        &self.columns
+    }
+
+    /// Returns the times at which a partition began or a replica failed.
+    pub(super) fn fault_times(&self) -> Vec<u64> {
+        let is_fault = |fault: &&Fault| match &fault.kind {
+            FaultKind::Partition { .. } => true,
+            FaultKind::Node { fault, .. } => fault.info().status_after != NodeStatus::Up,
+            FaultKind::Healed { .. } | FaultKind::Turned(_) => false,
+        };
+        let faults = self.snapshot.operations.faults.iter().filter(is_fault);
+        faults.map(|fault| fault.at.at.at.0).collect()
+    }
+
     pub(crate) fn operation(&self, index: usize) -> Option<&'a RunOperation> {
         self.snapshot.operations.operations.get(index)
     }
 
     /// The verdict in a few words, and how it looks.
-    fn verdict(&self, operation: &RunOperation) -> (String, ColourRole, RowMark) {
+    fn verdict(&self, operation: &RunOperation) -> (String, ColourRole) {
         // A verdict would answer the question to the class.
         if self.snapshot.has_question()
             && operation
@@ -90,7 +102,7 @@ impl<'a> RunRows<'a> {
                 .as_ref()
                 .is_some_and(OperationOutcome::is_ok)
         {
-            return ("OK".into(), Dim, RowMark::Nothing);
+            return ("OK".into(), Dim);
         }
         if self.wrongs.lost(operation.op) {
             let how = match self.snapshot.write_outcomes.get(&operation.op) {
@@ -98,7 +110,7 @@ impl<'a> RunRows<'a> {
                 Some(WriteOutcome::Overwritten) => "LOST: overwritten",
                 _ => "LOST",
             };
-            return (how.into(), Lost, RowMark::Violation);
+            return (how.into(), Trouble);
         }
         let broken: Vec<&str> = self
             .wrongs
@@ -122,32 +134,23 @@ impl<'a> RunRows<'a> {
         let label = label.unwrap_or_default();
         match operation.standing() {
             Standing::Stale(staleness) => {
-                let returned = operation.returned.unwrap_or(operation.invoked).at.at;
-                let stale = format!(
-                    "STALE -{} {}",
-                    staleness.versions,
-                    returned.since(staleness.since)
-                );
+                let stale = format!("STALE, {} behind", staleness.versions);
                 if broken.is_empty() {
-                    (stale, Stale, RowMark::Stale)
+                    (stale, Trouble)
                 } else {
-                    (format!("{stale} {broken}"), Error, RowMark::Violation)
+                    (format!("{stale}; {broken}"), Trouble)
                 }
             }
-            _ if !broken.is_empty() => (broken, Error, RowMark::Violation),
-            Standing::Fresh => ("fresh".into(), Fresh, RowMark::Nothing),
+            _ if !broken.is_empty() => (broken, Trouble),
+            Standing::Fresh => ("fresh".into(), Text),
             Standing::Acknowledged => match self.snapshot.write_outcomes.get(&operation.op) {
-                Some(WriteOutcome::Overwritten) => ("overwritten".into(), Lost, RowMark::Nothing),
-                Some(outcome) => (
-                    outcome.name().into(),
-                    write_outcome_role(*outcome),
-                    RowMark::Nothing,
-                ),
-                None => ("acknowledged".into(), Dim, RowMark::Nothing),
+                Some(WriteOutcome::Overwritten) => ("overwritten".into(), Trouble),
+                Some(outcome) => (outcome.name().into(), write_outcome_role(*outcome)),
+                None => ("acknowledged".into(), Dim),
             },
-            Standing::Waiting => ("waiting".into(), ColourRole::Message, RowMark::Nothing),
-            Standing::Refused => (format!("refused: {label}"), Error, RowMark::Failed),
-            Standing::Unknown => (format!("unknown: {label}"), Stale, RowMark::Failed),
+            Standing::Waiting => ("waiting".into(), Text),
+            Standing::Refused => (format!("refused: {label}"), Trouble),
+            Standing::Unknown => (format!("unknown: {label}"), Trouble),
         }
     }
 }
@@ -157,16 +160,12 @@ impl RowSource for RunRows<'_> {
         self.snapshot.operations.operations.len()
     }
 
-    fn columns(&self) -> &[TableColumn] {
-        &self.columns
-    }
-
     fn row(&self, index: usize) -> TableRow {
         let plain = |text: String, role| -> TableCell { vec![(text, CellStyle::Plain(role))] };
         let Some(operation) = self.operation(index) else {
             return TableRow::default();
         };
-        let (verdict, role, mark) = self.verdict(operation);
+        let (verdict, role) = self.verdict(operation);
         let mut what = plain(format!("{} ", operation.act.verb()), Text);
         if let Some(OperationOutcome::Found(held)) = &operation.answer {
             let nothing = if held.versions().is_empty() {
@@ -174,23 +173,25 @@ impl RowSource for RunRows<'_> {
             } else {
                 ""
             };
-            what.push((format!("→ {nothing}"), CellStyle::Plain(Dim)));
-            for (index, version) in held.versions().iter().take(4).enumerate() {
-                what.extend((index > 0).then(|| (" + ".into(), CellStyle::Plain(Text))));
-                what.push((truncated(&version.value), CellStyle::Value));
+            what.push((nothing.to_owned(), CellStyle::Plain(Dim)));
+            for version in held.versions().iter().take(4) {
+                what.push(chip(version, held.as_crdt().is_none()));
             }
-        } else {
-            what.extend(
-                operation
-                    .act
-                    .argument()
-                    .map(|value| (truncated(&value), CellStyle::Value)),
-            );
-            what.extend(
-                operation
-                    .write()
-                    .map(|write| (format!(" {write}"), CellStyle::Plain(Dim))),
-            );
+        } else if let Some(accepted) = &operation.accepted {
+            match (&accepted.version.value, operation.act.argument()) {
+                (Value::Update(_) | Value::Tombstone, argument) => {
+                    let argument = argument.map(|it| format!("{} ", truncated(&it)));
+                    let text = format!(
+                        "{}v{}",
+                        argument.unwrap_or_default(),
+                        accepted.version.number
+                    );
+                    what.extend(plain(text, Text));
+                }
+                _ => what.push(chip(&accepted.version, true)),
+            }
+        } else if let Some(argument) = operation.act.argument() {
+            what.extend(plain(truncated(&argument), Text));
         }
         let outcome = match operation.outcome() {
             history::HistoryOutcome::Ok => "ok",
@@ -224,7 +225,11 @@ impl RowSource for RunRows<'_> {
                 from: operation.invoked.at.at.0,
                 to: operation.returned.map(|it| it.at.at.0),
             },
-            mark,
+            is_anomaly: role == Trouble
+                && operation
+                    .answer
+                    .as_ref()
+                    .is_some_and(OperationOutcome::is_ok),
         }
     }
 
@@ -232,47 +237,26 @@ impl RowSource for RunRows<'_> {
         self.operation(index)
             .map_or(u64::MAX, |operation| u64::from(operation.op.0))
     }
-
-    fn faults(&self, from: u64, to: u64) -> Vec<FaultMark> {
-        let inside = self.snapshot.operations.faults.iter();
-        let inside = inside.filter(|fault| (from..=to).contains(&fault.at.at.at.0));
-        let mark = |fault: &Fault| {
-            Some(FaultMark {
-                at: fault.at.at.at.0,
-                role: fault_role(&fault.kind)?,
-            })
-        };
-        inside.filter_map(mark).collect()
-    }
-
-    fn end(&self) -> u64 {
-        self.snapshot.view.position.at.0
-    }
-
-    fn time_label(&self, at: u64) -> Option<String> {
-        Some(SimTime(at).to_string())
-    }
 }
 
-/// The mark of a fault; a knob that was turned is none.
-fn fault_role(kind: &FaultKind) -> Option<ColourRole> {
-    match kind {
-        FaultKind::Partition { .. } => Some(ColourRole::Partition),
-        FaultKind::Healed { .. } => Some(ColourRole::Converged),
-        FaultKind::Node { fault, .. } => Some(outage_label::role(fault.info().status_after)),
-        FaultKind::Turned(command) => {
-            matches!(**command, Command::Skew { .. }).then_some(ColourRole::Advice)
-        }
+/// A counter or a set is the sum of many writes, so its chip has no version.
+fn chip(version: &Version, has_number: bool) -> (String, CellStyle) {
+    let mut label = truncated(&version.value);
+    if has_number {
+        label = format!("{label} v{}", version.number);
     }
+    (label, CellStyle::Value(version.value.to_string()))
 }
 
 /// The colour of what became of an acknowledged write.
 fn write_outcome_role(outcome: WriteOutcome) -> ColourRole {
     match outcome {
-        WriteOutcome::Visible => Fresh,
-        WriteOutcome::Stranded => Stale,
+        WriteOutcome::Visible => Text,
         WriteOutcome::Superseded => Dim,
-        WriteOutcome::Overwritten | WriteOutcome::RolledBack | WriteOutcome::Lost => Lost,
+        WriteOutcome::Stranded
+        | WriteOutcome::Overwritten
+        | WriteOutcome::RolledBack
+        | WriteOutcome::Lost => Trouble,
     }
 }
 
@@ -288,9 +272,10 @@ impl RunRows<'_> {
             (answer_text(operation, names), Text),
         ];
         let role = match operation.standing() {
-            Standing::Stale(_) | Standing::Unknown => Stale,
-            Standing::Fresh => Fresh,
-            Standing::Refused | Standing::Acknowledged | Standing::Waiting => Text,
+            Standing::Stale(_) | Standing::Unknown => Trouble,
+            Standing::Fresh | Standing::Refused | Standing::Acknowledged | Standing::Waiting => {
+                Text
+            }
         };
         lines.extend(
             standing_text(operation, |write| self.snapshot.version_text(write))
@@ -307,7 +292,7 @@ impl RunRows<'_> {
             self.wrongs
                 .by(operation.op)
                 .iter()
-                .map(|anomaly| (anomaly_text(anomaly), Error)),
+                .map(|anomaly| (anomaly_text(anomaly), Trouble)),
         );
         lines
     }

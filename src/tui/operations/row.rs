@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write as _};
 
-use crate::terminal::paint::ColourRole;
+use crate::terminal::theme::ColourRole;
 
 /// Longer texts are cut. A huge value in a hostile file must not delay the picture.
 const MAX_CHARS: usize = 120;
@@ -10,17 +10,10 @@ const MAX_CHARS: usize = 120;
 /// Operations, sorted by invocation.
 pub(crate) trait RowSource {
     fn count(&self) -> usize;
-    fn columns(&self) -> &[TableColumn];
     /// `index` must be below `count`.
     fn row(&self, index: usize) -> TableRow;
     /// Increases with the index, and stays the same when older operations are forgotten.
     fn id(&self, index: usize) -> u64;
-    /// The faults between two times, sorted by time.
-    fn faults(&self, from: u64, to: u64) -> Vec<FaultMark>;
-    /// The last known time.
-    fn end(&self) -> u64;
-    /// A time as text; `None` if the axis knows only an order.
-    fn time_label(&self, at: u64) -> Option<String>;
 }
 
 #[derive(Debug, Clone)]
@@ -58,17 +51,18 @@ pub(crate) struct TableRow {
     pub(crate) kind: String,
     pub(crate) outcome: &'static str,
     pub(crate) interval: Interval,
-    pub(crate) mark: RowMark,
+    /// True for a stale read, a broken guarantee or a lost write.
+    pub(crate) is_anomaly: bool,
 }
 
 /// Texts with their styles.
 pub(crate) type TableCell = Vec<(String, CellStyle)>;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum CellStyle {
     Plain(ColourRole),
-    /// In the value's colour, behind its shape.
-    Value,
+    /// A chip in the colour of this value.
+    Value(String),
 }
 
 /// Both ends belong to it. `to` is `None` for an operation without an end.
@@ -76,27 +70,6 @@ pub(crate) enum CellStyle {
 pub(crate) struct Interval {
     pub(crate) from: u64,
     pub(crate) to: Option<u64>,
-}
-
-/// Shown as a glyph and by the weight of the bar.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum RowMark {
-    #[default]
-    Nothing,
-    Failed,
-    /// A stale read.
-    Stale,
-    /// Part of the evidence of a violation.
-    Evidence,
-    /// The operation that completes a violation.
-    Violation,
-}
-
-/// A fault on the time axis.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct FaultMark {
-    pub(crate) at: u64,
-    pub(crate) role: ColourRole,
 }
 
 /// Formats at most [`MAX_CHARS`] characters and stops there. Control characters are escaped.
@@ -130,17 +103,6 @@ impl fmt::Write for TruncatingWriter {
             }
         }
         Ok(())
-    }
-}
-
-impl RowMark {
-    pub(crate) fn role(self) -> ColourRole {
-        match self {
-            Self::Violation => ColourRole::Error,
-            Self::Evidence | Self::Stale => ColourRole::Stale,
-            Self::Failed => ColourRole::Dim,
-            Self::Nothing => ColourRole::Text,
-        }
     }
 }
 

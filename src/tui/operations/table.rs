@@ -1,143 +1,203 @@
-//! Draws rows of cells in columns. A wide screen has a time axis beside them, with intervals as bars and faults as marks. The
-//! axis covers the intervals of the visible rows.
+//! The Operations tab: a table, and below it the chosen operation in sentences. A wide screen has a
+//! time axis beside the table, which covers the intervals of the visible rows.
 //!
 //! ```text
 //! 0.00s                  2.40s
-//!        ▒          ✖
+//!        ×          ×     faults
 //! ├────┤
-//!    ╠═════════╣          heavy: part of a violation
-//!          ├───────────▸  no end
+//!    ┣━━━━━━━━━┫          heavy: an anomaly
+//!          ├───────────►  no end
 //! ```
 
-use crate::terminal::paint::{ColourRole, Line, Painter, Position, Rect, Span, bold};
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::{Line, Span},
+    widgets::{
+        self, Block, Borders, HighlightSpacing, Paragraph, Row, StatefulWidget, Table, Widget,
+    },
+};
 
 use super::{
     browser::TableState,
-    row::{CellStyle, Interval, RowMark, RowSource, TableCell, TableColumn, TableRow},
+    live::RunRows,
+    row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow},
+};
+use crate::{
+    base::SimTime,
+    lab::Snapshot,
+    terminal::{
+        paint::{cells, wrap},
+        theme::{ColourRole, Styles},
+    },
+    tui::{event_list::raise, list_window::ListWindow},
 };
 
-/// From this width on there is an axis: 110 columns without a frame.
-const MIN_WIDTH_WITH_AXIS: u16 = 108;
-const MIN_AXIS_WIDTH: u16 = 34;
-/// Columns for the selection and the mark, in front of every row.
-const GUTTER: u16 = 3;
+/// From this width on there is an axis.
+const MIN_WIDTH_WITH_AXIS: u16 = 104;
+const MIN_AXIS_WIDTH: u16 = 24;
+/// The columns of the selection mark, in front of every row.
+const GUTTER: u16 = 2;
 
-/// The rows of the last picture, with the indexes of their operations.
-pub(crate) type RowAreas = Vec<(Rect, usize)>;
+pub(crate) struct OperationsTable<'a> {
+    pub(crate) snapshot: &'a Snapshot,
+    pub(crate) styles: Styles<'a>,
+    pub(crate) state: &'a TableState,
+    pub(crate) is_explaining: bool,
+    pub(crate) previous: &'a ListWindow,
+}
 
-/// Draws the rows around the selected one, or `empty_text` if there are none.
-#[expect(clippy::too_many_lines, reason = "one table")]
-pub(crate) fn draw(
-    paint: &mut Painter<'_>,
-    area: Rect,
-    source: &dyn RowSource,
-    table: &mut TableState,
-    empty_text: &str,
-) -> RowAreas {
-    if area.height == 0 || area.width == 0 {
-        return Vec::new();
-    }
-    let with_axis = area.width >= MIN_WIDTH_WITH_AXIS;
-    let columns = source.columns();
-    let room = if with_axis {
-        (area.width * 2 / 3).min(area.width - MIN_AXIS_WIDTH)
-    } else {
-        area.width
-    };
-    let widths = column_widths(columns, room.saturating_sub(GUTTER));
-    let used = GUTTER + total_width(&widths);
-    let has_faults = with_axis && area.height > 5 && !source.faults(0, u64::MAX).is_empty();
-    let lead = 1 + u16::from(has_faults);
-    let body = Rect {
-        y: area.y + lead.min(area.height),
-        height: area.height.saturating_sub(lead),
-        ..area
-    };
-    let titles: Vec<_> = columns
-        .iter()
-        .map(|it| paint.bold_span(it.title, ColourRole::Dim).into())
-        .collect();
-    draw_cells(paint, area, &titles, &widths);
-    let shown = table.window(source, usize::from(body.height));
-    let selected_row = table.selected_row(source);
-    let with_row = |shown| {
-        let index = table.source_index(source, shown)?;
-        Some((shown, index, source.row(index)))
-    };
-    let rows: Vec<(usize, usize, TableRow)> = shown.filter_map(with_row).collect();
-    if rows.is_empty() {
-        paint.text(body, 0, format!(" {empty_text}"), ColourRole::Dim);
-        return Vec::new();
-    }
-    let right = Rect {
-        x: area.x + used + 1,
-        width: area.width.saturating_sub(used + 2),
-        ..area
-    };
-    // If the newest operation is visible, the axis goes on to the present.
-    let newest = rows
-        .last()
-        .filter(|(_, index, _)| index + 1 == source.count());
-    let now = newest.map(|(_, _, row)| Interval {
-        from: row.interval.from,
-        to: None,
-    });
-    let intervals = rows.iter().map(|(_, _, row)| row.interval).chain(now);
-    let axis = with_axis.then(|| Axis::over(right, intervals, source.end()));
-    if let Some(axis) = &axis {
-        axis.draw_times(paint, source);
-    }
-    let fault_columns = axis
-        .filter(|_| has_faults)
-        .map(|it| it.draw_faults(paint, source))
-        .unwrap_or_default();
-    let mut drawn = Vec::new();
-    for (y, (shown, index, row)) in (body.top()..body.bottom()).zip(&rows) {
-        let line = Rect {
-            y,
-            height: 1,
-            ..area
-        };
-        draw_row(
-            paint,
-            Rect {
-                width: used.min(area.width),
-                ..line
-            },
-            row,
-            &widths,
-        );
-        if *shown == selected_row {
-            paint.text(
-                line,
-                0,
-                paint.glyphs.mark(ColourRole::Selected),
-                ColourRole::Text,
-            );
-            let cells = Rect {
-                x: line.x + GUTTER,
-                width: used.saturating_sub(GUTTER + 1),
-                ..line
-            };
-            paint.buffer.set_style(
-                cells.intersection(line),
-                paint.theme.style(ColourRole::Selected),
-            );
+impl StatefulWidget for OperationsTable<'_> {
+    type State = ListWindow;
+
+    fn render(self, area: Rect, buffer: &mut Buffer, window: &mut ListWindow) {
+        let source = RunRows::of(self.snapshot);
+        let explanation = self.explanation(&source, area.width);
+        let mut below = 0;
+        if self.is_explaining {
+            below = cells(explanation.len() + 1).min(area.height.saturating_sub(3));
         }
-        if let Some(axis) = &axis {
-            for (x, role) in &fault_columns {
-                paint.cell(Position::new(*x, y), paint.glyphs.dot, paint.style(*role));
+        let summary = self.summary(&source);
+        let [above, table, below] =
+            Layout::vertical([Length(summary.is_some().into()), Fill(1), Length(below)])
+                .areas(area);
+        if let Some(summary) = summary {
+            let summary = self.styles.span(summary, ColourRole::Dim);
+            summary.render(above, buffer);
+        }
+        self.draw_table(&source, table, buffer, window);
+        let block = Block::new()
+            .borders(Borders::TOP)
+            .border_style(self.styles.style(ColourRole::Border))
+            .title(self.styles.span("The chosen operation ", ColourRole::Title));
+        Paragraph::new(explanation)
+            .block(block)
+            .render(below, buffer);
+    }
+}
+
+impl OperationsTable<'_> {
+    fn explanation(&self, source: &RunRows<'_>, width: u16) -> Vec<Line<'static>> {
+        let mut lines = Vec::new();
+        if self.is_explaining {
+            for (sentence, role) in source.describe(self.state.selected(source)) {
+                let rows = wrap(&sentence, width).into_iter();
+                lines.extend(rows.map(|row| Line::from(self.styles.span(row, role))));
             }
-            let role = if *shown == selected_row {
-                ColourRole::Selected
-            } else {
-                row.mark.role()
-            };
-            axis.draw_interval(paint, y, row, role);
         }
-        drawn.push((line, *index));
+        lines
     }
-    drawn
+
+    /// Says which operations the table leaves out, if any.
+    fn summary(&self, source: &RunRows<'_>) -> Option<String> {
+        let count = source.count();
+        if self.state.is_filtered() {
+            let filter = self.state.filter_text();
+            let found = self.state.count(source);
+            return Some(format!("/{filter}: {found} of {count} operations"));
+        }
+        match self.snapshot.operations.operations.forgotten() {
+            0 => None,
+            _ => Some("Older operations are no longer kept.".to_owned()),
+        }
+    }
+
+    fn draw_table(
+        &self,
+        source: &RunRows<'_>,
+        area: Rect,
+        buffer: &mut Buffer,
+        window: &mut ListWindow,
+    ) {
+        let count = self.state.count(source);
+        if count == 0 || area.is_empty() {
+            let text = match source.count() {
+                0 => "Nobody has read or written yet.",
+                _ => "No operation matches. Esc drops the filter.",
+            };
+            return self.styles.span(text, ColourRole::Dim).render(area, buffer);
+        }
+        let has_axis = area.width >= MIN_WIDTH_WITH_AXIS;
+        let room = area.width - if has_axis { MIN_AXIS_WIDTH } else { 0 };
+        let widths = column_widths(source.columns(), room.saturating_sub(GUTTER));
+        let faults = source.fault_times();
+        let header_height = if has_axis && area.height > 5 && !faults.is_empty() {
+            2
+        } else {
+            1
+        };
+        let [header, body] = Layout::vertical([Length(header_height), Fill(1)]).areas(area);
+
+        let selected = self.state.selected_row(source);
+        window.height = usize::from(body.height);
+        let shown = self.previous.scrolled_to(selected, count, window.height);
+        window.top = shown.start;
+        let indexes = shown.filter_map(|place| self.state.source_index(source, place));
+        window.items = body.rows().zip(indexes).collect();
+        let rows: Vec<TableRow> = window.items.iter().map(|it| source.row(it.1)).collect();
+
+        let titles = source.columns().iter().map(|it| Line::from(it.title));
+        let titles = Row::new(visible(titles, &widths))
+            .style(self.styles.style(ColourRole::Dim))
+            .height(header_height);
+        let row = |row: &TableRow| {
+            let lines = row.cells.iter().map(|cell| self.cell_line(cell));
+            Row::new(visible(lines, &widths))
+        };
+        let constraints = visible(widths.iter().copied().map(Length), &widths);
+        let table = Table::new(rows.iter().map(row), constraints)
+            .header(titles)
+            .highlight_symbol(self.styles.span("► ", ColourRole::Accent))
+            .highlight_spacing(HighlightSpacing::Always);
+        let selected = selected.saturating_sub(window.top);
+        let mut state = widgets::TableState::new().with_selected(selected);
+        StatefulWidget::render(table, area, buffer, &mut state);
+
+        if has_axis {
+            let [_, right] =
+                Layout::horizontal([Length(GUTTER + total_width(&widths)), Fill(1)]).areas(header);
+            let now = self.snapshot.view.position.at.0;
+            let mut intervals: Vec<Interval> = rows.iter().map(|row| row.interval).collect();
+            // If the newest operation is visible, the axis goes on to the present.
+            if window
+                .items
+                .last()
+                .is_some_and(|it| it.1 + 1 == source.count())
+            {
+                intervals.push(Interval {
+                    from: now,
+                    to: None,
+                });
+            }
+            let axis = Axis::over(right, intervals.into_iter(), now);
+            axis.draw_header(&faults, self.styles, buffer);
+            for (line, row) in body.rows().zip(&rows) {
+                axis.draw_interval(line.y, row, self.styles, buffer);
+            }
+        }
+        if let Some((row, _)) = window.items.get(selected) {
+            raise(*row, self.styles, buffer);
+        }
+    }
+
+    fn cell_line(&self, cell: &TableCell) -> Line<'static> {
+        let span = |(text, style): &(String, CellStyle)| -> Span<'static> {
+            match style {
+                CellStyle::Plain(role) => self.styles.span(text, *role),
+                CellStyle::Value(value) => self.styles.chip(value, text),
+            }
+        };
+        cell.iter().map(span).collect()
+    }
+}
+
+/// Returns the items of the columns that have a width.
+fn visible<T>(items: impl Iterator<Item = T>, widths: &[u16]) -> Vec<T> {
+    let items = items.zip(widths).filter(|(_, width)| **width > 0);
+    items.map(|(item, _)| item).collect()
 }
 
 /// With a blank after each column.
@@ -187,67 +247,6 @@ fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
     }
 }
 
-/// Draws a text in each column of the first line of `row`.
-fn draw_cells(paint: &mut Painter<'_>, row: Rect, texts: &[Line<'_>], widths: &[u16]) {
-    let mut x = row.x + GUTTER;
-    for (text, width) in texts.iter().zip(widths).filter(|(_, width)| **width > 0) {
-        paint.line(
-            Rect {
-                x,
-                width: *width,
-                height: 1,
-                ..row
-            }
-            .intersection(row),
-            0,
-            text,
-        );
-        x += width + 1;
-    }
-}
-
-fn draw_row(paint: &mut Painter<'_>, line: Rect, row: &TableRow, widths: &[u16]) {
-    let mark = match row.mark {
-        RowMark::Violation => paint.glyphs.check_marks.1,
-        RowMark::Evidence => paint.glyphs.anomaly,
-        RowMark::Stale => paint.glyphs.mark(ColourRole::Stale),
-        RowMark::Failed => paint.glyphs.dot,
-        RowMark::Nothing => " ",
-    };
-    paint.text(
-        Rect {
-            x: line.x + 1,
-            width: 1,
-            ..line
-        }
-        .intersection(line),
-        0,
-        mark,
-        row.mark.role(),
-    );
-    let texts: Vec<_> = row
-        .cells
-        .iter()
-        .map(|cell| cell_line(paint, cell))
-        .collect();
-    draw_cells(paint, line, &texts, widths);
-}
-
-fn cell_line(paint: &Painter<'_>, cell: &TableCell) -> Line<'static> {
-    let span = |(text, style): &(String, CellStyle)| match style {
-        CellStyle::Plain(role) => paint.span(text, *role),
-        CellStyle::Value => {
-            // A quoted value has the colour of the value without quotes.
-            let value = text.trim_matches('"');
-            Span::styled(
-                format!("{} {text}", paint.shape(value)),
-                paint.theme.value(value),
-            )
-        }
-    };
-    cell.iter().map(span).collect()
-}
-
 /// A time axis, with the times at both ends.
 #[derive(Debug, Clone, Copy)]
 struct Axis {
@@ -282,69 +281,40 @@ impl Axis {
         Some(self.area.x + u16::try_from(cell).unwrap_or(self.area.width - 1))
     }
 
-    /// Draws the times at both ends.
-    fn draw_times(&self, paint: &mut Painter<'_>, source: &dyn RowSource) {
-        let style = bold(paint.style(ColourRole::Dim));
-        match (source.time_label(self.from), source.time_label(self.to)) {
-            (Some(from), Some(to)) => {
-                let to = if from == to { String::new() } else { to };
-                paint.line_right(self.area, 0, &Line::styled(to, style));
-                paint.line(self.area, 0, &Line::styled(from, style));
+    /// Draws the times at both ends, and the faults below them.
+    fn draw_header(&self, faults: &[u64], styles: Styles<'_>, buffer: &mut Buffer) {
+        let label = |at| Line::from(styles.span(SimTime(at).to_string(), ColourRole::Dim));
+        if label(self.from) != label(self.to) {
+            label(self.to).right_aligned().render(self.area, buffer);
+        }
+        label(self.from).render(self.area, buffer);
+        if self.area.height > 1 {
+            for x in faults.iter().filter_map(|at| self.column(*at)) {
+                buffer.set_string(x, self.area.y + 1, "×", styles.style(ColourRole::Trouble));
             }
-            _ => paint.line(
-                self.area,
-                0,
-                &Line::styled(format!("time {}", paint.glyphs.arrows[1]), style),
-            ),
         }
     }
 
-    /// Draws the faults below the times. Returns their columns.
-    fn draw_faults(
-        &self,
-        paint: &mut Painter<'_>,
-        source: &dyn RowSource,
-    ) -> Vec<(u16, ColourRole)> {
-        let mut columns: Vec<(u16, ColourRole)> = Vec::new();
-        for fault in source.faults(self.from, self.to) {
-            let Some(mut x) = self.column(fault.at) else {
-                continue;
-            };
-            // Simultaneous faults stand side by side if there is room.
-            while x + 1 < self.area.right() && columns.iter().any(|(taken, _)| *taken == x) {
-                x += 1;
-            }
-            paint.mark_cell(Position::new(x, self.area.y + 1), fault.role);
-            columns.push((x, fault.role));
-        }
-        columns
-    }
-
-    /// Draws an interval in a row.
-    fn draw_interval(&self, paint: &mut Painter<'_>, y: u16, row: &TableRow, role: ColourRole) {
-        let is_heavy = matches!(
-            row.mark,
-            RowMark::Stale | RowMark::Evidence | RowMark::Violation
-        );
-        let [begin, middle, end, single] = paint.glyphs.bars[usize::from(is_heavy)];
+    fn draw_interval(&self, y: u16, row: &TableRow, styles: Styles<'_>, buffer: &mut Buffer) {
+        let ([begin, middle, end, single], role) = if row.is_anomaly {
+            (["┣", "━", "┫", "┃"], ColourRole::Trouble)
+        } else {
+            (["├", "─", "┤", "│"], ColourRole::Dim)
+        };
         let Some(first) = self.column(row.interval.from) else {
             return;
         };
-        let open = row.interval.to.is_none();
-        let last = row
-            .interval
-            .to
-            .and_then(|to| self.column(to))
-            .unwrap_or(self.area.right() - 1);
+        let last = row.interval.to.and_then(|to| self.column(to));
+        let last = last.unwrap_or(self.area.right() - 1);
         for x in first..=last {
             let symbol = match (x == first, x == last) {
-                (_, true) if open => paint.glyphs.arrows[1],
+                (_, true) if row.interval.to.is_none() => "►",
                 (true, true) => single,
                 (true, false) => begin,
                 (false, true) => end,
                 (false, false) => middle,
             };
-            paint.cell(Position::new(x, y), symbol, paint.style(role));
+            buffer.set_string(x, y, symbol, styles.style(role));
         }
     }
 }

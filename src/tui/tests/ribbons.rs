@@ -95,7 +95,7 @@ fn assert_true_colours(name: &str, line: &Timeline) -> usize {
 #[test]
 fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
     let mut compared = 0;
-    for (name, _) in crate::scenario::builtin::builtin_presets() {
+    for (name, _) in crate::scenario::builtin_presets() {
         let scenario = std::sync::Arc::new(Scenario::find(name).expect("built in"));
         let report = lab::run(&scenario, scenario.seed, |_, _| {});
         compared += assert_true_colours(name, &report.timeline);

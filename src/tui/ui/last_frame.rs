@@ -2,7 +2,7 @@
 
 use ratatui::layout::{Position, Rect, Size};
 
-use crate::tui::{registry::Action, ribbons::RibbonsLayout, views::View};
+use crate::tui::{list_window::ListWindow, registry::Action, ribbons::RibbonsLayout, views::View};
 
 #[derive(Debug, Default)]
 pub(crate) struct LastFrame {
@@ -15,6 +15,8 @@ pub(crate) struct LastFrame {
     /// The choices of an open question.
     pub(crate) choices: Vec<Rect>,
     pub(crate) views: Vec<(Rect, View)>,
+    /// The rows of the Events tab or of the Operations tab.
+    pub(crate) list: ListWindow,
     pub(crate) ribbons: Option<RibbonsLayout>,
     /// The rows of the details that did not fit.
     pub(crate) hidden_detail_rows: usize,

@@ -33,7 +33,7 @@ impl ViewDefinition {
         draw: |_, _, _, _| {},
         on_action: |_, _, _| None,
         on_click: |_, _, _| None,
-        on_scroll: Ui::scroll_events,
+        on_scroll: |_, _, _| {},
         copy: |ui, snapshot| Some(selected_replica_summary(ui, snapshot)),
     };
 }

@@ -1,34 +1,82 @@
-//! The view of the events.
+//! The keys of the Events tab. Up and Down choose an event, and Enter goes to its moment.
 
-use crate::tui::{panels, registry::Action};
+use ratatui::layout::Position;
+
+use crate::{
+    lab::{EventLine, LaboratoryRequest, Snapshot},
+    tui::{
+        event_list::{place_of, shown_events},
+        registry::Action,
+        ui::{Effect, Ui},
+    },
+};
 
 use super::definition::ViewDefinition;
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    heading: Some(|ui, _, (_, keys)| {
-        panels::events_title(&ui.title_with_keys("events, newest first", keys), ui)
-    }),
-    draw: |paint, area, ui, snapshot| panels::draw_events(paint, area, ui, snapshot),
-    on_action: |ui, action, snapshot| {
-        let by = match action {
-            Action::Up => -1,
-            Action::Down => 1,
-            _ => return None,
-        };
-        ui.scroll_events(by, snapshot);
-        Some(Vec::new())
-    },
+    on_action: Ui::on_events_action,
+    on_click: Ui::click_event,
+    on_scroll: Ui::move_event_choice,
     copy: |ui, snapshot| {
-        let event = snapshot.events.get(ui.scroll)?;
-        let key = event
-            .cause
-            .as_ref()
-            .map_or_else(String::new, |cause| format!(" [{cause}]"));
+        let event = ui.chosen_event(snapshot)?;
+        let cause = event.cause.as_ref();
+        let key = cause.map_or_else(String::new, |cause| format!(" [{cause}]"));
         let time = snapshot.time_precision().format(event.at.at);
-        Some((
-            "the topmost event".into(),
-            format!("{time} {}{key}", event.text),
-        ))
+        let line = format!("{time} {}{key}", event.text);
+        Some(("the chosen event".into(), line))
     },
     ..ViewDefinition::DEFAULT
 };
+
+impl Ui {
+    fn on_events_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+        match action {
+            Action::Up => self.move_event_choice(-1, snapshot),
+            Action::Down => self.move_event_choice(1, snapshot),
+            Action::Close if self.views.chosen_event.is_some() => self.views.chosen_event = None,
+            Action::Inspect => return Some(self.go_to_chosen_event(snapshot)),
+            _ => return None,
+        }
+        Some(Vec::new())
+    }
+
+    fn chosen_event<'a>(&self, snapshot: &'a Snapshot) -> Option<&'a EventLine> {
+        let events = shown_events(snapshot);
+        let place = place_of(self.views.chosen_event.as_ref(), &events);
+        events.get(place).copied()
+    }
+
+    fn move_event_choice(&mut self, by: isize, snapshot: &Snapshot) {
+        let place = place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot));
+        self.choose_event(place.saturating_add_signed(by), snapshot);
+    }
+
+    /// From the last place on, the choice follows the newest event.
+    fn choose_event(&mut self, place: usize, snapshot: &Snapshot) {
+        let mut events = shown_events(snapshot);
+        events.pop();
+        self.views.chosen_event = events.get(place).copied().cloned();
+    }
+
+    fn go_to_chosen_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
+        let Some(event) = self.chosen_event(snapshot) else {
+            return self.refuse_action("nothing has happened yet");
+        };
+        if let Some(node) = event.node {
+            self.select_replica(node.index() % snapshot.view.replicas.len());
+        }
+        // The list ends at the playhead, so this event becomes the newest.
+        self.views.chosen_event = None;
+        vec![Effect::Request(LaboratoryRequest::Seek(event.at))]
+    }
+
+    /// A click chooses an event. A click on the chosen one goes there.
+    fn click_event(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+        let place = self.frame.list.item_at(at)?;
+        if place == place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot)) {
+            return Some(self.go_to_chosen_event(snapshot));
+        }
+        self.choose_event(place, snapshot);
+        Some(Vec::new())
+    }
+}

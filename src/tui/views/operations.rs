@@ -1,10 +1,10 @@
-//! The operations view: the table, and below it an explanation of the selected operation.
+//! The keys and the state of the Operations tab.
 
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
-    terminal::paint::{Painter, Position, Rect, RemainingArea, cells, join},
+    terminal::paint::{Position, join},
     tui::{
-        operations::{self, FILTER_BATCH, RowAreas, RowSource as _, RunRows, TableState},
+        operations::{RunRows, TableState},
         registry::Action,
         ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
     },
@@ -17,13 +17,9 @@ pub(crate) struct OperationsViewState {
     pub(crate) table: TableState,
     /// True if a panel below the table explains the selected operation.
     pub(crate) is_explaining: bool,
-    /// The positions of the rows in the last picture.
-    pub(crate) rows: RowAreas,
 }
 
 pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    heading: Some(|ui, snapshot, _| title(ui, snapshot)),
-    draw: |paint, area, ui, snapshot| ui.views.operations.rows = draw(paint, area, ui, snapshot),
     on_action: Ui::on_table_action,
     on_click: Ui::click_operation,
     on_scroll: |ui, by, snapshot| {
@@ -39,73 +35,8 @@ pub(super) const VIEW: ViewDefinition = ViewDefinition {
             .map(|(line, _)| line);
         Some(("the chosen operation".into(), join(lines, "\n")))
     },
+    ..ViewDefinition::DEFAULT
 };
-
-/// The number of operations, the filter, and the keys.
-fn title(ui: &Ui, snapshot: &Snapshot) -> String {
-    let state = &ui.views.operations;
-    let table = &state.table;
-    let kept = &snapshot.operations.operations;
-    let (count, forgotten) = (kept.len(), kept.forgotten());
-    if table.is_filtered() {
-        let (shown, typed) = (RunRows::of(snapshot), table.filter_text());
-        let found = table.count(&shown);
-        return match table.progress(&shown) {
-            Some(percent) => {
-                format!("operations /{typed}: {found} so far, {percent}% looked through")
-            }
-            None => format!("operations /{typed}: {found} of {count} (Esc: all)"),
-        };
-    }
-    let older = if forgotten > 0 {
-        format!(", {forgotten} older forgotten")
-    } else {
-        String::new()
-    };
-    let (place, follows) = if table.follows_newest() {
-        (String::new(), "")
-    } else {
-        (
-            format!(
-                "{} of ",
-                state
-                    .table
-                    .selected(&RunRows::of(snapshot))
-                    .map_or(0, |at| at + 1)
-            ),
-            "; End: newest",
-        )
-    };
-    let keys = format!("Enter explains, / filters{follows}");
-    ui.title_with_keys(&format!("operations: {place}{count}{older}"), &keys)
-}
-
-/// Returns the positions of the rows.
-fn draw(paint: &mut Painter<'_>, area: Rect, ui: &mut Ui, snapshot: &Snapshot) -> RowAreas {
-    let OperationsViewState {
-        table,
-        is_explaining,
-        ..
-    } = &mut ui.views.operations;
-    let shown = RunRows::of(snapshot);
-    let mut rest = RemainingArea(area);
-    if *is_explaining {
-        let lines = paint.bullet_lines(area.width, &shown.describe(table.selected(&shown)));
-        let max = (area.height * 3 / 5)
-            .max(2)
-            .min(area.height.saturating_sub(3));
-        let mut below = RemainingArea(rest.take_bottom(cells(lines.len() + 1).min(max)));
-        let title = "the chosen operation (Enter again: go there, e: why, Esc closes)";
-        paint.rule(below.take_top(1), title);
-        paint.lines(below.0, &lines);
-    }
-    let nothing = if shown.count() == 0 {
-        "nobody has read or written yet: w writes, r reads"
-    } else {
-        "nothing matches; / changes the filter, Esc drops it"
-    };
-    operations::draw(paint, rest.0, &shown, table, nothing)
-}
 
 impl Ui {
     /// Opens the prompt for the table's filter.
@@ -131,8 +62,8 @@ impl Ui {
         match action {
             Action::Up => table.move_selection(rows, -1),
             Action::Down => table.move_selection(rows, 1),
-            Action::PageUp => table.move_pages(rows, -1),
-            Action::PageDown => table.move_pages(rows, 1),
+            Action::PageUp => table.move_selection(rows, -self.frame.list.page()),
+            Action::PageDown => table.move_selection(rows, self.frame.list.page()),
             Action::ToFirst => table.move_selection(rows, isize::MIN),
             Action::ToLast => table.move_selection(rows, isize::MAX),
             Action::Inspect if !*is_explaining => *is_explaining = true,
@@ -198,12 +129,11 @@ impl Ui {
         }
     }
 
-    /// Filters the next batch of rows. The operations of a run change, so the filter starts again with the first.
+    /// Filters the rows again, because the operations of a run change.
     pub(crate) fn refilter(&mut self, snapshot: &Snapshot) {
         let OperationsViewState { table, .. } = &mut self.views.operations;
         if self.view == View::Operations && table.is_filtered() {
-            table.restart_filter();
-            table.filter_more_rows(&RunRows::of(snapshot), FILTER_BATCH);
+            table.refilter(&RunRows::of(snapshot));
         }
     }
 
@@ -213,11 +143,8 @@ impl Ui {
         at: Position,
         snapshot: &Snapshot,
     ) -> Option<Vec<Effect>> {
-        let OperationsViewState { table, rows, .. } = &mut self.views.operations;
-        let index = rows
-            .iter()
-            .find(|(row, _)| row.contains(at))
-            .map(|(_, index)| *index)?;
+        let table = &mut self.views.operations.table;
+        let index = self.frame.list.item_at(at)?;
         let shown = RunRows::of(snapshot);
         if table.selected(&shown) == Some(index) {
             return self.on_table_action(Action::Inspect, snapshot);

@@ -1,10 +1,14 @@
 //! The state of each view and page.
 
+use crate::lab::EventLine;
+
 use super::{compare::CompareViewState, join::JoinViewState, operations::OperationsViewState};
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {
     pub(crate) timeline: TimelineViewState,
+    /// The chosen line of the Events tab; `None` follows the newest.
+    pub(crate) chosen_event: Option<EventLine>,
     pub(crate) operations: OperationsViewState,
     pub(crate) join: JoinViewState,
     pub(crate) compare: CompareViewState,

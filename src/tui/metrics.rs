@@ -1,0 +1,441 @@
+//! The Metrics tab: the time until a write is on every replica, the share of stale reads by the age
+//! of the newest write, the state of the run over time, and totals.
+
+use std::{iter, mem};
+
+use ratatui::{
+    buffer::Buffer,
+    layout::{
+        Constraint::{Fill, Length},
+        Layout, Rect,
+    },
+    text::Line,
+    widgets::{Bar, BarChart, Block, Paragraph, Sparkline, Widget},
+};
+
+use super::scale::{format_per_mille, round_up};
+use crate::{
+    base::SimDuration,
+    check::{Bucket, Meters, Reads, pluralize},
+    lab::Snapshot,
+    sentences::short_duration,
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+};
+
+/// The rows of the sparklines and the totals, without the axis.
+const ROWS_BELOW: u16 = 7;
+/// The fewest rows and the most of a bar chart, with its two titles.
+const MIN_CHART_HEIGHT: u16 = 5;
+const MAX_CHART_HEIGHT: u16 = 16;
+/// From this width on the two bar charts stand side by side.
+const MIN_WIDTH_FOR_TWO: u16 = 70;
+const NAME_WIDTH: u16 = 11;
+const SUMMARY_WIDTH: u16 = 42;
+/// Shares are counted in thousandths.
+const WHOLE: u64 = 1_000;
+
+pub(super) struct Metrics<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) styles: Styles<'a>,
+}
+
+/// One quantity over the whole run.
+struct Series {
+    name: &'static str,
+    /// For each period of the run, in thousandths; `None` where there is nothing to measure.
+    shares: Vec<Option<u64>>,
+    summary: String,
+    role: ColourRole,
+}
+
+impl Widget for Metrics<'_> {
+    fn render(self, area: Rect, buffer: &mut Buffer) {
+        let spare = area.height.saturating_sub(ROWS_BELOW + MIN_CHART_HEIGHT);
+        let blank = u16::from(spare >= 4);
+        let axis = u16::from(spare >= 2);
+        let height = (MIN_CHART_HEIGHT + spare - 2 * blank - axis).min(MAX_CHART_HEIGHT);
+        let heights = [height, blank, 4, axis, blank, 3];
+        let mut rest = area;
+        let [charts, _, series, axis, _, totals] = heights.map(|height| {
+            let [part, below] = Layout::vertical([Length(height), Fill(1)]).areas(rest);
+            rest = below;
+            part
+        });
+        let halves = if area.width >= MIN_WIDTH_FOR_TWO {
+            Some(Layout::horizontal([Fill(1); 2]).spacing(2))
+        } else if charts.height >= 2 * MIN_CHART_HEIGHT {
+            Some(Layout::vertical([Fill(1); 2]))
+        } else {
+            None
+        };
+        let [first, second] = halves.map_or([charts, Rect::ZERO], |it| it.areas(charts));
+        self.draw_consistency_times(first, buffer);
+        self.draw_staleness_by_age(second, buffer);
+        self.draw_series(series, axis, buffer);
+        Paragraph::new(self.totals()).render(totals, buffer);
+    }
+}
+
+impl Metrics<'_> {
+    /// Draws the title and the note of a bar chart. Returns the rest of its area.
+    fn draw_titles(&self, title: &str, note: &str, area: Rect, buffer: &mut Buffer) -> Rect {
+        let block = Block::new().title(self.styles.span(title, ColourRole::Title));
+        let [above, rest] = Layout::vertical([Length(2), Fill(1)]).areas(area);
+        let note = Paragraph::new(self.styles.span(note, ColourRole::Dim));
+        note.block(block).render(above, buffer);
+        rest
+    }
+
+    /// Draws a label and a bar in each row. Returns the area of the bars.
+    fn draw_bars(&self, bars: &[(String, u64)], max: u64, area: Rect, buffer: &mut Buffer) -> Rect {
+        let labels: Vec<Line<'_>> = bars.iter().map(|it| Line::from(it.0.as_str())).collect();
+        let width = cells(labels.iter().map(Line::width).max().unwrap_or(0));
+        let [left, right] = Layout::horizontal([Length(width), Fill(1)])
+            .spacing(1)
+            .areas(area);
+        Paragraph::new(labels).render(left, buffer);
+        if !right.is_empty() {
+            let bars = bars
+                .iter()
+                .map(|(_, value)| Bar::new(*value).text_value(""));
+            BarChart::horizontal(bars.collect::<Vec<_>>())
+                .max(max)
+                .bar_gap(0)
+                .bar_style(self.styles.style(ColourRole::Border))
+                .render(right, buffer);
+        }
+        right
+    }
+
+    /// Draws how long recent writes took until every replica had them.
+    fn draw_consistency_times(&self, area: Rect, buffer: &mut Buffer) {
+        let mut times: Vec<_> = self.snapshot.run.ledger().times_to_consistency().collect();
+        times.sort();
+        if times.is_empty() {
+            let note = "no write is on every replica yet";
+            self.draw_titles("Time to consistency", note, area, buffer);
+            return;
+        }
+        let writes = pluralize(times.len() as u64, "write");
+        let title = format!("Time to consistency ({writes})");
+        let quantiles = [50, 95, 99].map(|percent| {
+            let time = quantile(&times, percent).unwrap_or_default();
+            format!("p{percent} {}", short_duration(time))
+        });
+        let area = self.draw_titles(&title, &quantiles.join("  "), area, buffer);
+        let buckets = time_buckets(&times, usize::from(area.height));
+        let max = buckets.iter().map(|(_, count)| *count).max().unwrap_or(1);
+        let digits = max.to_string().len();
+        let bar = |(upper, count): (SimDuration, u64)| {
+            let upper = short_duration(upper);
+            (format!("up to {upper:>6}  {count:>digits$}"), count)
+        };
+        let bars: Vec<_> = buckets.into_iter().map(bar).collect();
+        self.draw_bars(&bars, max, area, buffer);
+    }
+
+    /// Draws the share of stale reads by the time since the key's last acknowledged write, beside
+    /// a prediction from delays and levels.
+    fn draw_staleness_by_age(&self, area: Rect, buffer: &mut Buffer) {
+        let ages = age_buckets(self.snapshot, usize::from(area.height.saturating_sub(2)));
+        let note = match &*self.snapshot.forecast() {
+            Err(_) if ages.is_empty() => "nothing written has been read yet".to_owned(),
+            Err(why) => format!("no prediction: {why}"),
+            Ok(_) => "█ measured  │ predicted (PBS)".to_owned(),
+        };
+        let title = "Stale reads by age of the newest write";
+        let area = self.draw_titles(title, &note, area, buffer);
+        let measured = |age: &AgeBucket| match age.reads.all {
+            0 => "none".to_owned(),
+            all => format!("{} of {all}", age.reads.stale),
+        };
+        let width = ages
+            .iter()
+            .map(|age| measured(age).len())
+            .max()
+            .unwrap_or(0);
+        let bar = |age: &AgeBucket| {
+            let predicted = age
+                .predicted
+                .map(|it| format!(" │ {}", format_per_mille(it)));
+            let label = format!(
+                "< {:>6}  {:>width$}{}",
+                short_duration(age.upper),
+                measured(age),
+                predicted.unwrap_or_default()
+            );
+            (label, share(age.reads.stale, age.reads.all).unwrap_or(0))
+        };
+        let bars: Vec<_> = ages.iter().map(bar).collect();
+        let plot = self.draw_bars(&bars, WHOLE, area, buffer);
+        for (row, age) in plot.rows().zip(&ages) {
+            if let Some(predicted) = age.predicted
+                && row.width > 0
+            {
+                let offset = predicted.min(WHOLE) * u64::from(row.width - 1) / WHOLE;
+                let x = row.x + u16::try_from(offset).unwrap_or(0);
+                buffer[(x, row.y)].reset();
+                buffer[(x, row.y)].set_symbol("│");
+            }
+        }
+    }
+
+    fn series(&self) -> [Series; 4] {
+        let buckets = &self.snapshot.run.meters().over_time()[..];
+        let peak = |of: fn(&Bucket) -> u64| buckets.iter().map(of).max().unwrap_or(0);
+        let levels = |of: fn(&Bucket) -> u64| {
+            let max = peak(of).max(1);
+            buckets.iter().map(|it| share(of(it), max)).collect()
+        };
+        let shares = |of: fn(&Bucket) -> Option<u64>| buckets.iter().map(of).collect();
+        let tally = &self.snapshot.tally;
+        let convergence = &self.snapshot.convergence;
+        let differ = convergence.other_keys_diverged + usize::from(!convergence.converged());
+        let answered = tally.reads + tally.writes;
+        let asked = answered + tally.refused + tally.timed_out;
+        [
+            Series {
+                name: "differ",
+                shares: levels(|it| it.diverged),
+                summary: format!(
+                    "{} now, {} at most",
+                    pluralize(differ as u64, "key"),
+                    peak(|it| it.diverged)
+                ),
+                role: ColourRole::Dim,
+            },
+            Series {
+                name: "in flight",
+                shares: levels(|it| it.in_flight),
+                summary: format!("{} at most, idle gossip too", peak(|it| it.in_flight)),
+                role: ColourRole::Dim,
+            },
+            Series {
+                name: "stale",
+                shares: shares(|it| share(it.reads.stale, it.reads.all)),
+                summary: format!(
+                    "{} of {} reads{}",
+                    tally.stale_reads,
+                    tally.reads,
+                    percent(tally.stale_reads, tally.reads)
+                ),
+                role: match tally.stale_reads {
+                    0 => ColourRole::Dim,
+                    _ => ColourRole::Trouble,
+                },
+            },
+            Series {
+                name: "answered",
+                shares: shares(|it| share(it.answered, it.answered + it.failed)),
+                summary: format!(
+                    "{answered} of {asked}{}: refused {}, unknown {}",
+                    percent(answered, asked),
+                    tally.refused,
+                    tally.timed_out
+                ),
+                role: ColourRole::Dim,
+            },
+        ]
+    }
+
+    fn draw_series(&self, area: Rect, axis: Rect, buffer: &mut Buffer) {
+        let width = area
+            .width
+            .saturating_sub(NAME_WIDTH + SUMMARY_WIDTH)
+            .clamp(8, 120);
+        let columns = Layout::horizontal([Length(NAME_WIDTH), Length(width), Length(1), Fill(1)]);
+        for (row, series) in area.rows().zip(self.series()) {
+            let [name, plot, _, summary] = columns.areas(row);
+            self.styles
+                .span(series.name, ColourRole::Dim)
+                .render(name, buffer);
+            Sparkline::default()
+                .data(levels_by_column(&series.shares, usize::from(plot.width)))
+                .max(8)
+                .style(self.styles.style(series.role))
+                .render(plot, buffer);
+            Line::from(series.summary).render(summary, buffer);
+        }
+        let [_, plot, _, _] = columns.areas(axis);
+        let rule = "─".repeat(usize::from(plot.width).saturating_sub(6));
+        let text = format!("0 {rule} now");
+        self.styles.span(text, ColourRole::Dim).render(plot, buffer);
+    }
+
+    fn totals(&self) -> Vec<Line<'static>> {
+        let line = |name: &str, text: String| {
+            let name = format!("{name:<width$}", width = usize::from(NAME_WIDTH));
+            Line::from(vec![self.styles.span(name, ColourRole::Dim), text.into()])
+        };
+        let counts = self.snapshot.run.meters().messages().into_iter();
+        let mut counts: Vec<_> = counts
+            .map(|(kind, count)| format!("{} {count}", kind.name()))
+            .collect();
+        if counts.is_empty() {
+            counts.push("none yet".to_owned());
+        }
+        let tally = &self.snapshot.tally;
+        let dropped = format!(
+            "lost {}  at a partition {}  at a replica that was down {}",
+            tally.lost, tally.partition, tally.down
+        );
+        // The assumptions of the prediction, or why there is none.
+        let forecast = match &*self.snapshot.forecast() {
+            Ok(_) => "delays, levels as set; any coordinator; no loss, fault, repair".to_owned(),
+            Err(why) => format!("none: {why}"),
+        };
+        vec![
+            line("messages", counts.join("  ")),
+            line("dropped", dropped),
+            line("predicted", forecast),
+        ]
+    }
+}
+
+/// Returns a share in thousandths; `None` of nothing.
+fn share(part: u64, all: u64) -> Option<u64> {
+    (all > 0).then(|| (part * WHOLE).div_ceil(all))
+}
+
+/// Returns the highest share of each column in eighths. A measured zero has one eighth, so that it
+/// differs from no measurement.
+fn levels_by_column(shares: &[Option<u64>], width: usize) -> Vec<u64> {
+    let level = |column: usize| {
+        let first = column * shares.len() / width;
+        let end = ((column + 1) * shares.len()).div_ceil(width);
+        let highest = shares[first..end].iter().flatten().max();
+        highest.map_or(0, |share| 1 + (share * 7).div_ceil(WHOLE).min(7))
+    };
+    (0..width).map(level).collect()
+}
+
+/// The smallest of the sorted times that `percent` of them do not exceed.
+fn quantile(times: &[SimDuration], percent: usize) -> Option<SimDuration> {
+    times
+        .get((times.len() * percent).div_ceil(100).saturating_sub(1))
+        .copied()
+}
+
+/// Counts sorted times in at most `limit` buckets, each with its upper bound, which is a round number.
+fn time_buckets(times: &[SimDuration], limit: usize) -> Vec<(SimDuration, u64)> {
+    // Empty buckets have a row too.
+    let next = |upper: &u64| (times.last()?.0 > *upper).then(|| round_up(upper + 1));
+    let uppers: Vec<u64> =
+        iter::successors(times.first().map(|time| round_up(time.0)), next).collect();
+    let mut counted = 0;
+    let bucket = |upper: &u64| {
+        let up_to = times.partition_point(|time| time.0 <= *upper) as u64;
+        (
+            SimDuration(*upper),
+            up_to - mem::replace(&mut counted, up_to),
+        )
+    };
+    // The first bucket that has room also counts all shorter times.
+    uppers[uppers.len().saturating_sub(limit.max(1))..]
+        .iter()
+        .map(bucket)
+        .collect()
+}
+
+/// Reads by the age of the newest write of their key.
+#[derive(Debug, Clone, Copy)]
+struct AgeBucket {
+    from: SimDuration,
+    upper: SimDuration,
+    reads: Reads,
+    /// The predicted share of stale reads, per mille.
+    predicted: Option<u64>,
+}
+
+/// At most `limit` buckets, up to the last one with reads or predicted stale reads. A bucket without reads is merged with the
+/// next one if both have the same prediction. If there are still too many, the youngest are merged.
+fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
+    let measured = snapshot.run.meters().staleness_by_age();
+    let forecast = snapshot.forecast();
+    let of = |from, upper| {
+        (*forecast)
+            .as_ref()
+            .ok()
+            .map(|it| it.stale_between(from, upper))
+    };
+    let bucket = |(from, upper)| {
+        let reads = measured
+            .iter()
+            .find(|(of, ..)| *of == from)
+            .map(|(.., reads)| *reads);
+        AgeBucket {
+            from,
+            upper,
+            reads: reads.unwrap_or_default(),
+            predicted: of(from, upper),
+        }
+    };
+    let mut all: Vec<AgeBucket> = Meters::ages().map(bucket).collect();
+    let tells = |age: &AgeBucket| age.reads.all > 0 || age.predicted.is_some_and(|share| share > 0);
+    let last = all.iter().rposition(tells).map_or(0, |last| last + 1);
+    // One more bucket shows that no stale reads follow.
+    all.truncate(if forecast.is_ok() { last + 1 } else { last });
+    let joined = |a: &AgeBucket, b: &AgeBucket| {
+        let reads = Reads {
+            all: a.reads.all + b.reads.all,
+            stale: a.reads.stale + b.reads.stale,
+        };
+        AgeBucket {
+            from: a.from,
+            upper: b.upper,
+            reads,
+            predicted: of(a.from, b.upper),
+        }
+    };
+    let mut rows: Vec<AgeBucket> = Vec::new();
+    for age in all {
+        match rows.last_mut() {
+            Some(before) if before.reads.all == 0 && before.predicted == age.predicted => {
+                *before = joined(before, &age);
+            }
+            _ => rows.push(age),
+        }
+    }
+    while rows.len() > limit.max(1) {
+        rows[1] = joined(&rows[0], &rows[1]);
+        rows.remove(0);
+    }
+    rows
+}
+
+fn percent(part: u64, all: u64) -> String {
+    (part * 100)
+        .checked_div(all)
+        .map_or_else(String::new, |percent| format!(" ({percent} %)"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn classes_have_round_bounds_and_lose_no_time() {
+        let times: Vec<SimDuration> = [1, 3, 4, 90, 100, 101].map(SimDuration).to_vec();
+        let all = time_buckets(&times, 20);
+        let bounds: Vec<u64> = all.iter().map(|(upper, _)| upper.0).collect();
+        assert_eq!(bounds, [1, 2, 5, 10, 20, 50, 100, 200]);
+        assert_eq!(
+            all.iter().map(|(_, count)| *count).collect::<Vec<_>>(),
+            [1, 0, 2, 0, 0, 0, 2, 1]
+        );
+        let few = time_buckets(&times, 3);
+        assert_eq!(
+            few,
+            [
+                (SimDuration(50), 3),
+                (SimDuration(100), 2),
+                (SimDuration(200), 1)
+            ],
+            "the first has all below it"
+        );
+        assert!(time_buckets(&[], 3).is_empty());
+    }
+}
