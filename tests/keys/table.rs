@@ -214,7 +214,9 @@ fn every_chord_of_the_registry_has_a_row() {
 /// A key that is no character: its name in a chord, its sign in keys on the way, what it is, what a terminal sends.
 type Special = (&'static str, char, KeyCode, &'static str);
 
-const SPECIAL: [Special; 16] = [
+const SPECIAL: [Special; 18] = [
+    ("Ctrl-Left", '⇐', KeyCode::Char('⇐'), "\x1b[1;5D"),
+    ("Ctrl-Right", '⇒', KeyCode::Char('⇒'), "\x1b[1;5C"),
     ("Enter", '⏎', KeyCode::Enter, "\r"),
     ("Esc", '⎋', KeyCode::Esc, "\x1b"),
     ("Tab", '⇥', KeyCode::Tab, "\t"),

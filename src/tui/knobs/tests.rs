@@ -202,11 +202,11 @@ fn a_knob_refuses_what_makes_no_sense_and_says_why() {
 
 #[test]
 fn an_end_of_the_scale_says_so() {
-    let mut stage = Stage::after(3, "K◄");
+    let mut stage = Stage::after(3, "K▼▼◄");
     assert!(stage.status().contains("no further"), "{}", stage.status());
     stage.keys("K");
     assert!(
-        !stage.text(80, 24).contains("duplication"),
+        !stage.text(80, 24).contains("Settings"),
         "K closes what K opened"
     );
 }

@@ -171,7 +171,10 @@ impl StatefulWidget for ListPanel<'_> {
             Layout::vertical([Length(1), Length(1), Fill(1), Length(detail_height)]).areas(area);
 
         let note = if shown.len() > usize::from(entries.height) {
-            format!("{} of {}", self.list.selected + 1, shown.len())
+            let count =
+                |entries: &[&ListEntry]| entries.iter().filter(|it| !it.is_heading()).count();
+            let before = shown.get(..self.list.selected).map_or(0, count);
+            format!("{} of {}", before + 1, count(&shown))
         } else {
             String::new()
         };

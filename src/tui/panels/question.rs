@@ -1,5 +1,7 @@
 //! The question to the class, below the cards: first with the votes, then also with the answer.
 
+use std::sync::Arc;
+
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -8,7 +10,7 @@ use ratatui::{
     },
     style::Style,
     text::Line,
-    widgets::{Gauge, Paragraph, StatefulWidget, Widget},
+    widgets::{LineGauge, Paragraph, StatefulWidget, Widget},
 };
 use unicode_width::UnicodeWidthStr;
 
@@ -41,6 +43,8 @@ pub(crate) struct QuestionWidget<'a> {
     phase: QuestionPhase,
     /// The text at the right end of the title.
     note: String,
+    /// What the script says about the answer. The panel hides the caption, so it shows this.
+    comment: Option<Arc<str>>,
     marked: Option<usize>,
     votes: Votes,
     first_votes: Option<Votes>,
@@ -75,7 +79,12 @@ impl<'a> QuestionWidget<'a> {
                 result.map_or_else(String::new, |result| result.describe())
             }
         };
+        let comment = match state.phase {
+            QuestionPhase::Answered => class.screen.said.clone(),
+            _ => None,
+        };
         Some(Self {
+            comment,
             question: class.question.clone()?,
             phase: state.phase,
             note,
@@ -98,7 +107,7 @@ impl<'a> QuestionWidget<'a> {
         let columns = self.columns(width);
         let choices = 0..self.question.choices.len();
         let rows = choices.map(|index| self.choice_text(index, columns.text).len());
-        cells(1 + self.text(width).len() + rows.sum::<usize>())
+        cells(1 + self.text(width).len() + rows.sum::<usize>() + self.comment(width).len())
     }
 
     fn title(&self) -> &'static str {
@@ -110,7 +119,21 @@ impl<'a> QuestionWidget<'a> {
     }
 
     fn text(&self, width: u16) -> Vec<Line<'static>> {
-        wrapped(&self.question.text, width, ColourRole::Title, self.styles)
+        let role = match self.comment {
+            Some(_) => ColourRole::Dim,
+            None => ColourRole::Title,
+        };
+        wrapped(&self.question.text, width, role, self.styles)
+    }
+
+    /// Returns the comment on the answer, below a blank line.
+    fn comment(&self, width: u16) -> Vec<Line<'static>> {
+        let Some(comment) = &self.comment else {
+            return Vec::new();
+        };
+        let mut lines = vec![Line::default()];
+        lines.extend(wrapped(comment, width, ColourRole::Title, self.styles));
+        lines
     }
 
     fn has_votes(&self) -> bool {
@@ -183,7 +206,7 @@ impl<'a> QuestionWidget<'a> {
     }
 
     /// Returns a bar that shows the choice's share of all votes.
-    fn bar(&self, index: usize) -> Gauge<'static> {
+    fn bar(&self, index: usize) -> LineGauge<'static> {
         let all: u32 = self.votes.iter().sum();
         let votes = self.votes.get(index).copied().unwrap_or(0);
         let track = if self.styles.has_fills() {
@@ -196,10 +219,13 @@ impl<'a> QuestionWidget<'a> {
         } else {
             ColourRole::Dim
         };
-        Gauge::default()
+        LineGauge::default()
             .ratio(f64::from(votes) / f64::from(all.max(1)))
             .label("")
-            .gauge_style(track.patch(self.styles.style(role)))
+            .filled_symbol("█")
+            .filled_style(self.styles.style(role))
+            .unfilled_symbol(" ")
+            .unfilled_style(track)
     }
 
     fn count(&self, index: usize) -> Line<'static> {
@@ -224,12 +250,14 @@ impl StatefulWidget for QuestionWidget<'_> {
             .map(|index| cells(self.choice_text(index, text_width).len()))
             .collect();
         let spare = area.height.saturating_sub(self.tight_height(area.width));
-        let [rule, _, question, _, choices] = Layout::vertical([
+        let comment = self.comment(area.width);
+        let [rule, _, question, _, choices, below] = Layout::vertical([
             Length(1),
             Length(u16::from(spare >= 2)),
             Length(cells(text.len())),
             Length(u16::from(spare >= 1)),
             Fill(1),
+            Length(cells(comment.len())),
         ])
         .areas(area);
         let rows = Layout::vertical(heights.iter().copied())
@@ -241,6 +269,7 @@ impl StatefulWidget for QuestionWidget<'_> {
         let title = if fits { self.title() } else { &self.note };
         titled_rule(title, &self.note, area.width, self.styles).render(rule, buffer);
         Paragraph::new(text).render(question, buffer);
+        Paragraph::new(comment).render(below, buffer);
         for (index, row) in rows.iter().enumerate() {
             self.render_choice(index, *row, buffer);
         }

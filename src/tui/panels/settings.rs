@@ -179,7 +179,7 @@ impl<'a> SettingsPanel<'a> {
         Line::from(vec![
             arrow(KnobDirection::Down, "◄"),
             self.styles.span(&state.value, role),
-            arrow(KnobDirection::Up, "►"),
+            arrow(KnobDirection::Up, " ►"),
         ])
     }
 

@@ -36,7 +36,7 @@ fn turning_a_level_turns_the_prediction() {
     };
     let mut stage = Stage::after(3, "");
     assert!(missed(&stage).abs_diff(667) < 23);
-    stage.keys("K");
+    stage.keys("K▼▼");
     assert!(
         stage.text(200, 55).contains("% stale right after a write"),
         "{}",
@@ -44,7 +44,7 @@ fn turning_a_level_turns_the_prediction() {
     );
     stage.keys("►►");
     assert_eq!(missed(&stage), 0, "W = 3");
-    assert!(stage.text(200, 55).contains("predicted 0 %"));
+    assert!(stage.text(200, 55).contains("Predicted: 0 %"));
 }
 
 #[test]

@@ -51,6 +51,8 @@ fn event(code: KeyCode) -> KeyEvent {
             let letter = char::from(u8::try_from(sent).expect("ASCII") | 0x60);
             KeyEvent::new(KeyCode::Char(letter), KeyModifiers::CONTROL)
         }
+        KeyCode::Char('⇐') => KeyEvent::new(KeyCode::Left, KeyModifiers::CONTROL),
+        KeyCode::Char('⇒') => KeyEvent::new(KeyCode::Right, KeyModifiers::CONTROL),
         code => KeyEvent::new(code, KeyModifiers::NONE),
     }
 }

@@ -57,6 +57,30 @@ fn a_typed_line_is_edited_where_the_cursor_stands() {
 }
 
 #[test]
+fn a_typed_line_is_edited_word_by_word() {
+    let mut stage = Stage::after(3, "Wdark olive green");
+    stage.act(KeymapLayer::Prompt, Action::WordLeft);
+    assert_eq!(typed(&stage), "dark olive green|11");
+    stage.act(KeymapLayer::Prompt, Action::EraseWord);
+    assert_eq!(typed(&stage), "dark green|5");
+    stage.act(KeymapLayer::Prompt, Action::ToFirst);
+    stage.act(KeymapLayer::Prompt, Action::WordRight);
+    assert_eq!(typed(&stage), "dark green|5");
+}
+
+#[test]
+fn a_list_that_acts_on_the_cluster_leaves_the_cards_in_sight() {
+    for keys in ["w|d", "w|d⏎", "w|x", "w|:", "w|:groups⏎"] {
+        let text = Stage::after(3, keys).text(80, 24);
+        let cards = text.find("version 2").unwrap_or(usize::MAX);
+        assert!(
+            text.find("/ type to").is_some_and(|list| cards < list),
+            "{text}"
+        );
+    }
+}
+
+#[test]
 fn tab_completes_the_word_before_the_cursor_and_then_goes_on_to_the_next() {
     let mut stage = Stage::new(crowded());
     stage.keys("Wred b⇥");

@@ -116,17 +116,20 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
 
 /// Everything that has a name: actions, views, layouts, themes, options and presets.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
-    let actions = ActionGroup::ALL
+    let mut actions: Vec<&ActionEntry> = ActionGroup::ALL
         .into_iter()
         .flat_map(registry::group)
         .filter(|entry| entry.is_in_palette())
-        .map(|entry| {
-            let text = match entry.palette_command() {
-                Some(_) => entry.doc.to_owned(),
-                None => format!("{}  {}", registry::main_key(entry.action), entry.doc),
-            };
-            ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
-        });
+        .collect();
+    // The palette is the only way to the actions without a key, so they come first.
+    actions.sort_by_key(|entry| entry.palette_command().is_none());
+    let actions = actions.into_iter().map(|entry| {
+        let text = match entry.palette_command() {
+            Some(_) => entry.doc.to_owned(),
+            None => format!("({}) {}", registry::main_key(entry.action), entry.doc),
+        };
+        ListEntry::new(ListChoice::Action(entry.action), entry.name, text)
+    });
     let named =
         |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));
     let mut entries: Vec<ListEntry> = actions.collect();

@@ -1,0 +1,167 @@
+//! The settings panel: its rows, its sentences, and the changes that begin a new run.
+
+use crate::{
+    action::ConsistencyLevel,
+    base::SimDuration,
+    data::ConflictResolution,
+    scenario::{Scenario, builtin_presets},
+    tui::{
+        knobs::{Knob, Restart},
+        registry::KeymapLayer,
+        ui::SettingRow,
+    },
+};
+
+use super::stage::Stage;
+
+fn opened(preset: &str, keys: &str) -> Stage {
+    let mut stage = Stage::new(Scenario::find(preset).expect("a built-in preset"));
+    stage.keys(keys);
+    stage
+}
+
+fn replica_names(stage: &Stage) -> Vec<String> {
+    let snapshot = stage.snapshot();
+    let replicas = snapshot.view.replicas.iter();
+    replicas.map(|replica| replica.name.to_string()).collect()
+}
+
+#[test]
+fn six_settings_come_first_and_the_cards_stay_in_sight() {
+    let mut stage = opened("favorite-color", "K");
+    for (width, height) in [(80, 24), (40, 28), (120, 36)] {
+        let text = stage.text(width, height);
+        let mut rest = text.as_str();
+        for word in [
+            "oslo",
+            "blue",
+            "Settings",
+            "Replicas",
+            "Copies (N)",
+            "Write level",
+            "Read level",
+            "Latency",
+            "2–3 s",
+            "Conflict rule",
+            "more …",
+        ] {
+            let Some((_, after)) = rest.split_once(word) else {
+                panic!("{word} is missing or out of order:\n{text}");
+            };
+            rest = after;
+        }
+    }
+}
+
+#[test]
+fn settings_that_do_not_apply_are_hidden() {
+    let stage = opened("postgres-price", "K");
+    let rows = SettingRow::all(&stage.snapshot());
+    assert!(rows.contains(&SettingRow::Live(Knob::SynchronousCommit)));
+    for row in [
+        SettingRow::Conflicts,
+        SettingRow::Live(Knob::WriteLevel),
+        SettingRow::Live(Knob::Hints),
+    ] {
+        assert!(!rows.contains(&row), "{row:?}");
+    }
+}
+
+#[test]
+fn the_sentence_about_the_levels_follows_them() {
+    let mut stage = opened("favorite-color", "K▼▼►");
+    let text = stage.text(80, 24);
+    assert!(text.contains("W 2 + R 1 is not more than N 3"), "{text}");
+    assert!(text.contains("Raise the read level to QUORUM"), "{text}");
+    stage.keys("▼►");
+    let text = stage.text(80, 24);
+    assert!(text.contains("W 2 + R 2 is more than N 3"), "{text}");
+
+    // With stand-ins, W + R > N promises no overlap.
+    let text = opened("dynamo-sloppy", "K▼▼").text(80, 24);
+    assert!(text.contains("a read may miss a write"), "{text}");
+}
+
+#[test]
+fn the_latency_is_typed_in_milliseconds() {
+    let mut stage = opened("favorite-color", "+K▼▼▼▼⏎300⏎");
+    let delay = stage.snapshot().view.links.delay;
+    assert_eq!(delay, Some(SimDuration::millis(300)));
+    assert!(stage.text(80, 24).contains("typically takes 300 ms"));
+}
+
+#[test]
+fn an_arrow_announces_a_restart_and_only_enter_performs_it() {
+    let mut stage = opened("favorite-color", "wK▼▼►▲▲►►");
+    let text = stage.text(80, 24);
+    assert!(text.contains("Enter restarts the run with 5"), "{text}");
+    assert_eq!(replica_names(&stage).len(), 3);
+
+    stage.keys("⏎");
+    let snapshot = stage.snapshot();
+    assert_eq!(
+        replica_names(&stage),
+        ["oslo", "lima", "tokyo", "rome", "cairo"]
+    );
+    assert_eq!(snapshot.view.settings.copies, 5);
+    assert_eq!(snapshot.view.settings.write_level, ConsistencyLevel::Quorum);
+    assert_eq!(snapshot.tally.writes, 0);
+    assert!(snapshot.scenario.script.is_empty(), "it told of 3 cities");
+    assert!(stage.text(80, 24).contains("[5]"));
+}
+
+#[test]
+fn the_default_preset_runs_with_any_number_of_replicas() {
+    let mut stage = opened("favorite-color", "3K");
+    for count in [2, 1, 12, 3] {
+        stage.keys(&format!("⏎{count}⏎"));
+        assert_eq!(replica_names(&stage).len(), count, "{}", stage.status());
+        stage.keys("w|||||| ");
+        assert_eq!(stage.snapshot().tally.writes, 1, "{}", stage.status());
+        assert!(stage.snapshot().convergence.converged());
+    }
+    stage.keys("⏎0⏎");
+    assert_eq!(stage.ui.layer(), KeymapLayer::Prompt);
+    assert!(stage.status().contains("from 1 to"), "{}", stage.status());
+}
+
+#[test]
+fn another_conflict_rule_keeps_both_writes() {
+    let mut stage = opened("favorite-color", "K▼▼▼▼▼►⏎⎋");
+    let rule = stage.snapshot().view.settings.conflicts;
+    assert_eq!(rule, ConflictResolution::Siblings);
+    stage.keys("w3iw||||||");
+    assert_eq!(
+        stage.snapshot().view.replicas[1].held[0].versions().len(),
+        2
+    );
+}
+
+#[test]
+fn a_lesson_and_a_cluster_with_zones_refuse_other_replicas() {
+    for (preset, why) in [("lesson-quorum", "script"), ("cassandra-multi-dc", "zone")] {
+        for keys in ["K►", "K⏎"] {
+            let stage = opened(preset, keys);
+            assert!(stage.refusal().is_some(), "{preset} {keys}");
+            assert!(stage.status().contains(why), "{}", stage.status());
+        }
+    }
+}
+
+#[test]
+fn every_preset_takes_one_more_replica_unless_the_panel_says_that_it_is_fixed() {
+    for (name, _) in builtin_presets() {
+        let snapshot = opened(name, "").snapshot();
+        let count = snapshot.view.replicas.len();
+        let restart = Restart::Replicas(count + 1);
+        if restart.obstacle(&snapshot.scenario).is_some() {
+            continue;
+        }
+        let run = restart.plan(&snapshot);
+        let run = run.unwrap_or_else(|why| panic!("{name}: {why}"));
+        assert_eq!(run.scenario.replicas.len(), count + 1, "{name}");
+        if let Err(why) = Restart::Replicas(1).plan(&snapshot) {
+            assert!(why.starts_with("no restart with 1 replica: "), "{why}");
+        }
+    }
+}
