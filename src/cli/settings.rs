@@ -46,7 +46,7 @@ pub(super) static SETTINGS: [ScreenSetting; 8] = [
         key: "glyphs",
         choices: choice_names::<GlyphChoice>,
         default: "auto",
-        doc: "Shapes and box lines, or plain ASCII; `auto` goes by the locale and the terminal.",
+        doc: "Lines and arrows, or plain ASCII; `auto` goes by the locale and the terminal.",
     },
     ScreenSetting {
         key: "motion",
