@@ -153,7 +153,7 @@ impl Ui {
             Inspect => self.toggle_side_panel(SidePanel::Inspector),
             Filter => self.open_filter(),
             Compare => self.compare(snapshot),
-            Knobs => self.toggle_settings(),
+            Settings => self.toggle_settings(),
             NextView | PreviousView => self.cycle_view(action),
             Show(view) => self.show_view(view),
             JoinPage => self.toggle_join_page(),

@@ -21,8 +21,8 @@ use crate::{
     sentences::short_duration,
     terminal::paint::{ColourRole, cells, clip},
     tui::{
-        knobs::LatencyRange,
         registry::{self, Action},
+        settings::LatencyRange,
         ui::{LastFrame, Toggle, Ui},
     },
 };

@@ -76,7 +76,6 @@ impl Hints {
             Action::Isolate => "cut off",
             Action::RunUntilConverged => "until all agree",
             Action::Inspect => "details",
-            Action::Knobs => "settings",
             Action::TellBack => "back",
             Action::Compare if snapshot.comparison.is_some() => "end comparison",
             _ => registry::entry(action).map_or("", |entry| entry.label),
@@ -131,6 +130,7 @@ impl<'a> KeyLine<'a> {
             KeymapLayer::Help if ui.overlay.shows_help_page() => {
                 hints.add(Action::Down, "all other keys");
                 hints.add(Action::Close, "close");
+                hints.add(Action::OpenPreset, "open a preset");
             }
             KeymapLayer::Choice | KeymapLayer::Help => {
                 hints.add_arrows("↑↓", "choose");
@@ -199,15 +199,15 @@ impl StatefulWidget for &KeyLine<'_> {
 
 fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if ui.summary_page != SummaryPage::Hidden {
-        hints.add_all(
-            &[
-                Action::TellOn,
-                Action::TellBack,
-                Action::Close,
-                Action::Quit,
-            ],
-            snapshot,
-        );
+        if ui.summary_page == SummaryPage::Shown {
+            if let Some(label) = ui.next_lesson_label() {
+                hints.add(Action::TellOn, label);
+            }
+            if snapshot.scenario.goal.is_some() {
+                hints.add(Action::Inspect, "try it");
+            }
+        }
+        hints.add_all(&[Action::TellBack, Action::Close, Action::Quit], snapshot);
         return;
     }
     if ui.views.join.is_open {
@@ -226,7 +226,11 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         SidePanel::Settings => {
             hints.add_arrows("↑↓", "choose");
             hints.add_arrows("←→", "change");
-            hints.add(Action::Inspect, "type");
+            if ui.settings.pending.is_some() {
+                hints.add(Action::Inspect, "restart");
+            } else if ui.settings.chosen.can_be_typed() {
+                hints.add(Action::Inspect, "type");
+            }
             hints.add_all(&[Action::Undo, Action::Close], snapshot);
         }
         SidePanel::Closed => {
@@ -302,7 +306,7 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
                 Action::PauseOrRun,
                 Action::Write,
                 Action::Read,
-                Action::Knobs,
+                Action::Settings,
             ],
             snapshot,
         ),
@@ -355,7 +359,7 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             if has_several_keys {
                 Action::NextKey
             } else {
-                Action::Knobs
+                Action::Settings
             },
             snapshot,
         );
@@ -368,5 +372,5 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if snapshot.view.partitions.is_empty() && snapshot.view.replicas.len() > 1 {
         hints.add_usual(Action::Isolate, snapshot);
     }
-    hints.add_all(&[Action::PauseOrRun, Action::Knobs], snapshot);
+    hints.add_all(&[Action::PauseOrRun, Action::Settings], snapshot);
 }

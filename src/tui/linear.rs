@@ -87,10 +87,10 @@ impl Repl {
                 print_status(&snapshot, &self.ui, say);
             }
             ReplCommand::Help => words::print_help(say),
-            ReplCommand::Knobs => state::print_knobs(&snapshot, say),
+            ReplCommand::Settings => state::print_settings(&snapshot, say),
             ReplCommand::Wait(span) => self.handle_request(LaboratoryRequest::Wait(span), say),
             ReplCommand::RunUntil(condition) => self.run_until(condition, &snapshot, say),
-            ReplCommand::Set(setting) => self.set_knob(setting, &snapshot, say),
+            ReplCommand::Set(setting) => self.change_setting(setting, &snapshot, say),
             ReplCommand::Pick(node) => {
                 self.pick(node, &snapshot);
                 say(&format!("{} is selected", snapshot.replica_name(node)));

@@ -1,4 +1,4 @@
-//! Keys that mean something of its own in a view or a list: scrubbing, lighting up, turning a knob, raising a partition,
+//! Keys that mean something of its own in a view or a list: scrubbing, lighting up, turning a setting, raising a partition,
 //! operating on a message.
 
 use super::{
@@ -27,7 +27,7 @@ scenes!(
             shows(Main, "inspect", "Enter", &["may have caused it:"]),
         ],
     },
-    keys_of_the_knobs = Scene {
+    keys_of_the_settings = Scene {
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" K", &["▸ write level       ONE"]),
@@ -37,7 +37,7 @@ scenes!(
             shows(Main, "up", "Up", &["▸ write level"]),
             shows(Main, "inspect", "Enter", &["write level:"]),
             lead("all⏎", &["▸ write level", "ALL"]),
-            hides(Main, "knobs", "K", &["knobs (up and down choose"]),
+            hides(Main, "settings", "K", &["settings (up and down choose"]),
         ],
     },
     keys_of_a_partition_and_of_messages_in_flight = Scene {

@@ -110,12 +110,12 @@ impl Ui {
         Ok(Vec::new())
     }
 
-    /// What `n` does at the end of a lesson.
-    pub(crate) fn next_lesson_label(&self) -> &'static str {
+    /// Returns what `n` leads to at the end of a lesson, or `None` if nothing follows.
+    pub(crate) fn next_lesson_label(&self) -> Option<&'static str> {
         match (self.next_lesson(), self.course_position()) {
-            (Some(_), _) => "n: the next lesson",
-            (None, Some(_)) => "n: all the rules",
-            (None, None) => "this was the last lesson",
+            (Some(_), _) => Some("the next lesson"),
+            (None, Some(_)) => Some("all the rules"),
+            (None, None) => None,
         }
     }
 

@@ -3,8 +3,10 @@
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
     tui::{
-        knobs::{CONFLICT_RULES, Knob, KnobDirection, MAX_REPLICAS, Restart, conflict_rule},
         registry::Action,
+        settings::{
+            CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule,
+        },
         ui::{
             ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
             request_from_key,
@@ -32,8 +34,8 @@ impl Ui {
         };
         self.choose_setting(by, snapshot);
         Some(match action {
-            Action::Left => self.turn_setting(KnobDirection::Down, snapshot),
-            Action::Right => self.turn_setting(KnobDirection::Up, snapshot),
+            Action::Left => self.turn_setting(TurnDirection::Down, snapshot),
+            Action::Right => self.turn_setting(TurnDirection::Up, snapshot),
             Action::Inspect => self.enter_setting(snapshot),
             _ => Ok(Vec::new()),
         })
@@ -63,13 +65,13 @@ impl Ui {
                 Ok(self.open_prompt(PromptKind::Replicas, ""))
             }
             SettingRow::Live(setting) if setting.parser().is_some() => {
-                Ok(self.open_prompt(PromptKind::Knob(setting), ""))
+                Ok(self.open_prompt(PromptKind::Setting(setting), ""))
             }
-            _ => self.turn_setting(KnobDirection::Cycle, snapshot),
+            _ => self.turn_setting(TurnDirection::Cycle, snapshot),
         }
     }
 
-    fn turn_setting(&mut self, direction: KnobDirection, snapshot: &Snapshot) -> ActionResult {
+    fn turn_setting(&mut self, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
         let (current, choices): (Restart, Vec<Restart>) = match self.settings.chosen {
             SettingRow::Live(setting) => return turn_live(setting, direction, snapshot),
             SettingRow::Replicas => (
@@ -85,9 +87,9 @@ impl Ui {
         let shown = self.settings.pending.unwrap_or(current);
         let index = choices.iter().position(|it| *it == shown).unwrap_or(0);
         let next = match direction {
-            KnobDirection::Down => index.checked_sub(1),
-            KnobDirection::Up => Some(index + 1),
-            KnobDirection::Cycle => Some((index + 1) % choices.len()),
+            TurnDirection::Down => index.checked_sub(1),
+            TurnDirection::Up => Some(index + 1),
+            TurnDirection::Cycle => Some((index + 1) % choices.len()),
         };
         let next = next.and_then(|next| choices.get(next).copied());
         let next = next.ok_or_else(|| "it goes no further that way".to_owned())?;
@@ -108,7 +110,7 @@ impl Ui {
         let seed = run.scenario.seed;
         let mut effects = vec![Effect::Request(LaboratoryRequest::Load(run.scenario, seed))];
         for command in run.commands {
-            effects.extend(request_from_key(Action::Knobs, vec![command]));
+            effects.extend(request_from_key(Action::Settings, vec![command]));
         }
         Ok(effects)
     }
@@ -121,12 +123,12 @@ fn check_restart(restart: Restart, snapshot: &Snapshot) -> Result<(), String> {
     }
 }
 
-fn turn_live(setting: Knob, direction: KnobDirection, snapshot: &Snapshot) -> ActionResult {
+fn turn_live(setting: SettingId, direction: TurnDirection, snapshot: &Snapshot) -> ActionResult {
     let name = setting.name().trim_start();
     let why = match setting.state(snapshot) {
         Err(why) => format!("{name}: {why}"),
         Ok(state) => match state.command_for(direction) {
-            Some(command) => return Ok(request_from_key(Action::Knobs, vec![command.clone()])),
+            Some(command) => return Ok(request_from_key(Action::Settings, vec![command.clone()])),
             None if state.is_fixed() => format!("{name}: it cannot change in this run"),
             None => format!("{name}: it goes no further that way"),
         },

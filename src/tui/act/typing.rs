@@ -9,8 +9,8 @@ use crate::{
     sentences::Refusal,
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
-        knobs::{Restart, parse_replica_count},
         registry::Action,
+        settings::{Restart, parse_replica_count},
         ui::{
             ActionResult, Effect, FilterList, ListChoice, ListKind, Overlay, PromptKind, Toggle,
             Ui, request_from_key, stop_request,
@@ -184,7 +184,7 @@ impl Ui {
                 vec![Command::Admin(self.selection.replica, order)],
             ),
             ListChoice::OtherSide(node) => self.move_to_other_side(node, snapshot),
-            ListChoice::Compare(other, knob) => self.compare_with(other, knob),
+            ListChoice::Compare(other, setting) => self.compare_with(other, setting),
             ListChoice::Copy(what, text) => vec![Effect::Copy {
                 what: what.into(),
                 text,

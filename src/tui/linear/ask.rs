@@ -20,9 +20,9 @@ use crate::{
     latencies::find_preset,
     sentences::LUCK_OFFER,
     tui::{
-        knobs::{Knob, KnobDirection},
         registry::Action,
         save,
+        settings::{SettingId, TurnDirection},
         ui::{
             Effect, FilterList, ListChoice, ListEntry, Overlay, Prompt, PromptKind, SidePanel,
             stop_entries, stop_request,
@@ -247,26 +247,31 @@ impl Repl {
     }
 
     /// `set loss 5%`, `set read repair next`.
-    pub(super) fn set_knob(&mut self, setting: &str, snapshot: &Snapshot, say: LineOutput<'_>) {
-        let parse = |knob: &Knob| {
-            let name = knob.name().trim();
+    pub(super) fn change_setting(
+        &mut self,
+        setting: &str,
+        snapshot: &Snapshot,
+        say: LineOutput<'_>,
+    ) {
+        let parse = |setting_id: &SettingId| {
+            let name = setting_id.name().trim();
             let value = setting
                 .strip_prefix(name)
                 .filter(|rest| rest.is_empty() || rest.starts_with(' '))?;
-            Some((*knob, name, value.trim()))
+            Some((*setting_id, name, value.trim()))
         };
-        let usage = "set takes a knob and a value, such as set loss 5% or set read repair next; knobs lists them";
-        let longest = Knob::ALL
+        let usage = "set takes a setting and a value, such as set loss 5% or set read repair next; settings lists them";
+        let longest = SettingId::ALL
             .iter()
             .filter_map(parse)
             .max_by_key(|(_, name, _)| name.len());
-        let Some((knob, name, value)) = longest else {
+        let Some((setting_id, name, value)) = longest else {
             return say(usage);
         };
-        let command = match (knob.state(snapshot), knob.parser()) {
+        let command = match (setting_id.state(snapshot), setting_id.parser()) {
             (Err(why), _) => Err(format!("{name}: {why}")),
             (Ok(state), _) if value == "next" => {
-                let next = state.command_for(KnobDirection::Cycle).cloned();
+                let next = state.command_for(TurnDirection::Cycle).cloned();
                 next.ok_or_else(|| format!("{name}: only a preset sets it, before the run begins"))
             }
             (Ok(_), Some(parser)) => (parser.parse)(value, snapshot),

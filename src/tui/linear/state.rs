@@ -17,7 +17,7 @@ use crate::{
         paint::join,
         theme::{ASCII, ColourDepth, Theme, ThemeKind},
     },
-    tui::{knobs::Knob, outage_label::OutageLabel, sql_status::SqlStatus, ui::Ui},
+    tui::{outage_label::OutageLabel, settings::SettingId, sql_status::SqlStatus, ui::Ui},
 };
 
 #[derive(Debug)]
@@ -102,12 +102,12 @@ pub(super) fn to_plain_text(text: &str) -> String {
     .fold(text, |text, (sign, words)| text.replace(sign, words))
 }
 
-pub(super) fn print_knobs(snapshot: &Snapshot, say: LineOutput<'_>) {
-    for (knob, state) in Knob::all_with_state(snapshot) {
+pub(super) fn print_settings(snapshot: &Snapshot, say: LineOutput<'_>) {
+    for (setting, state) in SettingId::all_with_state(snapshot) {
         if let Ok(state) = state {
             say(&format!(
                 "{}: {}. {}",
-                knob.name().trim(),
+                setting.name().trim(),
                 state.value,
                 state.meaning
             ));

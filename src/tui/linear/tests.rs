@@ -54,7 +54,7 @@ back
 to-start
 to-latest
 messages
-knobs
+settings
 set loss 5%
 set read repair next
 W x y z q=
@@ -118,7 +118,7 @@ fn nothing_that_is_typed_panics_hangs_or_answers_with_more_than_plain_lines() {
         "run",
         "why",
         "pick",
-        "knobs",
+        "settings",
         "set",
         "set loss",
         "?",

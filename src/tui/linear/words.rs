@@ -5,8 +5,8 @@ use crate::{
     lab::Snapshot,
     scenario::problem::{nearest, quoted},
     tui::{
-        knobs::parse_duration,
         registry::{self, Action, ActionGroup, KeymapLayer, TABLE},
+        settings::parse_duration,
         ui::find_replica,
     },
 };
@@ -17,7 +17,7 @@ use super::state::{LineOutput, describe_replicas};
 pub(super) enum ReplCommand<'a> {
     Status,
     Help,
-    Knobs,
+    Settings,
     Quit,
     Wait(SimDuration),
     RunUntil(&'a str),
@@ -50,9 +50,9 @@ const COMMANDS: [(&str, &str); 8] = [
         "pick REPLICA",
         "pick a replica by its name or number; either alone picks too, unless it is a key or a command",
     ),
-    ("knobs", "every setting and how it stands"),
+    ("settings", "every setting and how it stands"),
     (
-        "set KNOB VALUE",
+        "set SETTING VALUE",
         "change one: set loss 5%, set read repair next",
     ),
     ("quit", "the end; so is the end of the input"),
@@ -81,7 +81,7 @@ impl<'a> ReplCommand<'a> {
         Ok(match (first, rest) {
             ("status", "") => Self::Status,
             ("help" | "?", _) => Self::Help,
-            ("knobs" | "K", "") => Self::Knobs,
+            ("settings" | "K", "") => Self::Settings,
             ("quit" | "exit" | "q", "") => Self::Quit,
             ("set", setting) => Self::Set(setting),
             ("wait", "") => return Err("wait takes a time: wait 3s, wait 250ms".into()),

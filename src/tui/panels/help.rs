@@ -79,7 +79,7 @@ const GROUPS: [(&str, [KeyHelp; 4]); 6] = [
         keys(&[Action::Inspect], "details", "details"),
     ]),
     ("Change", [
-        keys(&[Action::Knobs], "settings", "settings"),
+        keys(&[Action::Settings], "settings", "settings"),
         keys(&[Action::Compare], "compare two runs", "two runs"),
         keys(&[Action::Messages], "drop a message", "messages"),
         keys(&[Action::NextKey], "next key of data", "next key"),

@@ -28,9 +28,9 @@ use crate::{
         theme::{ColourRole, Styles},
     },
     tui::{
-        knobs::{
-            CONFLICT_RULES, Knob, KnobDirection, KnobState, LatencyRange, MAX_REPLICAS, Restart,
-            conflict_rule, conflict_rule_name,
+        settings::{
+            CONFLICT_RULES, LatencyRange, MAX_REPLICAS, Restart, SettingId, SettingState,
+            TurnDirection, conflict_rule, conflict_rule_name,
         },
         ui::{SettingRow, SettingsState, Ui},
     },
@@ -151,12 +151,12 @@ impl<'a> SettingsPanel<'a> {
 
     fn live_value(
         &self,
-        setting: Knob,
-        state: &KnobState,
+        setting: SettingId,
+        state: &SettingState,
         is_chosen: bool,
         width: u16,
     ) -> Line<'static> {
-        if setting == Knob::Latency {
+        if setting == SettingId::Latency {
             return self.latency(is_chosen, width);
         }
         if state.choices.contains(&state.value) {
@@ -177,13 +177,13 @@ impl<'a> SettingsPanel<'a> {
             false => ColourRole::Title,
         };
         Line::from(vec![
-            arrow(KnobDirection::Down, "◄"),
+            arrow(TurnDirection::Down, "◄"),
             self.styles.span(&state.value, role),
-            arrow(KnobDirection::Up, " ►"),
+            arrow(TurnDirection::Up, " ►"),
         ])
     }
 
-    fn live_note(&self, setting: Knob, state: &KnobState) -> String {
+    fn live_note(&self, setting: SettingId, state: &SettingState) -> String {
         let settings = &self.snapshot.view.settings;
         let counted = |verb: &str, level: ConsistencyLevel| {
             if level.freshness().is_some() || level == ConsistencyLevel::Any {
@@ -193,9 +193,9 @@ impl<'a> SettingsPanel<'a> {
             format!("{verb} {} of {}", needed.count, settings.copies)
         };
         match setting {
-            Knob::WriteLevel => counted("waits for", settings.write_level),
-            Knob::ReadLevel => counted("waits for", settings.read_level),
-            Knob::Latency => LatencyRange::of(self.snapshot).to_string(),
+            SettingId::WriteLevel => counted("waits for", settings.write_level),
+            SettingId::ReadLevel => counted("waits for", settings.read_level),
+            SettingId::Latency => LatencyRange::of(self.snapshot).to_string(),
             _ if state.is_fixed() => "set by the preset".to_owned(),
             _ => String::new(),
         }
@@ -356,10 +356,10 @@ fn meaning_height(width: u16) -> u16 {
     }
 }
 
-fn live_name(setting: Knob) -> String {
+fn live_name(setting: SettingId) -> String {
     match setting {
-        Knob::WriteLevel => "Write level (W)".to_owned(),
-        Knob::ReadLevel => "Read level (R)".to_owned(),
+        SettingId::WriteLevel => "Write level (W)".to_owned(),
+        SettingId::ReadLevel => "Read level (R)".to_owned(),
         _ => capitalised(setting.name()),
     }
 }

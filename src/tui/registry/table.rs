@@ -230,7 +230,7 @@ actions! {
         "Show the previous view.",
     JoinPage "join" Views Hidden "join" =>
         "How a class joins by phone, and its participants.",
-    Knobs "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
+    Settings "settings" Views Shown "settings" also "knobs replicas copies level conflict", Main: key('K') =>
         "Show the settings below the cards: Up and Down choose one, Left and Right change it, Enter types a value.",
     Fog "fog" Views Hidden "fog of war" =>
         "Fog of war: only what the selected replica can know, from what it was told; again: only what the client can know, from its answers; again: everything.",

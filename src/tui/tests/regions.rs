@@ -50,7 +50,7 @@ fn leaders_of_regions_are_called_leaders_and_never_primaries() {
         let text = stage.text(200, 55);
         assert!(
             !text.to_lowercase().contains("primar"),
-            "the knobs of {preset}\n{text}"
+            "the settings of {preset}\n{text}"
         );
         stage.keys("K");
         stage.keys(&format!("w1p|||{second}⏎"));

@@ -6,8 +6,8 @@ use crate::{
     data::ConflictResolution,
     scenario::{Scenario, builtin_presets},
     tui::{
-        knobs::{Knob, Restart},
         registry::KeymapLayer,
+        settings::{Restart, SettingId},
         ui::SettingRow,
     },
 };
@@ -57,11 +57,11 @@ fn six_settings_come_first_and_the_cards_stay_in_sight() {
 fn settings_that_do_not_apply_are_hidden() {
     let stage = opened("postgres-price", "K");
     let rows = SettingRow::all(&stage.snapshot());
-    assert!(rows.contains(&SettingRow::Live(Knob::SynchronousCommit)));
+    assert!(rows.contains(&SettingRow::Live(SettingId::SynchronousCommit)));
     for row in [
         SettingRow::Conflicts,
-        SettingRow::Live(Knob::WriteLevel),
-        SettingRow::Live(Knob::Hints),
+        SettingRow::Live(SettingId::WriteLevel),
+        SettingRow::Live(SettingId::Hints),
     ] {
         assert!(!rows.contains(&row), "{row:?}");
     }

@@ -140,7 +140,7 @@ fn hard_to_draw() -> Vec<State> {
         ("marks", Stage::after(3, "w|:mark⏎||:mark⏎ :branches⏎")),
         ("the clock's line", Stage::after(3, ":skew-clock⏎")),
         ("the links' line", Stage::after(3, ":link-faults⏎")),
-        ("a knob's line", Stage::after(3, "K▼▼⏎")),
+        ("a setting's line", Stage::after(3, "K▼▼⏎")),
         ("a filter", Stage::after(3, "w2r/kind:")),
         ("nothing matches", Stage::after(3, "?xyzzy")),
         ("a wide filter", Stage::after(3, "?千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値千代田区の値")),

@@ -3,7 +3,7 @@
 use crate::{
     scenario::{Scenario, builtin_presets},
     sentences::Refusal,
-    tui::{coach, knobs::Knob, linear::Repl},
+    tui::{coach, linear::Repl, settings::SettingId},
 };
 
 use super::{regions::stage, stage::Stage, truth::text_of};
@@ -153,25 +153,30 @@ fn the_balancer_offers_a_standby_that_follows_nobody() {
 }
 
 #[test]
-fn each_database_has_only_its_own_knobs() {
+fn each_database_has_only_its_own_settings() {
     let own = [
-        Knob::Apply,
-        Knob::SynchronousCommit,
-        Knob::StandbyNames,
-        Knob::SemiSyncMode,
-        Knob::MinReplicas,
+        SettingId::Apply,
+        SettingId::SynchronousCommit,
+        SettingId::StandbyNames,
+        SettingId::SemiSyncMode,
+        SettingId::MinReplicas,
     ];
     for (preset, expected) in [
         ("postgres-price", &own[..3]),
         ("patroni-follows-nobody", &own[..2]),
-        ("mariadb-zero-lag", &[Knob::Apply, Knob::SemiSyncMode]),
+        (
+            "mariadb-zero-lag",
+            &[SettingId::Apply, SettingId::SemiSyncMode],
+        ),
         ("redis-failover", &own[4..]),
     ] {
-        let listed = Knob::all_with_state(&stage(preset).snapshot())
+        let listed = SettingId::all_with_state(&stage(preset).snapshot())
             .into_iter()
-            .map(|(knob, _)| knob);
+            .map(|(setting, _)| setting);
         assert_eq!(
-            listed.filter(|knob| own.contains(knob)).collect::<Vec<_>>(),
+            listed
+                .filter(|setting| own.contains(setting))
+                .collect::<Vec<_>>(),
             expected,
             "{preset}"
         );

@@ -11,8 +11,8 @@ use crate::{
     protocol::{primary::MemberRole, sql::SqlRole},
     sentences::{Refusal, overlap_text, ratio},
     tui::{
-        knobs::{Knob, KnobDirection, LatencyRange},
         registry::{self, Action},
+        settings::{LatencyRange, SettingId, TurnDirection},
         sql_status::SqlStatus,
     },
 };
@@ -144,11 +144,11 @@ impl CommandPlan {
 
     pub(crate) fn latency(action: Action, snapshot: &Snapshot) -> PlanResult {
         let direction = if action == Action::MoreLatency {
-            KnobDirection::Up
+            TurnDirection::Up
         } else {
-            KnobDirection::Down
+            TurnDirection::Down
         };
-        let command = knob_command(Knob::Latency, direction, snapshot);
+        let command = setting_command(SettingId::Latency, direction, snapshot);
         let Some(Command::Set(SettingChange::LatencyPercent(next))) = command else {
             return Err(Refusal::LatencyLimit(ratio(snapshot.view.latency_percent)));
         };
@@ -171,11 +171,11 @@ impl CommandPlan {
             Some(leader) if !has_regions => return Err(Refusal::NoLevels(leader)),
             _ => {}
         }
-        let (knob, operation, level) = match action {
-            Action::WriteLevel => (Knob::WriteLevel, "write", &mut settings.write_level),
-            _ => (Knob::ReadLevel, "read", &mut settings.read_level),
+        let (setting, operation, level) = match action {
+            Action::WriteLevel => (SettingId::WriteLevel, "write", &mut settings.write_level),
+            _ => (SettingId::ReadLevel, "read", &mut settings.read_level),
         };
-        let command = knob_command(knob, KnobDirection::Cycle, snapshot);
+        let command = setting_command(setting, TurnDirection::Cycle, snapshot);
         let command = command.ok_or(Refusal::SingleLevel(operation))?;
         if let Command::Set(SettingChange::WriteLevel(next) | SettingChange::ReadLevel(next)) =
             &command
@@ -251,9 +251,17 @@ fn check_up(selection: &Selection, snapshot: &Snapshot) -> Result<(), Refusal> {
     }
 }
 
-/// The command that turns a knob; `None` at the end of its scale, or where the cluster does not have it.
-fn knob_command(knob: Knob, direction: KnobDirection, snapshot: &Snapshot) -> Option<Command> {
-    knob.state(snapshot).ok()?.command_for(direction).cloned()
+/// The command that turns a setting; `None` at the end of its scale, or where the cluster does not have it.
+fn setting_command(
+    setting: SettingId,
+    direction: TurnDirection,
+    snapshot: &Snapshot,
+) -> Option<Command> {
+    setting
+        .state(snapshot)
+        .ok()?
+        .command_for(direction)
+        .cloned()
 }
 
 /// What `w` does to the focused key: writes a value that is not on the screen yet, counts up, or adds an element.

@@ -10,8 +10,8 @@ use crate::{
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
-        knobs::Knob,
         registry::{self, Action},
+        settings::SettingId,
         views::View,
     },
 };
@@ -63,8 +63,8 @@ pub(crate) enum ListChoice {
     Remote(Toggle),
     Mouse(MouseCapture),
     Cast(AsciicastVersion),
-    /// A run to compare with, and the knob in which it differs, if it is a knob.
-    Compare(CompareWith, Option<Knob>),
+    /// A run to compare with, and the setting in which it differs, if it is a setting.
+    Compare(CompareWith, Option<SettingId>),
     /// What is copied, and its text.
     Copy(&'static str, String),
     /// A term of the glossary: choosing it does nothing.

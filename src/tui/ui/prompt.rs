@@ -6,7 +6,7 @@ use tui_input::{Input, InputRequest};
 
 use crate::{
     lab::Snapshot,
-    tui::{knobs::Knob, registry::Action},
+    tui::{registry::Action, settings::SettingId},
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub(crate) enum PromptKind {
     Read,
     Clock,
     Links,
-    Knob(Knob),
+    Setting(SettingId),
     /// The number of replicas of a new run.
     Replicas,
     /// Words that operations must have.
@@ -61,10 +61,10 @@ impl PromptKind {
                 &["latency", "loss", "duplicate", "order", "link"],
                 "latency=80ms loss=5% duplicate=1% order=fifo|any link=A-B",
             ),
-            Self::Knob(knob) => (
-                knob.name().trim_start(),
+            Self::Setting(setting) => (
+                setting.name().trim_start(),
                 &[],
-                knob.parser().map_or("", |parser| parser.usage),
+                setting.parser().map_or("", |parser| parser.usage),
             ),
             Self::Filter => (
                 "filter",

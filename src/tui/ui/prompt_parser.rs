@@ -18,8 +18,8 @@ use crate::{
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
     scenario::units,
     tui::{
-        knobs::{parse_duration, parse_level, parse_probability},
         registry::Action,
+        settings::{parse_duration, parse_level, parse_probability},
     },
 };
 
@@ -65,10 +65,12 @@ impl Prompt {
                 Action::LinkFaults,
                 parse_link_changes(self.text(), snapshot)?,
             ),
-            PromptKind::Knob(knob) => {
-                let parser = knob.parser().ok_or("the arrow keys change that setting")?;
+            PromptKind::Setting(setting) => {
+                let parser = setting
+                    .parser()
+                    .ok_or("the arrow keys change that setting")?;
                 (
-                    Action::Knobs,
+                    Action::Settings,
                     vec![(parser.parse)(self.text().trim(), snapshot)?],
                 )
             }

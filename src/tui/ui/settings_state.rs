@@ -2,7 +2,7 @@
 
 use crate::{
     lab::Snapshot,
-    tui::knobs::{Knob, Restart, conflict_rule},
+    tui::settings::{Restart, SettingId, conflict_rule},
 };
 
 /// A row of the settings panel.
@@ -12,23 +12,32 @@ pub(crate) enum SettingRow {
     Replicas,
     Conflicts,
     /// A setting that changes while the run goes on, or that only a preset sets.
-    Live(Knob),
+    Live(SettingId),
 }
 
 /// The settings that most users want, in the order of the panel.
 const FIRST: [SettingRow; 6] = [
     SettingRow::Replicas,
-    SettingRow::Live(Knob::Copies),
-    SettingRow::Live(Knob::WriteLevel),
-    SettingRow::Live(Knob::ReadLevel),
-    SettingRow::Live(Knob::Latency),
+    SettingRow::Live(SettingId::Copies),
+    SettingRow::Live(SettingId::WriteLevel),
+    SettingRow::Live(SettingId::ReadLevel),
+    SettingRow::Live(SettingId::Latency),
     SettingRow::Conflicts,
 ];
 
 impl SettingRow {
+    /// Returns true if Enter opens a prompt for the value.
+    pub(crate) fn can_be_typed(self) -> bool {
+        match self {
+            Self::Replicas => true,
+            Self::Conflicts => false,
+            Self::Live(setting) => setting.parser().is_some(),
+        }
+    }
+
     /// Returns the settings that apply to this cluster.
     pub(crate) fn all(snapshot: &Snapshot) -> Vec<Self> {
-        let others = Knob::ALL.iter().map(|setting| Self::Live(*setting));
+        let others = SettingId::ALL.iter().map(|setting| Self::Live(*setting));
         let others = others.filter(|row| !FIRST.contains(row));
         let applies = |row: &Self| match row {
             Self::Replicas => true,

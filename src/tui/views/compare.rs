@@ -11,8 +11,8 @@ use crate::{
     sentences::setting_text,
     sim::ClusterView,
     tui::{
-        knobs::Knob,
         registry::Action,
+        settings::SettingId,
         ui::{
             Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui, View, branch_entries,
             with_heading,
@@ -54,7 +54,8 @@ impl Ui {
                 entries.push(ListEntry::heading(
                     "The same seed and commands, from the beginning, with",
                 ));
-                entries.extend(cluster_wide_candidates(snapshot).chain(knob_candidates(snapshot)));
+                entries
+                    .extend(cluster_wide_candidates(snapshot).chain(setting_candidates(snapshot)));
                 entries.extend(with_heading(
                     "An abandoned future",
                     branch_candidates(snapshot).collect(),
@@ -95,10 +96,14 @@ impl Ui {
     }
 
     /// Starts the comparison and opens its view.
-    pub(crate) fn compare_with(&mut self, other: CompareWith, knob: Option<Knob>) -> Vec<Effect> {
+    pub(crate) fn compare_with(
+        &mut self,
+        other: CompareWith,
+        setting_id: Option<SettingId>,
+    ) -> Vec<Effect> {
         self.view = View::Replicas;
         self.side_panel = SidePanel::Closed;
-        self.views.compare = knob.or(self.views.compare);
+        self.views.compare = setting_id.or(self.views.compare);
         vec![Effect::Request(LaboratoryRequest::Comparison(Some(other)))]
     }
 }
@@ -186,22 +191,23 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
     changes.into_iter().filter(has_effect).map(change_entry)
 }
 
-/// Every other value of every knob.
-fn knob_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
-    Knob::all_with_state(snapshot)
+/// Every other value of every setting.
+fn setting_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
+    SettingId::all_with_state(snapshot)
         .into_iter()
-        .flat_map(move |(knob, state)| {
+        .flat_map(move |(setting_id, state)| {
             let Ok(state) = state else { return Vec::new() };
             let entry = |command: &Command| {
                 let Command::Set(setting) = command else {
                     return None;
                 };
-                let value = partial_value(knob, setting, snapshot);
+                let value = partial_value(setting_id, setting, snapshot);
                 let value = value.unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
-                let choice = ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(knob));
+                let choice =
+                    ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(setting_id));
                 Some(ListEntry::new(
                     choice,
-                    knob.name().trim_start(),
+                    setting_id.name().trim_start(),
                     format!("{value}, not {}", state.value),
                 ))
             };
@@ -213,10 +219,14 @@ fn knob_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
         })
 }
 
-/// The new value of a knob that changes only a part of a setting. The description of the whole setting would not show it.
-fn partial_value(knob: Knob, setting: &SettingChange, snapshot: &Snapshot) -> Option<String> {
-    // The names of such knobs are indented.
-    let mut view = knob
+/// The new value of a setting that changes only a part of a setting. The description of the whole setting would not show it.
+fn partial_value(
+    setting_id: SettingId,
+    setting: &SettingChange,
+    snapshot: &Snapshot,
+) -> Option<String> {
+    // The names of such settings are indented.
+    let mut view = setting_id
         .name()
         .starts_with(' ')
         .then(|| ClusterView::clone(&snapshot.view))?;
@@ -227,5 +237,5 @@ fn partial_value(knob: Knob, setting: &SettingChange, snapshot: &Snapshot) -> Op
     }
     let mut changed = snapshot.clone();
     changed.view = LazyValue::new(move || view.clone());
-    Some(knob.state(&changed).ok()?.value)
+    Some(setting_id.state(&changed).ok()?.value)
 }

@@ -6,9 +6,9 @@ use crate::{
     data::ConflictResolution,
     lab::Snapshot,
     tui::{
-        knobs::{Knob, LatencyRange, Restart, conflict_rule},
         panels::parts::capitalised,
         scale::format_per_mille,
+        settings::{LatencyRange, Restart, SettingId, conflict_rule},
         ui::SettingRow,
     },
 };
@@ -62,11 +62,11 @@ fn restart_meaning(restart: Restart) -> &'static str {
     }
 }
 
-fn live_sentences(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
+fn live_sentences(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Vec<String> {
     let Ok(state) = setting.state(snapshot) else {
         return Vec::new();
     };
-    let is_level = matches!(setting, Knob::WriteLevel | Knob::ReadLevel);
+    let is_level = matches!(setting, SettingId::WriteLevel | SettingId::ReadLevel);
     if is_level && let Some(mut sentences) = overlap(setting, coordinator, snapshot) {
         if let Ok(forecast) = &*snapshot.forecast() {
             let share = format_per_mille(forecast.stale_at(SimDuration::ZERO));
@@ -74,7 +74,7 @@ fn live_sentences(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Ve
         }
         return sentences;
     }
-    if setting == Knob::Latency {
+    if setting == SettingId::Latency {
         let range = LatencyRange::of(snapshot);
         return vec![
             format!("A message sent from now on typically takes {range}."),
@@ -89,7 +89,7 @@ fn live_sentences(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Ve
 }
 
 /// Returns what W, R and N promise together, or `None` if more than these three numbers decide.
-fn overlap(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
+fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
     let settings = &snapshot.view.settings;
     let zone = snapshot.zone_of(coordinator);
     let write = settings.block_for(settings.write_level, zone);
@@ -107,13 +107,13 @@ fn overlap(setting: Knob, coordinator: NodeId, snapshot: &Snapshot) -> Option<Ve
     if !settings.quorums_overlap(write, read) {
         let first = format!("{sum} is not more than N {copies}: a read may miss the latest write.");
         let advice = match setting {
-            Knob::WriteLevel => advice("read", write.count, settings),
+            SettingId::WriteLevel => advice("read", write.count, settings),
             _ => advice("write", read.count, settings),
         };
         return Some(vec![first, advice]);
     }
     let (operation, count) = match setting {
-        Knob::WriteLevel => ("write", write.count),
+        SettingId::WriteLevel => ("write", write.count),
         _ => ("read", read.count),
     };
     Some(vec![

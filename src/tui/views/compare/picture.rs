@@ -180,9 +180,9 @@ fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] 
             },
             _,
         ) => ["this run".into(), format!("with {change}")],
-        (ComparisonKind::Changed { change: None, .. }, Some(knob)) => {
-            let name = knob.name().trim_start();
-            [snapshot, &comparison.other].map(|run| match knob.state(run) {
+        (ComparisonKind::Changed { change: None, .. }, Some(setting_id)) => {
+            let name = setting_id.name().trim_start();
+            [snapshot, &comparison.other].map(|run| match setting_id.state(run) {
                 Ok(state) => format!("{name} {}", state.value),
                 Err(_) => format!("no {name}"),
             })

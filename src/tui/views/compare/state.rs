@@ -1,6 +1,6 @@
 //! The state of the view of two runs.
 
-use crate::tui::knobs::Knob;
+use crate::tui::settings::SettingId;
 
-/// The knob in which the two runs differ, if it is a knob.
-pub(crate) type CompareViewState = Option<Knob>;
+/// The setting in which the two runs differ, if it is a setting.
+pub(crate) type CompareViewState = Option<SettingId>;

@@ -1,5 +1,5 @@
-//! The knobs: every setting that a user can turn while a run goes on, and those that only a preset sets, in one table. A
-//! row has the name of a knob, its state with the commands that turn it, and the parser of a typed value.
+//! The settings: every setting that a user can turn while a run goes on, and those that only a preset sets, in one table. A
+//! row has the name of a setting, its state with the commands that turn it, and the parser of a typed value.
 
 mod dial;
 mod links;
@@ -19,7 +19,7 @@ use crate::{
     },
 };
 
-pub(super) use dial::{KnobDirection, KnobParser, KnobResult, KnobState, parse_duration};
+pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
 use dial::{fixed, leaderless, protocol, rule_state};
 pub(super) use links::{LatencyRange, parse_probability};
 pub(super) use requests::parse_level;
@@ -27,34 +27,34 @@ pub(super) use restart::{
     CONFLICT_RULES, MAX_REPLICAS, Restart, conflict_rule, conflict_rule_name, parse_replica_count,
 };
 
-/// `Knob "name" state, parser;`
-macro_rules! knobs {
-    ($($knob:ident $name:literal $state:expr, $typed:expr;)*) => {
+/// `SettingId "name" state, parser;`
+macro_rules! settings {
+    ($($setting:ident $name:literal $state:expr, $typed:expr;)*) => {
         #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-        pub(crate) enum Knob { #[default] $($knob),* }
+        pub(crate) enum SettingId { #[default] $($setting),* }
 
-        impl Knob {
+        impl SettingId {
             /// All of them, as they stand on the screen.
-            pub(super) const ALL: &[Self] = &[$(Self::$knob),*];
+            pub(super) const ALL: &[Self] = &[$(Self::$setting),*];
 
             pub(super) fn name(self) -> &'static str {
-                match self { $(Self::$knob => $name),* }
+                match self { $(Self::$setting => $name),* }
             }
 
-            pub(super) fn state(self, snapshot: &Snapshot) -> KnobResult {
-                let state: fn(&Snapshot) -> KnobResult = match self { $(Self::$knob => $state),* };
+            pub(super) fn state(self, snapshot: &Snapshot) -> SettingResult {
+                let state: fn(&Snapshot) -> SettingResult = match self { $(Self::$setting => $state),* };
                 state(snapshot)
             }
 
             /// How it may be typed; `None`: it can only be turned.
-            pub(super) fn parser(self) -> Option<KnobParser> {
-                match self { $(Self::$knob => $typed),* }
+            pub(super) fn parser(self) -> Option<SettingParser> {
+                match self { $(Self::$setting => $typed),* }
             }
         }
     };
 }
 
-knobs! {
+settings! {
     WriteLevel "write level" requests::write_level, Some(requests::WRITE_LEVEL);
     ReadLevel "read level" requests::read_level, Some(requests::READ_LEVEL);
     Apply "apply" sql::apply, Some(sql::APPLY);
@@ -90,16 +90,16 @@ knobs! {
     Order "order" links::order, None;
 }
 
-impl Knob {
+impl SettingId {
     /// Those of this cluster, then those that it lacks, with how each stands.
-    pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, KnobResult)> {
-        let mut knobs: Vec<_> = Self::ALL
+    pub(super) fn all_with_state(snapshot: &Snapshot) -> Vec<(Self, SettingResult)> {
+        let mut settings: Vec<_> = Self::ALL
             .iter()
-            .map(|knob| (*knob, knob.state(snapshot)))
+            .map(|setting| (*setting, setting.state(snapshot)))
             .collect();
-        knobs.retain(|(_, state)| !matches!(state, Err(NOT_IN_SYSTEM)));
-        knobs.sort_by_key(|(_, state)| state.is_err());
-        knobs
+        settings.retain(|(_, state)| !matches!(state, Err(NOT_IN_SYSTEM)));
+        settings.sort_by_key(|(_, state)| state.is_err());
+        settings
     }
 }
 

@@ -1,4 +1,4 @@
-//! The table of knobs is honest: nothing that can be set is left out, and a knob turns only itself.
+//! The table of settings is honest: nothing that can be set is left out, and a setting turns only itself.
 
 use crate::{
     action::{Command, HintRules, ProtocolOption, ReplicationFactor, SettingChange},
@@ -11,32 +11,35 @@ use crate::{
     tui::ui::SettingRow,
 };
 
-use super::{Knob, KnobDirection};
+use super::{SettingId, TurnDirection};
 
-/// The knobs that a command turns; a new setting or change of a link cannot be forgotten here.
-fn turned_by(command: &Command) -> &'static [Knob] {
+/// The settings that a command turns; a new setting or change of a link cannot be forgotten here.
+fn turned_by(command: &Command) -> &'static [SettingId] {
     match command {
         Command::Set(setting) => match setting {
-            SettingChange::LatencyPercent(_) => &[Knob::Latency],
-            SettingChange::Copies(_) => &[Knob::Copies],
-            SettingChange::WriteLevel(_) => &[Knob::WriteLevel],
-            SettingChange::ReadLevel(_) => &[Knob::ReadLevel],
-            SettingChange::AntiEntropy(_) => {
-                &[Knob::AntiEntropy, Knob::Style, Knob::FanOut, Knob::Digest]
-            }
-            SettingChange::Timeout(_) => &[Knob::Timeout],
-            SettingChange::MinReplicas(_) => &[Knob::MinReplicas],
-            SettingChange::MaxLag(_) => &[Knob::MaxLag],
+            SettingChange::LatencyPercent(_) => &[SettingId::Latency],
+            SettingChange::Copies(_) => &[SettingId::Copies],
+            SettingChange::WriteLevel(_) => &[SettingId::WriteLevel],
+            SettingChange::ReadLevel(_) => &[SettingId::ReadLevel],
+            SettingChange::AntiEntropy(_) => &[
+                SettingId::AntiEntropy,
+                SettingId::Style,
+                SettingId::FanOut,
+                SettingId::Digest,
+            ],
+            SettingChange::Timeout(_) => &[SettingId::Timeout],
+            SettingChange::MinReplicas(_) => &[SettingId::MinReplicas],
+            SettingChange::MaxLag(_) => &[SettingId::MaxLag],
             SettingChange::Protocol(rule) => called_as(*rule),
-            SettingChange::Apply { .. } => &[Knob::Apply],
-            SettingChange::StandbyNames(_) => &[Knob::StandbyNames],
-            SettingChange::Hints(_) => &[Knob::Hints, Knob::HintHolder],
+            SettingChange::Apply { .. } => &[SettingId::Apply],
+            SettingChange::StandbyNames(_) => &[SettingId::StandbyNames],
+            SettingChange::Hints(_) => &[SettingId::Hints, SettingId::HintHolder],
         },
         Command::SetLink { change, .. } => match change {
-            LinkChange::Delay(_) => &[Knob::Latency],
-            LinkChange::Loss(_) => &[Knob::Loss],
-            LinkChange::Duplicate(_) => &[Knob::Duplication],
-            LinkChange::Order(_) => &[Knob::Order],
+            LinkChange::Delay(_) => &[SettingId::Latency],
+            LinkChange::Loss(_) => &[SettingId::Loss],
+            LinkChange::Duplicate(_) => &[SettingId::Duplication],
+            LinkChange::Order(_) => &[SettingId::Order],
         },
         Command::Submit(_)
         | Command::AddKey(_)
@@ -55,13 +58,14 @@ fn turned_by(command: &Command) -> &'static [Knob] {
     }
 }
 
-/// The knob of a rule has its name.
-fn called_as(rule: ProtocolOption) -> &'static [Knob] {
-    let is_its = |knob: &[Knob]| format!("{rule:?}").starts_with(&format!("{:?}(", knob[0]));
-    Knob::ALL
+/// The setting of a rule has its name.
+fn called_as(rule: ProtocolOption) -> &'static [SettingId] {
+    let is_its =
+        |setting: &[SettingId]| format!("{rule:?}").starts_with(&format!("{:?}(", setting[0]));
+    SettingId::ALL
         .chunks(1)
-        .find(|knob| is_its(knob))
-        .expect("each has a knob")
+        .find(|setting| is_its(setting))
+        .expect("each has a setting")
 }
 
 fn stages() -> Vec<Stage> {
@@ -75,23 +79,23 @@ fn stages() -> Vec<Stage> {
         .collect()
 }
 
-/// The value that a knob shows.
-fn value(stage: &Stage, knob: Knob) -> String {
-    match knob.state(&stage.snapshot()) {
+/// The value that a setting shows.
+fn value(stage: &Stage, setting: SettingId) -> String {
+    match setting.state(&stage.snapshot()) {
         Ok(reading) => reading.value,
         Err(why) => format!("missing: {why}"),
     }
 }
 
 #[test]
-fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
+fn a_setting_turns_itself_and_says_what_it_means_at_every_place() {
     for mut stage in stages() {
         stage.keys("K");
-        for knob in Knob::ALL {
-            stage.ui.settings.chosen = SettingRow::Live(*knob);
-            for turn in [KnobDirection::Up, KnobDirection::Down] {
+        for setting in SettingId::ALL {
+            stage.ui.settings.chosen = SettingRow::Live(*setting);
+            for turn in [TurnDirection::Up, TurnDirection::Down] {
                 for _ in 0..20 {
-                    let Ok(reading) = knob.state(&stage.snapshot()) else {
+                    let Ok(reading) = setting.state(&stage.snapshot()) else {
                         break;
                     };
                     assert!(
@@ -103,19 +107,19 @@ fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
                         break;
                     };
                     assert!(
-                        turned_by(&command).contains(knob),
-                        "{knob:?} gives {command:?}"
+                        turned_by(&command).contains(setting),
+                        "{setting:?} gives {command:?}"
                     );
-                    let before = value(&stage, *knob);
-                    stage.keys(if turn == KnobDirection::Up {
+                    let before = value(&stage, *setting);
+                    stage.keys(if turn == TurnDirection::Up {
                         "►"
                     } else {
                         "◄"
                     });
                     assert_ne!(
-                        value(&stage, *knob),
+                        value(&stage, *setting),
                         before,
-                        "{knob:?} after {command:?}: {}",
+                        "{setting:?} after {command:?}: {}",
                         stage.status()
                     );
                 }
@@ -125,54 +129,57 @@ fn a_knob_turns_itself_and_says_what_it_means_at_every_place() {
 }
 
 #[test]
-fn a_knob_that_goes_round_comes_back_to_where_it_was() {
+fn a_setting_that_goes_round_comes_back_to_where_it_was() {
     for mut stage in stages() {
         stage.keys("K");
-        for knob in Knob::ALL.iter().filter(|knob| knob.parser().is_none()) {
-            stage.ui.settings.chosen = SettingRow::Live(*knob);
-            match knob.state(&stage.snapshot()) {
+        for setting in SettingId::ALL
+            .iter()
+            .filter(|setting| setting.parser().is_none())
+        {
+            stage.ui.settings.chosen = SettingRow::Live(*setting);
+            match setting.state(&stage.snapshot()) {
                 Ok(reading) if !reading.is_fixed() => {}
                 Ok(_) | Err(_) => continue,
             }
-            let first = value(&stage, *knob);
+            let first = value(&stage, *setting);
             let mut seen = vec![first.clone()];
             loop {
                 stage.keys("⏎");
-                let now = value(&stage, *knob);
+                let now = value(&stage, *setting);
                 if now == first {
                     break;
                 }
                 assert!(
                     !seen.contains(&now) && seen.len() < 20,
-                    "{knob:?}: {seen:?} then {now}"
+                    "{setting:?}: {seen:?} then {now}"
                 );
                 seen.push(now);
             }
-            assert!(seen.len() > 1, "{knob:?}");
+            assert!(seen.len() > 1, "{setting:?}");
         }
     }
 }
 
 #[test]
-fn what_is_typed_is_what_the_knob_shows() {
-    for (knob, typed, shows) in [
-        (Knob::WriteLevel, "quorum", "QUORUM"),
-        (Knob::WriteLevel, "2", "2"),
-        (Knob::ReadLevel, "all", "ALL"),
-        (Knob::Timeout, "700ms", "700ms"),
-        (Knob::AntiEntropy, "off", "off"),
-        (Knob::AntiEntropy, "1500ms", "every 1.5s"),
-        (Knob::Hints, "5min", "for 5min"),
-        (Knob::Loss, "7%", "7%"),
-        (Knob::Duplication, "3%", "3%"),
+fn what_is_typed_is_what_the_setting_shows() {
+    for (setting, typed, shows) in [
+        (SettingId::WriteLevel, "quorum", "QUORUM"),
+        (SettingId::WriteLevel, "2", "2"),
+        (SettingId::ReadLevel, "all", "ALL"),
+        (SettingId::Timeout, "700ms", "700ms"),
+        (SettingId::AntiEntropy, "off", "off"),
+        (SettingId::AntiEntropy, "1500ms", "every 1.5s"),
+        (SettingId::Hints, "5min", "for 5min"),
+        (SettingId::Loss, "7%", "7%"),
+        (SettingId::Duplication, "3%", "3%"),
     ] {
         let mut stage = Stage::after(5, "K");
-        stage.ui.settings.chosen = SettingRow::Live(knob);
+        stage.ui.settings.chosen = SettingRow::Live(setting);
         stage.keys(&format!("⏎{typed}⏎"));
-        assert_eq!(value(&stage, knob), shows, "{}", stage.status());
+        assert_eq!(value(&stage, setting), shows, "{}", stage.status());
     }
     let mut stage = Stage::after(5, "=K");
-    stage.ui.settings.chosen = SettingRow::Live(Knob::Latency);
+    stage.ui.settings.chosen = SettingRow::Live(SettingId::Latency);
     stage.keys("⏎3s⏎");
     assert_eq!(
         stage.snapshot().view.links.delay,
@@ -182,19 +189,19 @@ fn what_is_typed_is_what_the_knob_shows() {
 }
 
 #[test]
-fn a_knob_refuses_what_makes_no_sense_and_says_why() {
-    for (knob, typed, says) in [
-        (Knob::WriteLevel, "9", "needs 9 replicas; N is 5"),
-        (Knob::ReadLevel, "most", "levels are"),
-        (Knob::Timeout, "5", "for example"),
-        (Knob::Loss, "120%", "100%"),
+fn a_setting_refuses_what_makes_no_sense_and_says_why() {
+    for (setting, typed, says) in [
+        (SettingId::WriteLevel, "9", "needs 9 replicas; N is 5"),
+        (SettingId::ReadLevel, "most", "levels are"),
+        (SettingId::Timeout, "5", "for example"),
+        (SettingId::Loss, "120%", "100%"),
     ] {
         let mut stage = Stage::after(5, "K");
-        stage.ui.settings.chosen = SettingRow::Live(knob);
+        stage.ui.settings.chosen = SettingRow::Live(setting);
         stage.keys(&format!("⏎{typed}⏎"));
         assert!(
             stage.status().contains(says),
-            "{knob:?} {typed}: {}",
+            "{setting:?} {typed}: {}",
             stage.status()
         );
     }
@@ -214,10 +221,10 @@ fn an_end_of_the_scale_says_so() {
 #[test]
 fn n_of_each_zone_is_turned_together_and_typed_apart() {
     let mut stage = of_preset("cassandra-multi-dc");
-    assert_eq!(value(&stage, Knob::Copies), "eu 3, us 3");
+    assert_eq!(value(&stage, SettingId::Copies), "eu 3, us 3");
     let turn = |stage: &mut Stage, turn| {
         let snapshot = stage.snapshot();
-        let Ok(reading) = Knob::Copies.state(&snapshot) else {
+        let Ok(reading) = SettingId::Copies.state(&snapshot) else {
             panic!("it is here")
         };
         let command = reading.command_for(turn).cloned();
@@ -232,13 +239,13 @@ fn n_of_each_zone_is_turned_together_and_typed_apart() {
             .is_some()
     };
     assert!(
-        !turn(&mut stage, KnobDirection::Up),
+        !turn(&mut stage, TurnDirection::Up),
         "no zone has more than three replicas"
     );
-    assert!(turn(&mut stage, KnobDirection::Down));
-    assert_eq!(value(&stage, Knob::Copies), "eu 2, us 2");
+    assert!(turn(&mut stage, TurnDirection::Down));
+    assert_eq!(value(&stage, SettingId::Copies), "eu 2, us 2");
     let typed = |stage: &Stage, text: &str| {
-        (Knob::Copies.parser().expect("it can be typed").parse)(text, &stage.snapshot())
+        (SettingId::Copies.parser().expect("it can be typed").parse)(text, &stage.snapshot())
     };
     let copies = |zones: &[u16]| {
         Ok(Command::Set(SettingChange::Copies(

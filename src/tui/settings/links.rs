@@ -11,14 +11,14 @@ use crate::{
     sentences::{Setting, short_duration},
 };
 
-use super::{KnobParser, KnobResult, KnobState, dial::parse_duration};
+use super::{SettingParser, SettingResult, SettingState, dial::parse_duration};
 
 /// The latencies that `-` and `+` step through, in percent of the preset's.
 pub(crate) const LATENCY_STEPS: [u32; 15] = [
     1, 2, 5, 10, 20, 50, 70, 100, 150, 200, 300, 500, 1_000, 2_000, 5_000,
 ];
 
-pub(super) const LATENCY: KnobParser = KnobParser {
+pub(super) const LATENCY: SettingParser = SettingParser {
     usage: "the delay of every link in milliseconds, such as 80, or with a unit: 2s",
     parse: |text, snapshot| {
         let span = if text.parse::<f64>().is_ok() {
@@ -35,12 +35,12 @@ pub(super) const LATENCY: KnobParser = KnobParser {
     },
 };
 
-pub(super) const LOSS: KnobParser = KnobParser {
+pub(super) const LOSS: SettingParser = SettingParser {
     usage: "the share of messages that get lost: 5%",
     parse: |text, _| Ok(set_all_links(LinkChange::Loss(parse_probability(text)?))),
 };
 
-pub(super) const DUPLICATION: KnobParser = KnobParser {
+pub(super) const DUPLICATION: SettingParser = SettingParser {
     usage: "the share of messages that arrive twice: 5%",
     parse: |text, _| {
         Ok(set_all_links(LinkChange::Duplicate(parse_probability(
@@ -110,9 +110,9 @@ pub(crate) fn parse_probability(text: &str) -> Result<Probability, String> {
     Probability::new(parts).ok_or_else(|| "at most 100%".into())
 }
 
-pub(super) fn latency(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn latency(snapshot: &Snapshot) -> SettingResult {
     let now = snapshot.view.latency_percent;
-    KnobState::steps(
+    SettingState::steps(
         Setting::Latency(now, snapshot.view.links.delay),
         &LATENCY_STEPS,
         now,
@@ -120,12 +120,12 @@ pub(super) fn latency(snapshot: &Snapshot) -> KnobResult {
     )
 }
 
-pub(super) fn loss(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn loss(snapshot: &Snapshot) -> SettingResult {
     let now = snapshot.view.links.loss;
     probability_state(Setting::Loss(now), now, LinkChange::Loss)
 }
 
-pub(super) fn duplication(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn duplication(snapshot: &Snapshot) -> SettingResult {
     let now = snapshot.view.links.duplicate;
     probability_state(Setting::Duplication(now), now, LinkChange::Duplicate)
 }
@@ -134,9 +134,9 @@ fn probability_state(
     setting: Setting,
     now: Option<Probability>,
     change: fn(Probability) -> LinkChange,
-) -> KnobResult {
+) -> SettingResult {
     let steps = [0, 1, 2, 5, 10, 20, 30, 50, 80, 100].map(Probability::percent);
-    KnobState::steps(
+    SettingState::steps(
         setting,
         &steps,
         now.unwrap_or(Probability::NEVER),
@@ -144,10 +144,10 @@ fn probability_state(
     )
 }
 
-pub(super) fn order(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn order(snapshot: &Snapshot) -> SettingResult {
     let now = snapshot.view.links.order;
     let choices = [Some(DeliveryOrder::Fifo), Some(DeliveryOrder::Unordered)];
-    KnobState::choices(Setting::Order(now), &choices, now, |order| {
+    SettingState::choices(Setting::Order(now), &choices, now, |order| {
         set_all_links(LinkChange::Order(order.unwrap_or(DeliveryOrder::Unordered)))
     })
 }

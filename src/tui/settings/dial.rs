@@ -1,4 +1,4 @@
-//! How a knob stands, how it is turned, and how its value is typed instead.
+//! How a setting stands, how it is turned, and how its value is typed instead.
 
 use crate::{
     action::{Command, EnumOption, Protocol, SettingChange},
@@ -8,8 +8,8 @@ use crate::{
     sentences::{HAS_LEADER, NO_LEADER, Setting, setting_meaning},
 };
 
-/// A knob as it stands; or why this cluster has no such knob.
-pub(crate) type KnobResult = Result<KnobState, &'static str>;
+/// A setting as it stands; or why this cluster has no such setting.
+pub(crate) type SettingResult = Result<SettingState, &'static str>;
 
 pub(super) fn protocol(snapshot: &Snapshot) -> &Protocol {
     &snapshot.view.settings.protocol
@@ -24,26 +24,26 @@ pub(super) fn leaderless(snapshot: &Snapshot) -> Result<&Protocol, &'static str>
         .ok_or(HAS_LEADER)
 }
 
-/// A setting that only a preset has: the knob shows it, and does not turn.
+/// A setting that only a preset has: the setting shows it, and does not turn.
 #[expect(
     clippy::unnecessary_wraps,
-    reason = "a knob that is always there gives a result too"
+    reason = "a setting that is always there gives a result too"
 )]
-pub(super) fn fixed(setting: Setting) -> KnobResult {
-    let state = KnobState::turning(setting, None, None);
-    Ok(KnobState {
+pub(super) fn fixed(setting: Setting) -> SettingResult {
+    let state = SettingState::turning(setting, None, None);
+    Ok(SettingState {
         meaning: format!("{} (set by the preset)", state.meaning),
         ..state
     })
 }
 
 /// The dial of a rule that has one word for each of its values.
-pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     let Some(now) = R::of(&snapshot.view.settings.protocol) else {
         return leaderless(snapshot).and(Err(NO_LEADER));
     };
     let set = |value: R| Command::Set(SettingChange::Protocol(value.into()));
-    KnobState::choices(
+    SettingState::choices(
         Setting::Rule((now.name(), now.meaning().into())),
         R::ALL,
         now,
@@ -51,9 +51,9 @@ pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
     )
 }
 
-/// What a knob shows, and the commands that turn it.
+/// What a setting shows, and the commands that turn it.
 #[derive(Debug, Clone)]
-pub(crate) struct KnobState {
+pub(crate) struct SettingState {
     pub(crate) value: String,
     /// One sentence on what the value means now.
     pub(crate) meaning: String,
@@ -69,7 +69,7 @@ pub(crate) struct KnobState {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum KnobDirection {
+pub(crate) enum TurnDirection {
     Down,
     Up,
     /// Up, and from the top to the bottom.
@@ -78,19 +78,19 @@ pub(crate) enum KnobDirection {
 
 #[expect(
     clippy::unnecessary_wraps,
-    reason = "a knob that is always there gives a result too"
+    reason = "a setting that is always there gives a result too"
 )]
-impl KnobState {
+impl SettingState {
     pub(crate) fn is_fixed(&self) -> bool {
-        self.command_for(KnobDirection::Down).is_none()
-            && self.command_for(KnobDirection::Cycle).is_none()
+        self.command_for(TurnDirection::Down).is_none()
+            && self.command_for(TurnDirection::Cycle).is_none()
     }
 
-    pub(crate) fn command_for(&self, turn: KnobDirection) -> Option<&Command> {
+    pub(crate) fn command_for(&self, turn: TurnDirection) -> Option<&Command> {
         match turn {
-            KnobDirection::Down => self.down.as_ref(),
-            KnobDirection::Up => self.up.as_ref(),
-            KnobDirection::Cycle => self.up.as_ref().or(self.wrap.as_ref()),
+            TurnDirection::Down => self.down.as_ref(),
+            TurnDirection::Up => self.up.as_ref(),
+            TurnDirection::Cycle => self.up.as_ref().or(self.wrap.as_ref()),
         }
     }
 
@@ -102,7 +102,7 @@ impl KnobState {
         }
     }
 
-    /// A knob with these commands to turn it.
+    /// A setting with these commands to turn it.
     pub(super) fn turning(setting: Setting, down: Option<Command>, up: Option<Command>) -> Self {
         let alternatives = down.iter().chain(&up).cloned().collect();
         Self {
@@ -116,13 +116,13 @@ impl KnobState {
         }
     }
 
-    /// A knob with named choices, from left to right.
+    /// A setting with named choices, from left to right.
     pub(super) fn choices<T: PartialEq + Copy>(
         setting: Setting,
         choices: &[T],
         now: T,
         set: impl Fn(T) -> Command,
-    ) -> KnobResult {
+    ) -> SettingResult {
         let at = choices.iter().position(|choice| *choice == now);
         let down = at
             .and_then(|at| at.checked_sub(1))
@@ -147,13 +147,13 @@ impl KnobState {
         })
     }
 
-    /// A knob with an order: it goes to the next step below or above its value.
+    /// A setting with an order: it goes to the next step below or above its value.
     pub(super) fn steps<T: PartialOrd + Copy>(
         setting: Setting,
         steps: &[T],
         now: T,
         set: impl Fn(T) -> Command,
-    ) -> KnobResult {
+    ) -> SettingResult {
         let down = steps
             .iter()
             .rev()
@@ -174,9 +174,9 @@ impl KnobState {
     }
 }
 
-/// How a user types a value instead of turning the knob.
+/// How a user types a value instead of turning the setting.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct KnobParser {
+pub(crate) struct SettingParser {
     pub(crate) usage: &'static str,
     pub(crate) parse: fn(&str, &Snapshot) -> Result<Command, String>,
 }

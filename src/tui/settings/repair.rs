@@ -15,11 +15,11 @@ use crate::{
 };
 
 use super::{
-    KnobParser, KnobResult, KnobState,
+    SettingParser, SettingResult, SettingState,
     dial::{fixed, leaderless, parse_duration, parse_duration_or_off, rule_state},
 };
 
-pub(super) const HINTS: KnobParser = KnobParser {
+pub(super) const HINTS: SettingParser = SettingParser {
     usage: "off, or for how long an absence they are stored: 1min, 3h",
     parse: |text, snapshot| {
         let window = parse_duration_or_off(text, "3h")?;
@@ -30,7 +30,7 @@ pub(super) const HINTS: KnobParser = KnobParser {
     },
 };
 
-pub(super) const ANTI_ENTROPY: KnobParser = KnobParser {
+pub(super) const ANTI_ENTROPY: SettingParser = SettingParser {
     usage: "off, or how often: 500ms, 3s",
     parse: |text, snapshot| {
         let every = parse_duration_or_off(text, "3s")?;
@@ -41,7 +41,7 @@ pub(super) const ANTI_ENTROPY: KnobParser = KnobParser {
     },
 };
 
-pub(super) const MAX_LAG: KnobParser = KnobParser {
+pub(super) const MAX_LAG: SettingParser = SettingParser {
     usage: "how long ago a good replica was heard at most: 10s",
     parse: |text, _| {
         Ok(Command::Set(SettingChange::MaxLag(parse_duration(
@@ -86,11 +86,11 @@ fn default_hints(snapshot: &Snapshot) -> HintRules {
 }
 
 /// Shortest window first; off is the leftmost.
-pub(super) fn hints(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn hints(snapshot: &Snapshot) -> SettingResult {
     let steps = [0, 10, 60, 600, 3_600, 3 * 3_600, 24 * 3_600].map(SimDuration::secs);
     let window = leaderless(snapshot)?.hints().map(|rules| rules.window);
     let now = window.map_or(SimDuration::ZERO, |window| window.max(SimDuration(1)));
-    KnobState::steps(Setting::Hints(window), &steps, now, |window| {
+    SettingState::steps(Setting::Hints(window), &steps, now, |window| {
         set_hints((window != SimDuration::ZERO).then(|| HintRules {
             window,
             ..default_hints(snapshot)
@@ -98,10 +98,10 @@ pub(super) fn hints(snapshot: &Snapshot) -> KnobResult {
     })
 }
 
-pub(super) fn hint_holder(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn hint_holder(snapshot: &Snapshot) -> SettingResult {
     let rules = leaderless(snapshot)?.hints().ok_or(HINTS_OFF)?;
     let choices = [HintHolder::Coordinator, HintHolder::Next];
-    KnobState::choices(
+    SettingState::choices(
         Setting::HintsAt(rules.holder),
         &choices,
         rules.holder,
@@ -110,7 +110,7 @@ pub(super) fn hint_holder(snapshot: &Snapshot) -> KnobResult {
 }
 
 /// Rarest first; off is the leftmost.
-pub(super) fn anti_entropy(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn anti_entropy(snapshot: &Snapshot) -> SettingResult {
     leaderless(snapshot)?;
     let settings = &snapshot.view.settings;
     // A shorter period is further right.
@@ -130,7 +130,7 @@ pub(super) fn anti_entropy(snapshot: &Snapshot) -> KnobResult {
             .anti_entropy
             .map(|gossip| (gossip.every, gossip.fan_out)),
     );
-    KnobState::steps(setting, &steps, now, |step| {
+    SettingState::steps(setting, &steps, now, |step| {
         let rules = || AntiEntropy {
             every: step.0,
             ..default_anti_entropy(snapshot)
@@ -139,7 +139,7 @@ pub(super) fn anti_entropy(snapshot: &Snapshot) -> KnobResult {
     })
 }
 
-pub(super) fn style(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn style(snapshot: &Snapshot) -> SettingResult {
     let gossip = snapshot
         .view
         .settings
@@ -150,7 +150,7 @@ pub(super) fn style(snapshot: &Snapshot) -> KnobResult {
         AntiEntropyMode::Pull,
         AntiEntropyMode::PushPull,
     ];
-    KnobState::choices(
+    SettingState::choices(
         Setting::Gossip(gossip.style),
         &choices,
         gossip.style,
@@ -158,7 +158,7 @@ pub(super) fn style(snapshot: &Snapshot) -> KnobResult {
     )
 }
 
-pub(super) fn fan_out(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn fan_out(snapshot: &Snapshot) -> SettingResult {
     let gossip = snapshot
         .view
         .settings
@@ -166,7 +166,7 @@ pub(super) fn fan_out(snapshot: &Snapshot) -> KnobResult {
         .ok_or(ANTI_ENTROPY_OFF)?;
     let others = u16::try_from(snapshot.view.replicas.len().saturating_sub(1)).unwrap_or(u16::MAX);
     let steps: Vec<u16> = (1..=others.min(8)).collect();
-    KnobState::steps(
+    SettingState::steps(
         Setting::FanOut(gossip.fan_out),
         &steps,
         gossip.fan_out,
@@ -174,14 +174,14 @@ pub(super) fn fan_out(snapshot: &Snapshot) -> KnobResult {
     )
 }
 
-pub(super) fn digest(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn digest(snapshot: &Snapshot) -> SettingResult {
     let gossip = snapshot
         .view
         .settings
         .anti_entropy
         .ok_or(ANTI_ENTROPY_OFF)?;
     let choices = [DigestKind::Full, DigestKind::Vector, DigestKind::Merkle];
-    KnobState::choices(
+    SettingState::choices(
         Setting::Digest(gossip.digest),
         &choices,
         gossip.digest,
@@ -205,7 +205,7 @@ pub(super) fn single_primary(snapshot: &Snapshot) -> Result<&PrimaryPolicy, &'st
     }
 }
 
-pub(super) fn min_replicas(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn min_replicas(snapshot: &Snapshot) -> SettingResult {
     let policy = single_primary(snapshot)?;
     let max = policy
         .groups
@@ -215,7 +215,7 @@ pub(super) fn min_replicas(snapshot: &Snapshot) -> KnobResult {
         .unwrap_or(1)
         .saturating_sub(1);
     let steps: Vec<u16> = (0..=u16::try_from(max).unwrap_or(u16::MAX).min(32)).collect();
-    KnobState::steps(
+    SettingState::steps(
         Setting::MinReplicas(policy.min_replicas),
         &steps,
         policy.min_replicas,
@@ -223,21 +223,21 @@ pub(super) fn min_replicas(snapshot: &Snapshot) -> KnobResult {
     )
 }
 
-pub(super) fn max_lag(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn max_lag(snapshot: &Snapshot) -> SettingResult {
     let now = single_primary(snapshot)?.max_lag;
     let steps = [1, 2, 5, 10, 30, 60].map(SimDuration::secs);
-    KnobState::steps(Setting::MaxLag(now), &steps, now, |lag| {
+    SettingState::steps(Setting::MaxLag(now), &steps, now, |lag| {
         Command::Set(SettingChange::MaxLag(lag))
     })
 }
 
-pub(super) fn primary_rule<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn primary_rule<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     single_primary(snapshot)?;
     rule_state::<R>(snapshot)
 }
 
 /// In a SQL database the settings of a commit say what a crash loses.
-pub(super) fn durability(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn durability(snapshot: &Snapshot) -> SettingResult {
     let settings = &snapshot.view.settings;
     if settings.sql().is_some() {
         Err(NOT_IN_SYSTEM)

@@ -12,14 +12,14 @@ use crate::{
 };
 
 use super::{
-    KnobParser, KnobResult, KnobState,
+    SettingParser, SettingResult, SettingState,
     dial::{leaderless, parse_duration},
 };
 
 const LEVEL_USAGE: &str =
     "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";
 
-pub(super) const WRITE_LEVEL: KnobParser = KnobParser {
+pub(super) const WRITE_LEVEL: SettingParser = SettingParser {
     usage: LEVEL_USAGE,
     parse: |text, snapshot| {
         parse_level(text, OperationKind::Write, snapshot)
@@ -28,7 +28,7 @@ pub(super) const WRITE_LEVEL: KnobParser = KnobParser {
     },
 };
 
-pub(super) const READ_LEVEL: KnobParser = KnobParser {
+pub(super) const READ_LEVEL: SettingParser = SettingParser {
     usage: LEVEL_USAGE,
     parse: |text, snapshot| {
         parse_level(text, OperationKind::Read, snapshot)
@@ -37,12 +37,12 @@ pub(super) const READ_LEVEL: KnobParser = KnobParser {
     },
 };
 
-pub(super) const COPIES: KnobParser = KnobParser {
+pub(super) const COPIES: SettingParser = SettingParser {
     usage: "how many replicas hold each key: a number; by zone: eu 2, us 3",
     parse: parse_copies,
 };
 
-pub(super) const TIMEOUT: KnobParser = KnobParser {
+pub(super) const TIMEOUT: SettingParser = SettingParser {
     usage: "how long a client waits: 500ms, 2s, 1min",
     parse: |text, _| {
         Ok(Command::Set(SettingChange::Timeout(parse_duration(
@@ -109,17 +109,17 @@ fn available_levels(settings: &ClusterSettings, operation: OperationKind) -> Vec
         .collect()
 }
 
-pub(super) fn write_level(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn write_level(snapshot: &Snapshot) -> SettingResult {
     leaderless(snapshot)?;
     let settings = &snapshot.view.settings;
     let now = settings.write_level;
     let levels = available_levels(settings, OperationKind::Write);
     let set = |level| Command::Set(SettingChange::WriteLevel(level));
-    let state = KnobState::choices(level_setting(now, snapshot), &levels, now, set)?;
+    let state = SettingState::choices(level_setting(now, snapshot), &levels, now, set)?;
     Ok(state.with_choices(levels.into_iter().map(level_name)))
 }
 
-pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn read_level(snapshot: &Snapshot) -> SettingResult {
     let settings = &snapshot.view.settings;
     let now = settings.read_level;
     let setting = if let Some(level) = now.freshness() {
@@ -130,7 +130,7 @@ pub(super) fn read_level(snapshot: &Snapshot) -> KnobResult {
     };
     let levels = available_levels(settings, OperationKind::Read);
     let set = |level| Command::Set(SettingChange::ReadLevel(level));
-    let state = KnobState::choices(setting, &levels, now, set)?;
+    let state = SettingState::choices(setting, &levels, now, set)?;
     Ok(state.with_choices(levels.into_iter().map(level_name)))
 }
 
@@ -156,7 +156,7 @@ fn level_setting(level: ConsistencyLevel, snapshot: &Snapshot) -> Setting {
     }
 }
 
-pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn copies(snapshot: &Snapshot) -> SettingResult {
     let settings = &snapshot.view.settings;
     if !settings.per_zone.is_empty() {
         return Ok(copies_of_zones(snapshot));
@@ -166,12 +166,12 @@ pub(super) fn copies(snapshot: &Snapshot) -> KnobResult {
     let steps: Vec<u16> = (1..=count).collect();
     let set = |copies| Command::Set(SettingChange::Copies(ReplicationFactor::InAll(copies)));
     let setting = Setting::Copies(settings.copies, count);
-    let state = KnobState::steps(setting, &steps, settings.copies, set)?;
+    let state = SettingState::steps(setting, &steps, settings.copies, set)?;
     Ok(state.with_choices(steps.iter().map(u16::to_string)))
 }
 
 /// N of each zone: turned, every zone has one copy more, or one less; typed, each has its own.
-fn copies_of_zones(snapshot: &Snapshot) -> KnobState {
+fn copies_of_zones(snapshot: &Snapshot) -> SettingState {
     let now = &snapshot.view.settings.per_zone;
     let sizes: Vec<u16> = (0..now.len())
         .map(|zone| zone_size(snapshot, zone))
@@ -190,7 +190,7 @@ fn copies_of_zones(snapshot: &Snapshot) -> KnobState {
     };
     let topology = snapshot.scenario.topology();
     let names = topology.zones().iter().map(ToString::to_string);
-    KnobState::turning(
+    SettingState::turning(
         Setting::CopiesByZone(names.zip(now.iter().copied()).collect()),
         turned(-1),
         turned(1),
@@ -241,13 +241,13 @@ fn parse_copies(text: &str, snapshot: &Snapshot) -> Result<Command, String> {
     )))
 }
 
-pub(super) fn timeout(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn timeout(snapshot: &Snapshot) -> SettingResult {
     let steps = [
         100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 600_000,
     ]
     .map(SimDuration::millis);
     let now = snapshot.view.settings.timeout;
-    KnobState::steps(Setting::Timeout(now), &steps, now, |span| {
+    SettingState::steps(Setting::Timeout(now), &steps, now, |span| {
         Command::Set(SettingChange::Timeout(span))
     })
 }

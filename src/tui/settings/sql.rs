@@ -11,11 +11,11 @@ use crate::{
 };
 
 use super::{
-    KnobParser, KnobResult, KnobState,
+    SettingParser, SettingResult, SettingState,
     dial::{parse_duration, rule_state},
 };
 
-pub(super) const APPLY: KnobParser = KnobParser {
+pub(super) const APPLY: SettingParser = SettingParser {
     usage: "from receipt to readable, for all servers or for one: 400ms, db3 3s",
     parse: |text, snapshot| {
         let named = text
@@ -44,8 +44,8 @@ fn policy(snapshot: &Snapshot) -> Result<&SqlPolicy, &'static str> {
     snapshot.view.settings.sql().ok_or(NOT_IN_SYSTEM)
 }
 
-/// Where the delays differ, the knob turns from the longest.
-pub(super) fn apply(snapshot: &Snapshot) -> KnobResult {
+/// Where the delays differ, the setting turns from the longest.
+pub(super) fn apply(snapshot: &Snapshot) -> SettingResult {
     let delays = &policy(snapshot)?.apply;
     let now = delays
         .iter()
@@ -56,7 +56,7 @@ pub(super) fn apply(snapshot: &Snapshot) -> KnobResult {
         .iter()
         .all(|delay| *delay == LatencyDistribution::Fixed(now));
     let steps = [0, 1, 10, 50, 100, 400, 1_000, 3_000, 10_000, 60_000].map(SimDuration::millis);
-    KnobState::steps(
+    SettingState::steps(
         Setting::Apply(is_uniform.then_some(now)),
         &steps,
         now,
@@ -65,7 +65,7 @@ pub(super) fn apply(snapshot: &Snapshot) -> KnobResult {
 }
 
 /// A rule that only one of the two databases has. Its meaning begins with its key in presets.
-pub(super) fn rule<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn rule<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     let key = R::of(&snapshot.view.settings.protocol)
         .ok_or(NOT_IN_SYSTEM)?
         .into()
@@ -76,7 +76,7 @@ pub(super) fn rule<R: EnumOption>(snapshot: &Snapshot) -> KnobResult {
 }
 
 /// None, the preset's list, and a few lists of all standbys.
-pub(super) fn standby_names(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn standby_names(snapshot: &Snapshot) -> SettingResult {
     let policy = policy(snapshot)?;
     if !snapshot
         .view
@@ -107,13 +107,13 @@ pub(super) fn standby_names(snapshot: &Snapshot) -> KnobResult {
         .map(|policy| &policy.postgres.standby_names);
     let choices = distinct([&none].into_iter().chain(preset).chain(usual).chain([now]));
     let text = (now.count > 0).then(|| now.text(|node| snapshot.replica_name(node)));
-    KnobState::choices(Setting::StandbyNames(text), &choices, now, |names| {
+    SettingState::choices(Setting::StandbyNames(text), &choices, now, |names| {
         Command::Set(SettingChange::StandbyNames(names.clone()))
     })
 }
 
 /// The application chooses the server. The standbys refuse no read.
-pub(super) fn reads_from(snapshot: &Snapshot) -> KnobResult {
+pub(super) fn reads_from(snapshot: &Snapshot) -> SettingResult {
     let mut state = rule_state::<ReadPreference>(snapshot)?;
     state.meaning = match policy(snapshot)?.reads_from {
         ReadPreference::Primary => {
