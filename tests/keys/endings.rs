@@ -23,7 +23,7 @@ pub(crate) static ENDINGS: [Ending; 5] = [
         layer: Main,
         opens: Opens::Preset(TWO_KEYS),
         keys: "",
-        up: "CONVERGED",
+        up: "Two keys",
         quits: BOTH,
     },
     Ending {
@@ -44,14 +44,14 @@ pub(crate) static ENDINGS: [Ending; 5] = [
         layer: Help,
         opens: Opens::Preset(TWO_KEYS),
         keys: "?",
-        up: "Help: type",
+        up: "Eventual",
         quits: &["Ctrl-C"],
     },
     Ending {
         layer: Question,
         opens: Opens::Preset(ASKS),
         keys: "n",
-        up: "PREDICT",
+        up: "What do you expect?",
         quits: BOTH,
     },
 ];

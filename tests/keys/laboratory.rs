@@ -2,7 +2,7 @@
 
 use super::{KeymapLayer::Main, Opens, Row, Scene, close, hides, lead, shows};
 
-const STILL: Row = lead(" ", &["PAUSED"]);
+const STILL: Row = lead(" ", &["paused"]);
 
 /// Two keys, two clients, two replicas two seconds apart and a third one three.
 pub(super) const TWO_KEYS: &str = "\
@@ -75,19 +75,19 @@ scenes!(
             lead("+2s⏎", &["clock of oslo 2s ahead"]),
             shows(Main, "link-faults", ":link-faults", &["links: loss="]),
             close("⎋", &["links: loss="]),
-            shows(Main, "less-latency", "-", &["latency ×0.7:"]),
-            shows(Main, "more-latency", "=", &["latency ×1:"]),
-            shows(Main, "more-latency", "+", &["latency ×1.5:"]),
+            shows(Main, "less-latency", "-", &["latency 1.4–2.1 s,"]),
+            shows(Main, "more-latency", "=", &["latency 2–3 s,"]),
+            shows(Main, "more-latency", "+", &["latency 3–4.5 s,"]),
             lead("w", &["wrote color=green"]),
-            shows(Main, "messages", "d", &["Messages on their way"]),
-            close("⎋", &["Messages on their way"]),
+            shows(Main, "messages", "d", &["Messages in flight"]),
+            close("⎋", &["Messages in flight"]),
             shows(Main, "stop", ":stop", &["oslo is shut down"]),
         ],
     },
     keys_of_time = Scene {
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            shows(Main, "pause", "Space", &["PAUSED"]),
+            shows(Main, "pause", "Space", &["paused"]),
             shows(Main, "faster", ":faster", &["speed ×2"]),
             shows(Main, "slower", ":slower", &["speed ×1"]),
             lead("w", &["wrote color=green (w2)"]),
@@ -139,23 +139,23 @@ scenes!(
         opens: Opens::BuiltIn("sixty-four"),
         rows: &[
             STILL,
-            shows(Main, "pick", "2", &["▸  2 n2 "]),
-            shows(Main, "pick", "3", &["▸  3 n3 "]),
-            shows(Main, "pick", "4", &["▸  4 n4 "]),
-            shows(Main, "pick", "5", &["▸  5 n5 "]),
-            shows(Main, "pick", "6", &["▸  6 n6 "]),
-            shows(Main, "pick", "7", &["▸  7 n7 "]),
-            shows(Main, "pick", "8", &["▸  8 n8 "]),
-            shows(Main, "pick", "9", &["▸  9 n9 "]),
-            shows(Main, "pick", "1", &["▸  1 n1 "]),
-            shows(Main, "right", "Right", &["▸  2 n2 "]),
-            shows(Main, "right", "Right", &["▸  3 n3 "]),
-            shows(Main, "down", "Down", &["▸  9 n9 "]),
-            shows(Main, "down", "Down", &["▸ 15 n15 "]),
-            shows(Main, "left", "Left", &["▸ 14 n14 "]),
-            shows(Main, "left", "Left", &["▸ 13 n13 "]),
-            shows(Main, "up", "Up", &["▸  7 n7 "]),
-            shows(Main, "up", "Up", &["▸  1 n1 "]),
+            shows(Main, "pick", "2", &["►  2 n2 "]),
+            shows(Main, "pick", "3", &["►  3 n3 "]),
+            shows(Main, "pick", "4", &["►  4 n4 "]),
+            shows(Main, "pick", "5", &["►  5 n5 "]),
+            shows(Main, "pick", "6", &["►  6 n6 "]),
+            shows(Main, "pick", "7", &["►  7 n7 "]),
+            shows(Main, "pick", "8", &["►  8 n8 "]),
+            shows(Main, "pick", "9", &["►  9 n9 "]),
+            shows(Main, "pick", "1", &["►  1 n1 "]),
+            shows(Main, "right", "Right", &["►  2 n2 "]),
+            shows(Main, "right", "Right", &["►  3 n3 "]),
+            shows(Main, "down", "Down", &["►  9 n9 "]),
+            shows(Main, "down", "Down", &["► 15 n15 "]),
+            shows(Main, "left", "Left", &["► 14 n14 "]),
+            shows(Main, "left", "Left", &["► 13 n13 "]),
+            shows(Main, "up", "Up", &["►  7 n7 "]),
+            shows(Main, "up", "Up", &["►  1 n1 "]),
         ],
     },
     the_key_of_a_failover = Scene {

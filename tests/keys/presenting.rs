@@ -13,7 +13,7 @@ scenes!(
     keys_of_large_letters_and_the_clipboard = Scene {
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["PAUSED"]),
+            lead(" ", &["paused"]),
             // The first row of CONVERGED and of its half blocks.
             shows(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
             hides(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
@@ -26,8 +26,8 @@ scenes!(
     keys_of_a_remote = Scene {
         opens: Opens::Remote(TWO_KEYS),
         rows: &[
-            shows(Remote, "remote-pause", ".", &["PAUSED", "REMOTE"]),
-            hides(Remote, "remote-pause", "b", &["PAUSED"]),
+            shows(Remote, "remote-pause", ".", &["paused", "REMOTE"]),
+            hides(Remote, "remote-pause", "b", &["paused"]),
             shows(Remote, "forward", "PageDown", &["Three cities."]),
             lead("⇟", &["wrote color=green"]),
             shows(Remote, "backward", "PageUp", &["PAST"]),
