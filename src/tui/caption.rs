@@ -75,7 +75,14 @@ impl<'a> Caption<'a> {
         let news = snapshot.news();
         let advice = advice(ui, snapshot, &news);
         let mut headline = news.headline();
+        if snapshot.comparison.is_some() {
+            headline.lead = format!("This run: {}", headline.lead);
+        }
         if let Some(answer) = answer(ui, snapshot) {
+            if matches!(&snapshot.notification.message, Some(StatusMessage::RunsDiffer(text)) if *text == answer)
+            {
+                return Self::of_headline(styles, split_first_sentence(&answer));
+            }
             headline = Headline {
                 lead: answer,
                 rest: headline.lead,

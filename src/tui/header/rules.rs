@@ -84,16 +84,18 @@ impl Rules {
 
     /// Returns the fullest form that fits `width` columns.
     pub(super) fn text(&self, width: usize) -> String {
-        let long = join(self.0.iter().map(|rule| &rule.long), SEPARATOR);
-        let essential = || self.0.iter().filter(|rule| !rule.short.is_empty());
-        let shorter = join(essential().map(|rule| &rule.long), SEPARATOR);
-        if let Some(text) = [long, shorter]
-            .into_iter()
-            .find(|text| text.width() <= width)
-        {
-            return text;
+        let mut shown: Vec<&Rule> = self.0.iter().collect();
+        loop {
+            let text = join(shown.iter().map(|rule| &rule.long), SEPARATOR);
+            if text.width() <= width {
+                return text;
+            }
+            match shown.iter().rposition(|rule| rule.short.is_empty()) {
+                Some(optional) => shown.remove(optional),
+                None => break,
+            };
         }
-        let mut parts: Vec<&str> = essential().map(|rule| rule.short.as_str()).collect();
+        let mut parts: Vec<&str> = shown.iter().map(|rule| rule.short.as_str()).collect();
         while parts.len() > 1 && parts.join(SEPARATOR).width() > width {
             parts.pop();
         }
@@ -128,6 +130,16 @@ impl Rules {
             if read.level == ConsistencyLevel::One {
                 return;
             }
+        } else if write.level == read.level
+            && write.level.needs_zones()
+            && write.subject == "write"
+            && read.subject == "read"
+        {
+            let (long, short) = count_text(settings, write.level, zone);
+            return self.add(
+                format!("write and read wait for {long}"),
+                format!("W, R {short}"),
+            );
         } else {
             let (long, short) = count_text(settings, write.level, zone);
             self.add(

@@ -70,7 +70,7 @@ fn the_header_states_the_rules_of_each_protocol() {
         ),
         (
             "cassandra-multi-dc",
-            "3 + 3 copies · write waits for 2 local",
+            "3 + 3 copies · write and read wait for 2 local",
         ),
         ("counter", "a counter · 3 copies"),
         ("lossy-network", "loss 20%"),

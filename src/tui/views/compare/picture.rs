@@ -85,22 +85,25 @@ impl<'a> ComparisonPicture<'a> {
     fn render_side(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
         let styles = self.ui.styles();
         let blank = u16::from(area.height >= 14);
-        let spare = area.height.saturating_sub(1 + blank + MIN_PICTURE_HEIGHT);
+        let spare = area
+            .height
+            .saturating_sub(1 + 2 * blank + MIN_PICTURE_HEIGHT);
         let figure_rows = cells(side.figures.len()).min(spare);
-        let [title, _, picture, figures] =
-            Layout::vertical([Length(1), Length(blank), Fill(1), Length(figure_rows)]).areas(area);
+        let [title, picture, figures] = Layout::vertical([Length(1), Fill(1), Length(figure_rows)])
+            .spacing(blank)
+            .areas(area);
 
         let text = clip(&side.title, usize::from(area.width.saturating_sub(2)), "…");
         let label = styles.span(format!(" {text} "), ColourRole::Title);
         label
             .patch_style(styles.style(ColourRole::Raised))
             .render(title, buffer);
-        StatefulWidget::render(
-            ClusterPicture::new(side.snapshot, styles),
-            picture,
-            buffer,
-            cards,
-        );
+        let mut cluster = ClusterPicture::new(side.snapshot, styles);
+        let selected = self.ui.selection.replica;
+        if self.ui.export.is_none() && selected.index() < side.snapshot.view.replicas.len() {
+            cluster = cluster.selected(selected);
+        }
+        StatefulWidget::render(cluster, picture, buffer, cards);
 
         let rows = side.figures.iter().map(|figure| {
             let role = if figure.is_trouble {
@@ -196,7 +199,7 @@ fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] 
 /// Returns the figures of both runs, first those in which the runs differ. A figure that is zero in both is left out,
 /// except for stale reads.
 fn telling_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
-    const MAX_FIGURES: usize = 4;
+    const MAX_FIGURES: usize = 3;
     let is_blank = |figure: &Figure| {
         figure.name != "stale reads" && matches!(figure.value.as_str(), "0" | "none yet")
     };
