@@ -87,11 +87,14 @@ fn with(arguments: &[&str]) -> CommandBuilder {
     command
 }
 
+/// Returns true once a whole frame has been written.
+fn has_frame(terminal: &Terminal) -> bool {
+    terminal.alternate() && String::from_utf8_lossy(terminal.raw()).contains("\x1b[?2026l")
+}
+
 fn start(command: CommandBuilder, width: u16, height: u16) -> Pty {
     let pty = Pty::start(command, width, height);
-    pty.wait("the first picture", |terminal| {
-        terminal.alternate() && terminal.text().contains("t=")
-    });
+    pty.wait("the first frame", has_frame);
     pty
 }
 
@@ -114,9 +117,7 @@ fn in_a_shell_ready(folder: &Path) -> Pty {
 fn in_a_shell(line: &str) -> Pty {
     let mut pty = in_a_shell_ready(Path::new("."));
     pty.send(format!("{line}\n"));
-    pty.wait("the first picture", |terminal| {
-        terminal.alternate() && terminal.text().contains("t=")
-    });
+    pty.wait("the first frame", has_frame);
     pty
 }
 
