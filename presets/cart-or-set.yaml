@@ -34,9 +34,7 @@ script:
     choices: {a: [book, pen, cup], b: [pen, cup], c: pen}
   - read: {by: laptop, key: cart}
     answer: b
-  - say: |
-      Both edits have taken effect, and nobody had to decide. London had seen the book's add and no longer had the
-      book, so it was taken out; of the cup it had never heard, so it was new.
+  - say: Both edits took effect. London had seen the book and removed it, so it is gone. London had never seen the cup, so it stays.
   - say: And if one side removes what the other adds, at the same time?
   - isolate: nyc
   - remove: {by: phone, key: cart, value: pen}

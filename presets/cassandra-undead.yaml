@@ -42,7 +42,7 @@ script:
     claim: {replica: a, key: photo, lacks: embarrassing}
   - read: {by: alice, key: photo, level: all}
     claim: {all: [{read: last, returns: embarrassing}, {replica: b, key: photo, lacks: embarrassing}]}
-  - say: The read sent the photo to a and b, and they did not take it. Read again, and it is there again. Only a repair before gc_grace is over prevents it.
+  - say: The read sent the photo to a and b, but they did not take it, so each read finds it again. Only a repair within gc_grace prevents this.
     claim: {stale_reads: {at_least: 2}}
 
 expect:

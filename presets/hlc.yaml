@@ -56,9 +56,7 @@ script:
   - until: converged
   - read: {by: bob, key: stock}
     answer: b
-  - say: |
-      90. Neither write knew of the other, so their stamps decide, and Amsterdam's clock is five seconds fast.
-      Hybrid clocks keep the order of cause and effect. For everything else the fast clock still wins.
+  - say: 90. Neither writer saw the other write, so Amsterdam's fast clock wins. Hybrid clocks only keep the order of cause and effect.
     claim: {lost_writes: 1}
 
 expect:

@@ -3,7 +3,7 @@
 # `laggard lesson replicas`: a write has many places, and agreeing is work.
 
 title: One write, many replicas
-about: Ann changes her favourite color. Who has it when, and what if a message is lost?
+about: Ann changes her favorite color. Who has it when, and what if a message is lost?
 lesson:
   minutes: 5
   predict: where a write is right after its OK, and what becomes of a replica that missed it
@@ -25,7 +25,7 @@ clients: [{name: ann, at: oslo}, {name: ben, at: lima}, {name: cleo, at: rome}]
 data: {color: blue}
 
 script:
-  - say: Three replicas hold Ann's favourite color, blue. On the screen, the key ? explains every word.
+  - say: Three replicas hold Ann's favorite color, blue. On the screen, the key ? explains every word.
     claim: {replica: oslo, key: color, holds: blue}
   - say: There are N = 3 copies. A write waits until W = 1 replica confirms it. A read asks R = 1 replica.
     claim: {replica: rome, key: color, holds: blue}

@@ -55,9 +55,7 @@ script:
   - read: {by: alice, key: coupon}
     answer: b
     claim: {lost_writes: 1}
-  - say: |
-      ams went back to the last entry it shares with lon, and put its own two writes into a rollback file. The coupon
-      had been acknowledged, with w: 1. The refund had not. The payment, with w: majority, was never in danger.
+  - say: "ams rolled back two writes into a file: the coupon, confirmed with w: 1, and the unconfirmed refund. The w: majority payment was safe."
     claim: {all: [{replica: ams, key: order, holds: shipped}, {replica: ams, key: refund, holds: none}]}
 
 expect:

@@ -52,9 +52,7 @@ script:
   - read: {by: alice, key: ticket}
     answer: b
     claim: {all: [{not: {primary: redis1}}, {lost_writes: 2}]}
-  - say: |
-      The Sentinels told redis1 to follow redis2. Its log had grown past the promotion, so PSYNC is refused, and a
-      full resynchronisation replaces everything it had. Two acknowledged writes are gone, visits is 1 again.
+  - say: The Sentinels told redis1 to follow redis2. A full resync replaced its data, so two acknowledged writes are gone. visits is 1 again.
     claim: {replica: redis1, key: visits, holds: 1}
 
 expect:

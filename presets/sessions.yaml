@@ -55,9 +55,7 @@ script:
     choices: {a: Bern, b: Lima}
   - read: {by: ann, key: address}
     answer: b
-  - say: |
-      Lima. The server that she came to did not have it, saw so by her token, and let her wait until it did.
-      The promise no longer hangs on one server. Its price is the wait.
+  - say: Lima. Her token showed the server that it lacked her write, so it made her wait. The promise no longer depends on one server.
 
 expect:
   - converged: {within: 3s}

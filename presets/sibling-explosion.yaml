@@ -21,44 +21,40 @@ clients:
 key: vector
 
 data:
-  vector: {register: v0, policy: siblings, versions: vector}
-  dotted: {register: v0, policy: siblings, versions: dotted}
+  vector: {register: none, policy: siblings, versions: vector}
+  dotted: {register: none, policy: siblings, versions: dotted}
 
 script:
-  - say: |
-      Two keys get the same writes. `vector` has one version vector for all its values. On `dotted`, each value also
-      has a dot, the name of its write.
-  - say: Peter writes v1 and reads it. Mary has read nothing yet and writes v2.
-  - write: {by: peter, key: vector, value: v1}
-  - write: {by: peter, key: dotted, value: v1}
+  - say: Two keys get the same writes. `vector` has one version vector for all values. On `dotted`, each value also has a dot, its own name.
+  - say: Peter writes egg and reads it. Mary has read nothing yet and writes fig.
+  - write: {by: peter, key: vector, value: egg}
+  - write: {by: peter, key: dotted, value: egg}
   - read: {by: peter, key: vector}
   - read: {by: peter, key: dotted}
-  - write: {by: mary, key: vector, value: v2}
-  - write: {by: mary, key: dotted, value: v2}
+  - write: {by: mary, key: vector, value: fig}
+  - write: {by: mary, key: dotted, value: fig}
   - read: {by: mary, key: vector}
   - read: {by: mary, key: dotted}
-    claim: {all: [{replica: ams, key: vector, siblings: [v1, v2]}, {replica: ams, key: dotted, siblings: [v1, v2]}]}
+    claim: {all: [{replica: ams, key: vector, siblings: [egg, fig]}, {replica: ams, key: dotted, siblings: [egg, fig]}]}
   - say: Neither had seen the other's, so both stay. So far there is no difference.
-  - predict: Peter, who has read v1 only, now writes v3. What should remain?
-    choices: {a: v3, b: [v2, v3], c: [v1, v2, v3]}
-  - write: {by: peter, key: vector, value: v3}
-  - write: {by: peter, key: dotted, value: v3}
+  - predict: Peter, who has read egg only, now writes ham. What should remain?
+    choices: {a: ham, b: [fig, ham], c: [egg, fig, ham]}
+  - write: {by: peter, key: vector, value: ham}
+  - write: {by: peter, key: dotted, value: ham}
   - read: {by: peter, key: dotted, level: all}
     answer: b
-  - say: |
-      With dots, v3 replaces v1, which Peter had seen. One vector for the whole key says only that Peter had not seen
-      all of it, so v1 stays, too.
-    claim: {replica: ams, key: vector, siblings: [v1, v2, v3]}
-  - write: {by: mary, key: vector, value: v4}
-  - write: {by: mary, key: dotted, value: v4}
+  - say: With dots, ham replaces the egg, which Peter had seen. One vector for the whole key cannot tell that, so there the egg stays, too.
+    claim: {replica: ams, key: vector, siblings: [egg, fig, ham]}
+  - write: {by: mary, key: vector, value: jam}
+  - write: {by: mary, key: dotted, value: jam}
   - until: converged
-    claim: {all: [{replica: nyc, key: vector, siblings: 4}, {replica: nyc, key: dotted, siblings: [v3, v4]}]}
+    claim: {all: [{replica: nyc, key: vector, siblings: 4}, {replica: nyc, key: dotted, siblings: [ham, jam]}]}
   - say: Four against two, and it goes on. Only a client that reads all siblings before it writes ends it.
   - read: {by: mary, key: vector}
-  - write: {by: mary, key: vector, value: v5}
+  - write: {by: mary, key: vector, value: tea}
   - until: converged
 
 expect:
-  - {replica: lon, key: vector, holds: v5}
-  - {replica: lon, key: dotted, siblings: [v3, v4]}
+  - {replica: lon, key: vector, holds: tea}
+  - {replica: lon, key: dotted, siblings: [ham, jam]}
   - lost_writes: 0

@@ -69,9 +69,7 @@ script:
   - until: converged
   - read: {by: alice, key: seat12b}
     answer: b
-  - say: |
-      Bob again! His request timed out, but two replicas had stored it, with a later stamp than Alice's.
-      Nothing rolls it back. A quorum decides what is confirmed; last-write-wins decides what stays.
+  - say: Bob again! His request timed out, but two replicas had stored it, with a later timestamp than Alice's. Nothing rolls it back.
 
 expect:
   - converged: {within: 6s}

@@ -257,7 +257,7 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
         .position(|label| label.ends_with('?'))
         .expect("a question");
     assert!(
-        !pictures[asked].contains("friend read"),
+        !pictures[asked].contains("Ben read"),
         "asked before it is answered\n{}",
         pictures[asked]
     );

@@ -616,14 +616,14 @@ fn a_run_says_each_sentence_before_what_follows_it() {
     let told = succeeds(&["run", "favorite-color"]);
     let order = [
         "They all say blue.",
-        "user123 wrote user123.color=green",
+        "ann wrote color=green",
         "Oslo has stored green",
-        "What color do they see?",
-        "friend read blue at tokyo",
+        "Which color does he see?",
+        "ben read blue at tokyo",
         "The read was answered at once",
-        "tokyo has user123.color=green",
-        "Now the news has reached everybody",
-        "friend read green at tokyo",
+        "tokyo has color=green",
+        "Now the write has reached all three",
+        "ben read green at tokyo",
     ];
     let places: Vec<usize> = order
         .iter()

@@ -206,7 +206,7 @@ fn the_status_tells_every_value_that_the_replicas_keep() {
         let text = String::from_utf8(output.stdout).expect("UTF-8");
         let (_, status) = text.rsplit_once("CONVERGED on x").expect("a status");
         assert!(status.contains("2 values"), "{status}");
-        let names_both = |line: &&str| line.contains("two (w0)") && line.contains("three (w1)");
+        let names_both = |line: &&str| line.contains("two (v1)") && line.contains("three (v2)");
         assert_eq!(status.lines().filter(names_both).count(), 3, "{status}");
     }
 }

@@ -125,10 +125,10 @@ fn a_write_and_its_acknowledgement() {
         ],
     );
     let expected = [
-        "alice wrote x=jam (w1) at ams",
-        "lon has x=jam (w1)",
-        "nyc has x=jam (w1)",
-        "ams acknowledged jam (w1) to alice",
+        "alice wrote x=jam (v2) at ams",
+        "lon has x=jam (v2)",
+        "nyc has x=jam (v2)",
+        "ams acknowledged jam (v2) to alice",
     ];
     assert_eq!(lines, expected);
 }
@@ -158,9 +158,9 @@ fn a_delete() {
         ],
     );
     let expected = [
-        "alice deleted x (w1) at ams",
-        "lon has x=(deleted) (w1)",
-        "nyc has x=(deleted) (w1)",
+        "alice deleted x (v2) at ams",
+        "lon has x=(deleted) (v2)",
+        "nyc has x=(deleted) (v2)",
         "alice read (deleted) at nyc",
     ];
     assert_eq!(lines, expected);
@@ -205,10 +205,10 @@ fn of_two_concurrent_writes_each_replica_says_which_it_dropped() {
         &[EventCategory::Stored, EventCategory::Dropped],
     );
     let expected = [
-        "lon has x=jam (w1)",
-        "nyc kept fig (w2), dropped jam (w1): one client wrote both; fig (w2) came later",
-        "ams took fig (w2), dropped jam (w1): one client wrote both; fig (w2) came later",
-        "lon took fig (w2), dropped jam (w1): one client wrote both; fig (w2) came later",
+        "lon has x=jam (v2)",
+        "nyc kept fig (v3), dropped jam (v2): one client wrote both; fig (v3) came later",
+        "ams took fig (v3), dropped jam (v2): one client wrote both; fig (v3) came later",
+        "lon took fig (v3), dropped jam (v2): one client wrote both; fig (v3) came later",
     ];
     assert_eq!(lines, expected);
 }
@@ -223,7 +223,7 @@ fn equal_stamps_are_called_equal() {
     let lines = told(three(), commands, &[EventCategory::Dropped]);
     assert_eq!(
         lines[0],
-        "nyc took jam (w1), dropped fig (w2): concurrent; on equal stamps the value decides"
+        "nyc took jam (v2), dropped fig (v3): concurrent; on equal stamps the value decides"
     );
 }
 
@@ -237,7 +237,7 @@ fn a_write_that_loses_to_what_it_was_written_after_says_so() {
     let lines = told(three(), commands, &[EventCategory::Dropped]);
     let why = "it came later, but its stamp is older";
     let expected =
-        ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (w1), dropped jam (w2): {why}"));
+        ["ams", "lon", "nyc"].map(|node| format!("{node} kept tea (v2), dropped jam (v3): {why}"));
     assert_eq!(lines, expected);
 }
 
@@ -255,8 +255,8 @@ fn messages_die_at_partitions_at_replicas_that_are_down_and_on_the_way() {
     assert_eq!(
         told(three(), at_once(commands), &[EventCategory::Died]),
         [
-            "ams→lon jam (w1): the link lost it",
-            "ams→nyc jam (w1): nyc is down"
+            "ams→lon jam (v2): the link lost it",
+            "ams→nyc jam (v2): nyc is down"
         ]
     );
     let [quorum, _] = level(ConsistencyLevel::Quorum);
@@ -297,13 +297,13 @@ fn gossip_that_died_is_told_of_where_it_would_have_taught_something() {
         at_once([isolate, write(A, "jam")]),
         &[EventCategory::Died],
     );
-    assert_eq!(lines[0], "ams→nyc jam (w1): partition 1 stopped it");
+    assert_eq!(lines[0], "ams→nyc jam (v2): partition 1 stopped it");
     lines.sort_unstable();
     lines.dedup();
     let expected = [
-        "ams→nyc gossip with jam (w1): partition 1 stopped it",
-        "ams→nyc jam (w1): partition 1 stopped it",
-        "lon→nyc gossip with jam (w1): partition 1 stopped it",
+        "ams→nyc gossip with jam (v2): partition 1 stopped it",
+        "ams→nyc jam (v2): partition 1 stopped it",
+        "lon→nyc gossip with jam (v2): partition 1 stopped it",
     ];
     assert_eq!(lines, expected, "nyc's own gossip has nothing to teach");
 }

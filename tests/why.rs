@@ -2,6 +2,8 @@
 
 #[path = "why/luck.rs"]
 mod luck;
+#[path = "why/names.rs"]
+mod names;
 #[path = "why/prevention.rs"]
 mod prevention;
 #[path = "why/replay.rs"]
@@ -84,7 +86,7 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
     // Whoever never heard of the other has nothing to push its clock ahead.
     for (preset, hybrid_clocks_help) in [(ahead, true), (unheard, false)] {
         let (told, sets) = why(preset, "w2");
-        assert!(told.contains("(w2)"), "{told}");
+        assert!(told.contains("(v3)"), "{told}");
         assert!(sets.contains(&"clocks=right".into()), "{sets:?}");
         assert_eq!(
             sets.contains(&"cluster.clocks=hlc".into()),
@@ -147,6 +149,9 @@ fn what_makes_no_sense_is_refused_with_what_to_try() {
         (&["--why", "tokio"][..], "did you mean `tokyo`?"),
         (&["--why", "tokyo:card"], "its keys are cart"),
         (&["--why", "w7"], "no such write"),
+        (&["--why", "v2"], "its only version is v1"),
+        (&["--why", "cart:v0"], "cart has no version 0"),
+        (&["--why", "card:v1"], "there is no key `card`"),
         (&["--why", "last-read"], "nothing has been read"),
         (&["--set", "cluster.clock=hlc"], "clocks"),
         (&["--set", "levels"], "PATH=VALUE"),
@@ -158,6 +163,25 @@ fn what_makes_no_sense_is_refused_with_what_to_try() {
             "{arguments:?}: {message}"
         );
     }
+}
+
+#[test]
+fn a_version_is_asked_for_by_the_name_that_people_see() {
+    let one_key = "title: T\ndata: {x: 0}\nscript: [{write: {key: x, value: 7}}]";
+    for name in ["v2", "x:v2", "w1"] {
+        let (told, _) = why(one_key, name);
+        assert!(told.starts_with("you wrote 7 (v2) to x"), "{name}: {told}");
+    }
+    assert!(why(one_key, "v1").0.starts_with("0 (v1) is the initial"));
+
+    // The ledger has long forgotten the first write of y, which has no initial value.
+    let writes = "{write: {key: y, value: 8}}, {pause: 1s}, ".repeat(60);
+    let two_keys = format!("title: T\ndata: {{x: 0}}\nscript: [{writes}]");
+    let (told, _) = why(&two_keys, "y:v1");
+    assert!(told.starts_with("you wrote 8 (v1) to y"), "{told}");
+    assert!(told.contains("8 (y:v2) replaced it"), "{told}");
+    let refusal = laggard(&two_keys, &["--why", "v1"]).stderr;
+    assert!(String::from_utf8_lossy(&refusal).contains("as in x:v1"));
 }
 
 #[test]
@@ -173,7 +197,7 @@ fn nobody_waits_for_a_moment_after_the_end_of_the_run() {
 fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
     let (told, _) = why(include_str!("cases/cancelled-wait.yaml"), "w0");
     assert!(
-        told.starts_with("ann wrote sold (w0)") && !told.contains("fresh"),
+        told.starts_with("ann wrote sold (v1)") && !told.contains("fresh"),
         "{told}"
     );
     let (_, sets) = why(include_str!("cases/dynamodb-2025.yaml"), "w3");

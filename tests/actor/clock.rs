@@ -27,9 +27,9 @@ async fn a_write_shows_here_at_once_and_elsewhere_when_its_message_arrives() {
     assert_eq!(
         lines(&arrived),
         [
-            "0s you wrote x=jam (w1) at n1",
-            "80ms n2 has x=jam (w1)",
-            "80ms n3 has x=jam (w1)"
+            "0s you wrote x=jam (v2) at n1",
+            "80ms n2 has x=jam (v2)",
+            "80ms n3 has x=jam (v2)"
         ]
     );
 }
@@ -48,7 +48,7 @@ async fn a_knob_moves_only_what_is_sent_afterwards(knob: Command) {
         .into_iter()
         .filter(|line| line.contains("has x=fig"))
         .collect::<Vec<_>>();
-    assert_eq!(fig, ["270ms n2 has x=fig (w2)", "270ms n3 has x=fig (w2)"]);
+    assert_eq!(fig, ["270ms n2 has x=fig (v3)", "270ms n3 has x=fig (v3)"]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -76,7 +76,7 @@ async fn one_links_delay_moves_that_link_alone() {
     let end = stage
         .until(|snapshot| all_held(snapshot) == "jam jam jam")
         .await;
-    let expected = ["7ms n3 has x=jam (w1)", "80ms n2 has x=jam (w1)"];
+    let expected = ["7ms n3 has x=jam (v2)", "80ms n2 has x=jam (v2)"];
     assert_eq!(lines(&end)[2..], expected);
 }
 

@@ -270,9 +270,9 @@ async fn a_switch_of_branches_brings_the_other_ones_events() {
         jam.view.position, fig.view.position,
         "the same step, after as many commands"
     );
-    assert_eq!(lines(&fig), ["0s you wrote x=fig (w1) at n3"]);
+    assert_eq!(lines(&fig), ["0s you wrote x=fig (v2) at n3"]);
     let switched = stage.ask(LaboratoryRequest::Switch(0)).await;
-    assert_eq!(lines(&switched), ["0s you wrote x=jam (w1) at n1"]);
+    assert_eq!(lines(&switched), ["0s you wrote x=jam (v2) at n1"]);
     assert_eq!(all_held(&switched), "jam tea tea");
     let gone = stage.ask(LaboratoryRequest::Switch(7)).await;
     assert_says!(
@@ -288,7 +288,7 @@ async fn an_undo_and_a_command_in_one_breath_show_the_new_events() {
     stage.give(write(0, "jam")).await;
     stage.send(LaboratoryRequest::Undo);
     let fig = stage.give(write(0, "fig")).await;
-    assert_eq!(lines(&fig), ["0s you wrote x=fig (w1) at n1"]);
+    assert_eq!(lines(&fig), ["0s you wrote x=fig (v2) at n1"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -68,10 +68,10 @@ async fn after_hours_of_idle_gossip_a_command_falls_where_the_clock_says() {
     assert!(timeline.position().step > 200_000, "many slices of them");
     let shown = lines(&given);
     assert!(
-        shown[0].ends_with("you wrote x=jam (w1) at n1"),
+        shown[0].ends_with("you wrote x=jam (v2) at n1"),
         "idle gossip pushed it out: {shown:?}"
     );
-    assert_eq!(shown.last().unwrap(), "5h you wrote x=fig (w2) at n2");
+    assert_eq!(shown.last().unwrap(), "5h you wrote x=fig (v3) at n2");
 }
 
 #[tokio::test(start_paused = true)]

@@ -236,7 +236,7 @@ pub(crate) fn all_held(snapshot: &Snapshot) -> String {
         .join(" ")
 }
 
-/// Event lines, oldest first: `80ms n2 has x=jam (w1)`.
+/// Event lines, oldest first: `80ms n2 has x=jam (v2)`.
 pub(crate) fn lines(snapshot: &Snapshot) -> Vec<String> {
     let line =
         |event: &laggard::lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);

@@ -20,7 +20,7 @@ use crate::{
 };
 
 const MAX_SUGGESTIONS: usize = 6;
-const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "yellow"];
+const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "lilac"];
 /// The participant's operations are looked for among this many.
 const MAX_SEARCHED: usize = 2_000;
 

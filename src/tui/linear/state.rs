@@ -181,7 +181,7 @@ pub(in crate::tui) fn print_status(snapshot: &Snapshot, ui: &Ui, say: LineOutput
     }
 }
 
-/// `2 lon: holds blue (w1), STALE by 1 version for 2s, DOWN`.
+/// `2 lon: holds blue (v2), STALE by 1 version for 2s, DOWN`.
 fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let replica = &snapshot.view.replicas[index];
     let owns = replica.owns[snapshot.focus.index()];
