@@ -7,7 +7,7 @@ about: Both sides of a partition change one shopping list. What is on it afterwa
 lesson:
   minutes: 5
   predict: what is left of two writes that did not know of each other, and what a wrong clock does to the last of them
-  terms: [last write wins, stamp, concurrent]
+  terms: [last write wins, timestamp, concurrent]
   rule: If the last write wins, a concurrent write is lost. Its client is never told. "Last" is what the clocks of the machines say.
   beyond: Other stores keep both writes, and the application must merge them.
   goal:

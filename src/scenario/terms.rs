@@ -93,9 +93,8 @@ mod tests {
     #[test]
     fn a_term_is_found_as_a_word_of_its_own_however_the_screen_writes_it() {
         for (name, text) in [
-            ("w1", "│ ◆ 150     w12 │"),
-            ("unconfirmed", "w3? carol"),
-            ("stale", "▯ STALE -1 0.4s"),
+            ("version", "── green v12 ► ──"),
+            ("stale", "version 1   1 behind"),
             ("N", "N3 W2 R2"),
             ("[oslo:1]", "seen [perth:4 oslo:1]"),
             ("quorum", "This is called a quorum."),
@@ -104,7 +103,7 @@ mod tests {
         }
         for (name, text) in [
             ("N", "n: go on"),
-            ("w1", "www"),
+            ("version", "vvv"),
             ("lag", "a flag"),
             ("R", "Rome"),
             ("OK", "ok"),

@@ -7,16 +7,17 @@
 - name: eventual consistency
   aliases: [eventual, eventually consistent]
   meaning: Replicas may disagree for a while. If writes stop and messages get through, all end up with the same value.
-- name: w1
-  aliases: ["w#"]
-  meaning: A write, by its number. The initial values come first, from w0; then the writes in the order of their requests.
+- name: version
+  aliases: [versions, "v#"]
+  meaning: The writes of a key are numbered in the order in which replicas accepted them, from v1. The number decides no conflict.
 - name: OK
   aliases: [confirmed, confirm, confirms, ack, acknowledged]
   meaning: A write is confirmed when as many replicas have it as its level asks for. Then its client is told OK.
 - name: fresh
   meaning: The replica has every confirmed write.
 - name: stale
-  meaning: The replica lacks a confirmed write. -2 means two writes; the time says since when.
+  aliases: [behind]
+  meaning: A replica or a read lacks a confirmed write. "2 behind" means that it lacks two.
 - name: converged
   meaning: All replicas hold the same.
 - name: diverged
@@ -35,13 +36,13 @@
   meaning: How long it takes from a write until every replica has it.
 - name: "N"
   aliases: ["N#", "N=#", replication factor]
-  meaning: The number of replicas that hold a key. N3 means three.
+  meaning: The number of replicas that hold a key.
 - name: W
   aliases: ["W#", "W=#"]
-  meaning: The number of replicas that must confirm a write before its client is told OK. W1 means one.
+  meaning: The number of replicas that must confirm a write before its client is told OK.
 - name: R
   aliases: ["R#", "R=#"]
-  meaning: The number of replicas that must answer a read. R1 means one.
+  meaning: The number of replicas that must answer a read.
 - name: quorum
   aliases: [majority, majorities]
   meaning: More than half of the replicas of a key.
@@ -55,7 +56,6 @@
   aliases: [timed out]
   meaning: No answer came in time. The client cannot know whether the write was done.
 - name: unconfirmed
-  aliases: ["w#?"]
   meaning: A replica stored the write, but the client got an error.
 - name: session
   meaning: All operations of one client, one after the other.
@@ -80,8 +80,8 @@
 - name: last write wins
   aliases: [LWW]
   meaning: The replicas keep the write with the later timestamp and drop the other one.
-- name: stamp
-  aliases: [timestamp]
+- name: timestamp
+  aliases: [stamp, timestamps]
   meaning: The time that a write carries, by the clock of the replica that took it.
 - name: siblings
   meaning: Concurrent values that are both kept until a client replaces them by one.
