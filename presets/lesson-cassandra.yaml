@@ -42,6 +42,7 @@ script:
   - say: The old answer. Rome answers before it has caught up. Oslo thinks that Rome is still down, so it has not sent the hint.
     claim: {read: last, stale: true}
   - until: {replica: rome, key: order, holds: tea}
+  - pause: 100ms
   - say: Many seconds later, Oslo has sent the hint, and Rome has the tea. At QUORUM, Ben would have seen the tea at once.
     claim: {replica: rome, key: order, holds: tea}
 

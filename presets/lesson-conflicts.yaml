@@ -24,7 +24,7 @@ cluster:
   replication: {leaderless: {write: one, read: one, anti_entropy: {every: 1s}}}
 network: {latency: 200ms}
 clients: [{name: ann, at: home}, {name: ben, at: shop}]
-data: {list: empty}
+data: {list: none}
 
 script:
   - partition: [[home, work], [shop]]
@@ -48,13 +48,13 @@ script:
   - say: The clock at home is now 5 seconds fast. Ann writes tea there, and everybody has it.
     claim: {replica: shop, key: list, holds: tea}
   - read: {by: ben, key: list}
-  - write: {by: ben, key: list, value: coffee}
-  - predict: Ben has seen the tea, changes it to coffee and is told OK. What does he read?
-    choices: {a: tea, b: coffee}
+  - write: {by: ben, key: list, value: jam}
+  - predict: Ben has seen the tea, changes it to jam and is told OK. What does he read?
+    choices: {a: tea, b: jam}
     note: Nearly everybody says b, as it was written last. Ask by whose clock.
   - read: {by: ben, key: list}
     answer: a
-  - say: Tea. The fast clock gave it the timestamp 5.7 s. The coffee came later but got only 0.9 s, so it loses.
+  - say: Tea. The fast clock gave it the timestamp 5.7 s. The jam came later but got only 0.9 s, so it loses.
     claim: {replica: shop, key: list, holds: tea}
 
 expect: [{lost_writes: 2}]

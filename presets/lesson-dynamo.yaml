@@ -44,8 +44,10 @@ script:
   - restart: lima
   - read: {by: ben, key: order}
     answer: c
-  - say: Ben finds nothing, although R + W > N (2 + 2 > 3). Rome and Lima answered first, and neither has the tea. The stand-ins only keep hints.
-    claim: {read: last, stale: true}
+  - say: Ben finds nothing, although R + W > N (2 + 2 > 3). Rome and Lima answered first, and neither has the tea.
+    claim: {all: [{read: last, returns: none}, {read: last, stale: true}]}
+  - say: Oslo and the stand-in Bern confirmed the write, so no replica is in both groups. A stand-in only keeps a hint.
+    claim: {all: [{replica: oslo, key: order, holds: tea}, {replica: rome, key: order, lacks: tea}, {replica: lima, key: order, lacks: tea}]}
   - until: converged
   - say: Oslo's answer comes later and repairs them. Nothing was lost, it was only missed.
     claim: {all: [{replica: rome, key: order, holds: tea}, {replica: lima, key: order, holds: tea}]}

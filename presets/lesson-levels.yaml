@@ -61,20 +61,20 @@ script:
     claim: {all: [{replica: perth, key: cart, holds: [book, pen]}, {replica: oslo, key: cart, holds: book}]}
   - heal: all
   - until: converged
+  - write: {by: ann, key: balance, value: 80}
+  - read: {by: zoe, key: balance}
+  - say: Now the balance. At ONE, Ann writes 80 and is told OK, but Zoe still reads the old 100.
+    claim: {all: [{write: last, outcome: ok}, {read: last, returns: 100}, {read: last, stale: true}]}
   - predict: A read of the balance must never miss a confirmed write. Reads and writes use the same level. Which is the lowest level that is enough?
     choices: {a: ONE, b: QUORUM, c: ALL}
     note: Some say c. It works too, but then one failed machine stops everything.
-  - write: {by: ann, key: balance, value: 80}
-  - read: {by: zoe, key: balance}
-  - say: First try ONE. Ann writes 80 and is told OK, but Zoe still reads the old 100.
-    claim: {all: [{write: last, outcome: ok}, {read: last, returns: 100}, {read: last, stale: true}]}
   - set: {write: quorum, read: quorum}
   - write: {by: ann, key: balance, value: 60}
   - until: {write: last, by: ann, took: 80ms}
   - read: {by: zoe, key: balance}
   - judge: {a: {stale_reads: 2}, b: {read: last, stale: false}}
     answer: b
-  - say: QUORUM is enough. At QUORUM, Ann writes 60, and Zoe reads 60.
+  - say: QUORUM. Ann writes 60 and is told OK, and then Zoe reads 60.
     claim: {all: [{stale_reads: 3}, {read: last, returns: 60}]}
   - say: "The price: Ann waited 80 ms for her write, and Zoe 280 ms for her read. During a partition Perth would answer nothing."
     claim: {all: [{write: last, took: {at_least: 80ms, at_most: 80ms}}, {read: last, took: {at_least: 280ms, at_most: 280ms}}]}

@@ -23,7 +23,7 @@ cluster:
   replication: {leaderless: {write: quorum, read: quorum, timeout: 2s}}
 network:
   latency: 600ms
-  links: [{between: [ams, lon], latency: 100ms}]
+  links: [{between: [ams, lon], latency: 100ms}, {between: [lon, nyc], latency: 50ms}]
 clients: [{name: alice, at: ams}, {name: bob, at: lon}, {name: carol, at: nyc}]
 data: {balance: 100, savings: 100}
 
@@ -41,9 +41,11 @@ script:
     answer: b
   - say: Two. Alice wrote 150. Carol read at ONE and got the old 100. Bob asked two replicas and got 150.
     claim: {all: [{read: last, by: carol, outcome: stale}, {read: last, returns: 150}]}
+  - say: Two replicas confirmed the write, and two answered Bob. London is in both groups. If R + W > N (2 + 2 > 3), some replica always is.
+    claim: {all: [{read: last, returns: 150}, {replica: lon, key: balance, holds: 150}, {replica: nyc, key: balance, holds: 100}]}
   - pause: 2s
   - compare: {set: [levels=quorum], words: QUORUM for both}
-  - say: "With QUORUM for all, no read is stale. R + W > N (2 + 2 > 3), so every read asks at least one replica that has the write."
+  - say: In the second run, Carol reads at QUORUM, too. She gets 150, because every such read asks at least one replica that has the write.
     claim: {stale_reads: 1}
   - isolate: nyc
   - read: {by: carol, key: balance}
