@@ -94,6 +94,15 @@ impl<'a> Caption<'a> {
         }
     }
 
+    /// Returns the sentence with which the script explains an answer, once it has been said.
+    pub(crate) fn of_answer(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
+        if !matches!(snapshot.script.said, Some(LessonPrompt::Text(_))) {
+            return None;
+        }
+        let headline = lesson_headline(ui, snapshot)?;
+        Some(Self::of_headline(ui.styles(), headline))
+    }
+
     /// Returns the sentence of the script or else the news of the run. It names no keys.
     pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
         let headline = match &snapshot.script.said {

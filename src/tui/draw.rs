@@ -391,13 +391,31 @@ impl Canvas<'_> {
 
     /// A question has blank rows only while it leaves half of the screen to the picture.
     fn question_height(&self, width: u16) -> u16 {
-        let room = (self.buffer.area.height / 2).saturating_sub(2);
-        panels::QuestionWidget::of(self.ui).map_or(0, |question| question.height(width, room))
+        let explanation = self.answer_explanation_height(width);
+        let room = (self.buffer.area.height / 2).saturating_sub(2 + explanation);
+        let question = panels::QuestionWidget::of(self.ui);
+        question.map_or(0, |question| question.height(width, room)) + explanation
+    }
+
+    /// Returns the rows of the sentence that explains an answer, with the blank row above it.
+    fn answer_explanation_height(&self, width: u16) -> u16 {
+        let explanation = Caption::of_answer(self.ui, self.snapshot);
+        explanation.map_or(0, |caption| self.blank() + caption.height(width))
     }
 
     fn draw_question(&mut self, area: Rect) {
+        let rows = self.answer_explanation_height(area.width);
+        let [choices, _, explanation] = Layout::vertical([
+            Fill(1),
+            Length(rows.min(self.blank())),
+            Length(rows.saturating_sub(self.blank())),
+        ])
+        .areas(area);
         if let Some(question) = panels::QuestionWidget::of(self.ui) {
-            question.render(area, self.buffer, &mut self.frame);
+            question.render(choices, self.buffer, &mut self.frame);
+        }
+        if let Some(caption) = Caption::of_answer(self.ui, self.snapshot) {
+            caption.render(explanation, self.buffer);
         }
     }
 

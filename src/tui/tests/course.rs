@@ -4,7 +4,7 @@ use crate::{
     action::Condition,
     base::{ClientId, NodeId},
     lab::{GoalProgress, LessonPrompt, StatusMessage},
-    scenario::{PredictionChoice, Scenario, StepAction, lesson_names},
+    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, lesson_names},
     sentences::Refusal,
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
@@ -69,7 +69,7 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
             let mut presses = 0;
             while stage.ui.summary_page == SummaryPage::Hidden {
                 let text = stage.text(80, 24);
-                let drawn = ["╭ 2 ", "╔ 2 ", "this run", "─ operations"];
+                let drawn = ["version ", " v1", " v2", " v3", " v4", " updates"];
                 assert!(
                     drawn.iter().any(|card| text.contains(card)),
                     "the picture stays\n{text}"
@@ -97,6 +97,35 @@ fn every_lesson_takes_few_presses_whatever_the_class_answers_and_ends_on_its_rul
             );
         }
     }
+}
+
+/// The panel of a question must not hide the sentence that explains its answer.
+#[test]
+fn every_sentence_is_shown_in_full_and_no_frame_names_a_write_by_its_id() {
+    let id = regex_lite::Regex::new(r"\bw[0-9]+\b").expect("a pattern");
+    let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for name in lesson_names() {
+        let mut stage = Stage::new(lesson(&name));
+        loop {
+            let said = go_on(&mut stage, "a");
+            if stage.ui.summary_page != SummaryPage::Hidden {
+                break;
+            }
+            let text = stage.text(80, 24);
+            let said = words(&said.expect("a sentence"));
+            assert!(words(&text).contains(&said), "{name}: {said}\n{text}");
+            assert!(!id.is_match(&text), "{name}\n{text}");
+        }
+    }
+}
+
+#[test]
+fn the_first_lesson_defines_eventual_consistency_in_a_step_and_in_its_rule() {
+    let first = lesson(&lesson_names().next().expect("a lesson"));
+    let has_term = |text: &str| text.to_lowercase().contains("eventual consistency");
+    let mut steps = first.script.iter().filter_map(ScriptStep::prompt);
+    assert!(steps.any(has_term));
+    assert!(has_term(&first.lesson.as_ref().expect("a lesson").rule));
 }
 
 #[test]
@@ -293,9 +322,12 @@ fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
 #[test]
 fn the_picture_beside_the_last_sentence_shows_nothing_that_is_over() {
     for (name, over) in [
-        ("lesson-sessions", ", stale"),
-        ("lesson-monotonic", "0, stale"),
+        ("lesson-replicas", "STALE"),
+        ("lesson-sessions", "STALE"),
+        ("lesson-monotonic", "STALE"),
         ("lesson-redis", "tried again"),
+        ("lesson-cassandra", "hint for"),
+        ("lesson-dynamo", "STALE"),
     ] {
         let mut stage = Stage::new(lesson(name));
         while stage.snapshot().script.upcoming.is_some() {
@@ -349,7 +381,7 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
     assert_eq!(stage.ui.votes(), [0; 5], "a second vote");
     stage.keys("b++a+⏎|");
     let text = stage.text(80, 24);
-    for shown in ["✓[b]", "1 of 4 were right, then 2", "(first 3)"] {
+    for shown in ["blue (correct)", "1 of 4 were right, then 2", "(first 3)"] {
         assert!(text.contains(shown), "{shown}\n{text}");
     }
     stage.keys("c");
@@ -371,7 +403,7 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
         go_on(&mut stage, "b");
     }
     let text = stage.text(80, 24);
-    assert!(text.contains("asked"), "{text}");
+    assert!(text.contains("Asked"), "{text}");
     stage.keys("?⎋");
     assert_eq!(
         stage.text(80, 24),
