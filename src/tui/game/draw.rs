@@ -209,7 +209,10 @@ impl PageWidget<'_> {
         let wrapper = TextWrapper::new(self.styles, below.width);
         let mut lines: Vec<_> = moves
             .iter()
-            .map(|played| wrapper.move_line(&played.text))
+            .map(|played| match &played.on_wire {
+                Some((_, note)) => wrapper.move_line(&format!("a message is {note}")),
+                None => wrapper.move_line(&played.text),
+            })
             .collect();
         let rows = usize::from(below.height).saturating_sub(lines.len());
         // A verdict tells the last event itself, so a few rows of the log would only repeat it.
