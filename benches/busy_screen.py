@@ -24,6 +24,7 @@ from pathlib import Path
 PRESET = Path(__file__).resolve().with_name("busy-screen.yaml")
 # The cluster fills with messages during this time, which is not measured.
 WARM_UP_SECONDS = 2
+MAX_STOPS = 4
 # Every frame ends synchronized output.
 END_OF_FRAME = b"\x1b[?2026l"
 
@@ -53,6 +54,16 @@ def read_for(terminal, seconds):
     return output
 
 
+def warm_up(terminal):
+    """Lets the cluster fill with messages. If an anomaly has stopped the clock, presses Space."""
+    for _ in range(MAX_STOPS):
+        read_for(terminal, WARM_UP_SECONDS)
+        if read_for(terminal, 0.5):
+            return
+        os.write(terminal, b" ")
+    raise SystemExit("the screen stands still")
+
+
 def cpu_seconds(pid):
     """Returns the time that all threads of a process have run."""
     threads = Path(f"/proc/{pid}/task").iterdir()
@@ -64,7 +75,7 @@ def measure(program, size, seconds):
     with tempfile.TemporaryDirectory() as home:
         pid, terminal = start(program, size, home)
         try:
-            read_for(terminal, WARM_UP_SECONDS)
+            warm_up(terminal)
             before = cpu_seconds(pid)
             output = read_for(terminal, seconds)
             cpu = cpu_seconds(pid) - before

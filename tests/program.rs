@@ -153,41 +153,40 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
-/// What stands on the card of a replica.
+/// Returns the rows of a replica's card down to its footer. `title` is its number and its name.
 fn card(terminal: &Terminal, title: &str) -> String {
+    /// The columns of a card, if three stand in 80 columns.
+    const WIDTH: usize = 26;
     let text = terminal.text();
-    let rows: Vec<Vec<char>> = text.lines().map(|line| line.chars().collect()).collect();
-    let wanted: Vec<char> = format!(" {title} ").chars().collect();
-    for (y, row) in rows.iter().enumerate() {
-        if let Some(x) = row.windows(wanted.len()).position(|part| part == wanted) {
-            let inside = |row: &Vec<char>| {
-                row.iter()
-                    .skip(x)
-                    .take_while(|c| !"│║".contains(**c))
-                    .collect::<String>()
-            };
-            return rows
-                .iter()
-                .skip(y + 1)
-                .take(3)
-                .map(|row| inside(row) + "\n")
-                .collect();
+    let mut rows = text.lines();
+    let Some(before) = rows.find_map(|row| Some(row.split_once(title)?.0)) else {
+        return String::new();
+    };
+    // The mark of the selected replica stands inside the card's columns.
+    let left = before.chars().count().saturating_sub(2);
+    let mut card = String::new();
+    for row in rows {
+        card.extend(row.chars().skip(left).take(WIDTH));
+        card.push_str(" \n");
+        if card.contains("version") {
+            break;
         }
     }
-    String::new()
+    card
 }
 
-fn holds(terminal: &Terminal, title: &str, value: &str) -> bool {
-    card(terminal, title).contains(&format!(" {value} "))
+/// Returns true if a card has these words, such as `version 2`. Block letters are no words.
+fn holds(terminal: &Terminal, title: &str, words: &str) -> bool {
+    card(terminal, title).contains(&format!("{words} "))
 }
 
-/// The value shown on a card.
+/// Returns the version that a card shows: `version 2`.
 fn value(terminal: &Terminal, title: &str) -> String {
-    card(terminal, title)
+    let card = card(terminal, title);
+    let words = card
         .split_whitespace()
-        .nth(1)
-        .unwrap_or_default()
-        .to_owned()
+        .skip_while(|word| *word != "version");
+    words.take(2).collect::<Vec<_>>().join(" ")
 }
 
 fn number_before(terminal: &Terminal, words: &str) -> u32 {
@@ -223,7 +222,7 @@ fn a_preset_may_come_from_standard_input_while_keys_come_from_the_terminal() {
     let mut pty = start(command, 80, 24);
     pty.wait_text("My own");
     pty.send("w");
-    pty.wait_text("wrote x=");
+    pty.wait_text(" wrote ");
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
@@ -259,7 +258,8 @@ fn a_bad_preset_is_told_before_the_terminal_is_taken() {
 
 #[test]
 fn a_seed_may_be_chosen() {
-    let pty = start(with(&["--seed", "4711"]), 110, 34);
+    let mut pty = start(with(&["--seed", "4711"]), 110, 34);
+    pty.send("\r");
     pty.wait_text("seed 4711");
 }
 
@@ -281,13 +281,13 @@ fn looks(terminal: &Terminal) -> (usize, usize) {
 
 /// Something of everything on the screen: a diverged cluster with a partition and a lost link.
 fn busy(pty: &mut Pty) {
-    pty.send(":slower\r:slower\r:slower\r:slower\rw2r");
-    pty.wait_text("a stale read stopped the clock");
+    pty.send(" w2r");
+    pty.wait_text("STALE");
     pty.send("3p1x");
     pty.wait_text("The link to which replica?");
     pty.send("2");
-    pty.wait("a partition and a partition link", |terminal| {
-        shows(terminal, &["all others", "link oslo"])
+    pty.wait("a partition and a cut link", |terminal| {
+        !shows(terminal, &["which replica?"]) && shows(terminal, &["lima"])
     });
 }
 
@@ -320,25 +320,22 @@ fn ascii_glyphs_leave_nothing_else_on_any_screen() {
     busy(&mut pty);
     for (keys, words) in [
         ("", "STALE"),
-        ("2e", "What will fix it"),
-        ("\x1b", "last events"),
+        ("2e", "What would have helped"),
+        ("\x1b", "Timeline"),
         ("\r", "vector"),
-        ("\r", "last events"),
-        ("=", "latency x"),
-        (":read-level\r", "read level"),
-        ("\t", "zoom"),
-        ("\t", "newest first"),
-        ("\t", "operations"),
-        ("\t", "time to consistency"),
-        ("\t", "vector"),
-        ("\t", "versions of"),
-        ("\t", "writes by"),
-        ("\t", "Enter types"),
-        ("\t", "Nobody can join"),
-        ("\t", "last events"),
+        ("\x1b", "Timeline"),
+        ("K", "Write level"),
+        ("\x1b", "Timeline"),
+        ("\t", "an event"),
+        ("\t", "wrote"),
+        ("\t", "verdict"),
+        ("\t", "consistency"),
+        ("\t", "version 2"),
+        (":join\r", "Nobody can join"),
+        ("\x1b", "Timeline"),
         ("W", "VALUE"),
-        ("\x1b", "w write"),
-        ("?", "Help"),
+        ("\x1b", "Timeline"),
+        ("?", "Eventual consistency"),
     ] {
         pty.send(keys);
         pty.wait(words, |terminal| shows(terminal, &[words]));
@@ -365,9 +362,8 @@ fn the_mouse_is_left_to_the_terminal_if_so_asked() {
         pty.look().screen().mouse_protocol_mode(),
         vt100::MouseProtocolMode::None
     );
-    let picked =
-        |terminal: &Terminal, name: &str| shows(terminal, &[&format!("selected replica ({name})")]);
-    pty.wait("the first pick", |terminal| picked(terminal, "oslo"));
+    let picked = |terminal: &Terminal, name: &str| shows(terminal, &[&format!("► {name}")]);
+    pty.wait("the first pick", |terminal| picked(terminal, "1 oslo"));
     let text = pty.look().text();
     let (row, line) = text
         .lines()
@@ -376,28 +372,51 @@ fn the_mouse_is_left_to_the_terminal_if_so_asked() {
         .expect("a card");
     let column = line.chars().take_while(|c| *c != '3').count();
     pty.send(format!("\x1b[<0;{};{}M", column + 1, row + 1));
-    pty.wait("a click on a card", |terminal| picked(terminal, "tokyo"));
+    pty.wait("a click on a card", |terminal| picked(terminal, "3 tokyo"));
 }
 
 #[test]
 fn without_motion_nothing_is_drawn_between_two_events() {
     let mut pty = laggard(&["--motion", "off"]);
-    pty.send(":slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\r:slower\rw");
-    pty.wait_text("in flight 2");
+    pty.send(":slower\r".repeat(10) + "w");
+    pty.wait_text("green v2");
     answered(&mut pty);
-    assert!(
-        shows(&pty.look(), &["RUN ×1/1000"]),
-        "{}",
-        pty.look().text()
-    );
+    assert!(shows(&pty.look(), &["running"]), "{}", pty.look().text());
     let before = pty.look().raw().len();
     thread::sleep(WHILE);
     assert_eq!(pty.look().raw().len(), before);
 
     let mut pty = laggard(&["--motion", "full"]);
-    pty.send(":slower\r:slower\r:slower\r:slower\rw");
-    pty.wait_text("in flight 2");
+    pty.send(":slower\r".repeat(4) + "w");
+    pty.wait_text("green v2");
     answered(&mut pty);
     let before = pty.look().raw().len();
     pty.wait("motion", |terminal| terminal.raw().len() > before);
+}
+
+#[test]
+fn a_busy_screen_draws_at_most_thirty_frames_a_second() {
+    // An event comes every few milliseconds, and no write is lost that would stop the clock.
+    let preset = "title: Busy\nnetwork: {latency: 400ms}\nworkload: {rate: 200/s, reads: 100%}\n\
+                  cluster: {replicas: 3, replication: {leaderless: {read: quorum}}}\n";
+    let file = folder("busy").join("busy.yaml");
+    fs::write(&file, preset).expect("a file");
+    let pty = laggard(&[file.to_str().expect("UTF-8")]);
+    let frames = || {
+        let terminal = pty.look();
+        String::from_utf8_lossy(terminal.raw())
+            .matches("\x1b[?2026l")
+            .count()
+    };
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a rate is measured by the wall clock"
+    )]
+    let start = std::time::Instant::now();
+    let before = frames();
+    thread::sleep(WHILE);
+    let drawn = frames() - before;
+    // One frame at each end of the period may belong to its neighbour.
+    let limit = start.elapsed().as_millis() as usize * 30 / 1_000 + 2;
+    assert!((1..=limit).contains(&drawn), "{drawn} frames");
 }

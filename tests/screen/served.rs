@@ -61,12 +61,14 @@ fn a_stale_read_from_outside_does_not_stop_the_clock_and_a_key_does() {
     }
     pty.send(" ");
     pty.wait("the clock stands", |terminal| {
-        shows(terminal, &["PAUSED", "anyone"])
+        shows(terminal, &["paused", "STALE"])
     });
     assert_eq!(ask(address, &get, ""), 503);
+    pty.send("\r");
+    pty.wait_text("3 reads");
     pty.send(" ");
     pty.wait("the clock runs, the address stays", |terminal| {
-        shows(terminal, &["RUN", address, "reads 3"])
+        shows(terminal, &["running", address])
     });
     assert_eq!(ask(address, &get, ""), 200);
 }

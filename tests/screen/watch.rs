@@ -43,7 +43,7 @@ fn each_save_shows_the_edited_sentence_and_a_mistake_stays_until_it_is_gone() {
     fs::write(folder.join("new"), STORY.replace("Now all", "All three")).expect("a file");
     fs::rename(folder.join("new"), &file).expect("a new name");
     pty.wait("the new words", |terminal| {
-        shows(terminal, &["All three know.", "PAUSED", "(2/3)"])
+        shows(terminal, &["All three know.", "paused", "2/3"])
     });
     fs::write(&file, STORY.replace("latency", "latncy")).expect("a file");
     pty.wait("the error", |terminal| {
