@@ -10,7 +10,7 @@ const SIZES = [[110, 34], [80, 24], [44, 28], [60, 18], [40, 28]];
 const FONT_SIZES = { largest: 17, readable: 11, smallest: 6 };
 const TOUCH_KEYS = [
   ["write", "w"], ["read", "r"], ["why?", "e"], ["cut", "p"], ["heal", "P"], ["pause", " "], ["undo", "u"], ["next", "n"],
-  ["view", "\t"], ["↑", "\x1b[A"], ["↓", "\x1b[B"], ["Enter", "\r"], ["Esc", "\x1b"], ["link", "Y"], ["help", "?"], ["type", null],
+  ["view", "\t"], ["↑", "\x1b[A"], ["↓", "\x1b[B"], ["Enter", "\r"], ["Esc", "\x1b"], ["link", ":copy-command\r"], ["help", "?"], ["type", null],
 ];
 
 // The keys that `laggard play` has.
@@ -97,7 +97,7 @@ function openTerminal(send) {
   return { cols: terminal.cols, rows: terminal.rows, show: (bytes) => terminal.write(bytes) };
 }
 
-// xterm.js 6.0 builds all rows anew from the first changed one to the last. With the clock at the top and the timeline at the
+// xterm.js 6.0 builds all rows anew from the first changed one to the last. With the clock at the top and the messages near the
 // bottom, the browser would lay out and paint the whole screen for each picture.
 function keepUnchangedRows() {
   for (const row of document.querySelectorAll(".xterm-rows > div")) {

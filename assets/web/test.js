@@ -17,6 +17,8 @@ import { chromium } from "playwright-core";
 const MAX_BYTES_UNTIL_FIRST_PICTURE = 2_500_000;
 // Only a test that fails waits this long.
 const PATIENCE_MS = 30_000;
+const FIRST_FRAME = /version 1/;
+const CLOCK = /paused\s+(\S+ \S+)/;
 const LAPTOP = { viewport: { width: 1366, height: 700 } };
 const PHONE = { viewport: { width: 360, height: 660 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 
@@ -82,8 +84,10 @@ async function open(t, address, device = LAPTOP, prepare = async () => {}) {
       return [x + width / 2, y + height / 2];
     }, wanted);
   };
+  // Runs an action from the palette.
+  const command = (name) => page.keyboard.type(`:${name}\n`);
   const picture = (name) => process.env.PICTURES && page.screenshot({ path: join(process.env.PICTURES, `${name}.png`) });
-  return { page, requests, text, shows, placeOf, picture, press: (key) => page.keyboard.press(key) };
+  return { page, requests, text, shows, placeOf, picture, press: (key) => page.keyboard.press(key), command };
 }
 
 test("every preset gives the same bytes natively and under Node", async () => {
@@ -108,7 +112,7 @@ test("every preset gives the same bytes natively and under Node", async () => {
 test("the first picture needs at most 2.5 MB", async (t) => {
   const megabits30 = { offline: false, latency: 20, downloadThroughput: 30e6 / 8, uploadThroughput: 10e6 / 8 };
   const { page, shows, requests } = await open(t, site, LAPTOP, (devtools) => devtools.send("Network.emulateNetworkConditions", megabits30));
-  await shows("CONVERGED");
+  await shows(FIRST_FRAME);
   const seconds = (await page.evaluate(() => performance.now())) / 1000;
   const bytes = requests.reduce((sum, address) => sum + packed.get(basename(new URL(address).pathname) || "index.html").length, 0);
   t.diagnostic(`${bytes} bytes (brotli); first picture after ${seconds.toFixed(2)} s at 30 Mbit/s`);
@@ -117,29 +121,29 @@ test("the first picture needs at most 2.5 MB", async (t) => {
 
 for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
   test(`on a ${name}, w 2 r e show and explain a stale read, and a link leads back to that moment`, async (t) => {
-    const { page, shows, press, picture } = await open(t, site, device);
-    await shows("CONVERGED");
+    const { page, shows, press, command, picture } = await open(t, site, device);
+    await shows(FIRST_FRAME);
     await picture(`${name}-start`);
     for (const key of [" ", "w", "2", "r"]) await press(key);
-    await shows(/read blue at/);
+    await shows(/then read blue/);
     await press("e");
-    await shows(/misses/);
+    await shows(/Why did Ann read blue/);
     await picture(`${name}-why`);
     await press("Escape");
     await press(".");
-    await press("Y");
+    await command("copy-command");
     const before = await shows(/copied the link/);
     const link = await page.evaluate(() => navigator.clipboard.readText());
     assert.ok(link.startsWith(`${site}#favorite-color&v=`), link);
 
     const other = await open(t, link, device);
-    const time = before.match(/t=\S+/)[0];
-    await other.shows(/STALE/);
-    assert.equal((await other.shows(/PAUSED/)).match(/t=\S+/)[0], time);
+    const time = before.match(CLOCK)[1];
+    await other.shows(/1 behind/);
+    assert.equal((await other.shows(/paused/)).match(CLOCK)[1], time);
     assert.doesNotMatch(await other.text(), /plays again|stopped the clock/);
     await other.picture(`${name}-link`);
     await other.press("g");
-    await other.shows("CONVERGED");
+    await other.shows(/have converged/);
     assert.match(native("run", link).toString(), /1 reads \(1 stale\)/);
   });
 }
@@ -147,19 +151,19 @@ for (const [name, device] of Object.entries({ laptop: LAPTOP, phone: PHONE })) {
 test("on a phone, the bar of keys and taps on cards and answers do it all", async (t) => {
   const { page, shows, placeOf, picture } = await open(t, site, PHONE);
   const key = (name) => page.getByRole("button", { name, exact: true }).tap();
-  await shows("CONVERGED");
+  await shows(FIRST_FRAME);
   await key("pause");
   await key("write");
   await page.touchscreen.tap(...(await placeOf("2 lima")));
-  await shows(/╔ 2 lima/);
+  await shows(/► 2 lima/);
   await key("read");
-  await shows(/read blue at/);
+  await shows(/then read blue/);
 
   await page.goto(`${site}#lesson quorum`);
   await shows(/begin the lesson/);
   await key("next");
-  await page.touchscreen.tap(...(await placeOf("[b]")));
-  await shows(/▸\[b\]/);
+  await page.touchscreen.tap(...(await placeOf("b  two")));
+  await shows(/►\s+b/);
   await picture("phone-question");
   await key("next");
   await shows(/as you said/);
@@ -177,16 +181,18 @@ test("#play opens the game; taps win a level, and the page remembers it", async 
 });
 
 test("the page in one file asks the network for nothing, and saves files as downloads", async (t) => {
-  const { page, shows, press, requests } = await open(t, `${oneFile}#split-brain`);
-  await shows("CONVERGED");
+  const { page, shows, press, command, requests } = await open(t, `${oneFile}#split-brain`);
+  await shows(FIRST_FRAME);
   await press("w");
-  const saved = async (...keys) => {
+  const saved = async (name) => {
     const download = page.waitForEvent("download");
-    for (const key of keys) await press(key);
+    await command(name);
     return (await download).path();
   };
-  assert.match(native("run", await saved("s")).toString(), /wrote/);
-  const recording = readFileSync(await saved("Control+s", "r", "Control+s"), "utf8").trim().split("\n").map((line) => JSON.parse(line));
+  assert.match(native("run", await saved("save")).toString(), /wrote/);
+  await command("record");
+  await press("r");
+  const recording = readFileSync(await saved("record"), "utf8").trim().split("\n").map((line) => JSON.parse(line));
   assert.ok(recording.length > 2);
   assert.deepEqual(requests, [oneFile]);
 });
@@ -195,7 +201,7 @@ test("a link carries a preset of one's own, and says if it is from another versi
   const file = join(scratch, "own.yaml");
   writeFileSync(file, "title: Grüße aus Köln\ndata: {city: Köln}\n");
   const link = native("link", file, "--page", site).toString().trim();
-  assert.doesNotMatch(await (await open(t, link)).shows("Grüße aus Köln"), /version/);
+  assert.doesNotMatch(await (await open(t, link)).shows("Grüße aus Köln"), /from version/);
   await (await open(t, link.replace(/v=[^&]*/, "v=0.0.1"))).shows(/from version 0\.0\.1/);
   await (await open(t, `${link}&moment=AAAA`)).shows(/damaged/);
 });
@@ -222,9 +228,9 @@ test("--linear is a log and a field that screen readers know", async (t) => {
 
 test("what needs the native program says so", async (t) => {
   for (const words of ["serve quorum", "notes", "--serve=lan quorum", "play --class"]) await (await open(t, `${site}#${words}`)).shows(/Install laggard/);
-  const { shows, press } = await open(t, site);
-  await shows("CONVERGED");
-  await press("J");
+  const { shows, command } = await open(t, site);
+  await shows(FIRST_FRAME);
+  await command("join");
   await shows(/Install laggard/);
 });
 
@@ -238,7 +244,7 @@ test("messages move smoothly, and an idle page rests", async (t) => {
     new MutationObserver(() => (count += 1)).observe(document.querySelector(".xterm-rows"), { childList: true, subtree: true });
     setTimeout(() => done(count), milliseconds);
   }), milliseconds);
-  await shows("CONVERGED");
+  await shows(FIRST_FRAME);
   await pictures(1_000);
   const before = await busy();
   assert.equal(await pictures(3_000), 0, "an idle page draws nothing");
