@@ -27,7 +27,7 @@ use laggard::{
         theme::{ColourDepth, Theme, ThemeKind, UNICODE},
     },
     tui::{
-        draw::draw,
+        draw::present,
         registry::Action,
         ui::{Effect, Ui, View},
     },
@@ -118,9 +118,11 @@ impl Stage {
     }
 
     /// One picture; bytes written.
-    fn draw(&mut self) -> usize {
+    fn present(&mut self) -> usize {
         let (ui, snapshot) = (&mut self.ui, Arc::clone(&self.handle.snapshots.borrow()));
-        self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).len()
+        self.screen
+            .draw(|buffer| present(ui, &snapshot, buffer))
+            .len()
     }
 
     fn turn_to(&mut self, view: View) {

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! terminal ──▶ input::InputStream ──▶ input::InputEvent
-//! terminal ◀── guard ◀── screen::Screen::show ◀── paint::Painter, theme::Theme, theme::Glyphs
+//! terminal ◀── guard ◀── screen::Screen::show ◀── theme::Styles, theme::Theme, theme::Glyphs
 //! ```
 
 pub mod backdrop;

@@ -6,7 +6,7 @@
 //!
 //! app      the laboratory in the event loop
 //! act      what each action does       draw      one picture
-//! views    a file or folder for each, above what they share: cluster, panels, coach, letters, operations
+//! views    a file or folder for each, above what they share: cluster, panels, coach, operations
 //! ui       the state of the screen     registry  the actions with their keys
 //! ```
 //!
@@ -27,7 +27,6 @@ pub mod game;
 mod header;
 mod key_line;
 mod lesson_menu;
-mod letters;
 pub mod linear;
 mod list_window;
 mod metrics;

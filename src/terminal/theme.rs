@@ -6,7 +6,7 @@ mod colour;
 mod glyphs;
 mod palette;
 mod roles;
-mod shapes;
+
 mod styles;
 
 pub(crate) use ascii::replace_with_ascii;
@@ -16,7 +16,7 @@ pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};
 pub(crate) use palette::ValueColours;
 pub(crate) use roles::visible_modifier;
 pub use roles::{ColourRole, Theme, ThemeKind};
-pub(crate) use shapes::ShapeAssignment;
+
 pub(crate) use styles::Styles;
 
 #[cfg(test)]

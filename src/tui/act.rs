@@ -96,7 +96,7 @@ impl Ui {
         // The table can be scrolled while its filter is typed.
         let scrolls = self.is_filtering() && matches!(action, Up | Down);
         if (scrolls || !self.overlay.is_open())
-            && let Some(effects) = (views::focused(self).on_action)(self, action, snapshot)
+            && let Some(effects) = views::on_action(self, action, snapshot)
         {
             return Ok(effects);
         }

@@ -27,7 +27,7 @@ use crate::{
 };
 
 use super::{
-    draw::draw,
+    draw::present,
     registry::{self, Action, KeymapLayer, lookup},
     resume::SessionResumer,
     save::{self, ScreenRecording},
@@ -86,7 +86,7 @@ impl Application for App {
         }
         let ui = &mut self.ui;
         let snapshot = &self.shown;
-        let bytes = screen.show(|buffer| draw(ui, snapshot, buffer))?;
+        let bytes = screen.show(|buffer| present(ui, snapshot, buffer))?;
         if !bytes.is_empty() {
             record(&mut self.recording, ui, |it| {
                 it.write_frame(bytes, snapshot)

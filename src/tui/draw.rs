@@ -28,10 +28,7 @@ use ratatui::{
 use crate::{
     classroom::participants::NameVisibility,
     lab::Snapshot,
-    terminal::{
-        paint::{Painter, cells},
-        theme::replace_with_ascii,
-    },
+    terminal::{paint::cells, theme::replace_with_ascii},
 };
 
 use super::{
@@ -63,8 +60,8 @@ const LOW_CARDS: u16 = 2;
 /// A tab with fewer rows than this has no cards above it.
 const MIN_TAB_HEIGHT: u16 = 6;
 
-/// Draws one frame. Returns the position of the cursor while the user types.
-pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
+/// Draws one frame. Returns the positions in it that the mouse, the keys and the cursor need.
+pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
     let frame = LastFrame {
         size: buffer.area.as_size(),
         ..LastFrame::default()
@@ -76,8 +73,12 @@ pub fn draw(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Pos
         frame,
     };
     canvas.draw();
-    let frame = canvas.frame;
-    ui.frame = frame;
+    canvas.frame
+}
+
+/// Draws the frame that the user sees, and keeps its positions. Returns the position of the cursor.
+pub fn present(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<Position> {
+    ui.frame = draw(ui, snapshot, buffer);
     ui.frame.cursor
 }
 
@@ -94,7 +95,7 @@ enum Panel {
 
 /// A frame while it is drawn.
 struct Canvas<'a> {
-    ui: &'a mut Ui,
+    ui: &'a Ui,
     snapshot: &'a Snapshot,
     buffer: &'a mut Buffer,
     /// Collects the positions that the mouse and the keys need.
@@ -349,18 +350,13 @@ impl Canvas<'_> {
     }
 
     /// Returns the rows that a panel wants, with its title. It gets fewer if the cards would vanish.
-    fn panel_height(&mut self, panel: Panel, width: u16) -> u16 {
+    fn panel_height(&self, panel: Panel, width: u16) -> u16 {
         match panel {
             Panel::Prompt => self.prompt_height(width),
-
             Panel::List => self.list_height(width),
-
             Panel::Question => self.question_height(width),
-
             Panel::Settings => panels::SettingsPanel::height(width),
-
             Panel::Explanation => panels::WhyPanel::new(self.ui, self.snapshot).height(width),
-
             Panel::Details => panels::DetailsPanel::new(self.ui, self.snapshot).height(width),
         }
     }
@@ -496,33 +492,6 @@ impl Canvas<'_> {
         let [rest, area] = Layout::vertical([Fill(1), Length(notice.height())]).areas(body);
         notice.render(area, self.buffer);
         rest
-    }
-
-    fn draw_old_definition(&mut self, view: &views::ViewDefinition, area: Rect) {
-        let [rule, below] =
-            Layout::vertical([Length(view.heading.is_some().into()), Fill(1)]).areas(area);
-        self.paint(|paint, ui, snapshot| {
-            (view.draw)(paint, below, ui, snapshot);
-            if let Some(heading) = view.heading {
-                paint.rule(rule, &heading(ui, snapshot, (area.width, "")));
-            }
-        });
-    }
-
-    /// Calls code that still draws with a `Painter` and notes positions in `ui.frame`.
-    fn paint<T>(&mut self, draw: impl FnOnce(&mut Painter<'_>, &mut Ui, &Snapshot) -> T) -> T {
-        let theme = self.ui.theme;
-        let shapes = self.ui.assign_shapes(self.snapshot);
-        let paint = &mut Painter {
-            buffer: self.buffer,
-            theme: &theme,
-            glyphs: self.ui.glyphs,
-            shapes: &shapes,
-        };
-        std::mem::swap(&mut self.ui.frame, &mut self.frame);
-        let result = draw(paint, self.ui, self.snapshot);
-        std::mem::swap(&mut self.ui.frame, &mut self.frame);
-        result
     }
 }
 

@@ -19,7 +19,10 @@ use crate::{
     base::SimDuration,
     lab::{Snapshot, Speed},
     sentences::short_duration,
-    terminal::paint::{ColourRole, cells, clip},
+    terminal::{
+        paint::{cells, clip},
+        theme::ColourRole,
+    },
     tui::{
         registry::{self, Action},
         settings::LatencyRange,

@@ -43,10 +43,6 @@ impl OutageLabel {
     }
 }
 
-pub(super) fn role(status: NodeStatus) -> ColourRole {
-    OutageLabel::of(status).map_or(ColourRole::Up, |away| away.role)
-}
-
 /// What happened to the messages to a replica that is not up: in short, and in full.
 pub(super) fn describe_messages(replica: &ReplicaView) -> (String, String) {
     if replica.status.queues_messages() {

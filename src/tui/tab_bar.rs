@@ -13,8 +13,8 @@ use ratatui::{
 
 use crate::{
     terminal::{
-        paint::{ColourRole, cells},
-        theme::Styles,
+        paint::cells,
+        theme::{ColourRole, Styles},
     },
     tui::{
         registry::Action,

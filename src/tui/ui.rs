@@ -8,7 +8,6 @@
 //! status_area      answer to the last key, warnings
 //! watch_notice     mistakes of a watched preset
 //! last_frame       positions in the last picture, for the mouse and the arrow keys
-//! value_shapes     values that need shapes of their own
 //! fog_mode         fog of war
 //! question_panel   votes of the class
 //! explanation_panel
@@ -42,7 +41,6 @@ mod status_area;
 mod stop_list;
 mod timeline_mark;
 mod value_colours;
-mod value_shapes;
 mod verdict_list;
 mod watch_notice;
 
@@ -53,7 +51,7 @@ use crate::{
     classroom::participants::Classroom,
     lab::{LaboratoryRequest, RunLink, Snapshot, StepFocus},
     sentences::Refusal,
-    terminal::theme::{Glyphs, ShapeAssignment, Styles, Theme},
+    terminal::theme::{Glyphs, Styles, Theme},
 };
 
 pub use super::views::View;
@@ -66,7 +64,7 @@ pub(super) use effect::{ActionResult, request_from_key};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
-pub(super) use last_frame::LastFrame;
+pub use last_frame::LastFrame;
 pub(super) use list_contents::{
     action_entries, branch_entries, glossary_entries, link_entries, palette_entries,
     preset_entries, with_heading,
@@ -118,7 +116,7 @@ pub struct Ui {
     pub(crate) hint: usize,
     pub(crate) theme: Theme,
     pub(crate) glyphs: &'static Glyphs,
-    pub(crate) shapes: ShapeAssignment,
+
     pub(crate) colours: ColourAssignment,
     pub(crate) calm_picture: CalmPicture,
     pub(crate) options: UiOptions,
@@ -203,14 +201,6 @@ impl Ui {
         self.marks.iter_mut().for_each(|mark| mark.line = u64::MAX);
     }
 
-    /// Gives the values of the next picture their shapes.
-    pub(crate) fn assign_shapes(&mut self, snapshot: &Snapshot) -> ShapeAssignment {
-        value_shapes::assign(&mut self.shapes, snapshot);
-        self.assign_colours(snapshot);
-        self.shapes.colours = self.colours.colours.clone();
-        self.shapes.clone()
-    }
-
     /// Gives colours to the values that the next frame shows.
     pub(crate) fn assign_colours(&mut self, snapshot: &Snapshot) {
         if self.calm_picture.update(snapshot) {
@@ -229,15 +219,6 @@ impl Ui {
     /// The fog has no big mode.
     pub(crate) fn is_big(&self) -> bool {
         self.options.big == Toggle::On && self.fog == FogMode::Off
-    }
-
-    /// A title with its keys, except in an exported picture.
-    pub(crate) fn title_with_keys(&self, title: &str, keys: &str) -> String {
-        if keys.is_empty() || self.export.is_some() {
-            title.to_owned()
-        } else {
-            format!("{title} ({keys})")
-        }
     }
 
     /// The layer of the registry that has the keyboard.

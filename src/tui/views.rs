@@ -1,8 +1,8 @@
-//! The views and the pages. Each has a file or a folder here: how it is drawn, its own keys, the
-//! text that `y` copies, and its state.
+//! The views and the pages. Each has a file or a folder here, with its state and its reactions to
+//! keys and to the mouse.
 
 mod compare;
-mod definition;
+
 mod events;
 mod join;
 mod operations;
@@ -10,31 +10,70 @@ mod states;
 mod table;
 mod timeline;
 
-use super::ui::{SidePanel, Ui};
+use ratatui::layout::Position;
+
+use crate::lab::Snapshot;
+
+use super::{
+    registry::Action,
+    replica_fields::selected_replica_summary,
+    ui::{Effect, SidePanel, Ui},
+};
 
 pub(super) use compare::{ComparisonPicture, branch_candidates};
-pub(super) use definition::ViewDefinition;
+
 pub(super) use join::JoinPage;
 pub(super) use states::ViewStates;
 pub use table::View;
 
-pub(super) fn definition(view: View) -> &'static ViewDefinition {
-    match view {
-        View::Replicas => &compare::VIEW,
-        View::Timeline => &timeline::VIEW,
-        View::Events => &events::VIEW,
-        View::Operations => &operations::VIEW,
-        View::Metrics => &ViewDefinition::DEFAULT,
+/// Lets the open page or the current view handle an action. Returns `None` if the action means here
+/// what it means everywhere.
+pub(super) fn on_action(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+    if ui.views.join.is_open {
+        return join::act(ui, action, snapshot);
+    }
+    if ui.side_panel != SidePanel::Closed {
+        return None;
+    }
+    match ui.view {
+        View::Replicas => {
+            let ends_comparison =
+                action == Action::Close && snapshot.comparison.is_some() && !ui.question.is_open();
+            ends_comparison.then(|| ui.end_comparison())
+        }
+        View::Timeline => ui.on_timeline_action(action, snapshot),
+        View::Events => ui.on_events_action(action, snapshot),
+        View::Operations => ui.on_table_action(action, snapshot),
+        View::Metrics => None,
     }
 }
 
-/// Returns the page, panel or view that gets keys first.
-pub(super) fn focused(ui: &Ui) -> &'static ViewDefinition {
+/// Lets the view under the pointer handle a click. Returns `None` if it has no use for it.
+pub(super) fn on_click(ui: &mut Ui, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+    match ui.frame.view_at(at)? {
+        View::Events => ui.click_event(at, snapshot),
+        View::Operations => ui.click_operation(at, snapshot),
+        View::Replicas | View::Timeline | View::Metrics => None,
+    }
+}
+
+/// Scrolls the current view down by this number of rows.
+pub(super) fn on_scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
+    match ui.view {
+        View::Events => ui.move_event_choice(by, snapshot),
+        View::Operations => operations::scroll(ui, by, snapshot),
+        View::Replicas | View::Timeline | View::Metrics => {}
+    }
+}
+
+/// Returns the text of what is selected, after a name for it.
+pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
     if ui.views.join.is_open {
-        &join::VIEW
-    } else if ui.side_panel == SidePanel::Closed {
-        definition(ui.view)
-    } else {
-        &ViewDefinition::DEFAULT
+        return join::copied_text(ui);
+    }
+    match (ui.side_panel, ui.view) {
+        (SidePanel::Closed, View::Events) => events::copied_text(ui, snapshot),
+        (SidePanel::Closed, View::Operations) => operations::copied_text(ui, snapshot),
+        _ => Some(selected_replica_summary(ui, snapshot)),
     }
 }

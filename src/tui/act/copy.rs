@@ -33,7 +33,7 @@ impl Ui {
                 snapshot.explanation.lines.join("\n"),
             ));
         }
-        (views::focused(self).copy)(self, snapshot)
+        views::copied_text(self, snapshot)
     }
 
     /// In a page, copies the link to this moment. In a terminal, offers it beside the command line.

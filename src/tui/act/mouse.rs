@@ -9,7 +9,7 @@ use crate::{
     tui::{
         registry::Action,
         ui::{Effect, Overlay, SidePanel, Ui},
-        views::definition,
+        views,
     },
 };
 
@@ -43,9 +43,7 @@ impl Ui {
         if self.overlay.is_open() {
             return Vec::new();
         }
-        if let Some(view) = self.frame.view_at(at)
-            && let Some(effects) = (definition(view).on_click)(self, at, snapshot)
-        {
+        if let Some(effects) = views::on_click(self, at, snapshot) {
             return effects;
         }
         if let Some(effects) = self.click_ribbons(at, snapshot) {
@@ -62,7 +60,7 @@ impl Ui {
         } else if self.side_panel == SidePanel::Settings {
             self.choose_setting(by.signum(), snapshot);
         } else if !self.move_in_panel(by.signum(), snapshot) {
-            (definition(self.view).on_scroll)(self, by, snapshot);
+            views::on_scroll(self, by, snapshot);
         }
         Vec::new()
     }

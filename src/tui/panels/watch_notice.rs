@@ -10,8 +10,8 @@ use ratatui::{
 
 use crate::{
     terminal::{
-        paint::{ColourRole, cells, wrap_words},
-        theme::Styles,
+        paint::{cells, wrap_words},
+        theme::{ColourRole, Styles},
     },
     tui::ui::WatchNotice,
 };

@@ -14,7 +14,7 @@ use crate::{
     scenario::Scenario,
     sentences::Refusal,
     tui::{
-        draw::draw,
+        draw::present,
         registry::{self, Action, KeyChord, KeymapLayer, TABLE, lookup},
         ui::{Effect as Asked, ListKind, Overlay, Toggle},
     },
@@ -72,7 +72,7 @@ fn wait(stage: &mut Stage, what: &str, holds: impl Fn(&str) -> bool) {
 fn column(stage: &mut Stage) -> i32 {
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
     let snapshot = stage.snapshot();
-    draw(&mut stage.ui, &snapshot, &mut buffer).map_or(0, |cursor| i32::from(cursor.x))
+    present(&mut stage.ui, &snapshot, &mut buffer).map_or(0, |cursor| i32::from(cursor.x))
 }
 
 /// Presses keys once their effect is not there yet, and looks for it. What is asked of the event loop (a file, the

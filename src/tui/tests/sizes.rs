@@ -8,7 +8,7 @@ use ratatui::{
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::{draw::draw, ui::View};
+use crate::tui::{draw::present, ui::View};
 
 use super::{
     State, every,
@@ -52,7 +52,7 @@ fn sweep(name: &str, stage: &mut Stage, sizes: impl Iterator<Item = (u16, u16)>)
     let snapshot = stage.snapshot();
     for (width, height) in sizes.step_by(every(9)) {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
-        let cursor = draw(&mut stage.ui, &snapshot, &mut buffer);
+        let cursor = present(&mut stage.ui, &snapshot, &mut buffer);
         assert_eq!(
             buffer.content.len(),
             usize::from(width) * usize::from(height)
@@ -196,7 +196,7 @@ fn a_picture_keeps_within_an_area_that_does_not_begin_at_the_corner() {
     let snapshot = stage.snapshot();
     let mut buffer = Buffer::empty(Rect::new(5, 3, 80, 24));
     buffer.set_style(buffer.area, Style::new());
-    draw(&mut stage.ui, &snapshot, &mut buffer);
+    present(&mut stage.ui, &snapshot, &mut buffer);
     assert!(
         stage
             .ui

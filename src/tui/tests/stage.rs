@@ -23,7 +23,7 @@ use crate::{
     },
     tui::{
         app::on_key,
-        draw::draw,
+        draw::present,
         registry::{self, Action, KeymapLayer},
         ui::{Effect, StatusLine, Ui},
     },
@@ -226,7 +226,7 @@ impl Stage {
     pub(crate) fn buffer(&mut self, width: u16, height: u16) -> Buffer {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
         let snapshot = self.snapshot();
-        draw(&mut self.ui, &snapshot, &mut buffer);
+        present(&mut self.ui, &snapshot, &mut buffer);
         self.settle();
         buffer
     }
@@ -256,7 +256,10 @@ impl Stage {
     pub(crate) fn show(&mut self) -> usize {
         let snapshot = self.snapshot();
         let ui = &mut self.ui;
-        let bytes = self.screen.draw(|buffer| draw(ui, &snapshot, buffer)).len();
+        let bytes = self
+            .screen
+            .draw(|buffer| present(ui, &snapshot, buffer))
+            .len();
         self.settle();
         bytes
     }

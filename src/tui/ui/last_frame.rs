@@ -5,7 +5,7 @@ use ratatui::layout::{Position, Rect, Size};
 use crate::tui::{list_window::ListWindow, registry::Action, ribbons::RibbonsLayout, views::View};
 
 #[derive(Debug, Default)]
-pub(crate) struct LastFrame {
+pub struct LastFrame {
     pub(crate) size: Size,
     /// The position of the text cursor while the user types.
     pub(crate) cursor: Option<Position>,

@@ -4,7 +4,7 @@ use crate::{
     check::{PropertyVerdict, Verdict},
     lab::Snapshot,
     sentences::Refusal,
-    terminal::paint::{Glyphs, join},
+    terminal::{paint::join, theme::Glyphs},
 };
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};

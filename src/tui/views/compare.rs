@@ -11,7 +11,6 @@ use crate::{
     sentences::setting_text,
     sim::ClusterView,
     tui::{
-        registry::Action,
         settings::SettingId,
         ui::{
             Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui, View, branch_entries,
@@ -20,18 +19,8 @@ use crate::{
     },
 };
 
-use super::definition::ViewDefinition;
 pub(crate) use picture::ComparisonPicture;
 pub(crate) use state::CompareViewState;
-
-/// The Replicas tab, on which Esc ends a comparison.
-pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    on_action: |ui, action, snapshot| {
-        (action == Action::Close && snapshot.comparison.is_some() && !ui.question.is_open())
-            .then(|| ui.end_comparison())
-    },
-    ..ViewDefinition::DEFAULT
-};
 
 impl Ui {
     /// Lists runs to compare with. If there is a comparison already, opens its view, or ends it from there.

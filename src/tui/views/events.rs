@@ -11,25 +11,22 @@ use crate::{
     },
 };
 
-use super::definition::ViewDefinition;
-
-pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    on_action: Ui::on_events_action,
-    on_click: Ui::click_event,
-    on_scroll: Ui::move_event_choice,
-    copy: |ui, snapshot| {
-        let event = ui.chosen_event(snapshot)?;
-        let cause = event.cause.as_ref();
-        let key = cause.map_or_else(String::new, |cause| format!(" [{cause}]"));
-        let time = snapshot.time_precision().format(event.at.at);
-        let line = format!("{time} {}{key}", event.text);
-        Some(("the chosen event".into(), line))
-    },
-    ..ViewDefinition::DEFAULT
-};
+/// Returns the line of the chosen event, after a name for it.
+pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
+    let event = ui.chosen_event(snapshot)?;
+    let cause = event.cause.as_ref();
+    let key = cause.map_or_else(String::new, |cause| format!(" [{cause}]"));
+    let time = snapshot.time_precision().format(event.at.at);
+    let line = format!("{time} {}{key}", event.text);
+    Some(("the chosen event".into(), line))
+}
 
 impl Ui {
-    fn on_events_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+    pub(super) fn on_events_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
         match action {
             Action::Up => self.move_event_choice(-1, snapshot),
             Action::Down => self.move_event_choice(1, snapshot),
@@ -46,7 +43,7 @@ impl Ui {
         events.get(place).copied()
     }
 
-    fn move_event_choice(&mut self, by: isize, snapshot: &Snapshot) {
+    pub(super) fn move_event_choice(&mut self, by: isize, snapshot: &Snapshot) {
         let place = place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot));
         self.choose_event(place.saturating_add_signed(by), snapshot);
     }
@@ -71,7 +68,7 @@ impl Ui {
     }
 
     /// A click chooses an event. A click on the chosen one goes there.
-    fn click_event(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+    pub(super) fn click_event(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
         let place = self.frame.list.item_at(at)?;
         if place == place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot)) {
             return Some(self.go_to_chosen_event(snapshot));

@@ -35,25 +35,19 @@ use crate::{
     },
 };
 
-use super::definition::ViewDefinition;
 pub(crate) use state::JoinViewState;
 
-pub(crate) const VIEW: ViewDefinition = ViewDefinition {
-    on_action: act,
-    copy: |ui, _| {
-        Some((
-            "the address".into(),
-            ui.options.server.as_ref()?.join_url(ui.views.join.address),
-        ))
-    },
-    ..ViewDefinition::DEFAULT
-};
+/// Returns the address that the page shows, after a name for it.
+pub(super) fn copied_text(ui: &Ui) -> Option<(String, String)> {
+    let server = ui.options.server.as_ref()?;
+    Some(("the address".into(), server.join_url(ui.views.join.address)))
+}
 
 /// Columns for the text beside the QR code.
 const MIN_TEXT_WIDTH: u16 = 42;
 const SELECTION_MARK: &str = "► ";
 
-fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     let class = ui.class.state();
     let count = class.places().count();
     let state = &mut ui.views.join;

@@ -1,16 +1,16 @@
 //! The keys and the state of the Operations tab.
 
+use ratatui::layout::Position;
+
 use crate::{
     lab::{LaboratoryRequest, Snapshot},
-    terminal::paint::{Position, join},
+    terminal::paint::join,
     tui::{
         operations::{RunRows, TableState},
         registry::Action,
         ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
     },
 };
-
-use super::definition::ViewDefinition;
 
 #[derive(Debug, Default)]
 pub(crate) struct OperationsViewState {
@@ -19,24 +19,20 @@ pub(crate) struct OperationsViewState {
     pub(crate) is_explaining: bool,
 }
 
-pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    on_action: Ui::on_table_action,
-    on_click: Ui::click_operation,
-    on_scroll: |ui, by, snapshot| {
-        let OperationsViewState { table, .. } = &mut ui.views.operations;
-        table.move_selection(&RunRows::of(snapshot), by);
-    },
-    copy: |ui, snapshot| {
-        let state = &ui.views.operations;
-        let index = state.table.selected(&RunRows::of(snapshot))?;
-        let lines = RunRows::of(snapshot)
-            .describe(Some(index))
-            .into_iter()
-            .map(|(line, _)| line);
-        Some(("the chosen operation".into(), join(lines, "\n")))
-    },
-    ..ViewDefinition::DEFAULT
-};
+/// Returns the description of the chosen operation, after a name for it.
+pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
+    let rows = RunRows::of(snapshot);
+    let index = ui.views.operations.table.selected(&rows)?;
+    let lines = rows.describe(Some(index)).into_iter().map(|(line, _)| line);
+    Some(("the chosen operation".into(), join(lines, "\n")))
+}
+
+pub(super) fn scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
+    ui.views
+        .operations
+        .table
+        .move_selection(&RunRows::of(snapshot), by);
+}
 
 impl Ui {
     /// Opens the prompt for the table's filter.

@@ -11,15 +11,12 @@ use crate::{
     },
 };
 
-use super::definition::ViewDefinition;
-
-pub(super) const VIEW: ViewDefinition = ViewDefinition {
-    on_action: Ui::on_timeline_action,
-    ..ViewDefinition::DEFAULT
-};
-
 impl Ui {
-    fn on_timeline_action(&mut self, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
+    pub(super) fn on_timeline_action(
+        &mut self,
+        action: Action,
+        snapshot: &Snapshot,
+    ) -> Option<Vec<Effect>> {
         let state = &mut self.views.timeline;
         match action {
             Action::Inspect if state.shows_causes => state.shows_causes = false,

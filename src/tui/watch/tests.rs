@@ -7,7 +7,7 @@ use ratatui::{buffer::Buffer, layout::Rect};
 use super::*;
 use crate::{
     lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction},
-    tui::{draw::draw, registry::Action, ui::Toggle},
+    tui::{draw::present, registry::Action, ui::Toggle},
 };
 
 const STORY: &str = "title: T\nscript:\n  - say: One.\n  - say: Two.\n  - predict: Three?\n    choices: {a: OK, b: refused}\n  \
@@ -73,7 +73,7 @@ impl WatchedScreen {
 
     fn picture(&mut self, width: u16, height: u16) -> String {
         let (snapshot, mut buffer) = (self.follow(), Buffer::empty(Rect::new(0, 0, width, height)));
-        draw(&mut self.ui, &snapshot, &mut buffer);
+        present(&mut self.ui, &snapshot, &mut buffer);
         buffer
             .content
             .iter()

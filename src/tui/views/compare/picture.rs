@@ -25,7 +25,10 @@ use crate::{
     lab::{Comparison, ComparisonKind, Snapshot},
     sentences::short_duration,
     sim::OperationOutcome,
-    terminal::paint::{ColourRole, cells, clip},
+    terminal::{
+        paint::{cells, clip},
+        theme::ColourRole,
+    },
     tui::{cluster::ClusterPicture, ui::Ui},
 };
 
