@@ -14,9 +14,9 @@ scenes!(
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" ", &["paused"]),
-            // The first row of CONVERGED and of its half blocks.
-            shows(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
-            hides(Main, "big", "b", &["▄▀▀ ▄▀▀▄ █▄ █"]),
+            // The big mode has no second row in its header.
+            hides(Main, "big", "b", &["3 copies"]),
+            shows(Main, "big", "b", &["3 copies"]),
             shows(Main, "copy-command", ":copy-command", &["Share this run"]),
             lead("⏎", &["copied the command that begins this run again"]),
             copies(Main, ":copy"),
@@ -26,18 +26,18 @@ scenes!(
     keys_of_a_remote = Scene {
         opens: Opens::Remote(TWO_KEYS),
         rows: &[
-            shows(Remote, "remote-pause", ".", &["paused", "REMOTE"]),
+            shows(Remote, "remote-pause", ".", &["REMOTE", "paused"]),
             hides(Remote, "remote-pause", "b", &["paused"]),
             shows(Remote, "forward", "PageDown", &["Three cities."]),
-            lead("⇟", &["wrote color=green"]),
-            shows(Remote, "backward", "PageUp", &["PAST"]),
+            lead("⇟", &["Ann wrote", "green"]),
+            shows(Remote, "backward", "PageUp", &["key 1 of 2", " past "]),
         ],
     },
     the_key_of_a_remote_at_a_question = Scene {
         opens: Opens::Remote(ASKS),
         rows: &[
             lead("⇟", &["Which of these five?"]),
-            shows(RemoteQuestion, "forward", "PageDown", &["e: why"]),
+            shows(RemoteQuestion, "forward", "PageDown", &["The answer"]),
             lead("⇟", &["And now?"]),
             shows(RemoteQuestion, "backward", "PageUp", &["Nobody knows."]),
         ],

@@ -89,13 +89,16 @@ fn arguments(opens: Opens, folder: &Path) -> (Vec<&'static str>, &'static str) {
     match opens {
         Opens::Preset(text) => {
             file("preset.yaml", text);
-            (vec!["preset.yaml", "--motion", "off"], "RUN")
+            (vec!["preset.yaml", "--motion", "off"], "running")
         }
         Opens::Remote(text) => {
             file("preset.yaml", text);
-            (vec!["preset.yaml", "--motion", "off", "--remote"], "RUN")
+            (
+                vec!["preset.yaml", "--motion", "off", "--remote"],
+                "running",
+            )
         }
-        Opens::BuiltIn(name) => (vec![name, "--motion", "off"], "RUN"),
+        Opens::BuiltIn(name) => (vec![name, "--motion", "off"], "running"),
     }
 }
 
