@@ -1,7 +1,5 @@
 //! The question to the class, below the cards: first with the votes, then also with the answer.
 
-use std::sync::Arc;
-
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -43,8 +41,6 @@ pub(crate) struct QuestionWidget<'a> {
     phase: QuestionPhase,
     /// The text at the right end of the title.
     note: String,
-    /// What the script says about the answer. The panel hides the caption, so it shows this.
-    comment: Option<Arc<str>>,
     marked: Option<usize>,
     votes: Votes,
     first_votes: Option<Votes>,
@@ -79,12 +75,7 @@ impl<'a> QuestionWidget<'a> {
                 result.map_or_else(String::new, |result| result.describe())
             }
         };
-        let comment = match state.phase {
-            QuestionPhase::Answered => class.screen.said.clone(),
-            _ => None,
-        };
         Some(Self {
-            comment,
             question: class.question.clone()?,
             phase: state.phase,
             note,
@@ -107,7 +98,7 @@ impl<'a> QuestionWidget<'a> {
         let columns = self.columns(width);
         let choices = 0..self.question.choices.len();
         let rows = choices.map(|index| self.choice_text(index, columns.text).len());
-        cells(1 + self.text(width).len() + rows.sum::<usize>() + self.comment(width).len())
+        cells(1 + self.text(width).len() + rows.sum::<usize>())
     }
 
     fn title(&self) -> &'static str {
@@ -119,21 +110,11 @@ impl<'a> QuestionWidget<'a> {
     }
 
     fn text(&self, width: u16) -> Vec<Line<'static>> {
-        let role = match self.comment {
-            Some(_) => ColourRole::Dim,
-            None => ColourRole::Title,
+        let role = match self.phase {
+            QuestionPhase::Answered => ColourRole::Dim,
+            _ => ColourRole::Title,
         };
         wrapped(&self.question.text, width, role, self.styles)
-    }
-
-    /// Returns the comment on the answer, below a blank line.
-    fn comment(&self, width: u16) -> Vec<Line<'static>> {
-        let Some(comment) = &self.comment else {
-            return Vec::new();
-        };
-        let mut lines = vec![Line::default()];
-        lines.extend(wrapped(comment, width, ColourRole::Title, self.styles));
-        lines
     }
 
     fn has_votes(&self) -> bool {
@@ -250,14 +231,12 @@ impl StatefulWidget for QuestionWidget<'_> {
             .map(|index| cells(self.choice_text(index, text_width).len()))
             .collect();
         let spare = area.height.saturating_sub(self.tight_height(area.width));
-        let comment = self.comment(area.width);
-        let [rule, _, question, _, choices, below] = Layout::vertical([
+        let [rule, _, question, _, choices] = Layout::vertical([
             Length(1),
             Length(u16::from(spare >= 2)),
             Length(cells(text.len())),
             Length(u16::from(spare >= 1)),
             Fill(1),
-            Length(cells(comment.len())),
         ])
         .areas(area);
         let rows = Layout::vertical(heights.iter().copied())
@@ -269,7 +248,6 @@ impl StatefulWidget for QuestionWidget<'_> {
         let title = if fits { self.title() } else { &self.note };
         titled_rule(title, &self.note, area.width, self.styles).render(rule, buffer);
         Paragraph::new(text).render(question, buffer);
-        Paragraph::new(comment).render(below, buffer);
         for (index, row) in rows.iter().enumerate() {
             self.render_choice(index, *row, buffer);
         }
