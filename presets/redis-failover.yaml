@@ -53,7 +53,7 @@ script:
     answer: b
     claim: {all: [{not: {primary: redis1}}, {lost_writes: 2}]}
   - say: The Sentinels told redis1 to follow redis2. A full resync replaced its data, so two acknowledged writes are gone. visits is 1 again.
-    claim: {replica: redis1, key: visits, holds: 1}
+    claim: {all: [{replica: redis1, key: ticket, holds: bob}, {replica: redis1, key: visits, holds: 1}]}
 
 expect:
   - converged: {within: 30s}

@@ -95,12 +95,15 @@ impl<'a> SqlStatus<'a> {
             MonitoredLag::Of(lag) => whole_seconds(lag).to_string(),
             MonitoredLag::Idle | MonitoredLag::Unknown => "NULL".to_owned(),
         };
-        let names = if is_postgres {
-            ["replay_lag", "lag"]
+        let names: &[&str] = if is_postgres {
+            &["replay_lag", "lag"]
         } else {
-            ["Seconds_Behind_Master:", "SBM"]
+            &["Seconds_Behind_Master:", "reports lag", "SBM"]
         };
-        names.map(|name| format!("{name} {figure}")).into()
+        names
+            .iter()
+            .map(|name| format!("{name} {figure}"))
+            .collect()
     }
 
     /// Whom the commits of a running primary wait for.
@@ -130,15 +133,14 @@ impl<'a> SqlStatus<'a> {
         self.obstacle()
     }
 
-    /// What keeps a running standby from getting the writes of the only primary.
+    /// What keeps a running standby from getting the writes of the newest primary.
     fn obstacle(self) -> Option<[String; 2]> {
         let forms = |long: &str, short: &str| Some([long.to_owned(), short.to_owned()]);
         let view = self.is_running_as(SqlRole::Standby).then_some(self.view)?;
         let Some(upstream) = view.follows else {
             return forms("follows nobody", "follows nobody");
         };
-        let is_rival =
-            |other: Self| other.node != upstream && other.is_running_as(SqlRole::Primary);
+        let newest = self.snapshot.run.simulation().newest_primary();
         match (view.fault, view.apply, view.receiver) {
             (Some(fault), ..) if !self.policy.is_postgres() => {
                 let code = fault.mariadb_code();
@@ -149,9 +151,9 @@ impl<'a> SqlStatus<'a> {
             (_, ApplyState::Paused, _) => forms("apply paused", "paused"),
             (_, ApplyState::BlockedByQuery, _) => forms("a query blocks it", "blocked"),
             (.., ReceiverState::Paused) => forms("receiver paused", "paused"),
-            _ if Self::all(self.snapshot).any(is_rival) => {
+            _ if newest.is_some_and(|primary| primary != upstream) => {
                 let name = self.snapshot.replica_name(upstream);
-                forms(&format!("follows {name}"), &format!("of {name}"))
+                forms(&format!("still follows {name}"), &format!("follows {name}"))
             }
             (.., ReceiverState::Streaming) => None,
             _ => forms("not connected", "no link"),
@@ -211,7 +213,10 @@ impl<'a> SqlStatus<'a> {
             ""
         };
         let writes = join(
-            hidden.iter().take(MAX_NAMED_WRITES).map(|(_, write)| write),
+            hidden
+                .iter()
+                .take(MAX_NAMED_WRITES)
+                .map(|(_, write)| self.snapshot.version_text(*write)),
             " ",
         );
         let hidden = if hidden.is_empty() {

@@ -19,7 +19,6 @@ use super::{
     counter_sums::CounterSums,
     fork::Fork,
     lanes::Lanes,
-    logs::ReplicaLogs,
     quorum::{Bracket, Quorums, READ_BRACKET_HEIGHT, draw_read},
     scene::{Placement, Scene},
     wires::Wires,
@@ -57,8 +56,7 @@ impl Widget for Band<'_> {
         // Only a wire can show what a player has done to a message.
         let has_move = self.scene.chips.iter().any(|chip| chip.note.is_some());
         if !has_move && let Some(logs) = self.scene.logs(self.cards) {
-            let [_, rest] = split_top(area, u16::from(area.height >= ReplicaLogs::HEIGHT));
-            return logs.render(rest, buffer);
+            return logs.spaced().render(area, buffer);
         }
         let mut area = area;
         if let Some(sums) = CounterSums::new(self.scene, self.cards)

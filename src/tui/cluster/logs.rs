@@ -37,6 +37,7 @@ pub(crate) struct ReplicaLogs<'a> {
     keys: ShownKeys,
     /// The replicas that have a card, from left to right.
     cards: Vec<(NodeId, Rect)>,
+    is_spaced: bool,
 }
 
 /// The rows under one card.
@@ -73,12 +74,19 @@ impl<'a> ReplicaLogs<'a> {
             styles,
             keys: ShownKeys::new(snapshot, keys),
             cards: Vec::new(),
+            is_spaced: false,
         })
     }
 
     /// Puts the log of each of these replicas under its card. The cards go from left to right.
     pub(crate) fn under(mut self, cards: impl IntoIterator<Item = (NodeId, Rect)>) -> Self {
         self.cards = cards.into_iter().collect();
+        self
+    }
+
+    /// Leaves the first row blank, unless the notes need it.
+    pub(crate) fn spaced(mut self) -> Self {
+        self.is_spaced = true;
         self
     }
 
@@ -90,7 +98,7 @@ impl<'a> ReplicaLogs<'a> {
         }
     }
 
-    fn columns(&self, area: Rect) -> Vec<Column> {
+    fn columns(&self) -> Vec<Column> {
         let simulation = self.snapshot.run.simulation();
         let hidden = self.snapshot.hidden_replica();
         let logs: Vec<Option<LogView>> = self
@@ -123,11 +131,11 @@ impl<'a> ReplicaLogs<'a> {
                 node,
                 log,
             };
-            let width = self.width_of(index, area);
+            let width = self.width_of(index);
             let stop = (index + 1..self.cards.len())
                 .find(|next| has_branch(*next) || !self.are_on_one_side(node, self.cards[*next].0));
             let last = stop.unwrap_or(self.cards.len()) - 1;
-            let right = self.cards[last].1.x + self.width_of(last, area);
+            let right = self.cards[last].1.x + self.width_of(last);
             let mut column = Column {
                 x: card.x,
                 reach: right.saturating_sub(card.x),
@@ -147,12 +155,12 @@ impl<'a> ReplicaLogs<'a> {
         columns
     }
 
-    /// Returns the width of a log. It may take one column of a wide gap beside its card.
-    fn width_of(&self, index: usize, area: Rect) -> u16 {
+    /// Returns the width of a log. It may take one column of the gap before a wall.
+    fn width_of(&self, index: usize) -> u16 {
         let card = self.cards[index].1;
         let limit = match self.cards.get(index + 1) {
-            Some((_, next)) => next.x.saturating_sub(2).max(card.right()),
-            None => area.right(),
+            Some((_, next)) => next.x.saturating_sub(3).max(card.right()),
+            None => card.right(),
         };
         limit
             .min(card.right().saturating_add(1))
@@ -190,6 +198,7 @@ impl<'a> ReplicaLogs<'a> {
         }
         below.push(notes.backlog());
         below.push(notes.arrival());
+        below.push(notes.inbox());
         below.push(notes.obstacle());
         below.push(notes.divergence());
         below.push(notes.expiring_lock());
@@ -237,7 +246,7 @@ impl<'a> ReplicaLogs<'a> {
 
 impl Widget for ReplicaLogs<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let mut columns = self.columns(area);
+        let mut columns = self.columns();
         let height = usize::from(area.height);
         let longest = columns.iter().map(|column| column.rows.len()).max();
         let monitor_row = longest
@@ -252,7 +261,11 @@ impl Widget for ReplicaLogs<'_> {
                 column.rows.resize(monitor_row, Line::default());
                 column.rows.push(monitor);
             }
-            for (row, line) in area.rows().zip(&column.rows) {
+        }
+        let has_spare_row = columns.iter().all(|column| column.rows.len() < height);
+        let blank_rows = usize::from(self.is_spaced && has_spare_row);
+        for column in &columns {
+            for (row, line) in area.rows().skip(blank_rows).zip(&column.rows) {
                 let place = Rect::new(column.x, row.y, column.reach.min(cells(line.width())), 1);
                 line.render(place.intersection(area), buffer);
             }

@@ -143,6 +143,9 @@ impl<'a> CardRow<'a> {
         }
         // Two rows for messages come before block letters, which need a card of six rows.
         let mut band = take(2);
+        if band > 0 && (scene.fork.is_some() || scene.has_logs()) {
+            band += take(1);
+        }
         if keys == 1 {
             heights.cards += take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
         } else {
@@ -156,7 +159,7 @@ impl<'a> CardRow<'a> {
         {
             heights.balancer = take(1);
         }
-        if band > 0 {
+        if band == 2 {
             band += take(1);
         }
         heights.stems = take(1);

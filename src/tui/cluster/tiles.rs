@@ -33,8 +33,6 @@ const SIDE_PANEL: (u16, u16) = (60, 9);
 /// A narrow area of this height has the curve below the tiles.
 const CURVE_BELOW_HEIGHT: u16 = 16;
 const MAX_CURVE_HEIGHT: u16 = 20;
-/// The widest value in the legend.
-const MAX_VALUE_WIDTH: usize = 10;
 
 /// All replicas of a large cluster.
 pub(super) struct Tiles<'a> {
@@ -258,13 +256,9 @@ impl<'a> Tiles<'a> {
     }
 
     fn chip(&self, class: &Class) -> Span<'static> {
-        let name = clip(&class.name, MAX_VALUE_WIDTH, "…");
         match &class.value {
-            Some(value) if class.has_version => {
-                self.styles.chip(value, format!("{name} {}", class.label))
-            }
-            Some(value) => self.styles.chip(value, name),
-            None => self.styles.grey_chip(name),
+            Some(value) => self.styles.chip(value, class.caption()),
+            None => self.styles.grey_chip(class.caption()),
         }
     }
 
@@ -278,14 +272,14 @@ impl<'a> Tiles<'a> {
                 .span(clip(&replica.name, 12, "…"), ColourRole::Title),
         ];
         if is_long {
-            spans.push(Span::raw(" "));
-            spans.push(self.chip(self.census.class_of(node)));
+            let content = format!(" has {}", self.census.class_of(node).caption());
+            spans.push(self.styles.span(content, ColourRole::Dim));
             spans.push(match (self.status(node), &replica.role_label) {
                 (NodeStatus::Crashed, _) => self.styles.span(" down", ColourRole::Trouble),
                 (NodeStatus::Frozen, _) => self.styles.span(" frozen", ColourRole::Trouble),
-                (NodeStatus::Up, Some(role)) if !self.scene.is_foggy() => {
-                    self.styles.span(format!(" {}", role.name), ColourRole::Dim)
-                }
+                (NodeStatus::Up, Some(role)) if !self.scene.is_foggy() => self
+                    .styles
+                    .span(format!(", {}", role.name), ColourRole::Dim),
                 (NodeStatus::Up, _) => Span::default(),
             });
         }

@@ -30,6 +30,12 @@ fn advises(stage: &mut Stage, keys: &str, expected: &str) {
     );
 }
 
+/// Returns true if the role beside a replica's name is that of a leader.
+fn is_called_leader(screen: &str, name: &str) -> bool {
+    let mut rests = screen.split(name).skip(1);
+    rests.any(|rest| rest.trim_start().starts_with("LEAD"))
+}
+
 #[test]
 fn leaders_of_regions_are_called_leaders_and_never_primaries() {
     for preset in ["dynamodb-global", "cosmos-levels"] {
@@ -38,7 +44,9 @@ fn leaders_of_regions_are_called_leaders_and_never_primaries() {
         for (width, height) in [(60, 18), (80, 24), (120, 36), (200, 55)] {
             let text = stage.text(width, height);
             assert!(
-                text.contains("leaders us1 eu1"),
+                ["us1", "eu1"]
+                    .iter()
+                    .all(|name| is_called_leader(&text, name)),
                 "{preset} at {width}x{height}\n{text}"
             );
             assert!(
@@ -67,7 +75,7 @@ fn a_write_on_its_way_to_another_region_is_told_of_and_then_no_more() {
     stage.keys("1w");
     stage.wait(50);
     assert!(
-        advice(&stage).contains("eu lacks a write"),
+        advice(&stage).contains("eu lacks an acknowledged write"),
         "{}",
         advice(&stage)
     );

@@ -3,15 +3,17 @@
 use crate::{
     scenario::{Scenario, builtin_presets},
     sentences::Refusal,
-    tui::{coach, linear::Repl, settings::SettingId},
+    tui::{cluster::logs::ReplicaLogs, coach, linear::Repl, settings::SettingId},
 };
 
 use super::{regions::stage, stage::Stage, truth::text_of};
 
-/// The card of a server, by its number.
+/// Returns the card of a server, by its number, with the log below it.
 fn card(stage: &mut Stage, number: usize, (width, height): (u16, u16)) -> String {
     let buffer = stage.buffer(width, height);
-    text_of(&buffer, stage.ui.frame.cards[number - 1])
+    let mut area = stage.ui.frame.cards[number - 1];
+    area.height += ReplicaLogs::HEIGHT + 1;
+    text_of(&buffer, area)
 }
 
 #[track_caller]
@@ -21,6 +23,18 @@ fn card_shows(stage: &mut Stage, number: usize, texts: &[&str]) {
         texts.iter().all(|text| card.contains(text)),
         "{texts:?}\n{card}"
     );
+}
+
+/// Opens the details of the selected server, checks them, and closes them again.
+#[track_caller]
+fn details_show(stage: &mut Stage, texts: &[&str]) {
+    stage.keys("⏎");
+    let screen = stage.text(200, 55);
+    assert!(
+        texts.iter().all(|text| screen.contains(text)),
+        "{texts:?}\n{screen}"
+    );
+    stage.keys("⎋");
 }
 
 #[track_caller]
@@ -45,17 +59,28 @@ fn a_standby_shows_what_it_has_received_and_what_it_has_applied() {
     stage.keys("1ww");
     stage.wait(100);
     stage.frame();
-    card_shows(&mut stage, 2, &["received 2, applied 0", "STALE"]);
-    assert!(stage.text(80, 24).contains("next: db2 and 1 more apply w1"));
+    card_shows(
+        &mut stage,
+        2,
+        &["[#1", "[#2", "applies #1 in 30", "2 behind"],
+    );
     advises(
         &mut stage,
         "",
         "Press 2, then r to read at db2 before it catches up",
     );
     stage.keys("2");
-    assert!(stage.text(200, 55).contains("readers do not see w1 w2"));
+    details_show(
+        &mut stage,
+        &["received 2, applied 0", "readers do not see v2 v3"],
+    );
     stage.keys("|");
-    card_shows(&mut stage, 2, &["received 2, applied 2", "replay_lag 0.4s"]);
+    let applied = card(&mut stage, 2, (80, 24));
+    assert!(
+        applied.contains(" #2 ") && !applied.contains('['),
+        "{applied}"
+    );
+    details_show(&mut stage, &["received 2, applied 2", "replay_lag 0.4s"]);
 }
 
 #[test]
@@ -63,24 +88,29 @@ fn the_reported_lag_stays_wrong_for_the_first_minute_of_a_partition() {
     let mut stage = stage("mariadb-zero-lag");
     stage.keys("3p1w");
     stage.wait(50_000);
-    card_shows(&mut stage, 3, &["SBM 0", "STALE", "received 0"]);
+    card_shows(&mut stage, 3, &["reports lag 0", "1 behind", "log empty"]);
     assert!(card(&mut stage, 3, (200, 55)).contains("Seconds_Behind_Master: 0"));
     stage.wait(20_000);
-    card_shows(&mut stage, 3, &["SBM NULL", "not connected"]);
+    card_shows(&mut stage, 3, &["reports lag NULL", "not connected"]);
 }
 
 #[test]
-fn a_waiting_commit_stands_on_the_card_and_can_be_cancelled() {
+fn a_waiting_commit_stands_under_the_card_and_can_be_cancelled() {
     let mut stage = stage("postgres-standby-ahead");
     advises(
         &mut stage,
         "2z1w|",
         "Press f to cancel the commit that waits at db1",
     );
-    card_shows(&mut stage, 1, &["PRIMARY 1 commit waits", "open"]);
-    assert!(stage.text(200, 55).contains("synchronous: db2; 1 waits"));
+    card_shows(
+        &mut stage,
+        1,
+        &["PRIMARY", "[#1", "1 commit waits", "version 1"],
+    );
+    details_show(&mut stage, &["synchronous: db2; 1 waits"]);
     stage.keys("f⏎");
-    card_shows(&mut stage, 1, &["alice: OK"]);
+    card_shows(&mut stage, 1, &["version 2"]);
+    assert!(stage.text(80, 24).contains(" OK"));
     assert!(!card(&mut stage, 1, (80, 24)).contains("wait"));
 }
 
@@ -123,10 +153,11 @@ fn a_database_can_be_down_while_its_host_is_up() {
         "fkill⏎",
         "Press f to administer the database on db1",
     );
-    card_shows(&mut stage, 1, &["DB DOWN", "was PRIMARY"]);
+    card_shows(&mut stage, 1, &["DB DOWN"]);
+    details_show(&mut stage, &["was primary"]);
     advises(&mut stage, "|2", "Type :promote to promote it");
     stage.keys("1f⏎|");
-    card_shows(&mut stage, 1, &["fresh"]);
+    card_shows(&mut stage, 1, &["PRIMARY"]);
     stage.keys("zf");
     assert!(
         stage.status().contains("db1 is frozen"),
@@ -138,18 +169,18 @@ fn a_database_can_be_down_while_its_host_is_up() {
 #[test]
 fn the_balancer_offers_a_standby_that_follows_nobody() {
     let mut stage = stage("patroni-follows-nobody");
-    card_shows(&mut stage, 1, &["lock"]);
+    card_shows(&mut stage, 1, &["leader lock"]);
     stage.keys("fcut etcd⏎");
     stage.wait(50_000);
     card_shows(&mut stage, 1, &["follows nobody"]);
-    let text = stage.text(200, 55);
-    for field in [
-        "standby, follows nobody",
-        "does not reach etcd",
-        "in the pool for reads",
-    ] {
-        assert!(text.contains(field), "{field}\n{text}");
-    }
+    details_show(
+        &mut stage,
+        &[
+            "standby, follows nobody",
+            "does not reach etcd",
+            "in the pool for reads",
+        ],
+    );
 }
 
 #[test]
@@ -198,7 +229,7 @@ fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
     ] {
         let _ = repl.execute(line, &mut |text| said += text);
     }
-    let db3 = "received 1, applied 0; readers do not see w1; applying is paused";
+    let db3 = "received 1, applied 0; readers do not see v2; applying is paused";
     assert!(
         said.contains("received 1, applied 1.") && said.contains(db3),
         "{said}"

@@ -57,7 +57,14 @@ impl<'a> Conflict<'a> {
             rivals.next_back()
         };
         let rival = record(rival?.id)?;
-        let (winner, loser) = if held.shows(&newest.version) {
+        let is_shown = held.shows(&newest.version);
+        // An edit of a winner is no new conflict with a revision that had already lost, nor are two deletes one.
+        let is_settled = is_shown && was_known(rival, newest);
+        let are_deletes = newest.version.value.is_tombstone() && rival.version.value.is_tombstone();
+        if rule.keeps_revisions() && (is_settled || are_deletes) {
+            return None;
+        }
+        let (winner, loser) = if is_shown {
             (newest, rival)
         } else {
             (rival, newest)
@@ -157,23 +164,30 @@ impl<'a> Conflict<'a> {
             .iter()
             .map(|reason| format!("{relation}{reason}"))
             .collect();
-        forms.push(relation.to_owned());
+        forms.push(relation);
         forms
     }
 
-    fn relation(&self) -> &'static str {
+    fn relation(&self) -> String {
         let [earlier, later] = self.in_order();
-        let has_one_writer = earlier.writer().is_some() && earlier.writer() == later.writer();
         if self.is_sequence() {
-            "written on top of it"
-        } else if earlier.version.context.is_dated() || later.version.context.is_dated() {
+            return format!("written on top of v{}", earlier.version.number);
+        }
+        let limit = self.snapshot.run.simulation().settings().truncate_at;
+        let may_be_truncated = |record: &WriteRecord| {
+            let entries = record.version.history().entries().count();
+            limit.is_some_and(|limit| entries >= usize::from(limit))
+        };
+        let has_one_writer = earlier.writer().is_some() && earlier.writer() == later.writer();
+        let relation = if may_be_truncated(earlier) || may_be_truncated(later) {
             // A truncated vector may have forgotten that one write saw the other.
             "the vectors show no order"
-        } else if has_one_writer {
+        } else if has_one_writer || self.rule.keeps_revisions() && was_known(earlier, later) {
             "neither builds on the other"
         } else {
             "neither saw the other"
-        }
+        };
+        relation.to_owned()
     }
 
     /// Returns the continuations of [`Self::relation`] that say what decided, the longest first.
@@ -262,6 +276,12 @@ impl<'a> Conflict<'a> {
         }
         stamp_texts(stamps)
     }
+}
+
+/// Returns true if the replica that accepted `later` already had `earlier`.
+fn was_known(earlier: &WriteRecord, later: &WriteRecord) -> bool {
+    let since = earlier.reflected(later.coordinator);
+    earlier.version.id < later.version.id && since.is_some_and(|since| since <= later.accepted.at)
 }
 
 /// Returns the last write of `key` that was lost in or after `step`.

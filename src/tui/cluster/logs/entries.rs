@@ -5,6 +5,8 @@ use ratatui::{
     text::{Line, Span},
 };
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::{
     base::{KeyId, NodeId, SimDuration},
     check::pluralize,
@@ -22,8 +24,10 @@ use crate::{
 const MAX_VALUE_WIDTH: usize = 12;
 /// A row of this width begins with the word `log`.
 const LABELLED_WIDTH: usize = 16;
-/// A row of this width names the keys of grey entries.
-const KEY_NAMES_WIDTH: usize = 34;
+/// Grey entries name their keys only if this many entries still fit.
+const NAMED_ENTRIES: usize = 3;
+/// A discarded branch of this width names the keys of its grey entries.
+const NAMED_BRANCH_WIDTH: usize = 68;
 /// A discarded branch stays at least this long, and then until the replica has a newer write.
 const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);
 
@@ -87,11 +91,14 @@ impl EntryChips<'_> {
             return EntryRow { line, anchors };
         }
         let mut free = (width + 1).saturating_sub(line.width());
+        let named_width = |entry| self.label(entry, MAX_VALUE_WIDTH, true).width() + 3;
+        let last_entries = log.entries.iter().rev().take(NAMED_ENTRIES);
+        let names_keys = last_entries.map(named_width).sum::<usize>() <= free;
         let mut value_width = MAX_VALUE_WIDTH;
         let mut chips = Vec::new();
         for entry in log.entries.iter().rev() {
             let chip = |value_width| {
-                let label = self.label(entry, value_width, width >= KEY_NAMES_WIDTH);
+                let label = self.label(entry, value_width, names_keys);
                 self.chip(entry, label, entry.number <= log.applied)
             };
             // The newest entry shortens its value. Older entries drop theirs.
@@ -128,7 +135,13 @@ impl EntryChips<'_> {
         if text.is_empty() || value_width == 0 {
             return format!("#{}", entry.number);
         }
-        format!("#{} {}", entry.number, clip(&text, value_width, "…"))
+        // Two numbers side by side would look like one.
+        let colon = if text.starts_with(|first: char| first.is_ascii_digit()) {
+            ":"
+        } else {
+            ""
+        };
+        format!("#{}{colon} {}", entry.number, clip(&text, value_width, "…"))
     }
 
     fn chip(self, entry: &LogEntryView, label: String, is_applied: bool) -> Span<'static> {
@@ -169,7 +182,7 @@ impl EntryChips<'_> {
         let mut shown = 0;
         for entry in branch.entries.iter().take(3) {
             let chip = |value_width| {
-                let label = self.label(entry, value_width, width >= 2 * KEY_NAMES_WIDTH);
+                let label = self.label(entry, value_width, width >= NAMED_BRANCH_WIDTH);
                 self.chip(entry, label, true)
                     .patch_style(Modifier::CROSSED_OUT)
             };
@@ -186,7 +199,7 @@ impl EntryChips<'_> {
             line.push_span(self.styles.span(" …", ColourRole::Dim));
         }
         let free = width.saturating_sub(line.width() + 1);
-        let note = notes.iter().find(|note| note.chars().count() <= free);
+        let note = notes.iter().find(|note| note.width() <= free);
         let Some(note) = note else {
             return (line, Some(notes));
         };

@@ -5,6 +5,7 @@ use ratatui::text::{Line, Span};
 use crate::{
     action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
     base::{KeyId, NodeId, WriteId},
+    check::pluralize,
     lab::Snapshot,
     protocol::{LogView, MessageKind, primary::MemberRole, sql::SqlRole},
     scenario::systems::DatabaseSystem,
@@ -78,7 +79,7 @@ pub(super) struct Notes<'a> {
     pub(super) log: &'a LogView,
 }
 
-impl Notes<'_> {
+impl<'a> Notes<'a> {
     fn dim(self, text: impl Into<String>) -> Span<'static> {
         self.styles.span(text, ColourRole::Dim)
     }
@@ -126,6 +127,19 @@ impl Notes<'_> {
             .into()
     }
 
+    /// Counts the messages that wait until a frozen replica thaws.
+    pub(super) fn inbox(self) -> Note {
+        let waiting = self.snapshot.replica(self.node).inbox as u64;
+        if waiting == 0 {
+            return Note::new();
+        }
+        let forms = [
+            format!("{} queued", pluralize(waiting, "message")),
+            format!("{waiting} queued"),
+        ];
+        self.plain(forms, ColourRole::Dim)
+    }
+
     /// Names what keeps a SQL server from doing its part.
     pub(super) fn obstacle(self) -> Note {
         let forms = SqlStatus::of(self.node, self.snapshot).and_then(SqlStatus::trouble);
@@ -139,35 +153,68 @@ impl Notes<'_> {
             return Note::new();
         };
         let name = self.snapshot.replica_name(primary);
-        let entries = if shared + 1 == self.log.length {
-            format!("#{}", self.log.length)
-        } else {
-            format!("#{}–{}", shared + 1, self.log.length)
-        };
-        let forms = [
-            format!("{name} lacks this {entries}"),
-            format!("{name} lacks {entries}"),
+        let count = self.log.length - shared;
+        let mut forms = vec![
+            format!("{name} lacks {count} of these"),
+            format!("{name} lacks {count}"),
         ];
+        if let Some(last) = self.log.entries.last()
+            && count == 1
+        {
+            let key = self.snapshot.key_name(last.version.key);
+            let text = self.keys.text_of(&last.version);
+            let write = text.unwrap_or_else(|| format!("this {key}"));
+            forms.insert(0, format!("{name} lacks {write}"));
+        }
         self.plain(forms, ColourRole::Trouble)
+    }
+
+    /// Returns the next message in flight that would add to this log.
+    fn next_message(self) -> Option<&'a MessageView> {
+        let simulation = self.snapshot.run.simulation();
+        let upstream = match &self.snapshot.replica(self.node).sql {
+            Some(server) => server.follows,
+            None => simulation.follows(self.node),
+        };
+        let is_new = |write: WriteId| {
+            let record = self.snapshot.run.ledger().find(write);
+            let is_logged = self
+                .log
+                .entries
+                .iter()
+                .any(|entry| entry.version.id == write);
+            !is_logged && record.is_some_and(|record| record.reflected(self.node).is_none())
+        };
+        let adds = |message: &&MessageView| {
+            let is_from_upstream = upstream == Some(message.from);
+            match message.kind {
+                MessageKind::FullResync => is_from_upstream,
+                MessageKind::Stream | MessageKind::PartialResync => {
+                    is_from_upstream && message.carries.is_some_and(is_new)
+                }
+                // A write of another region also arrives if it loses here.
+                MessageKind::RegionWrites => message.carries.is_some(),
+                _ => false,
+            }
+        };
+        let messages = self.snapshot.view.messages.iter();
+        messages
+            .filter(|message| message.to == self.node)
+            .filter(adds)
+            .min_by_key(|message| message.arrives)
     }
 
     /// Shows the next write that is in flight to this replica.
     pub(super) fn arrival(self) -> Note {
-        let brings_data = |message: &&MessageView| {
-            let is_data = message.carries.is_some() || message.kind == MessageKind::FullResync;
-            message.to == self.node && is_data && !message.kind.is_gossip()
-        };
-        let messages = self.snapshot.view.messages.iter().filter(brings_data);
-        let Some(message) = messages.min_by_key(|message| message.arrives) else {
+        let Some(message) = self.next_message() else {
             return Note::new();
         };
+        let status = self.snapshot.replica(self.node).status;
         let (verb, end) = if message.held_since().is_some() {
             ("", self.styles.span(" is held", ColourRole::Trouble))
         } else if message.is_lost() {
             ("", self.styles.span(" × dropped", ColourRole::Trouble))
-        } else if message.is_blocked()
-            || self.snapshot.replica(self.node).status == NodeStatus::Crashed
-        {
+        } else if message.is_blocked() || status == NodeStatus::Crashed {
             ("", self.styles.span(" × blocked", ColourRole::Trouble))
         } else {
             let delay = short_duration(message.arrives.since(self.snapshot.run.position().at));
@@ -215,7 +262,10 @@ impl Notes<'_> {
         let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
             return Note::new();
         };
-        if !self.snapshot.is_stale(self.node) || sql.is_applying() {
+        let is_coming = self
+            .next_message()
+            .is_some_and(|message| message.blocked_by.is_none());
+        if !self.snapshot.is_stale(self.node) || sql.is_applying() || is_coming {
             return Note::new();
         }
         self.plain(sql.monitored_lag_forms(), ColourRole::Dim)
@@ -254,6 +304,9 @@ impl Notes<'_> {
             .replica_name(suspect.unwrap_or(monitor.primary));
         let belief = match suspect {
             Some(_) => self.styles.span(" down", ColourRole::Trouble),
+            None if simulation.primaries().count() > 1 => {
+                self.styles.span(" leads", ColourRole::Text)
+            }
             None => self.styles.span(" up", ColourRole::Text),
         };
         let title = if self.snapshot.scenario.system == Some(DatabaseSystem::Redis) {

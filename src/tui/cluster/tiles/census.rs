@@ -6,12 +6,16 @@ use crate::{
     base::{NodeId, WriteId},
     data::KeyState,
     sim::NodeStatus,
+    terminal::paint::clip,
     tui::cluster::{
         card::{Card, Face},
         key_view::KeyView,
         scene::Scene,
     },
 };
+
+/// The widest value in the legend.
+const MAX_VALUE_WIDTH: usize = 10;
 
 /// What a replica shows. Classes are ordered from the oldest content to the newest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,11 +36,11 @@ pub(super) struct Class {
     /// The value that gives the class its colour; `None` for a grey class.
     pub(super) value: Option<String>,
     /// The words of the legend before the version.
-    pub(super) name: String,
+    name: String,
     /// The text of a tile: `v2`, or `v2+` for siblings.
     pub(super) label: String,
     /// True if the label is a version, which the legend then repeats.
-    pub(super) has_version: bool,
+    has_version: bool,
     pub(super) count: usize,
 }
 
@@ -140,6 +144,16 @@ impl Census {
 }
 
 impl Class {
+    /// Returns the value with its version: `green v2`.
+    pub(super) fn caption(&self) -> String {
+        let name = clip(&self.name, MAX_VALUE_WIDTH, "…");
+        if self.has_version {
+            format!("{name} {}", self.label)
+        } else {
+            name
+        }
+    }
+
     fn grey(name: &str, label: &str, count: usize) -> Self {
         Self {
             value: None,

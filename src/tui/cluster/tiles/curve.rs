@@ -3,6 +3,7 @@
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
+    symbols::bar,
     text::Line,
     widgets::{Block, BorderType, Borders, Sparkline, Widget},
 };
@@ -88,6 +89,19 @@ impl<'a> SpreadCurve<'a> {
         Line::from(self.styles.span(text, ColourRole::Dim))
     }
 
+    /// Gives full blocks a background, because many fonts leave a gap between their rows.
+    fn close_seams(&self, plot: Rect, buffer: &mut Buffer) {
+        if !self.styles.has_fills() {
+            return;
+        }
+        for position in plot.positions() {
+            let cell = &mut buffer[position];
+            if cell.symbol() == bar::FULL {
+                cell.bg = cell.fg;
+            }
+        }
+    }
+
     /// Writes the present count beside the end of the curve, if there is room.
     fn render_count(&self, plot: Rect, filled_columns: usize, buffer: &mut Buffer) {
         let count = self.delays.len();
@@ -143,6 +157,7 @@ impl Widget for SpreadCurve<'_> {
             .max(self.copies as u64)
             .style(self.styles.ink(&self.value))
             .render(plot, buffer);
+        self.close_seams(plot, buffer);
         self.render_count(plot, counts.len(), buffer);
     }
 }
