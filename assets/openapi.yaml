@@ -74,7 +74,7 @@ x-shared:
     laggard-replica: {description: the replica that answered, <<: *text}
     laggard-client: {description: the client's name in the cluster, <<: *text}
     laggard-version:
-      description: 'the write that was made or found, as the screen names it; `+` joins several that conflict'
+      description: 'the id of the write that was made or found, which counts over all keys from `w0` (the screen numbers the versions of each key instead, from `v1`); `+` joins several that conflict'
       <<: *text
     etag: {description: 'the same, in quotes', <<: *text}
     laggard-context: {description: 'the writes that led to it: a write that sends it back overwrites them', <<: *text}

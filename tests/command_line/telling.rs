@@ -47,8 +47,8 @@ fn list_finds_presets_by_what_they_do_and_by_every_word() {
     partition.sort_unstable();
     assert_eq!(found, partition);
     assert_eq!(
-        names(&["reader", "Far"]),
-        ["cosmos-levels", "lesson-lag"],
+        names(&["one", "Far"]),
+        ["cosmos-levels", "lesson-lag", "sibling-explosion"],
         "settings before sentences"
     );
     for (happens, preset) in [

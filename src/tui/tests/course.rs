@@ -347,6 +347,7 @@ fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
         go_on(&mut stage, "a");
     }
     let small = stage.text(80, 24);
+    let small = small.split_whitespace().collect::<Vec<_>>().join(" ");
     let large = stage
         .text(120, 36)
         .split_whitespace()
