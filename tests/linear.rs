@@ -180,7 +180,7 @@ fn an_explanation_ends_with_its_key() {
 
 #[test]
 fn a_share_without_a_unit_is_refused_wherever_it_is_typed() {
-    let lines = b"set loss 1\nset loss 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
+    let lines = b"set loss 1\nlink-faults 0.05\nset duplication 1\nset loss 0\nset loss 5%\n";
     let told = String::from_utf8(told(command(&["--linear"]), lines).stdout).expect("UTF-8");
     for (words, times) in [
         (
