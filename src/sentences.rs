@@ -51,7 +51,7 @@ pub use advice::{
 };
 pub use causes::{
     Cause, CauseStep, Confirmation, LongerWaits, Question, ReadSource, StepKind, StepPart,
-    change_name, change_title, price_text,
+    change_list, change_title, price_text,
 };
 pub use challenges::{ForbiddenCommand, SAVE_ANSWER, challenge_text};
 pub use conditions::{condition_text, step_text};

@@ -84,7 +84,7 @@ pub(super) fn anomaly_to_explain(
         && let DiagnosisSubject::Anomaly(anomaly) = read.subject(timeline)
         && anomaly.op == Some(read.op)
     {
-        return Some(anomaly);
+        return Some(root_cause(timeline, &anomaly));
     }
     let anomalies = timeline.ledger().anomalies();
     let last = anomalies.iter().next_back()?;
@@ -107,5 +107,22 @@ pub(super) fn anomaly_to_explain(
         && find_conflicts(timeline, latest.key)
             .iter()
             .any(Option::is_some);
-    (!has_newer_conflict).then(|| Arc::clone(latest))
+    (!has_newer_conflict).then(|| root_cause(timeline, latest))
+}
+
+/// Returns the loss of the write that an anomaly missed, if that write was lost before; else the anomaly itself.
+fn root_cause(timeline: &Timeline, anomaly: &Arc<Anomaly>) -> Arc<Anomaly> {
+    let anomalies = timeline.ledger().anomalies();
+    let is_its_loss = |other: &&Arc<Anomaly>| {
+        other.kind == AnomalyKind::LostWrite
+            && other.write == anomaly.write
+            && other.at <= anomaly.at
+    };
+    let is_broken_guarantee = matches!(anomaly.kind, AnomalyKind::Broken(_));
+    let loss = if is_broken_guarantee {
+        anomalies.iter().rev().find(is_its_loss)
+    } else {
+        None
+    };
+    Arc::clone(loss.unwrap_or(anomaly))
 }

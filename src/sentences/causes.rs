@@ -1,17 +1,23 @@
 //! The plain cause of an anomaly in at most three dated steps, and the names and prices of the
 //! changes that would have prevented it.
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::{
     action::NodeFault,
     base::{SimDuration, SimTime},
     check::{AnomalyKind, pluralize},
     scenario::PresetChange,
+    terminal::paint::clip,
 };
 
 use super::{
     explanations::ChangeCost,
-    text::{capitalize, guarantee_text, short_duration},
-    write_words::{ConflictRule, CopyState, LossCause, WriteKind, WriteWords, name_list},
+    text::{capitalize, guarantee_text, list_text, short_duration},
+    write_words::{
+        ConflictRule, CopyState, LossCause, WriteKind, WriteWords, mid_sentence, name_list,
+        possessive,
+    },
 };
 
 /// The answer to "why?".
@@ -173,11 +179,14 @@ impl CauseStep {
             ReadSource::Only(replica) => format!("{client} asked only {replica}, which still had"),
             ReadSource::Answers(replicas) => {
                 format!(
-                    "{client}'s read waited for {}, and got",
+                    "{} read waited for {}, and got",
+                    possessive(client),
                     name_list(replicas)
                 )
             }
-            ReadSource::At(replica) => format!("{client}'s read at {replica} still returned"),
+            ReadSource::At(replica) => {
+                format!("{} read at {replica} still returned", possessive(client))
+            }
         };
         Self::new(
             Some(at),
@@ -275,11 +284,20 @@ pub enum Question<'a> {
 impl Question<'_> {
     pub fn text(self) -> String {
         match self {
-            Self::Read { client, value } => format!("Why did {client} read {value}?"),
-            Self::Loss(write) if write.kind == WriteKind::Value => {
-                format!("Why is {}'s {} lost?", write.client, write.text)
+            Self::Read { client, value } => {
+                format!("Why did {} read {value}?", mid_sentence(client))
             }
-            Self::Loss(write) => format!("Why is {}'s write lost?", write.client),
+            Self::Loss(write) if write.kind == WriteKind::Value => {
+                format!(
+                    "Why is {} {} lost?",
+                    mid_sentence(&possessive(&write.client)),
+                    write.text
+                )
+            }
+            Self::Loss(write) => format!(
+                "Why is {} write lost?",
+                mid_sentence(&possessive(&write.client))
+            ),
             Self::Conflict => "Why do the replicas disagree?".into(),
             Self::Behind(replica) => format!("Why is {replica} behind?"),
             Self::Replica(replica) => format!("How does {replica} stand?"),
@@ -303,7 +321,7 @@ pub struct LongerWaits {
 }
 
 /// Returns the description of a change without its last, explaining clause.
-pub fn change_name(change: &PresetChange) -> &str {
+fn change_name(change: &PresetChange) -> String {
     let description = change.description.as_str();
     let clauses = [
         ", who waits",
@@ -314,7 +332,22 @@ pub fn change_name(change: &PresetChange) -> &str {
         .iter()
         .filter_map(|clause| description.find(clause))
         .min();
-    &description[..end.unwrap_or(description.len())]
+    let name = &description[..end.unwrap_or(description.len())];
+    match name.split_once(" promised to ") {
+        Some((guarantee, client)) => {
+            format!("{guarantee} for {}", mid_sentence(&capitalize(client)))
+        }
+        None => name.to_owned(),
+    }
+}
+
+/// Returns `opening` and as many names of changes as fit into `width` columns. The others are counted.
+pub fn change_list(opening: &str, changes: &[&PresetChange], width: usize) -> String {
+    let names: Vec<String> = changes.iter().map(|change| change_name(change)).collect();
+    let list = |count: usize| format!("{opening}: {}", list_text(names.iter(), count));
+    let mut lists = (1..=names.len()).rev().map(list);
+    let fitting = lists.find(|list| list.width() <= width);
+    fitting.unwrap_or_else(|| clip(&list(1), width, "…"))
 }
 
 /// Returns the name of a change as an entry of a list. The name of a real setting keeps its case.
@@ -322,9 +355,9 @@ pub fn change_title(change: &PresetChange) -> String {
     let name = change_name(change);
     let first_word = name.split(' ').next().unwrap_or_default();
     if first_word.contains(['_', '=', '`']) {
-        name.to_owned()
+        name
     } else {
-        capitalize(name)
+        capitalize(&name)
     }
 }
 
@@ -332,10 +365,7 @@ pub fn change_title(change: &PresetChange) -> String {
 pub fn price_text(change: &PresetChange, cost: ChangeCost, waits: LongerWaits) -> String {
     let mut parts = Vec::new();
     if cost.failed > 0 {
-        parts.push(format!(
-            "{} failed",
-            pluralize(cost.failed, "more operation")
-        ));
+        parts.push(pluralize(cost.failed, "more failure"));
     }
     match (
         waits.write.map(short_duration),

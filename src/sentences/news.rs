@@ -11,7 +11,8 @@ use crate::{
 use super::{
     text::{capitalize, guarantee_text, short_duration},
     write_words::{
-        ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, name_list,
+        ConflictRule, CopyState, LossCause, WriteKind, WriteWords, count_word, mid_sentence,
+        name_list, possessive,
     },
 };
 
@@ -215,7 +216,8 @@ impl News {
                 ..
             } => {
                 format!(
-                    "{client}'s {} at {replica} waits for an answer.",
+                    "{} {} at {replica} waits for an answer.",
+                    possessive(client),
                     operation_noun(*is_read)
                 )
             }
@@ -262,7 +264,7 @@ impl News {
                 MissedWrite::Acknowledged => format!(
                     "{client} read {value} at {}, although {} had {}.",
                     laggard.replica,
-                    missed.client,
+                    mid_sentence(&missed.client),
                     missed.saved()
                 ),
             },
@@ -277,16 +279,22 @@ impl News {
                 client,
                 is_read: true,
                 ..
-            } => format!("{client}'s read failed."),
+            } => format!("{} read failed.", possessive(client)),
             Self::Failed {
                 client,
                 is_refusal: true,
                 ..
             } => {
-                format!("{client}'s write was refused, and nothing was written.")
+                format!(
+                    "{} write was refused, and nothing was written.",
+                    possessive(client)
+                )
             }
             Self::Failed { client, .. } => {
-                format!("{client}'s write ended in an error, but it may have happened.")
+                format!(
+                    "{} write ended in an error, but it may have happened.",
+                    possessive(client)
+                )
             }
             Self::Lost { write: None, .. } => "An acknowledged write is lost.".into(),
             Self::Lost {
@@ -303,7 +311,7 @@ impl News {
                 first.client,
                 first.wrote(),
                 first.replica,
-                second.client,
+                mid_sentence(&second.client),
                 second.wrote(),
                 second.replica
             ),
@@ -312,12 +320,19 @@ impl News {
                 replica,
                 guarantee,
             } if guarantee.is_read_guarantee() => {
-                format!("{client}'s read at {replica} missed a version that {client} knew.")
+                format!(
+                    "{} read at {replica} missed a version that {} knew.",
+                    possessive(client),
+                    mid_sentence(client)
+                )
             }
             Self::GuaranteeBroken {
                 client, replica, ..
             } => {
-                format!("{replica} showed a write of {client} without a write that came before it.")
+                format!(
+                    "{replica} showed {} write without a write that came before it.",
+                    mid_sentence(&possessive(client))
+                )
             }
             Self::Converged {
                 copies, contents, ..

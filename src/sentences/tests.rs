@@ -1,5 +1,6 @@
 //! Every sentence with example data, by subject: `snapshots/…every_sentence.snap` is to be read as prose.
 
+mod captions;
 mod events;
 mod explanations;
 

@@ -228,3 +228,21 @@ pub(super) fn name_list(names: &[String]) -> String {
         _ => format!("{} replicas", names.len()),
     }
 }
+
+/// Returns `Ann's`, or `Your` for the client that is called you.
+pub(super) fn possessive(client: &str) -> String {
+    if client == "You" {
+        "Your".into()
+    } else {
+        format!("{client}'s")
+    }
+}
+
+/// Returns a client's name or its possessive for the middle of a sentence.
+pub(super) fn mid_sentence(name: &str) -> &str {
+    match name {
+        "You" => "you",
+        "Your" => "your",
+        name => name,
+    }
+}

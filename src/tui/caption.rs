@@ -78,6 +78,12 @@ impl<'a> Caption<'a> {
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
         }
+        // One client alone loses no write, and the advice says so.
+        if advice.is_some()
+            && matches!(&news, News::Conflict { first, second, .. } if first.client == second.client)
+        {
+            headline.rest.clear();
+        }
         if let Some(answer) = answer(ui, snapshot) {
             if matches!(&snapshot.notification.message, Some(StatusMessage::RunsDiffer(text)) if *text == answer)
             {
@@ -262,7 +268,15 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     if is_anomaly || matches!(news, News::Busy { .. }) {
         return None;
     }
-    Some(coach::advice(ui, snapshot))
+    let advice = coach::advice(ui, snapshot);
+    let waits_for_read = snapshot.notification.message == Some(StatusMessage::WaitsForRead)
+        && !snapshot.is_running()
+        && snapshot.tally.reads == 0;
+    Some(if waits_for_read {
+        format!("The clock waits. {advice}")
+    } else {
+        advice
+    })
 }
 
 /// Returns what the script says to the class. A question comes with its choices.

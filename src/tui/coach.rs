@@ -37,7 +37,7 @@ pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
     let advice = choose_advice(ui, snapshot);
     let key = registry::named(advice.command())
         .and_then(|action| registry::key_in(KeymapLayer::Main, action));
-    advice.text(&key.unwrap_or_else(|| format!(":{}", advice.command())))
+    advice.text(&key.unwrap_or_default().replace("space", "Space"))
 }
 
 fn is_applying(snapshot: &Snapshot) -> bool {

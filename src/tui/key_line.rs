@@ -28,6 +28,8 @@ use super::{
 pub(crate) const MAX_KEYS: usize = 5;
 /// The columns between two keys.
 const GAP: u16 = 3;
+/// A narrower screen has shorter labels.
+const NARROW_WIDTH: u16 = 60;
 
 /// A key and what it does now.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -180,7 +182,7 @@ impl StatefulWidget for &KeyLine<'_> {
             .areas(area);
         for hint in &self.hints {
             if width(hint) > rest.width {
-                break;
+                continue;
             }
             let [place, _, others] = Layout::horizontal([
                 Length(width(hint)),
@@ -249,7 +251,15 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         hints.add_arrows("↑↓", "choose");
     }
     if ui.explanation.chosen < explanation.preventions.len() {
-        hints.add(Action::Inspect, "compare side by side");
+        let is_narrow = ui.frame.size.width < NARROW_WIDTH;
+        hints.add(
+            Action::Inspect,
+            if is_narrow {
+                "compare"
+            } else {
+                "compare side by side"
+            },
+        );
     } else if explanation.choice_count() > 0 {
         hints.add(Action::Inspect, "list them");
     }

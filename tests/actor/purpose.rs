@@ -337,3 +337,23 @@ async fn a_run_through_leaves_the_clock_as_people_last_chose() {
         "nobody asked for the stop"
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_lost_write_ends_a_run_and_stops_the_clock_unless_anomalies_are_ignored() {
+    for (choice, clock) in [
+        (StaleReadAction::Pause, ClockState::Stopped),
+        (StaleReadAction::Ignore, ClockState::Running),
+    ] {
+        let mut stage = Stage::with(gossiping(), choice);
+        stage.give(isolate(2)).await;
+        stage.give(write(0, "jam")).await;
+        stage.after(10).await;
+        stage.give(write(2, "fig")).await;
+        stage.give(Command::Heal(HealTarget::All)).await;
+        stage.ask(LaboratoryRequest::RunThrough(CONVERGED)).await;
+        let end = stage.until(|snapshot| snapshot.run_until.is_none()).await;
+        assert_eq!((end.losses.len(), end.clock), (1, clock), "{choice:?}");
+        let says_so = end.notification.message == Some(StatusMessage::LostWrite);
+        assert_eq!(says_so, clock == ClockState::Stopped);
+    }
+}

@@ -1,57 +1,66 @@
 //! The first minute: a stale read, all agree, a lost write, and every moment again.
 
-use crate::{Pty, Terminal, answered, card, holds, laggard, number_before, shows, value};
+use crate::{Pty, Terminal, answered, laggard, shows};
+
+/// Returns the versions on the cards, from left to right.
+fn versions(terminal: &Terminal) -> Vec<u32> {
+    let text = terminal.text();
+    let footers = text
+        .lines()
+        .find(|row| row.matches("version ").count() == 3);
+    let cards = footers.unwrap_or_default().split("version ").skip(1);
+    cards
+        .filter_map(|card| card.split(' ').next()?.parse().ok())
+        .collect()
+}
 
 #[test]
 fn the_first_minute_shows_staleness_a_lost_write_and_every_moment_again() {
     let mut pty = laggard(&[]);
-    pty.wait_text("w: write green at the selected replica");
+    pty.wait_text("Press w to write green at oslo.");
     see_a_stale_read(&mut pty);
     see_all_agree(&mut pty);
-    let (dropped, survivor) = see_a_write_lost(&mut pty);
-    step_back_to_the_start(&mut pty);
-    branch_and_return(&mut pty, &survivor);
-    assert_ne!(dropped, survivor);
+    let survivor = see_a_write_lost(&mut pty);
+    press_until(&mut pty, ",", |terminal| {
+        shows(terminal, &["All three replicas hold blue."])
+    });
+    branch_and_return(&mut pty, survivor);
 }
 
 fn see_a_stale_read(pty: &mut Pty) {
-    for title in ["1 oslo", "2 lima", "3 tokyo"] {
-        assert!(
-            holds(&pty.look(), title, "blue"),
-            "{title}:\n{}",
-            pty.look().text()
-        );
-    }
-    // Slow enough that the busiest machine presses the keys before the message arrives.
-    pty.send(":slower\r:slower\r:slower\r:slower\r");
-    pty.wait_text("×1/10");
+    assert_eq!(versions(&pty.look()), [1, 1, 1]);
     pty.send("w");
-    pty.wait("green on the picked card alone", |terminal| {
-        holds(terminal, "1 oslo", "green")
-            && holds(terminal, "2 lima", "blue")
-            && holds(terminal, "3 tokyo", "blue")
-            && shows(terminal, &["DIVERGED", "in flight 2", "RUN"])
-    });
+    pty.wait(
+        "green on the first card alone, and a clock that waits",
+        |terminal| {
+            versions(terminal) == [2, 1, 1]
+                && shows(terminal, &["Ann saved green at oslo.", "paused"])
+        },
+    );
     pty.send("2r");
-    pty.wait("a stale read that stops the clock", |terminal| {
+    pty.wait("a stale read", |terminal| {
         shows(
             terminal,
-            &["PAUSED", "a stale read stopped the clock", "e: why"],
-        ) && card(terminal, "2 lima").contains("STALE -1")
+            &["STALE", "Ann saved green and then read blue.", "e why?"],
+        )
     });
     pty.send("e");
     pty.wait("the reason", |terminal| {
         shows(
             terminal,
             &[
-                "lima is STALE: 1 version behind",
-                "misses green (w1), acknowledged at oslo",
+                "Why did Ann read blue?",
+                "Ann asked only lima",
+                "in flight",
+                "Reads and writes at QUORUM",
             ],
-        ) && shows(terminal, &["What will fix it", "on its way"])
+        )
     });
+    pty.send("e");
+    pty.wait_text("and then read blue");
 }
 
-/// Presses a key until the screen shows what is wanted; each time the status line gives way to the counts.
+/// Presses a key until the screen shows what is wanted. Esc removes the answer to the last key.
 fn press_until(pty: &mut Pty, key: &str, mut wanted: impl FnMut(&Terminal) -> bool) {
     for _ in 0..200 {
         if wanted(&pty.look()) {
@@ -60,111 +69,87 @@ fn press_until(pty: &mut Pty, key: &str, mut wanted: impl FnMut(&Terminal) -> bo
         pty.send(key);
         answered(pty);
         pty.send("\x1b");
-        pty.wait("the counts", |terminal| !shows(terminal, &["does nothing"]));
+        pty.wait("the caption", |terminal| {
+            !shows(terminal, &["does nothing"])
+        });
     }
     panic!("{key} does not lead there:\n{}", pty.look().text());
 }
 
 fn see_all_agree(pty: &mut Pty) {
     // Event by event: Lima is nearer than Tokyo.
-    press_until(pty, ".", |terminal| holds(terminal, "2 lima", "green"));
-    assert!(
-        holds(&pty.look(), "3 tokyo", "blue"),
-        "{}",
-        pty.look().text()
-    );
-    pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\r:faster\r:faster\r:faster\r");
-    pty.wait_text("speed ×20");
+    press_until(pty, ".", |terminal| versions(terminal) == [2, 2, 1]);
+    pty.send(":faster\r".repeat(4));
     pty.send("g");
     pty.wait("agreement", |terminal| {
-        shows(terminal, &["CONVERGED", "PAUSED"])
+        versions(terminal) == [2, 2, 2]
+            && shows(terminal, &["The replicas have converged", "paused"])
     });
-    for title in ["1 oslo", "2 lima", "3 tokyo"] {
-        assert!(
-            holds(&pty.look(), title, "green"),
-            "{title}:\n{}",
-            pty.look().text()
-        );
-    }
 }
 
-/// Gives the dropped value and the one that survives.
-fn see_a_write_lost(pty: &mut Pty) -> (String, String) {
+/// Returns the version that survives.
+fn see_a_write_lost(pty: &mut Pty) -> u32 {
     pty.send("1p");
-    pty.wait_text("oslo | all others");
+    pty.wait_text("A partition cuts oslo off.");
     pty.send("w");
     pty.wait("a write in Oslo", |terminal| {
-        card(terminal, "1 oslo").contains("w2")
+        versions(terminal).contains(&3)
     });
     // There stands somebody else.
     pty.send("3w");
-    pty.wait("a write in Tokyo", |terminal| {
-        card(terminal, "3 tokyo").contains("w3")
-    });
-    let dropped = value(&pty.look(), "1 oslo");
-    let survivor = value(&pty.look(), "3 tokyo");
-    pty.send(" ");
-    pty.wait("messages dead at the partition", |terminal| {
-        number_before(terminal, " died at it") >= 3
-    });
+    pty.wait_text("Neither write saw the other.");
     pty.send("P");
-    pty.wait("no partition", |terminal| !shows(terminal, &["all others"]));
+    pty.wait_text("The partition has healed.");
     pty.send("g");
-    pty.wait("agreement", |terminal| {
-        shows(terminal, &["CONVERGED", "RUN", "1 write LOST"])
-    });
-    let text = pty.look().text();
-    let obituary = text
-        .lines()
-        .find(|line| line.contains("LOST to "))
-        .unwrap_or_default();
-    for word in [
-        &*format!("{dropped} (w2) LOST"), // The clock stood while both wrote.
-        &*format!("{survivor} (w3)"),
-        "equal stamps",
-    ] {
-        assert!(obituary.contains(word), "no {word} in {obituary}");
-    }
-    (dropped, survivor)
-}
-
-fn step_back_to_the_start(pty: &mut Pty) {
-    for stage in ["oslo | all others", "reads 0", "nothing has happened yet"] {
-        press_until(pty, ",", |terminal| shows(terminal, &[stage]));
-    }
-    assert!(
+    // The clock stood while both wrote.
+    pty.wait("a lost write that stops the clock", |terminal| {
         shows(
-            &pty.look(),
-            &["PAST", "CONVERGED", "blue", "nothing has happened yet"]
-        ),
-        "{}",
-        pty.look().text()
-    );
+            terminal,
+            &[
+                "that acknowledged write is lost",
+                "equal timestamps",
+                "LOST",
+                "paused",
+            ],
+        )
+    });
+    let survivors = versions(&pty.look());
+    assert_eq!(survivors, [survivors[0]; 3]);
+    survivors[0]
 }
 
-fn branch_and_return(pty: &mut Pty, survivor: &str) {
+fn branch_and_return(pty: &mut Pty, survivor: u32) {
     pty.send("1w");
-    pty.wait_text("a new branch starts here");
-    assert!(
-        holds(&pty.look(), "1 oslo", "green"),
-        "{}",
-        pty.look().text()
-    );
+    pty.wait("a branch", |terminal| {
+        shows(terminal, &["a new branch starts here"]) && versions(terminal) == [2, 1, 1]
+    });
     pty.send(":branches\r");
     pty.wait("the old future", |terminal| {
         shows(terminal, &["Branches", "parted at", "went on to"])
     });
     pty.send("\r");
     pty.wait("the old future again", |terminal| {
-        ["1 oslo", "2 lima", "3 tokyo"]
-            .iter()
-            .all(|title| holds(terminal, title, survivor))
+        versions(terminal) == [survivor; 3] && shows(terminal, &["LOST"])
     });
-    assert!(
-        shows(&pty.look(), &["CONVERGED", "1 write LOST"]),
-        "{}",
-        pty.look().text()
-    );
+}
+
+#[test]
+fn a_lost_write_is_explained_even_if_all_keys_come_at_once() {
+    let mut pty = laggard(&[]);
+    pty.send("2pw3wPge");
+    pty.wait("the cause", |terminal| {
+        shows(
+            terminal,
+            &[
+                "lost?",
+                "Ann wrote",
+                "at lima, timestamp",
+                "at tokyo, timestamp",
+                "Siblings",
+                "paused",
+            ],
+        )
+    });
 }
 
 #[test]
@@ -172,14 +157,16 @@ fn keys_typed_ahead_are_judged_by_what_the_keys_before_them_did() {
     let mut pty = laggard(&[]);
     pty.send(":faster\r:faster\r:faster\r:faster\r:slower\r:slower\r:faster\r   ");
     answered(&mut pty);
-    assert!(shows(&pty.look(), &["PAUSED"]), "{}", pty.look().text());
+    assert!(shows(&pty.look(), &["paused"]), "{}", pty.look().text());
     pty.send(" ");
-    pty.wait_text("RUN ×5");
+    pty.wait("a fast clock", |terminal| {
+        shows(terminal, &["running", "×5"])
+    });
     pty.send("====");
     pty.wait_text("latency ×5:");
     // Two writes are two values.
     pty.send(" 1w2w");
     pty.wait("two writes", |terminal| {
-        shows(terminal, &["green", "red", "w2"])
+        versions(terminal) == [2, 3, 1] && shows(terminal, &["green", "red"])
     });
 }

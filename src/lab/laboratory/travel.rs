@@ -285,22 +285,11 @@ impl Laboratory {
                 .any(|it| it.kind == AnomalyKind::LostWrite)
     }
 
-    /// A story tells its own losses. A workload may lose a write in every second, so only its first
-    /// loss stops the clock.
+    /// A story tells its own losses, and a workload may lose a write in every second.
     fn stops_at_loss(&self) -> bool {
-        let is_repeated = self.timeline.simulation().workload_running() && !self.is_first_loss();
         self.first_stale_read != StaleReadAction::Ignore
             && self.awaited_by_script().is_none()
-            && !is_repeated
-    }
-
-    fn is_first_loss(&self) -> bool {
-        let losses = self
-            .timeline
-            .ledger()
-            .anomalies()
-            .of(AnomalyKind::LostWrite);
-        losses.is_some_and(|losses| losses.first.at.step == self.timeline.position().step)
+            && !self.timeline.simulation().workload_running()
     }
 
     /// Stops the clock and returns true at the first stale read, unless the story is about to stop it.

@@ -6,6 +6,7 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Position, Rect,
     },
+    style::Color,
     text::Line,
     widgets::{Block, Borders, Clear, List, ListState, Paragraph, StatefulWidget, Widget},
 };
@@ -44,6 +45,7 @@ impl CuresPage<'_> {
     fn rule(&self, title: &str) -> Block<'static> {
         Block::new()
             .borders(Borders::TOP)
+            .title_style(Color::Reset)
             .border_style(self.styles.style(ColourRole::Border))
             .title(self.styles.span(format!("{title} "), ColourRole::Title))
     }

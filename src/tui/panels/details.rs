@@ -6,6 +6,7 @@ use ratatui::{
         Constraint::{Fill, Length},
         Rect,
     },
+    style::Color,
     text::{Line, Span, Text},
     widgets::{Block, Borders, Row, StatefulWidget, Table, Widget},
 };
@@ -97,6 +98,7 @@ impl StatefulWidget for &DetailsPanel<'_> {
         frame.hidden_detail_rows = hidden;
         let mut block = Block::new()
             .borders(Borders::TOP)
+            .title_style(Color::Reset)
             .border_style(self.styles.style(ColourRole::Border))
             .title(
                 self.styles

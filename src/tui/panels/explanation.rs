@@ -7,6 +7,7 @@ use ratatui::{
         Constraint::{Fill, Length},
         Layout, Rect,
     },
+    style::Color,
     text::{Line, Span},
     widgets::{Block, Borders, Cell, Paragraph, Row, StatefulWidget, Table, TableState, Widget},
 };
@@ -19,7 +20,7 @@ use crate::{
         diagnosis::{ChangeResult, TestedChange},
     },
     sentences::{
-        Cause, CauseStep, StepKind, StepPart, change_name, change_title, price_text, short_duration,
+        Cause, CauseStep, StepKind, StepPart, change_list, change_title, price_text, short_duration,
     },
     terminal::{
         paint::{cells, clip},
@@ -148,23 +149,20 @@ impl<'a> WhyPanel<'a> {
                 width,
             ));
         }
-        let names = |matches: fn(ChangeResult) -> bool| {
-            let changes = explanation
+        let changes = |matches: fn(ChangeResult) -> bool| -> Vec<_> {
+            let tried = explanation
                 .tried
                 .iter()
                 .filter(|tested| matches(tested.result));
-            changes
-                .map(|tested| change_name(&tested.change))
-                .collect::<Vec<_>>()
-                .join(", ")
+            tried.map(|tested| &tested.change).collect()
         };
-        let refused = names(|result| {
+        let refused = changes(|result| {
             matches!(
                 result,
                 ChangeResult::Refused | ChangeResult::RefusedOneOfTwo
             )
         });
-        let useless = names(|result| result == ChangeResult::Same);
+        let useless = changes(|result| result == ChangeResult::Same);
         let mut notes = Vec::new();
         if self.snapshot.is_running() {
             notes.push("Pause the clock, and experiments find out what would help.".to_owned());
@@ -172,10 +170,10 @@ impl<'a> WhyPanel<'a> {
             notes.push(format!("Trying {change} …"));
         }
         if !refused.is_empty() {
-            notes.push(format!("Fails the operation instead: {refused}"));
+            notes.push(change_list("An error instead", &refused, width.into()));
         }
         if !useless.is_empty() {
-            notes.push(format!("No help: {useless}"));
+            notes.push(change_list("No help", &useless, width.into()));
         }
         for note in notes {
             lines.push(Line::from(
@@ -247,6 +245,7 @@ impl Widget for &WhyPanel<'_> {
             .span(format!("{} ", self.cause.question), ColourRole::Title);
         let block = Block::new()
             .borders(Borders::TOP)
+            .title_style(Color::Reset)
             .border_style(self.styles.style(ColourRole::Border))
             .title(title);
         let inner = block.inner(area);

@@ -117,7 +117,7 @@ actions! {
     RunUntilConverged "run-until-converged" Time Shown "converge", Main: key('g') =>
         "Run until all replicas agree; pressed again, choose what to run until.",
     Explain "explain" Views Shown "why?", Main: key('e') =>
-        "Say why the selected replica or the last read is stale, and what will fix it. Down and Up scroll a long answer.",
+        "Explain the latest anomaly, or else the selected replica, and list the changes that would have helped.",
     PauseOrRun "pause" Time Shown "pause", Main: key(' ') =>
         "Pause, or run again.",
     Help "help" Program Shown "help", Main Question: key('?'); Prompt Choice: Key(F(1)) =>
@@ -141,7 +141,7 @@ actions! {
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
-        "Inspect what is selected, list the cures of what is explained (`e`) with their prices, explain the chosen operation, type a value for the chosen setting, highlight the causal past in the Timeline, or copy the admin code in the join view.",
+        "Inspect what is selected, compare the run with the change chosen under `e`, explain the chosen operation, type a value for the chosen setting, highlight the causal past in the Timeline, or copy the admin code in the join view.",
     Filter "filter" Views Aside "filter", Main: key('/') =>
         "Show only the operations with these words: client:bob key:cart kind:read outcome:unknown stale.",
     Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>

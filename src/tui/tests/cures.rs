@@ -1,4 +1,4 @@
-//! The list that `Enter` opens in an explanation.
+//! The page of all changes, which the last entry of an explanation opens.
 
 use std::sync::Arc;
 
@@ -7,13 +7,12 @@ use crate::{
     scenario::Scenario,
     statistics::{CureEffect, CureRanking, Figure},
     terminal::theme::ASCII,
-    tui::ui::View,
 };
 
 /// Green is written, and read too early at the second replica. Waits for the figures of at least `seeds` seeds.
 fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
     let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
-    stage.keys("w|2re⏎");
+    stage.keys("w|2re▼▼▼▼⏎");
     for _ in 0..10_000 {
         if let Some(ranking) = stage
             .snapshot()
@@ -56,7 +55,7 @@ fn the_commands_of_the_user_are_played_under_a_thousand_seeds_and_enter_shows_th
         );
     }
     stage.keys("⏎");
-    assert_eq!(stage.ui.view, View::Replicas);
+    assert!(stage.snapshot().comparison.is_some());
     assert!(
         stage
             .text(200, 55)

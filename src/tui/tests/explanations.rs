@@ -1,9 +1,10 @@
-//! `e` explains the read that was just judged or told, and a long answer can be scrolled.
+//! `e` explains the latest anomaly, or the read that was just judged, and its panel fits the screen.
 
 use crate::{
     action::{Command, KeyOperation},
     base::{NodeId, Seed},
-    lab::LessonPrompt,
+    check::AnomalyKind,
+    lab::{LessonPrompt, StatusMessage, diagnosis::DiagnosisSubject},
     scenario::{Scenario, StepAction, lesson_names},
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
@@ -39,8 +40,8 @@ fn e_explains_the_stale_read_of_a_story_where_it_was() {
 }
 
 #[test]
-fn a_replica_that_the_user_picks_after_the_read_is_explained_instead() {
-    for keys in ["1e", "e1"] {
+fn a_replica_that_the_user_picks_while_the_panel_is_open_is_explained_instead() {
+    for keys in ["e1", "e►►►1"] {
         let mut stage = after_the_stale_read(1);
         stage.keys(keys);
         assert_eq!(
@@ -95,6 +96,15 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
             assert_eq!(*read.act, KeyOperation::Read, "{name}");
             stage.keys("e");
             let explanation = stage.snapshot().explanation.clone();
+            if let Some(DiagnosisSubject::Anomaly(anomaly)) = &explanation.subject
+                && anomaly.kind == AnomalyKind::LostWrite
+            {
+                // The loss is the reason for the answer.
+                assert_eq!(anomaly.key, read.key, "{name}");
+                stage.keys("e");
+                answers += 1;
+                continue;
+            }
             assert_eq!(explanation.read, Some(read.op), "{name}: {explanation:?}");
             assert_eq!(
                 read.contacts.last(),
@@ -111,4 +121,140 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
         }
     }
     assert!(answers >= 10, "only {answers} answers");
+}
+
+fn favorite_color(keys: &str) -> Stage {
+    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    stage.keys(keys);
+    stage
+}
+
+#[track_caller]
+fn assert_shows(stage: &mut Stage, texts: &[&str]) {
+    let screen = stage.text(80, 24);
+    for text in texts {
+        assert!(screen.contains(text), "{text}\n{screen}");
+    }
+}
+
+#[test]
+fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
+    let mut stage = favorite_color("w|2re");
+    assert_shows(
+        &mut stage,
+        &[
+            "Why did Ann read blue?",
+            "oslo acknowledged  green v2  and waited for no other replica.",
+            "Ann asked only lima, which still had  blue v1",
+            "2 s  ○  The copy is in flight, and will reach lima.",
+            "Reads and writes at QUORUM",
+            "each waits up to 4 s",
+            "Read your writes for Ann",
+            "a read waits 1 s",
+            "No help: hybrid logical clocks",
+        ],
+    );
+    let narrow = stage.text(40, 28);
+    for text in [
+        "Why did Ann read blue?",
+        "will reach lima",
+        "Its price: each waits",
+        "No help",
+    ] {
+        assert!(narrow.contains(text), "{text}\n{narrow}");
+    }
+    let second = stage.snapshot().explanation.preventions[1]
+        .description
+        .clone();
+    stage.keys("▼⏎");
+    let kind = stage
+        .snapshot()
+        .comparison
+        .as_ref()
+        .expect("a comparison")
+        .kind
+        .clone();
+    assert!(format!("{kind:?}").contains(&second), "{kind:?}");
+}
+
+#[test]
+fn a_lost_write_stops_the_clock_and_is_explained_however_fast_the_keys_come() {
+    let wait = "|".repeat(20);
+    let sessions = [
+        format!("2pw|3wPge{wait}"),
+        format!("|2p|w||3|w|||||P|g{wait}e"),
+        // Neither a later read nor another selection hides the loss.
+        format!("2pw|3wPg{wait}1re"),
+    ];
+    for keys in sessions {
+        let mut stage = favorite_color(&keys);
+        let snapshot = stage.snapshot();
+        assert!(
+            !snapshot.is_running() && snapshot.run_until.is_none(),
+            "{keys}"
+        );
+        assert_eq!(
+            snapshot.notification.message,
+            Some(StatusMessage::LostWrite),
+            "{keys}"
+        );
+        assert_shows(
+            &mut stage,
+            &[
+                "Why is Ann's green lost?",
+                "Ann wrote  green v2  at lima, timestamp",
+                "Ben wrote  red v3  at tokyo, timestamp",
+                "Last write wins keeps the later timestamp",
+                "Siblings",
+            ],
+        );
+        stage.keys("⎋ ||");
+        assert!(
+            stage.snapshot().is_running(),
+            "{keys}: the same loss stops the clock only once"
+        );
+    }
+}
+
+#[test]
+fn without_an_anomaly_the_selected_replica_is_explained() {
+    assert_shows(
+        &mut favorite_color("w| 3e"),
+        &["Why is tokyo behind?", "tokyo still has  blue v1"],
+    );
+    assert_shows(
+        &mut favorite_color("2pw|3w e"),
+        &[
+            "Why do the replicas disagree?",
+            "The later timestamp will win.",
+        ],
+    );
+    assert_shows(&mut favorite_color(" 2e"), &["lima is fresh"]);
+}
+
+#[test]
+fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
+    let mut stage = Stage::new(super::pictures::monitored());
+    stage.keys(&format!("pw{}P{}e", "|".repeat(10), "|".repeat(16)));
+    assert_shows(
+        &mut stage,
+        &["became the primary without", "The primary's log decides"],
+    );
+}
+
+#[test]
+fn every_row_of_long_details_can_be_read() {
+    let value = format!("{}end", "long-".repeat(40));
+    let mut stage = favorite_color(&format!(" W{value}⏎⏎"));
+    let mut seen = stage.text(60, 18);
+    let hidden = stage.ui.frame.hidden_detail_rows;
+    assert!(hidden > 0, "it fits:\n{seen}");
+    for _ in 0..hidden {
+        stage.keys("▼");
+        seen += &stage.text(60, 18);
+    }
+    for text in ["end", "timestamp", "[oslo 1]", "0 in, 2 out", "seed 1"] {
+        assert!(seen.contains(text), "{text}\n{seen}");
+    }
+    assert_eq!(stage.ui.selection.replica, NodeId(0));
 }

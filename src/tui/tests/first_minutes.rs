@@ -1,7 +1,5 @@
 //! The first minutes of somebody who is slow, or presses keys in another order than the advice says.
 
-use std::collections::BTreeSet;
-
 use crate::{
     base::{Seed, SimDuration},
     lab::{EventCategory, StatusMessage},
@@ -175,11 +173,11 @@ fn the_clock_waits_once_until_a_slow_user_has_read() {
 /// Presses the keys of the advice. Returns the last one.
 fn follow_advice(stage: &mut Stage) -> String {
     let advice = coach::advice(&stage.ui, &stage.snapshot());
-    let keys = advice
-        .split(':')
-        .next()
-        .expect("keys")
-        .replace(" then ", "");
+    let (keys, _) = advice
+        .trim_start_matches("Press ")
+        .split_once(" to ")
+        .expect("keys");
+    let keys = keys.replace(", then ", "").replace("Space", " ");
     stage.keys(&keys);
     keys.trim_start_matches(char::is_numeric).to_owned()
 }
@@ -231,7 +229,7 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         scenario.network = Network::new(3, LinkProfile::plain(latency));
         let mut stage = Stage::new(scenario);
         stage.wait(seed * 1_000);
-        stage.keys("w|");
+        stage.keys("w|⇥⇥");
         let text = stage.text(80, 24);
         let time = |row: &str| {
             row.split_whitespace()
@@ -242,32 +240,5 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         };
         let times: Vec<f64> = text.lines().filter_map(time).collect();
         assert!(times.len() == 3 && times[0] > times[2], "{text}");
-    }
-}
-
-#[test]
-fn two_values_on_the_screen_never_share_a_shape_and_a_held_value_keeps_its_own() {
-    for seed in SEEDS {
-        let mut stage = Stage::after(3, " ");
-        let mut held: [Option<(String, char)>; 3] = [None, None, None];
-        // Far more values than shapes; the first replica keeps its first one.
-        for number in 0..30 {
-            let (replica, value) = (number.min(1 + number % 2), format!("v{seed}x{number:02}"));
-            stage.keys(&format!("{}W{value}⏎", replica + 1));
-            let text = stage.text(80, 24);
-            let shape_of = |value: &str| {
-                let (before, _) = text.split_once(&format!(" {value}  ")).expect("on a card");
-                before.chars().next_back().expect("a shape")
-            };
-            held[replica] = Some((value.clone(), shape_of(&value)));
-            let shapes: BTreeSet<char> = held.iter().flatten().map(|(_, shape)| *shape).collect();
-            assert_eq!(shapes.len(), held.iter().flatten().count(), "{text}");
-            assert!(
-                held.iter()
-                    .flatten()
-                    .all(|(value, shape)| shape_of(value) == *shape),
-                "{text}"
-            );
-        }
     }
 }

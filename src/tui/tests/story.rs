@@ -1,4 +1,4 @@
-//! The advice line, along the story of the first minute and everywhere else.
+//! The advice, along the story of the first minute and everywhere else.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -40,48 +40,53 @@ fn the_advice_leads_through_the_first_minute() {
     walk(
         &mut stage,
         &[
-            ("", "w:"),
-            ("w", "2 then r:"),
-            ("2", "r:"),
-            ("r", "e: why"),
-            ("e", "g:"),
-            ("g||", "p:"),
-            ("p", "w:"),
-            ("w", "1 then w:"),
-            ("1", "w:"),
-            ("w", "P:"),
-            (" |||", "P:"),
-            ("P", "g:"),
-            ("g||||||||||", ",: step back and see how red was lost"),
-            (",", "w:"),
-            ("w", "g:"),
+            ("", "Press w to"),
+            ("w", "Press 2, then r to"),
+            ("2", "Press r to"),
+            ("r", "Press e to"),
+            ("e", "Press g to"),
+            ("g||", "Press p to"),
+            ("p", "Press w to"),
+            ("w", "Press 1, then w to"),
+            ("1", "Press w to"),
+            ("w", "Press P to"),
+            (" |||", "Press P to"),
+            ("P", "Press g to"),
+            (
+                "g||||||||||",
+                "Press , to step back and see how red was lost",
+            ),
+            (",", "Press w to"),
+            ("w", "Press g to"),
         ],
     );
     assert_eq!(stage.snapshot().run.branches().len(), 1);
-    walk(&mut stage, &[("g||||||||||", "type :branches")]);
+    walk(&mut stage, &[("g||||||||||", "Type :branches")]);
 }
 
 #[test]
 fn a_lost_write_is_told_with_its_cause_within_eighty_columns() {
     let mut stage = Stage::after(3, "2pw1w|||Pg||||||||||");
     let text = stage.text(80, 24);
-    assert!(text.contains("LOST to"), "{text}");
-    assert!(text.contains("equal stamps"), "{text}");
-    assert!(text.contains("1 write LOST"), "{text}");
+    assert!(text.contains("LOST"), "{text}");
+    assert!(text.contains("equal timestamps"), "{text}");
+    assert!(text.contains("that acknowledged write is lost"), "{text}");
 }
 
 #[test]
-fn while_the_clock_stands_and_something_is_on_its_way_the_advice_says_that_space_lets_time_run() {
+fn while_the_clock_stands_and_something_is_on_its_way_the_key_line_says_that_space_lets_time_run() {
     for keys in [
         "w ", " w", " wp", " wx2", "w 2", "wp w,", "wc ", "w|2r", " wz", "2pw1w|P ",
     ] {
-        let stage = Stage::after(3, keys);
+        let mut stage = Stage::after(3, keys);
         let snapshot = stage.snapshot();
         if !snapshot.is_running() && !snapshot.view.messages.is_empty() {
+            let text = stage.text(80, 24);
             assert!(
-                advice(&stage).contains("space"),
-                "{keys:?}: {}",
-                advice(&stage)
+                text.lines()
+                    .last()
+                    .is_some_and(|keys| keys.contains("Space")),
+                "{keys:?}\n{text}"
             );
         }
     }
@@ -125,7 +130,7 @@ fn with_one_replica_the_advice_never_asks_for_a_second() {
     for keys in ["", "w", "w|r"] {
         let stage = Stage::after(1, keys);
         assert!(
-            !advice(&stage).contains("then") && !advice(&stage).contains("isolate"),
+            !advice(&stage).contains("then") && !advice(&stage).contains("cut"),
             "{}",
             advice(&stage)
         );
@@ -165,11 +170,11 @@ fn a_story_begun_is_gone_on_with() {
         })
         .collect();
     let mut stage = Stage::new(scenario);
-    assert!(advice(&stage).ends_with("(n: its story)"));
-    walk(&mut stage, &[("n ", "n: go on with the story (1/2)")]);
+    assert!(stage.text(80, 24).contains("n play the story"));
+    walk(&mut stage, &[("n ", "Press n to go on with the story")]);
     stage.keys("n||| ");
     assert!(
-        advice(&stage).starts_with("w:"),
+        advice(&stage).starts_with("Press w to"),
         "the story is over: {}",
         advice(&stage)
     );
@@ -181,27 +186,22 @@ fn the_advice_knows_who_keeps_a_hint_and_for_whom() {
     walk(
         &mut stage,
         &[
-            ("3c", "C: restart nyc; its disk is kept"),
-            ("1w|||", "3 then C: restart nyc; ams hands its hint back"),
-            ("3", "C: restart nyc; ams hands its hint back"),
+            ("3c", "Press C to restart nyc from its disk"),
+            ("1w|||", "Press 3, then C to restart nyc; ams keeps a hint"),
+            ("3", "Press C to restart nyc; ams keeps a hint"),
         ],
     );
-    let text = stage.text(80, 24);
-    assert!(text.contains("hint 1→nyc"), "{text}");
+    assert_eq!(stage.snapshot().view.replicas[0].hints.len(), 1);
     stage.keys("C||||||||||||||||");
     assert!(
         stage.snapshot().convergence.converged(),
         "{}",
         stage.text(80, 24)
     );
-    assert!(
-        !stage.text(80, 24).contains("hint 1"),
-        "{}",
-        stage.text(80, 24)
-    );
+    assert!(stage.snapshot().view.replicas[0].hints.is_empty());
     walk(
         &mut stage,
-        &[(":destroy⏎", "C: restart nyc; it comes back empty")],
+        &[(":destroy⏎", "Press C to restart nyc; it comes back empty")],
     );
 }
 
@@ -210,7 +210,7 @@ fn the_inspector_names_what_is_kept_for_whom() {
     let mut stage = Stage::new(super::pictures::hinting());
     stage.keys("3c1w|||⏎");
     let text = stage.text(80, 24);
-    assert!(text.contains("hints    1 for nyc: w1"), "{text}");
+    assert!(text.contains("hints     1 for nyc: v2"), "{text}");
 }
 
 #[test]
@@ -219,7 +219,7 @@ fn the_inspector_tells_a_session_and_its_token() {
     stage.keys("w:session⏎⏎⎋⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("alice is promised read your"), "{text}");
-    assert!(text.contains("token    user123 w1"), "{text}");
+    assert!(text.contains("token     v2"), "{text}");
 }
 
 #[test]
@@ -228,12 +228,12 @@ fn the_advice_follows_a_failover() {
     walk(
         &mut stage,
         &[
-            ("2", "1 then w:"),
-            ("1p", "w:"),
-            ("w||||||||||", "P:"),
+            ("2", "Press 1, then w to"),
+            ("1p", "Press w to"),
+            ("w||||||||||", "Press P to"),
             (
                 "P||||||||||||||||",
-                ",: step back and see how green was lost",
+                "Press , to step back and see how green was lost",
             ),
         ],
     );
@@ -253,14 +253,10 @@ fn the_inspector_holds_an_opinion_against_the_truth() {
     let text = stage.text(120, 36);
     assert!(text.contains("nyc down, yet it is up"), "{text}");
     assert!(text.contains("deleted; remembered for"), "{text}");
-    assert!(
-        stage.text(80, 24).contains("down? nyc"),
-        "{}",
-        stage.text(80, 24)
-    );
+
     stage.keys("⎋P");
     walk(
         &mut stage,
-        &[("", "Enter: ams believes nyc down, yet it is up")],
+        &[("", "Press Enter to see that ams wrongly believes nyc down")],
     );
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     scenario::{Scenario, builtin_presets, builtin_text},
-    tui::registry::KeymapLayer,
+    tui::{caption::Caption, registry::KeymapLayer},
 };
 
 use super::stage::Stage;
@@ -11,26 +11,30 @@ const SIZES: [(u16, u16); 5] = [(40, 28), (60, 18), (80, 24), (120, 36), (200, 5
 /// More presses without getting on, and something waits in vain.
 const PATIENCE: usize = 60;
 
-/// What must stand on every picture whatever else is to be said: the name, the time, whether replicas agree.
+/// Checks what every frame has: the time, the key for help, and the whole caption unless a panel hides it.
 fn look(name: &str, stage: &mut Stage) {
     for (width, height) in SIZES {
         let text = stage.text(width, height);
-        let mut rows = text.lines();
-        let header = rows.next().unwrap_or_default();
-        let whole =
-            header.starts_with(" laggard ") && header.contains("  t=") && !header.contains("  …");
-        assert!(whole, "{name} at {width}x{height}\n{text}");
-        // A question may lie over everything else on a small terminal.
-        let agree = rows.any(|row| row.contains("≡ CONVERGED") || row.contains("≠ DIVERGED"));
+        let place = format!("{name} at {width}x{height}\n{text}");
+        let header = text.lines().next().unwrap_or_default();
         assert!(
-            agree || stage.ui.layer() != KeymapLayer::Main,
-            "{name} at {width}x{height}\n{text}"
+            header.ends_with('s') || header.ends_with("min") || header.ends_with(" h"),
+            "{place}"
         );
-        if stage.snapshot().view.settings.regions().is_some() {
+        assert!(text.ends_with("? help"), "{place}");
+        if text.contains("Replicas") {
+            let headline = Caption::new(&stage.ui, &stage.snapshot()).headline;
+            let mut words = headline
+                .lead
+                .split_whitespace()
+                .chain(headline.rest.split_whitespace());
             assert!(
-                !text.to_lowercase().contains("primar"),
-                "{name} at {width}x{height}\n{text}"
+                !headline.lead.is_empty() && words.all(|word| text.contains(word)),
+                "{place}"
             );
+        }
+        if stage.snapshot().view.settings.regions().is_some() {
+            assert!(!text.to_lowercase().contains("primar"), "{place}");
         }
     }
 }

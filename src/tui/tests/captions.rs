@@ -1,0 +1,451 @@
+//! What a caption claims is true, and it fits two rows: by laws over all presets and random keys.
+
+use std::collections::BTreeSet;
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::{
+    action::NodeStatus,
+    base::{NodeId, SimDuration},
+    check::{AnomalyKind, run_history::RunOperation},
+    lab::Snapshot,
+    scenario::{Scenario, builtin_presets},
+    sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, WriteWords},
+    tui::{
+        caption::Caption,
+        key_line::{KeyLine, MAX_KEYS},
+    },
+};
+
+use super::{
+    every,
+    stage::{Stage, favourite_colour},
+};
+
+/// The columns of a caption on a screen of 80.
+const WIDTH: u16 = 78;
+
+fn caption(stage: &Stage) -> String {
+    let lines = Caption::new(&stage.ui, &stage.snapshot()).lines(WIDTH);
+    lines
+        .iter()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join("\n")
+}
+
+fn favorite_color() -> Stage {
+    Stage::new(Scenario::find("favorite-color").expect("built in"))
+}
+
+#[test]
+fn the_caption_tells_the_first_minute() {
+    let mut stage = favorite_color();
+    let steps = [
+        (
+            "",
+            "All three replicas hold blue.\nPress w to write green at oslo.",
+        ),
+        (
+            "w|·",
+            "Ann saved green at oslo. Version 2 reaches lima in 1 s.\nPress 2, then r to read",
+        ),
+        (
+            "2r",
+            "Ann saved green and then read blue.\nlima is behind. Version 2 arrives there in 1 s.",
+        ),
+        (
+            "g|||",
+            "The replicas have converged: all three hold version 2.\nThat took 3 s. Press p to cut lima off",
+        ),
+        (
+            "p",
+            "A partition cuts lima off.\nNo message crosses it. Press w",
+        ),
+        (
+            "w",
+            "Ann saved red at lima. A partition blocks the copy for oslo.",
+        ),
+        ("|3w", "Ann wrote red at lima, and Ben wrote "),
+        ("P", "The partition has healed."),
+        (
+            "g||||||||||||||||",
+            "Ann saved red, and that acknowledged write is lost.\nNeither write had seen the other. The later timestamp won, by 1 s.",
+        ),
+        ("P", "× "),
+    ];
+    for (keys, expected) in steps {
+        stage.keys(keys);
+        assert!(
+            caption(&stage).starts_with(expected),
+            "after {keys:?}: {}",
+            caption(&stage)
+        );
+    }
+}
+
+#[test]
+fn the_answer_to_a_key_gives_way_to_newer_news() {
+    let mut stage = favorite_color();
+    stage.keys("w+");
+    assert!(
+        caption(&stage).starts_with("latency"),
+        "{}",
+        caption(&stage)
+    );
+    stage.keys("|||||·");
+    assert!(
+        caption(&stage).starts_with("The replicas have converged"),
+        "{}",
+        caption(&stage)
+    );
+}
+
+#[test]
+fn the_caption_of_a_busy_run_changes_once_a_second_and_no_loss_stops_its_clock() {
+    let preset = "title: Busy
+cluster: {replicas: [a, b, c], replication: {leaderless: {write: quorum, read: quorum}}}
+network: {latency: 200ms}
+data: {x: 0}
+workload: {rate: 50/s, reads: 50%}
+";
+    let mut stage = Stage::new(Scenario::from_text("busy", preset.as_bytes()).expect("valid"));
+    let mut captions = BTreeSet::new();
+    for _ in 0..100 {
+        stage.wait(50);
+        stage.frame();
+        captions.insert(caption(&stage));
+    }
+    assert!(stage.snapshot().is_running() && !stage.snapshot().lost_writes().is_empty());
+    assert!((4..=6).contains(&captions.len()), "{captions:#?}");
+}
+
+#[test]
+fn an_exported_caption_names_no_key() {
+    let stage = Stage::after(3, "w");
+    let exported = Caption::of_snapshot(&stage.snapshot(), stage.ui.styles());
+    assert!(exported.advice.is_none() && exported.headline.lead.contains("saved green"));
+}
+
+#[test]
+fn a_click_on_a_key_of_the_key_line_presses_it() {
+    let mut stage = Stage::new(favourite_colour(3));
+    let text = stage.text(80, 24);
+    let column = text
+        .lines()
+        .last()
+        .and_then(|keys| keys.find("w write"))
+        .expect("the key for writing");
+    let at = ratatui::layout::Position::new(u16::try_from(column).expect("a column"), 23);
+    assert_eq!(
+        stage.ui.frame.action_at(at),
+        Some(crate::tui::registry::Action::Write)
+    );
+}
+
+/// Checks claims against the state of the replicas and the history, and not against the ledger's records.
+struct Judge<'a>(&'a Snapshot);
+
+fn is_named(name: &str, short: &str) -> bool {
+    match short.strip_suffix('…') {
+        Some(beginning) => name.starts_with(beginning),
+        None => name == short,
+    }
+}
+
+impl Judge<'_> {
+    fn node(&self, name: &str) -> NodeId {
+        let mut nodes = self.0.node_ids();
+        nodes
+            .find(|node| is_named(self.0.replica_name(*node), name))
+            .expect("a replica")
+    }
+
+    fn operations_of(&self, client: &str) -> impl Iterator<Item = &RunOperation> {
+        let operations = self.0.operations.operations.iter().rev();
+        operations.filter(move |operation| is_named(&self.0.client_name(operation.client), client))
+    }
+
+    fn last_read(&self, client: &str) -> &RunOperation {
+        let reads = self
+            .operations_of(client)
+            .filter(|it| it.act.is_read() && it.returned.is_some());
+        reads.max_by_key(|read| read.returned).expect("a read")
+    }
+
+    fn write(&self, words: &WriteWords) -> &RunOperation {
+        let mut operations = self.operations_of(&words.client);
+        let write = operations.find(|operation| {
+            operation.accepted.as_ref().is_some_and(|accepted| {
+                accepted.version.value.to_string() == words.value
+                    && words
+                        .number
+                        .is_none_or(|number| number == accepted.version.number)
+            })
+        });
+        write.expect("a write")
+    }
+
+    fn is_acknowledged(&self, words: &WriteWords) -> bool {
+        self.write(words)
+            .answer
+            .as_ref()
+            .is_some_and(|answer| answer.is_ok())
+    }
+
+    fn holds(&self, node: NodeId, words: &WriteWords) -> bool {
+        let write = self.write(words);
+        self.0
+            .run
+            .simulation()
+            .held(node, write.key)
+            .contains(&write.versions()[0])
+    }
+
+    fn is_true_of_copy(&self, words: &WriteWords, laggard: &Laggard) -> bool {
+        let node = self.node(&laggard.replica);
+        let view = &self.0.view;
+        let mut messages = view.messages.iter().filter(|message| message.to == node);
+        match laggard.copy {
+            CopyState::CaughtUp(at) => at <= view.position.at,
+            CopyState::Overridden => true,
+            _ if self.holds(node, words) => false,
+            CopyState::InFlight(left) => {
+                self.0.is_up(node)
+                    && messages
+                        .any(|it| it.blocked_by.is_none() && it.arrives == view.position.at + left)
+            }
+            CopyState::BehindPartition => messages.any(|it| self.0.blocks(it.from, node)),
+            CopyState::ReceiverDown => self.0.replica(node).status == NodeStatus::Crashed,
+            CopyState::ReceiverFrozen => self.0.replica(node).status == NodeStatus::Frozen,
+            CopyState::HeldBack => !self.0.replica(node).held_back.is_empty(),
+            _ => true,
+        }
+    }
+
+    fn is_leader(&self, name: &str) -> bool {
+        self.0
+            .replica(self.node(name))
+            .role_label
+            .as_ref()
+            .is_some_and(|role| role.is_leader)
+    }
+
+    fn is_true(&self, news: &News) -> bool {
+        let snapshot = self.0;
+        match news {
+            News::Start { value, .. } => value.is_some() == snapshot.convergence.converged(),
+            News::Waiting { client, .. } => {
+                self.operations_of(client).any(|it| it.answer.is_none())
+            }
+            News::Saved { write, laggard, .. } => {
+                self.is_acknowledged(write)
+                    && laggard
+                        .as_ref()
+                        .is_none_or(|it| self.is_true_of_copy(write, it))
+            }
+            News::NotApplied { write, standby, .. } => {
+                let node = self.node(standby);
+                !self.holds(node, write)
+                    && snapshot
+                        .replica(node)
+                        .sql
+                        .as_ref()
+                        .is_some_and(|it| !it.hidden.is_empty())
+            }
+            News::Read { client, .. } => self.last_read(client).staleness.is_none(),
+            News::QuorumRead {
+                client,
+                answered,
+                overlap,
+                ..
+            } => {
+                let read = self.last_read(client);
+                read.staleness.is_none()
+                    && read.answered.len() == answered.len()
+                    && overlap.iter().all(|it| answered.contains(it))
+            }
+            News::StaleRead {
+                client,
+                missed,
+                relation,
+                laggard,
+                ..
+            } => {
+                let read = self.last_read(client);
+                let write = self.write(missed);
+                let was_saved = self.is_acknowledged(missed) && write.returned < Some(read.invoked);
+                let is_related = match relation {
+                    MissedWrite::Own => was_saved && write.client == read.client,
+                    MissedWrite::Acknowledged => was_saved,
+                    MissedWrite::ReadBefore => true,
+                };
+                is_related && self.is_true_of_copy(missed, laggard)
+            }
+            News::StaleReadOfUnknownWrite { client, .. } => {
+                self.last_read(client).staleness.is_some()
+            }
+            News::Failed { client, .. } => self
+                .operations_of(client)
+                .any(|it| it.answer.as_ref().is_some_and(|answer| !answer.is_ok())),
+            News::Lost {
+                write: Some(write),
+                cause,
+            } => {
+                let has_timestamps = snapshot
+                    .view
+                    .settings
+                    .conflict_resolution(self.write(write).key)
+                    .uses_timestamps();
+                let names_timestamps = matches!(
+                    cause,
+                    LossCause::LaterTimestamp { .. } | LossCause::ClockSkew(_)
+                );
+                self.is_acknowledged(write)
+                    && snapshot.node_ids().all(|node| !self.holds(node, write))
+                    && (has_timestamps || !names_timestamps)
+            }
+            News::Conflict { first, second, .. } => {
+                let is_held_alone = |one, other| {
+                    snapshot
+                        .node_ids()
+                        .any(|node| self.holds(node, one) && !self.holds(node, other))
+                };
+                is_held_alone(first, second) && is_held_alone(second, first)
+            }
+            News::GuaranteeBroken { guarantee, .. } => snapshot
+                .run
+                .ledger()
+                .anomalies()
+                .of(AnomalyKind::Broken(*guarantee))
+                .is_some(),
+            News::Converged { contents, took, .. } => {
+                let simulation = snapshot.run.simulation();
+                let states: Vec<_> = simulation
+                    .owners(snapshot.focus)
+                    .map(|node| simulation.held(node, snapshot.focus))
+                    .collect();
+                let has_contents = match contents {
+                    Contents::Version(number) => states[0].versions()[0].number == *number,
+                    Contents::Siblings(count) => states[0].versions().len() == *count,
+                    Contents::Value(_) => true,
+                };
+                has_contents
+                    && *took > SimDuration::ZERO
+                    && states.iter().all(|state| *state == states[0])
+            }
+            News::Promoted { replica, .. } => self.is_leader(replica),
+            News::TwoLeaders { first, second, .. } => {
+                self.is_leader(first) && self.is_leader(second)
+            }
+            News::Fault { replica, fault } => {
+                snapshot.replica(self.node(replica)).status == fault.info().status_after
+            }
+            News::Isolated(replica) => {
+                let node = self.node(replica);
+                snapshot
+                    .node_ids()
+                    .all(|other| other == node || snapshot.blocks(other, node))
+            }
+            News::LinkCut(from, to) | News::OneWayCut { from, to, .. } => {
+                snapshot.blocks(self.node(from), self.node(to))
+            }
+            News::Partitioned => !snapshot.view.partitions.is_empty(),
+            News::Healed { remaining, .. } => *remaining == snapshot.view.partitions.len(),
+            News::Lost { write: None, .. } => !snapshot.lost_writes().is_empty(),
+            News::Busy { totals, .. } => totals.stale_reads <= snapshot.tally.stale_reads,
+        }
+    }
+}
+
+/// Checks the present caption. Returns the kind of its news.
+fn check(stage: &Stage, place: &str) -> String {
+    let snapshot = stage.snapshot();
+    let news = snapshot.news();
+    let headline = news.headline();
+    assert!(Judge(&snapshot).is_true(&news), "{place}: {news:?}");
+    for row in [&headline.lead, &headline.rest] {
+        assert!(row.width() <= usize::from(WIDTH), "{place}: {row}");
+    }
+    assert!(
+        KeyLine::new(&stage.ui, &snapshot).hints.len() <= MAX_KEYS,
+        "{place}"
+    );
+    if let Some(cause) = snapshot.cause() {
+        assert!((1..=3).contains(&cause.steps.len()), "{place}: {cause:?}");
+    }
+    let kind = format!("{news:?}");
+    kind.split(|letter: char| !letter.is_alphabetic())
+        .next()
+        .unwrap_or_default()
+        .to_owned()
+}
+
+#[test]
+fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
+    const KEYS: [&str; 24] = [
+        "1", "2", "3", "w", "w", "w", "1w", "3w", "r", "r", "2r", "p", "P", "P", "c", "C", "z",
+        "Z", "|", "|||", "||||||", "i", "a", ",",
+    ];
+    let mut kinds = BTreeSet::new();
+    let rounds = if every(2) == 1 { 10 } else { 1 };
+    for (index, (name, _)) in (0_u64..).zip(builtin_presets()) {
+        for round in 0..rounds {
+            let mut stage = Stage::new(Scenario::find(name).expect("built in"));
+            let mut random = index * 1_000 + round;
+            let mut pressed = String::new();
+            for _ in 0..60 {
+                random = random
+                    .wrapping_mul(6_364_136_223_846_793_005)
+                    .wrapping_add(1_442_695_040_888_963_407);
+                let keys = KEYS[usize::try_from(random >> 40).expect("24 bits") % KEYS.len()];
+                // An anomaly or a step back has stopped the clock.
+                let resume = if keys.starts_with('|') && !stage.snapshot().is_running() {
+                    " "
+                } else {
+                    ""
+                };
+                let keys = format!("{resume}{keys}");
+                stage.keys(&keys);
+                pressed += &keys;
+                kinds.insert(check(&stage, &format!("{name} after {pressed:?}")));
+            }
+            stage.keys("e");
+            check(&stage, &format!("{name} after {pressed:?} and e"));
+        }
+    }
+    for kind in [
+        "Saved",
+        "StaleRead",
+        "QuorumRead",
+        "Lost",
+        "Conflict",
+        "Converged",
+        "Failed",
+        "NotApplied",
+        "Promoted",
+    ] {
+        assert!(kinds.contains(kind), "no {kind} in {kinds:?}");
+    }
+}
+
+#[test]
+fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
+    for (name, _) in builtin_presets() {
+        let mut stage = Stage::new(Scenario::find(name).expect("built in"));
+        for press in 0..200 {
+            let script = stage.snapshot().script.clone();
+            if script.next == script.steps {
+                break;
+            }
+            stage.obey(vec![crate::tui::ui::Effect::Request(
+                crate::lab::LaboratoryRequest::NextStep,
+            )]);
+            stage.wait(500);
+            check(
+                &stage,
+                &format!("{name} at step {}, press {press}", script.next),
+            );
+        }
+    }
+}
