@@ -67,7 +67,7 @@ impl Snapshot {
         ];
         let copy = self.copy_state(written_version(write)?, stale.replica);
         // A replica that caught up before the answer explains nothing.
-        if !matches!(copy, CopyState::CaughtUp(at) if at < anomaly.at.at) {
+        if !matches!(copy, CopyState::CaughtUp(Some(at)) if at < anomaly.at.at) {
             let replica = self.short_replica_name(stale.replica);
             steps.push(CauseStep::copy(
                 self.run.position().at,

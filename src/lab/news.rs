@@ -14,7 +14,7 @@ use crate::{
     },
     net::PartitionShape,
     protocol::sql::ProcessState,
-    sentences::{Contents, CopyState, Laggard, LossCause, News, Totals, outcome_text},
+    sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, Totals, outcome_text},
     sim::OperationOutcome,
 };
 
@@ -336,7 +336,10 @@ impl Snapshot {
         };
         let copy = match self.copy_state(version, stale.replica) {
             // The replica had the write, so the answer came from elsewhere or had left before.
-            CopyState::CaughtUp(at) if at < answered_at && answered.is_empty() => {
+            CopyState::CaughtUp(Some(at)) if at < answered_at && answered.is_empty() => {
+                if relation == MissedWrite::ReadBefore {
+                    return None;
+                }
                 return Some(News::StaleReadOfUnknownWrite {
                     client,
                     value,

@@ -139,18 +139,21 @@ impl Snapshot {
         let is_missing = story
             .staleness
             .is_some_and(|stale| stale.missing.contains(&version.id));
-        let reflected = ledger
-            .record(version.key, version.id)
-            .and_then(|record| record.reflected(node));
-        match (reflected, simulation.status(node)) {
-            (Some(_), _) if is_missing => CopyState::Overridden,
-            (Some(at), _) => CopyState::CaughtUp(at),
-            (None, NodeStatus::Crashed) => CopyState::ReceiverDown,
-            (None, NodeStatus::Frozen) => CopyState::ReceiverFrozen,
-            (None, NodeStatus::Up) if simulation.hiding(version).any(|other| other == node) => {
+        let rule = simulation.settings().conflict_resolution(version.key);
+        if simulation.held(node, version.key).reflects(version, rule) {
+            if is_missing {
+                return CopyState::Overridden;
+            }
+            let record = ledger.record(version.key, version.id);
+            return CopyState::CaughtUp(record.and_then(|record| record.reflected(node)));
+        }
+        match simulation.status(node) {
+            NodeStatus::Crashed => CopyState::ReceiverDown,
+            NodeStatus::Frozen => CopyState::ReceiverFrozen,
+            NodeStatus::Up if simulation.hiding(version).any(|other| other == node) => {
                 CopyState::NotApplied
             }
-            (None, NodeStatus::Up) => {
+            NodeStatus::Up => {
                 let trace = story.traces.iter().find(|trace| trace.write == version.id);
                 trace.map_or(CopyState::Missing, |trace| self.traced_copy_state(trace))
             }

@@ -211,7 +211,7 @@ impl CauseStep {
                 Self::plain(Some(now + left), StepKind::Future, sentence)
             }
             CopyState::CaughtUp(at) => {
-                Self::plain(Some(at), StepKind::Past, format!("{replica} caught up."))
+                Self::plain(at, StepKind::Past, format!("{replica} caught up."))
             }
             CopyState::Dropped(_, at) => {
                 Self::plain(Some(at), StepKind::Past, state.text(write, replica))
@@ -347,7 +347,7 @@ pub fn change_list(opening: &str, changes: &[&PresetChange], width: usize) -> St
     let list = |count: usize| format!("{opening}: {}", list_text(names.iter(), count));
     let mut lists = (1..=names.len()).rev().map(list);
     let fitting = lists.find(|list| list.width() <= width);
-    fitting.unwrap_or_else(|| clip(&list(1), width, "…"))
+    fitting.unwrap_or_else(|| clip(&format!("{opening}: {}", names.join(", ")), width, "…"))
 }
 
 /// Returns the name of a change as an entry of a list. The name of a real setting keeps its case.

@@ -85,8 +85,8 @@ pub enum CopyState {
     HeldBack,
     /// It has arrived, and the conflict rule prefers the replica's own value.
     Overridden,
-    /// The replica has not missed it since this time.
-    CaughtUp(SimTime),
+    /// The replica no longer misses it; since this time, if the run remembers that.
+    CaughtUp(Option<SimTime>),
     /// The replica lacks it, and no more is known.
     Missing,
 }

@@ -1,10 +1,10 @@
 //! Breaks styled text into lines. Unlike `Paragraph`, it tells how many lines there are before
 //! they are drawn, and it never breaks a chip.
 
-use ratatui::text::{Line, Span};
-use unicode_width::UnicodeWidthStr;
+use std::mem;
 
-use crate::terminal::paint::wrap;
+use ratatui::text::{Line, Span};
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// Returns the spans with a space between them, in lines of at most `width` columns. A span with a
 /// background is a chip.
@@ -41,11 +41,18 @@ fn words(span: &Span<'_>, width: u16) -> Vec<String> {
     }
     let mut words = Vec::new();
     for word in span.content.split_whitespace() {
-        if word.width() > usize::from(width) {
-            words.extend(wrap(word, width));
-        } else {
-            words.push(word.to_owned());
+        let mut part = String::new();
+        let mut part_width = 0;
+        for letter in word.chars() {
+            let letter_width = letter.width().unwrap_or(0);
+            if part_width + letter_width > usize::from(width) && !part.is_empty() {
+                words.push(mem::take(&mut part));
+                part_width = 0;
+            }
+            part.push(letter);
+            part_width += letter_width;
         }
+        words.push(part);
     }
     words
 }

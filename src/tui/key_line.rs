@@ -11,7 +11,7 @@ use ratatui::{
 };
 
 use crate::{
-    lab::{GoalAttempt, GoalProgress, Snapshot},
+    lab::{GoalAttempt, GoalProgress, LessonPrompt, Snapshot},
     sentences::News,
     terminal::{
         paint::cells,
@@ -29,14 +29,15 @@ pub(crate) const MAX_KEYS: usize = 5;
 /// The columns between two keys.
 const GAP: u16 = 3;
 /// A narrower screen has shorter labels.
-const NARROW_WIDTH: u16 = 60;
+const NARROW_WIDTH: u16 = 58;
+const COMPARE: &str = "compare side by side";
 
 /// A key and what it does now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct KeyHint {
     pub(crate) key: String,
     pub(crate) label: &'static str,
-    /// What a click does. `None` for a pair of arrows.
+    /// What a click does. `None` if the hint stands for several keys.
     pub(crate) action: Option<Action>,
 }
 
@@ -61,7 +62,7 @@ impl Hints {
         }
     }
 
-    fn add_arrows(&mut self, key: &str, label: &'static str) {
+    fn add_group(&mut self, key: &str, label: &'static str) {
         self.hints.push(KeyHint {
             key: key.to_owned(),
             label,
@@ -124,7 +125,13 @@ impl<'a> KeyLine<'a> {
         match layer {
             KeymapLayer::Main | KeymapLayer::Operations => add_main_keys(&mut hints, ui, snapshot),
             KeymapLayer::Question => {
-                hints.add(Action::Answer(0), "answer");
+                match &snapshot.script.said {
+                    Some(LessonPrompt::Question { choices, .. }) if !choices.is_empty() => {
+                        let last = &choices[choices.len() - 1].letter;
+                        hints.add_group(&format!("{}-{last}", choices[0].letter), "answer");
+                    }
+                    _ => hints.add(Action::Answer(0), "answer"),
+                }
                 hints.add(Action::Reveal, "reveal");
                 hints.add(Action::MoreHands, "one more hand");
                 hints.add(Action::VoteAgain, "vote again");
@@ -135,7 +142,7 @@ impl<'a> KeyLine<'a> {
                 hints.add(Action::OpenPreset, "open a preset");
             }
             KeymapLayer::Choice | KeymapLayer::Help => {
-                hints.add_arrows("↑↓", "choose");
+                hints.add_group("↑↓", "choose");
                 hints.add(Action::Accept, "accept");
                 hints.add(Action::Close, "close");
             }
@@ -153,20 +160,22 @@ impl<'a> KeyLine<'a> {
         }
     }
 
-    fn line(&self, hint: &KeyHint) -> Line<'static> {
+    fn line(&self, hint: &KeyHint, screen_width: u16) -> Line<'static> {
         let key = self.styles.span(&hint.key, ColourRole::Accent);
         if hint.label.is_empty() {
             return Line::from(key);
         }
+        let is_shortened = hint.label == COMPARE && screen_width < NARROW_WIDTH;
+        let label = if is_shortened { "compare" } else { hint.label };
         Line::from(vec![
             key,
             Span::raw(" "),
-            self.styles.span(hint.label, ColourRole::Dim),
+            self.styles.span(label, ColourRole::Dim),
         ])
     }
 
     fn render_hint(&self, hint: &KeyHint, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        self.line(hint).render(area, buffer);
+        self.line(hint, buffer.area.width).render(area, buffer);
         frame.hints.extend(hint.action.map(|action| (area, action)));
     }
 }
@@ -175,7 +184,8 @@ impl StatefulWidget for &KeyLine<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let width = |hint: &KeyHint| cells(self.line(hint).width());
+        let screen_width = buffer.area.width;
+        let width = |hint: &KeyHint| cells(self.line(hint, screen_width).width());
         let help_width = self.help.as_ref().map_or(0, width);
         let [mut rest, help_area] = Layout::horizontal([Fill(1), Length(help_width)])
             .spacing(2)
@@ -219,15 +229,15 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     match ui.side_panel {
         SidePanel::Explanation => add_explanation_keys(hints, ui, snapshot),
         SidePanel::Inspector => {
-            hints.add_arrows("←→", "another replica");
+            hints.add_group("←→", "another replica");
             hints.add_all(
                 &[Action::Close, Action::Explain, Action::PauseOrRun],
                 snapshot,
             );
         }
         SidePanel::Settings => {
-            hints.add_arrows("↑↓", "choose");
-            hints.add_arrows("←→", "change");
+            hints.add_group("↑↓", "choose");
+            hints.add_group("←→", "change");
             if ui.settings.pending.is_some() {
                 hints.add(Action::Inspect, "restart");
             } else if ui.settings.chosen.can_be_typed() {
@@ -248,23 +258,15 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         hints.add_usual(Action::PauseOrRun, snapshot);
     }
     if explanation.choice_count() > 1 {
-        hints.add_arrows("↑↓", "choose");
+        hints.add_group("↑↓", "choose");
     }
     if ui.explanation.chosen < explanation.preventions.len() {
-        let is_narrow = ui.frame.size.width < NARROW_WIDTH;
-        hints.add(
-            Action::Inspect,
-            if is_narrow {
-                "compare"
-            } else {
-                "compare side by side"
-            },
-        );
+        hints.add(Action::Inspect, COMPARE);
     } else if explanation.choice_count() > 0 {
         hints.add(Action::Inspect, "list them");
     }
     hints.add(Action::Close, "close");
-    hints.add_arrows("←→", "a replica");
+    hints.add_group("←→", "a replica");
 }
 
 fn add_story_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
@@ -302,12 +304,12 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     match ui.view {
         View::Replicas => add_replica_keys(hints, ui, snapshot),
         View::Timeline => {
-            hints.add_arrows("←→", "choose an event");
+            hints.add_group("←→", "choose an event");
             hints.add(Action::Inspect, "go there");
             hints.add_all(&[Action::Explain, Action::PauseOrRun], snapshot);
         }
         View::Events | View::Operations => {
-            hints.add_arrows("↑↓", "choose");
+            hints.add_group("↑↓", "choose");
             hints.add(Action::Inspect, "go there");
             hints.add_all(&[Action::Explain, Action::Filter], snapshot);
         }

@@ -121,6 +121,43 @@ workload: {rate: 50/s, reads: 50%}
 }
 
 #[test]
+fn a_standby_that_has_received_a_write_is_told_from_one_that_has_applied_it() {
+    let mut stage = Stage::new(Scenario::find("postgres-saved-profile").expect("built in"));
+    stage.keys("1w");
+    stage.wait(30);
+    stage.frame();
+    assert_eq!(
+        check(&stage, "a standby"),
+        "NotApplied",
+        "{}",
+        caption(&stage)
+    );
+}
+
+#[test]
+fn two_primaries_are_split_brain_only_once_both_have_taken_a_write() {
+    let mut stage = Stage::new(super::pictures::monitored());
+    stage.keys("p||||||||||");
+    assert!(
+        caption(&stage).contains("If both take writes"),
+        "{}",
+        caption(&stage)
+    );
+    stage.keys("w2w");
+    assert_eq!(
+        check(&stage, "two primaries"),
+        "TwoLeaders",
+        "{}",
+        caption(&stage)
+    );
+    assert!(
+        caption(&stage).contains("This is split brain."),
+        "{}",
+        caption(&stage)
+    );
+}
+
+#[test]
 fn an_exported_caption_names_no_key() {
     let stage = Stage::after(3, "w");
     let exported = Caption::of_snapshot(&stage.snapshot(), stage.ui.styles());
@@ -207,7 +244,7 @@ impl Judge<'_> {
         let view = &self.0.view;
         let mut messages = view.messages.iter().filter(|message| message.to == node);
         match laggard.copy {
-            CopyState::CaughtUp(at) => at <= view.position.at,
+            CopyState::CaughtUp(at) => at <= Some(view.position.at),
             CopyState::Overridden => true,
             _ if self.holds(node, words) => false,
             CopyState::InFlight(left) => {
@@ -422,7 +459,6 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
         "Conflict",
         "Converged",
         "Failed",
-        "NotApplied",
         "Promoted",
     ] {
         assert!(kinds.contains(kind), "no {kind} in {kinds:?}");

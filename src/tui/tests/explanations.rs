@@ -157,7 +157,8 @@ fn a_stale_read_is_explained_in_three_steps_with_what_would_have_helped() {
     let narrow = stage.text(40, 28);
     for text in [
         "Why did Ann read blue?",
-        "will reach lima",
+        "The copy is in flight",
+        "Enter compare",
         "Its price: each waits",
         "No help",
     ] {

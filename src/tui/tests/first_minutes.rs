@@ -232,9 +232,9 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         stage.keys("w|⇥⇥");
         let text = stage.text(80, 24);
         let time = |row: &str| {
-            row.split_whitespace()
+            row.trim_start_matches([' ', '►'])
+                .split_whitespace()
                 .next()?
-                .strip_suffix('s')?
                 .parse::<f64>()
                 .ok()
         };

@@ -54,7 +54,7 @@ fn the_advice_leads_through_the_first_minute() {
             ("P", "Press g to"),
             (
                 "g||||||||||",
-                "Press , to step back and see how red was lost",
+                "Press , to step back and see how lilac was lost",
             ),
             (",", "Press w to"),
             ("w", "Press g to"),

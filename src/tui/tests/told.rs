@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use ratatui::layout::Rect;
-
 use crate::{
     lab::{LessonPrompt, Snapshot},
     scenario::Scenario,
@@ -104,11 +102,11 @@ fn what_is_written_at_a_replica_is_written_by_who_stands_there() {
     assert_eq!(writers, [0, 1], "{}", stage.text(80, 24));
     // Lima has nobody: the last one goes on. Whoever is chosen by hand stays until another replica is picked.
     stage.keys("2");
-    assert_eq!(shown(&stage), "user123.color, friend at lima");
+    assert_eq!(shown(&stage), "color, ben at lima");
     stage.keys("1i");
-    assert_eq!(shown(&stage), "user123.color, friend at oslo");
+    assert_eq!(shown(&stage), "color, ben at oslo");
     stage.keys("31");
-    assert_eq!(shown(&stage), "user123.color, user123 at oslo");
+    assert_eq!(shown(&stage), "color, ann at oslo");
 }
 
 /// The text of a replica's card on the projector.
@@ -135,55 +133,58 @@ fn assert_card(stage: &mut Stage, name: &str, words: &[&str]) {
     }
 }
 
-#[test]
-fn a_card_tells_who_asked_there_and_what_came_back() {
-    let mut stage = preset("quorum");
-    tell_until(&mut stage, "Two of three are enough");
-    assert_card(&mut stage, "ams", &["alice: OK, 2 of 3"]);
-    assert_card(&mut stage, "lon", &["bob: 150"]);
-    tell_until(&mut stage, "What does she get?");
-    stage.keys("⎋n|");
-    assert_card(&mut stage, "nyc", &["carol waits, 1 of 2"]);
-    stage.keys("|||");
-    assert_card(&mut stage, "nyc", &["carol: no answer, 1/2"]);
-    tell_until(&mut stage, "Unavailable");
-    assert_card(&mut stage, "ams", &["alice: refused, 1 of 2"]);
+#[track_caller]
+fn assert_shows(stage: &mut Stage, words: &[&str]) {
+    let text = stage.text(80, 24);
+    for words in words {
+        assert!(text.contains(words), "{words:?}\n{text}");
+    }
 }
 
 #[test]
-fn a_write_that_nobody_was_told_to_have_succeeded_does_not_look_accepted() {
+fn the_picture_tells_who_asked_and_what_came_back() {
+    let mut stage = preset("quorum");
+    tell_until(&mut stage, "Two of three are enough");
+    assert_shows(
+        &mut stage,
+        &["Alice wrote  150  OK", "2 confirmed", "Bob read  150"],
+    );
+    tell_until(&mut stage, "What does she get?");
+    stage.keys("⎋n|");
+    assert_shows(&mut stage, &["Carol", "1 of 2"]);
+    stage.keys("|||");
+    assert_shows(&mut stage, &["Carol", "TIMEOUT"]);
+    tell_until(&mut stage, "Unavailable");
+    assert_shows(&mut stage, &["Alice", "UNAVAILABLE"]);
+}
+
+#[test]
+fn a_write_that_was_not_acknowledged_does_not_look_accepted() {
     let mut stage = preset("split-brain");
     tell_until(&mut stage, "gives up");
-    assert_card(
-        &mut stage,
-        "nyc",
-        &["bob: no answer", "w5 unconfirmed", "w5?"],
-    );
+    assert_shows(&mut stage, &["bob  TIMEOUT", "alice  OK"]);
+    stage.keys("⏎");
+    assert_shows(&mut stage, &["Details of nyc", "unconfirmed"]);
+    stage.keys("1");
     assert!(
-        !card(&mut stage, "ams").contains("unconfirmed"),
+        !stage.text(80, 24).contains("unconfirmed"),
         "Alice has her ticket"
     );
 }
 
 #[test]
-fn both_sides_that_wrote_are_in_conflict_on_cards_in_the_hero_and_in_the_log() {
+fn both_sides_that_wrote_are_in_conflict_on_the_cards_and_in_the_events() {
     let mut stage = preset("cart");
     tell_until(&mut stage, "Bob's cannot know");
     for name in ["ams", "lon", "nyc"] {
-        assert_card(&mut stage, name, &["IN CONFLICT"]);
+        assert_card(&mut stage, name, &["conflict"]);
     }
-    let text = stage.text(80, 24);
-    assert!(
-        text.lines()
-            .any(|line| line.contains("DIVERGED") && line.contains("IN CONFLICT")),
-        "{text}"
-    );
-    let logged = |event: &crate::lab::EventLine| event.text.ends_with("IN CONFLICT with w1");
-    assert!(stage.snapshot().events.iter().any(logged), "{text}");
+    let logged = |event: &crate::lab::EventLine| event.text.ends_with("IN CONFLICT with v2");
+    assert!(stage.snapshot().events.iter().any(logged));
     while stage.snapshot().script.next < stage.snapshot().script.steps {
         tell(&mut stage);
     }
-    assert_card(&mut stage, "ams", &["fresh"]);
+    assert!(!card(&mut stage, "ams").contains("conflict"));
 }
 
 /// What comes next in the story, by its number from 0.
@@ -215,7 +216,7 @@ fn after_a_step_back_the_story_tells_what_belongs_there() {
         stage.text(80, 24)
     );
     assert!(snapshot.run.branches().is_empty(), "it is the same story");
-    tell_until(&mut stage, "What color do they see?");
+    tell_until(&mut stage, "Which color does he see?");
 }
 
 /// What was true in the preset's own run need not be after somebody has done something else in between.
@@ -276,12 +277,14 @@ fn undoing_what_the_story_did_takes_the_story_back() {
 }
 
 #[test]
-fn cards_stay_where_they_are_when_a_story_begins_to_speak_and_ends() {
+fn cards_stay_in_their_columns_when_a_story_begins_to_speak_and_ends() {
     for name in ["favorite-color", "quorum", "cart"] {
         let mut stage = preset(name);
         let cards = |stage: &mut Stage| {
             stage.text(80, 24);
-            stage.ui.frame.cards.clone()
+            let cards = stage.ui.frame.cards.iter();
+            // A question, a fork or a bracket takes rows from the cards.
+            cards.map(|card| (card.x, card.width)).collect::<Vec<_>>()
         };
         let before = cards(&mut stage);
         let partition = |stage: &Stage| !stage.snapshot().view.partitions.is_empty();
@@ -297,28 +300,18 @@ fn cards_stay_where_they_are_when_a_story_begins_to_speak_and_ends() {
 }
 
 #[test]
-fn two_messages_on_one_link_are_both_seen_and_one_between_cards_above_each_other_moves() {
-    let mut stage = Stage::after(3, "w");
+fn a_message_moves_and_two_messages_on_one_link_are_both_seen() {
+    let mut stage = Stage::after(2, "w");
     let mut places = std::collections::BTreeSet::new();
     for _ in 0..18 {
         stage.wait(100);
         stage.frame();
-        let buffer = stage.buffer(80, 24);
-        let (ams, nyc) = (stage.ui.frame.cards[0], stage.ui.frame.cards[2]);
-        assert!(ams.x == nyc.x && nyc.y > ams.y, "one above the other");
-        let street = Rect {
-            y: ams.bottom(),
-            height: nyc.y - ams.bottom(),
-            ..ams
-        };
-        places.extend(text_of(&buffer, street).find("w1▾"));
+        let text = stage.text(80, 24);
+        places.extend(text.lines().find_map(|row| row.find("v2 ►")));
     }
     assert!(places.len() > 4, "{places:?}\n{}", stage.text(80, 24));
-    let mut stage = Stage::after(3, "w");
-    stage.keys("w");
-    stage.frame();
-    let text = stage.text(80, 24);
-    assert!(text.contains("w1▸") && text.contains("w2▸"), "{text}");
+    let mut stage = Stage::after(2, "ww·");
+    assert_shows(&mut stage, &["v2", "v3"]);
 }
 
 #[test]
