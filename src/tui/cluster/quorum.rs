@@ -51,6 +51,13 @@ impl<'a> Quorums<'a> {
         if !both.any(|operation| operation.required > 1) {
             return Self::default();
         }
+        // The line of the bracketed write would hide a later read that was refused.
+        if quorums
+            .read
+            .is_some_and(|read| read.answer.is_some() && read.answered.is_empty())
+        {
+            return Self::default();
+        }
         quorums.write.take_if(|write| write.answered.is_empty());
         quorums.read.take_if(|read| read.answered.is_empty());
         // Brackets explain an answer only as long as the cards show what led to it.

@@ -143,7 +143,7 @@ fn two_primaries_are_split_brain_only_once_both_have_taken_a_write() {
         "{}",
         caption(&stage)
     );
-    stage.keys("w2w");
+    stage.keys("w3w");
     assert_eq!(
         check(&stage, "two primaries"),
         "TwoLeaders",

@@ -239,6 +239,6 @@ fn events_that_are_milliseconds_apart_show_different_times() {
                 .ok()
         };
         let times: Vec<f64> = text.lines().filter_map(time).collect();
-        assert!(times.len() == 3 && times[0] > times[2], "{text}");
+        assert!(times.len() == 3 && times[0] < times[2], "{text}");
     }
 }

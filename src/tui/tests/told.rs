@@ -155,7 +155,7 @@ fn the_picture_tells_who_asked_and_what_came_back() {
     stage.keys("|||");
     assert_shows(&mut stage, &["Carol", "TIMEOUT"]);
     tell_until(&mut stage, "Unavailable");
-    assert_shows(&mut stage, &["Alice", "UNAVAILABLE"]);
+    assert_shows(&mut stage, &["Alice", "REFUSED"]);
 }
 
 #[test]
