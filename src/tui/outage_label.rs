@@ -1,12 +1,9 @@
-//! Colour and words for a replica that is not up.
+//! Words for a replica that is not up.
 
-use crate::{
-    action::NodeStatus, protocol::sql::ProcessState, sim::ReplicaView, terminal::theme::ColourRole,
-};
+use crate::{action::NodeStatus, protocol::sql::ProcessState, sim::ReplicaView};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct OutageLabel {
-    pub(super) role: ColourRole,
     /// For a sentence.
     pub(super) word: &'static str,
     /// In capitals.
@@ -17,12 +14,7 @@ impl OutageLabel {
     /// `None` for a replica that is up.
     pub(super) fn of(status: NodeStatus) -> Option<Self> {
         let (word, large) = status.labels();
-        let role = if status.queues_messages() {
-            ColourRole::Halted
-        } else {
-            ColourRole::Crashed
-        };
-        (status != NodeStatus::Up).then_some(Self { role, word, large })
+        (status != NodeStatus::Up).then_some(Self { word, large })
     }
 
     /// Also for a SQL server whose host is up, and whose database does not answer.
@@ -34,11 +26,7 @@ impl OutageLabel {
                 ProcessState::Stopping(_) => ("stopping", "STOPPING"),
                 ProcessState::Stopped | ProcessState::Killed => ("database down", "DB DOWN"),
             };
-            Some(Self {
-                role: ColourRole::Crashed,
-                word,
-                large,
-            })
+            Some(Self { word, large })
         })
     }
 }

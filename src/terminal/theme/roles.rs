@@ -4,7 +4,7 @@ use ratatui::style::{Color, Modifier, Style};
 
 use crate::base::choices;
 
-use super::colour::{BackgroundKind, ColourByDepth, ColourDepth, Hue, Rgb, value_style};
+use super::colour::{ColourByDepth, ColourDepth, Rgb};
 
 choices! {
     /// The four themes.
@@ -15,7 +15,7 @@ choices! {
         Dark "dark",
         /// For a light background.
         Light "light",
-        /// Black on bright blocks, readable on any background; nothing is dimmed.
+        /// For a dark background; nothing is dimmed.
         HighContrast "high-contrast",
         /// No colour: bold, reverse, underline, glyphs and words.
         Mono "mono",
@@ -38,73 +38,25 @@ impl ThemeKind {
     }
 }
 
-/// `/// Meaning` above `ColourRole hue, [modifiers, kept without colours], "mark" "mark in ASCII";`. The mark tells a role
-/// from its opposite without colour; a space for roles that need none.
-macro_rules! roles {
-    ($(#[doc = $doc:literal] $role:ident $hue:expr, [$($modifier:ident)*], $mark:literal $ascii:literal;)*) => {
-        /// What a piece of the screen means.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum ColourRole { $(#[doc = $doc] $role,)* }
-
-        impl ColourRole {
-            #[cfg(test)]
-            pub(super) const ALL: [Self; [$($mark),*].len()] = [$(Self::$role),*];
-
-            fn hue_and_modifier(self) -> (Option<Hue>, Modifier) {
-                match self { $(Self::$role => ($hue, Modifier::empty() $(.union(Modifier::$modifier))*),)* }
-            }
-
-            /// In Unicode and in ASCII.
-            pub(super) fn marks(self) -> [&'static str; 2] {
-                match self { $(Self::$role => [$mark, $ascii],)* }
-            }
-        }
-    };
-}
-
-roles! {
+/// What a piece of the screen means. Backgrounds in colour belong to values, and have no role.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ColourRole {
     /// Ordinary text.
-    Text None, [], " " " ";
+    Text,
     /// Secondary text.
-    Dim None, [DIM], " " " ";
+    Dim,
     /// Headings.
-    Title None, [BOLD], " " " ";
-    /// Frames.
-    Border None, [DIM], " " " ";
+    Title,
+    /// Wires and rules.
+    Border,
     /// The selected entry.
-    Selected None, [BOLD REVERSED], "▸" ">";
-    /// Whatever went wrong: a stale read, a lost write, a fault, a refusal.
-    Trouble None, [BOLD], "!" "!";
+    Selected,
     /// A grey background: the current tab, a button, a highlighted row.
-    Raised None, [], " " " ";
-    /// A replica with the latest value.
-    Fresh Some(Hue::Green), [], "▮" "=";
-    /// A replica that lags behind.
-    Stale Some(Hue::Orange), [BOLD], "▯" "~";
-    /// A replica that works.
-    Up None, [], "○" ".";
-    /// A replica that crashed.
-    Crashed Some(Hue::Vermilion), [REVERSED], "✖" "X";
-    /// A frozen or paused replica, a held message.
-    Halted Some(Hue::Sky), [UNDERLINED], "‖" "z";
-    /// A network partition.
-    Partition Some(Hue::Vermilion), [], "▒" ":";
-    /// A message under way.
-    Message Some(Hue::Sky), [], "▸" ">";
-    /// An answer under way.
-    Ack Some(Hue::Green), [DIM], "◂" "<";
-    /// A dropped message.
-    Lost Some(Hue::Vermilion), [BOLD], "✕" "x";
-    /// All replicas agree.
-    Converged Some(Hue::Green), [BOLD], "≡" "=";
-    /// Replicas disagree.
-    Diverged Some(Hue::Vermilion), [BOLD REVERSED], "≠" "%";
+    Raised,
     /// Keys, and the mark of the selection.
-    Accent Some(Hue::Sky), [BOLD], " " " ";
-    /// What to try next.
-    Advice Some(Hue::Pink), [ITALIC], "›" ">";
-    /// A refusal or an error.
-    Error Some(Hue::Vermilion), [BOLD UNDERLINED], "!" "!";
+    Accent,
+    /// Whatever went wrong: a stale read, a lost write, a fault, a refusal.
+    Trouble,
 }
 
 /// The colour of a role on a dark and on a light terminal.
@@ -178,6 +130,8 @@ impl Theme {
         let bold = Style::new().add_modifier(Modifier::BOLD);
         match role {
             ColourRole::Text => Style::new(),
+            // A title on a rule must not take the colour of the rule.
+            ColourRole::Title if self.has_fills() => bold.fg(Color::Reset),
             ColourRole::Title => bold,
             ColourRole::Selected => bold.add_modifier(Modifier::REVERSED),
             ColourRole::Dim => self.muted(&SECONDARY_TEXT),
@@ -195,7 +149,6 @@ impl Theme {
                 ..Style::new()
             },
             ColourRole::Raised => Style::new().add_modifier(Modifier::REVERSED),
-            _ => self.old_style(role),
         }
     }
 
@@ -223,26 +176,6 @@ impl Theme {
         } else {
             self.colour(colour.dark)
         }
-    }
-
-    fn old_style(self, role: ColourRole) -> Style {
-        let (hue, modifier) = role.hue_and_modifier();
-        let modifier = if self.kind == ThemeKind::HighContrast {
-            modifier - Modifier::DIM
-        } else {
-            modifier
-        };
-        let style = hue.map_or_else(Style::new, |hue| {
-            self.apply_colour(hue.colour_on(self.background()), modifier)
-        });
-        style.add_modifier(modifier)
-    }
-
-    /// The colour of a value. [`value_style`] and [`Glyphs::shape`](super::Glyphs::shape) give its shape.
-    pub fn value(&self, text: &str) -> Style {
-        let colour = value_style(text).colour_on(self.background());
-        self.apply_colour(colour, Modifier::empty())
-            .add_modifier(Modifier::BOLD)
     }
 
     /// A cell of two pixels, which are black and white in every theme so that cameras can read them. Without colours it uses
@@ -278,33 +211,10 @@ impl Theme {
         )
     }
 
-    fn background(self) -> BackgroundKind {
-        match self.kind {
-            ThemeKind::Dark | ThemeKind::Mono => BackgroundKind::Dark,
-            ThemeKind::Light => BackgroundKind::Light,
-            ThemeKind::HighContrast => BackgroundKind::Block,
-        }
-    }
-
     /// `None` where there are no colours.
     fn colour(self, colour: ColourByDepth) -> Option<Color> {
         colour
             .at(self.depth)
             .filter(|_| self.kind != ThemeKind::Mono)
-    }
-
-    fn apply_colour(self, ink: ColourByDepth, modifier: Modifier) -> Style {
-        let (ink, black) = (self.colour(ink), self.colour(ColourByDepth::BLACK));
-        let (fg, bg) = match self.background() {
-            BackgroundKind::Dark | BackgroundKind::Light => (ink, None),
-            // The terminal reverses the two: black on the bright colour again.
-            BackgroundKind::Block if modifier.contains(Modifier::REVERSED) => (ink, black),
-            BackgroundKind::Block => (black, ink),
-        };
-        Style {
-            fg,
-            bg,
-            ..Style::new()
-        }
     }
 }

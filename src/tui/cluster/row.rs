@@ -382,7 +382,18 @@ impl<'a> CardRow<'a> {
         let columns: Vec<u16> = chosen
             .filter_map(|line| anchor_of(anchors, line.node))
             .collect();
-        let label = styles.span(" load balancer ", ColourRole::Raised);
+        let text = match lines
+            .iter()
+            .filter(|line| line.is_balanced)
+            .max_by_key(|line| line.operation)
+        {
+            Some(last) => format!(
+                " load balancer → {} ",
+                self.scene.snapshot.replica_name(last.node)
+            ),
+            None => " load balancer ".to_owned(),
+        };
+        let label = styles.span(text, ColourRole::Raised);
         let start = canvas.centred_on(centre, label.width());
         for x in columns {
             let corners = [(centre, row.y), (x, row.y), (x, row.y + 1)].map(Position::from);

@@ -106,14 +106,13 @@ impl StatefulWidget for CuresPage<'_> {
             .saturating_sub(table.width() + 1)
             .min(widest_name)
             .max(MIN_NAME_WIDTH / 2);
-        let plus_minus = |text: &str| text.replace('±', styles.glyphs.plus_minus);
         let row = |name: &str, figures: &str, role: ColourRole| {
             let name = clip(name, name_width, "…");
             let padding = " ".repeat(name_width.saturating_sub(name.width()));
-            Line::from(styles.span(format!(" {name}{padding}{}", plus_minus(figures)), role))
+            Line::from(styles.span(format!(" {name}{padding}{figures}"), role))
         };
         let notes = flow(
-            &[styles.span(plus_minus(&table.notes.join(" ")), ColourRole::Dim)],
+            &[styles.span(table.notes.join(" "), ColourRole::Dim)],
             area.width,
         );
         let filter = format!("/ {}", self.list.filter);
