@@ -5,16 +5,15 @@
 //! terminal::screen ◀── draw ◀── Snapshot ◀──────────────────────────────────────────┘
 //!
 //! app      the laboratory in the event loop
-//! act      what each action does       draw      one picture
-//! views    a file or folder for each, above what they share: cluster, panels, coach, operations
+//! act      what each action does       draw      divides one frame among the widgets
+//! widgets  cluster, ribbons, caption, header, panels, event_list, operations, metrics
 //! ui       the state of the screen     registry  the actions with their keys
 //! ```
 //!
-//! Each row imports only from the rows below. The state of a view (`views/*/state`) lies below `ui`.
+//! Each row imports only from the rows below. `views` has the state and the keys of each tab.
 
 mod act;
 pub mod app;
-
 mod caption;
 mod cluster;
 mod coach;
