@@ -43,6 +43,10 @@ use super::{
 };
 use state::{RunUntil, ScriptAdvance};
 
+/// A run remembers 1,000 operations, and 256 neighbours are judged together. So with this many new
+/// ones, none of their neighbours is forgotten yet.
+const MAX_UNJUDGED_OPERATIONS: u64 = 512;
+
 /// A message for the user, if the screen does not show the result itself; or the reason of a failure.
 pub type RequestResult = Result<Option<StatusMessage>, StatusMessage>;
 
@@ -141,11 +145,7 @@ impl Laboratory {
         }
         let instant = Snapshot::of(&self.timeline, self.focus, &mut self.cache);
         let run = &instant.run;
-        // The judge must see new operations before the run forgets them. It has seen those of the past.
-        if !run.is_in_past() {
-            self.judge
-                .follow((run.history(), run.generation()), run.simulation());
-        }
+        self.update_judge(run);
         Snapshot {
             focus_changes: self.focus_changes,
             explained: self.diagnoses.explained,
@@ -173,6 +173,23 @@ impl Laboratory {
             luck_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),
             ..instant
         }
+    }
+
+    /// Shows the judge the new operations before the run forgets them. It has seen those of the past.
+    ///
+    /// Judging costs more than all the rest of a frame, so a running clock does it rarely. A reader of
+    /// the verdicts judges the newest operations itself.
+    fn update_judge(&mut self, run: &Timeline) {
+        let operations = &run.history().operations;
+        let count = operations.forgotten() + operations.len() as u64;
+        let can_wait =
+            self.is_running() && count.abs_diff(self.judged_operations) < MAX_UNJUDGED_OPERATIONS;
+        if run.is_in_past() || can_wait {
+            return;
+        }
+        self.judge
+            .follow((run.history(), run.generation()), run.simulation());
+        self.judged_operations = count;
     }
 
     pub fn timeline(&self) -> &Timeline {

@@ -193,6 +193,19 @@ mod tests {
     }
 
     #[test]
+    fn a_frame_names_each_style_once() {
+        let mut screen = RecordedScreen::new(20, 3);
+        screen.draw(|buffer| {
+            for (index, cell) in buffer.content.iter_mut().enumerate() {
+                cell.set_bg(Color::Rgb(10, 20, 30 + index as u8 % 2));
+            }
+            None
+        });
+        let sent = String::from_utf8_lossy(&screen.sent);
+        assert_eq!(sent.matches("48;2;10;20;").count(), 2, "{sent:?}");
+    }
+
+    #[test]
     fn a_repaint_writes_everything_without_asking_the_terminal() {
         let mut screen = RecordedScreen::new(20, 3);
         screen.draw(write("blue"));

@@ -78,7 +78,7 @@ fn a_command_that_makes_no_sense_any_more_is_told_and_its_journal_stays() {
     pty.wait_text("crashed");
     save("cork, ams, oslo");
     pty.wait("the same crash", |terminal| {
-        shows(terminal, &["oslo", "cork crashed"])
+        shows(terminal, &["oslo", "cork has crashed"])
     });
     assert_eq!(journals(&folder), 1);
     save("rome, ams, oslo");
@@ -86,7 +86,7 @@ fn a_command_that_makes_no_sense_any_more_is_told_and_its_journal_stays() {
         shows(terminal, &["rome", "your crash", "cork"])
     });
     pty.send("1c");
-    pty.wait_text("rome crashed");
+    pty.wait_text("rome has crashed");
     assert_eq!(
         String::from_utf8_lossy(pty.look().raw())
             .matches("note: ")

@@ -146,6 +146,8 @@ pub struct Laboratory {
     pub(super) survey: Option<LuckSurvey>,
     pub(super) notification: Notification,
     pub(super) judge: ConsistencyChecker,
+    /// The number of operations that the run had when the judge last saw it.
+    pub(super) judged_operations: u64,
     /// For this session and for the next one that is loaded.
     pub(super) first_stale_read: StaleReadAction,
     /// The same, until the first stale read has come.
@@ -197,6 +199,7 @@ impl Laboratory {
             survey: None,
             notification: Notification::default(),
             judge: ConsistencyChecker::default(),
+            judged_operations: 0,
             first_stale_read: start.first_stale_read,
             stale_read_awaited: start.first_stale_read,
             seen_losses: 0,

@@ -38,8 +38,26 @@ const MODIFIERS: [(Modifier, u8); 9] = [
     (Modifier::CROSSED_OUT, 9),
 ];
 
-/// Writes cells with their columns and rows. The terminal must have its default style.
-pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = (u16, u16, &'a Cell)>) {
+impl AnsiStyle {
+    fn of(cell: &Cell) -> Self {
+        Self {
+            foreground: cell.fg,
+            background: cell.bg,
+            modifier: visible_modifier(cell.modifier),
+        }
+    }
+}
+
+/// A cell with its column and its row.
+type PlacedCell<'a> = (u16, u16, &'a Cell);
+
+/// Writes cells, which come row by row. The terminal must have its default style.
+pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = PlacedCell<'a>>) {
+    let mut cells: Vec<PlacedCell<'a>> = cells.collect();
+    // A wide character covers its neighbour, so there the order of writing matters.
+    if cells.iter().all(|(_, _, cell)| cell.symbol().width() == 1) {
+        cells = group_by_style(cells);
+    }
     let mut style = PLAIN;
     let mut cursor: Option<(u16, u16)> = None;
     for (x, y, cell) in cells {
@@ -48,11 +66,7 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = (u16, u16
             Some((_, row)) if row == y => write_sequence(out, &[x + 1], b'G'),
             _ => write_sequence(out, &[y + 1, x + 1], b'H'),
         }
-        let next = AnsiStyle {
-            foreground: cell.fg,
-            background: cell.bg,
-            modifier: visible_modifier(cell.modifier),
-        };
+        let next = AnsiStyle::of(cell);
         write_style_change(out, style, next);
         style = next;
         let symbol = cell.symbol();
@@ -60,6 +74,20 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = (u16, u16
         cursor = Some((x + u16::try_from(symbol.width()).unwrap_or(1), y));
     }
     write_style_change(out, style, PLAIN);
+}
+
+/// Puts the cells of each style together, so that a frame names each style once. A change of two
+/// true colours takes up to 38 bytes, and a move of the cursor only about 8.
+fn group_by_style(cells: Vec<PlacedCell<'_>>) -> Vec<PlacedCell<'_>> {
+    let mut groups = vec![(PLAIN, Vec::new())];
+    for run in cells.chunk_by(|left, right| AnsiStyle::of(left.2) == AnsiStyle::of(right.2)) {
+        let style = AnsiStyle::of(run[0].2);
+        match groups.iter_mut().find(|(other, _)| *other == style) {
+            Some((_, group)) => group.extend_from_slice(run),
+            None => groups.push((style, run.to_vec())),
+        }
+    }
+    groups.into_iter().flat_map(|(_, group)| group).collect()
 }
 
 /// Changes from one style to another in one sequence.
