@@ -37,7 +37,7 @@ impl SessionResumer {
         let last_session = folder.and_then(|folder| folder.last_session(None));
         if let Some(EndedSession { title, .. }) = &last_session {
             let key = registry::main_key(Action::Resume);
-            let offer = format!("{key} resumes the last session");
+            let offer = format!("{key} brings back the last session");
             ui.status.show(match &ui.status.line {
                 Some(before) => format!("{offer}; {before}"),
                 None => format!("{offer} ({title})"),

@@ -188,7 +188,7 @@ fn no_terminal_gets_the_admin_code_and_a_private_file_has_it() {
         pty.wait("the start", |terminal| {
             terminal
                 .text()
-                .contains(if keys.is_empty() { last } else { "t=" })
+                .contains(if keys.is_empty() { last } else { "? help" })
         });
         pty.send(keys);
         pty.wait_text(last);

@@ -100,10 +100,11 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
         // The hand presses keys that the screen answers, and keys that the kill interrupts.
         pty.send(format!("W\x15hand{round}\r"));
         if round % 4 == 0 {
-            let is_stored =
-                |line: &str| line.contains("CONVERGED") && line.contains(&format!("hand{round}"));
+            let value = format!("hand{round}");
             pty.wait("the write by hand", |terminal| {
-                terminal.text().lines().any(is_stored)
+                let text = terminal.text();
+                text.lines()
+                    .any(|line| line.contains(&value) && line.contains("OK"))
             });
             // The next request comes after the acknowledgement, which takes a millisecond more.
             request(&address, "GET /kv/x", "", "").expect("an answer");
@@ -125,7 +126,7 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
             );
         }
         pty.send(" ");
-        pty.wait_text("RUN");
+        pty.wait_text("running");
     }
 }
 

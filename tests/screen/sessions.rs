@@ -29,7 +29,7 @@ fn journals(folder: &Path) -> Vec<PathBuf> {
 /// Three replicas, stopped at the start: green at the first, the second isolated, a new key at the third.
 fn improvise(pty: &mut Pty) {
     pty.send(" wp");
-    pty.wait_text("isolated");
+    pty.wait_text("PARTITION");
     pty.send("3W");
     pty.send("dotted key=line\r");
     pty.wait_text("dotted");
@@ -43,7 +43,7 @@ fn ended(pty: &mut Pty) {
 }
 
 #[test]
-fn s_saves_a_preset_that_does_it_all_again_and_writes_over_nothing() {
+fn save_writes_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     let folder = folder("saved-session");
     let mut pty = start(at_home(&folder, &[]), 80, 24);
     improvise(&mut pty);
@@ -80,7 +80,7 @@ fn s_saves_a_preset_that_does_it_all_again_and_writes_over_nothing() {
     );
     pty.wait_text("this saved session");
     pty.send("\x1b[F");
-    pty.wait_text("▲ green");
+    pty.wait_text("version 2");
     ended(&mut pty);
 }
 
@@ -91,7 +91,7 @@ fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     pty.send(":resume\r");
     pty.wait_text("nothing to resume");
     pty.send(" w");
-    pty.wait_text("▲ green");
+    pty.wait_text("version 2");
     let mut beside = start(at_home(&folder, &[]), 80, 24);
     beside.send(":resume\r");
     beside.wait_text("nothing to resume");
@@ -104,9 +104,9 @@ fn the_last_session_is_offered_and_resumed_after_a_kill_a_quit_and_ctrl_c() {
     .expect("a file");
     for keys in ["q", "W\x03", "q"] {
         let mut pty = start(at_home(&folder, &["quorum"]), 80, 24);
-        pty.wait_text("U resumes the last session");
+        pty.wait_text(":resume brings back the last session");
         pty.send(":resume\r");
-        pty.wait_text("▲ green");
+        pty.wait_text("version 2");
         pty.send(keys);
         pty.wait_exit();
     }
@@ -121,12 +121,12 @@ fn without_a_place_for_state_nothing_is_lost_but_the_journal() {
     pty.send(" w");
     pty.wait_text("a kill would lose this session");
     pty.send("r");
-    pty.wait_text("read");
+    pty.wait_text("Ann read");
     ended(&mut pty);
     let mut command = with(&[]);
     command.cwd(&folder);
     let mut pty = start(command, 80, 24);
     pty.send(" w");
-    pty.wait_text("▲ green");
+    pty.wait_text("version 2");
     ended(&mut pty);
 }

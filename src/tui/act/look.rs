@@ -9,15 +9,21 @@ use crate::{
         picture::visible_text,
         registry::{self, Action},
         ui::{
-            Effect, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind, SidePanel, Toggle,
-            Ui, View, action_entries, glossary_entries,
+            Effect, FilterList, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
+            SidePanel, Toggle, Ui, View, action_entries, glossary_entries,
         },
     },
 };
 
 impl Ui {
     pub(crate) fn open_list(&mut self, kind: ListKind, entries: Vec<ListEntry>) -> Vec<Effect> {
-        self.open_overlay(Overlay::list(kind, entries))
+        let mut list = FilterList::new(entries);
+        list.covers_question = match &self.overlay {
+            Overlay::Question => true,
+            Overlay::Choice(_, below) => below.covers_question,
+            Overlay::None | Overlay::Prompt(_) => false,
+        };
+        self.open_overlay(Overlay::Choice(kind, list))
     }
 
     /// Keys and the glossary. In a lesson the glossary comes first.
@@ -80,7 +86,7 @@ impl Ui {
                 self.view = View::Replicas;
                 return self.back_to_question();
             }
-            Overlay::Choice(ListKind::Help | ListKind::Palette, _) => {
+            Overlay::Choice(_, list) if list.covers_question => {
                 return self.back_to_question();
             }
             // Phones go on voting.

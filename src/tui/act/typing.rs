@@ -143,12 +143,13 @@ impl Ui {
     fn choose(&mut self, kind: ListKind, list: FilterList, snapshot: &Snapshot) -> ActionResult {
         let request = |request| vec![Effect::Request(request)];
         let choice = list.selected_choice();
+        let covers_question = list.covers_question;
         if choice.keeps_list_open() {
             self.overlay = Overlay::Choice(kind, list);
         }
         Ok(match choice {
             ListChoice::Action(action) => {
-                if matches!(kind, ListKind::Help | ListKind::Palette) {
+                if covers_question {
                     self.back_to_question();
                 }
                 vec![Effect::Action(action)]

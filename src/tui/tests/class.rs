@@ -312,7 +312,7 @@ fn who_is_taken_out_is_the_chosen_one_and_no_name_is_left_where_names_are_hidden
         vec![join],
         CommandSource::Program,
     ))]);
-    stage.keys(":join⏎");
+    stage.keys(":join⏎⇥⇥");
     let text = stage.text(120, 36);
     assert!(
         text.contains("@1 joined: at"),
@@ -363,9 +363,10 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
         vec![join],
         CommandSource::Program,
     ))]);
-    stage.keys(":join⏎");
+    stage.keys(":join⏎⇥⇥");
     let text = stage.text(120, 36);
     assert!(text.contains("@11 joined: at"), "{text}");
+    stage.keys("⎋");
     let client = ClientId::at(stage.snapshot().view.clients.len() - 1);
     let read = ClientOperation {
         client,
@@ -381,7 +382,7 @@ fn a_name_that_is_shorter_than_its_number_is_hidden_by_that_number_all_the_same(
     ))]);
     let text = stage.text(120, 36);
     assert!(
-        text.contains("═ @11: ") || text.contains("─ @11: "),
-        "on its card: {text}"
+        text.contains("@11 asks") || text.contains("@11 read"),
+        "above its card: {text}"
     );
 }

@@ -84,20 +84,21 @@ fn it_does_not_come_however_long_one_waits_and_the_screen_says_why() {
     );
     stage.keys("2 e");
     let text = stage.text(80, 24);
-    assert!(text.contains("the user holds the copy"), "{text}");
+    assert!(text.contains("You hold the copy for lon back"), "{text}");
     assert!(text.contains("deliver the message"), "{text}");
     let text = Stage::text(&mut held(), 80, 24);
-    assert!(text.contains("▲w1‖"), "it stands: {text}");
+    assert!(text.contains("green v2 ► ┃"), "it stands: {text}");
 }
 
 #[test]
-fn what_comes_next_is_said_only_of_what_moves() {
+fn no_arrival_is_promised_for_it() {
     let mut stage = held();
-    let text = stage.text(80, 24);
-    assert!(text.contains("next: w1 → nyc in"), "{text}");
-    stage.keys("||||||");
-    let text = stage.text(80, 24);
-    assert!(text.contains("next: w1 → lon, held by hand"), "{text}");
+    for keys in ["", "||||||"] {
+        stage.keys(keys);
+        let text = stage.text(80, 24);
+        assert!(text.contains("You hold the copy for lon back"), "{text}");
+        assert!(!text.contains("reaches lon"), "{text}");
+    }
     stage.keys("g");
     assert!(
         stage.status().contains("deliver the message"),
@@ -141,19 +142,17 @@ fn held_twice_is_refused_and_a_copy_comes_while_the_original_stays() {
 }
 
 #[test]
-fn its_line_ends_where_it_was_taken_and_undo_lets_it_go_on() {
-    let mut stage = held();
-    stage.keys("||||⇥");
-    let text = stage.text(80, 24);
-    assert!(text.contains('‖'), "{text}");
-    let at = |text: &str| {
-        let row = text
-            .lines()
-            .find(|line| line.contains('‖') && !line.contains("laggard"));
-        row.and_then(|line| line.chars().position(|c| c == '‖'))
+fn its_chip_stays_where_it_was_taken_and_undo_lets_it_go_on() {
+    let column = |stage: &mut Stage| {
+        let text = stage.text(80, 24);
+        let column = text.lines().find_map(|line| line.find("green v2 ► ┃"));
+        column.unwrap_or_else(|| panic!("no held chip:\n{text}"))
     };
+    let mut stage = held();
+    stage.keys("||||");
+    let before = column(&mut stage);
     stage.keys("||");
-    assert_eq!(at(&text), at(&stage.text(80, 24)), "it grows no more");
+    assert_eq!(column(&mut stage), before);
     let mut stage = held();
     stage.keys("u||||");
     assert_eq!(value(&stage, 1), "green");
@@ -166,7 +165,7 @@ fn the_advice_is_to_let_it_go() {
     assert!(
         stage
             .text(80, 24)
-            .contains("d: deliver the message that you hold")
+            .contains("Press d to deliver the message that you hold")
     );
 }
 

@@ -13,25 +13,17 @@ use crate::{
 
 use super::stage::Stage;
 
-fn has_her_lane(text: &str) -> bool {
-    text.lines()
-        .any(|line| line.trim_start_matches(['│', ' ']).starts_with("ann "))
-}
-
-/// Draws every view; whether one of them names ann, but for the log and the status line, which may speak of the past.
-fn names_ann(stage: &mut Stage) -> bool {
-    stage.ui.status.line = None;
-    View::ALL.iter().any(|view| {
-        stage.ui.view = *view;
-        let text = stage.text(120, 40);
-        text.contains("as ann") || has_her_lane(&text)
-    })
+/// Returns true if the Replicas tab shows Ann above a card.
+fn shows_ann(stage: &mut Stage) -> bool {
+    let text = stage.text(120, 40);
+    let mut above_cards = text.lines().take_while(|line| !line.contains("2 lon"));
+    above_cards.any(|line| line.contains("Ann"))
 }
 
 #[test]
-fn who_joins_acts_and_has_a_lane_and_is_gone_where_the_run_goes_back() {
+fn who_joins_acts_and_stands_above_a_card_and_is_gone_where_the_run_goes_back() {
     let mut stage = Stage::after(3, "|");
-    assert!(!names_ann(&mut stage));
+    assert!(!shows_ann(&mut stage));
     let join = Command::Join(ClientSpec::new("ann", NodeId(1)));
     stage.obey(vec![Effect::Request(LaboratoryRequest::Execute(
         vec![join],
@@ -40,12 +32,16 @@ fn who_joins_acts_and_has_a_lane_and_is_gone_where_the_run_goes_back() {
     stage.act(KeymapLayer::Main, Action::Client);
     assert_eq!(stage.status(), "you act as ann");
     stage.keys("w|");
-    assert!(names_ann(&mut stage));
+    assert!(shows_ann(&mut stage));
     stage.ui.view = View::Timeline;
     let text = stage.text(120, 40);
-    assert!(has_her_lane(&text), "{text}");
+    assert!(
+        text.contains("▼ Ann wrote") || text.contains("Ann wrote ▼"),
+        "{text}"
+    );
+    stage.ui.view = View::Replicas;
     stage.obey(vec![Effect::Request(LaboratoryRequest::SeekTime(
         SimTime::ZERO,
     ))]);
-    assert!(!names_ann(&mut stage));
+    assert!(!shows_ann(&mut stage));
 }

@@ -254,7 +254,7 @@ fn y_copies_what_is_chosen() {
         ("2:copy⏎", "the line of lon", "2 lon"),
         ("w|2re:copy⏎", "the explanation of lon", "lon is STALE"),
         ("w|⏎:copy⏎", "all about ams", "green"),
-        ("w|⇥⇥:copy⏎", "the topmost event", "green"),
+        ("w|⇥⇥:copy⏎", "the chosen event", "green"),
         ("w|⇥⇥⇥:copy⏎", "the chosen operation", "green"),
         (
             "?Partition the link\u{19}",

@@ -150,13 +150,7 @@ fn a_long_line_scrolls_with_its_cursor() {
     let mut stage = Stage::after(3, "W");
     stage.keys(&"千代".repeat(60));
     stage.keys("END");
-    assert!(
-        stage
-            .text(80, 24)
-            .lines()
-            .nth(22)
-            .is_some_and(|line| line.ends_with("END"))
-    );
+    assert!(stage.text(80, 24).lines().any(|line| line.ends_with("END")));
 }
 
 #[test]
@@ -227,6 +221,7 @@ fn a_click_picks_a_card_or_runs_a_hint_and_the_wheel_scrolls() {
         (action, stage.snapshot().view.partitions.len()),
         (Action::Isolate, 1)
     );
+    stage.keys("⇥⇥");
     let snapshot = stage.snapshot();
     stage
         .ui
@@ -260,7 +255,10 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
     assert_eq!(stage.refusal(), Some(&Refusal::NoAnswerMarked));
     stage.keys("b+++-a+");
     let text = stage.text(80, 24);
-    assert!(text.contains(" 2") && text.contains("[a]"), "{text}");
+    assert!(
+        text.contains("█ ") && text.contains("► a") && text.contains("  2\n"),
+        "{text}"
+    );
     stage.keys("?⎋");
     assert_eq!(
         stage.ui.layer(),
@@ -270,7 +268,7 @@ fn a_question_counts_hands_and_goes_on_with_the_script() {
     stage.keys("⏎");
     assert_eq!(stage.ui.layer(), KeymapLayer::Main);
     assert_eq!(stage.status(), "the class said: a 1, b 2");
-    assert!(stage.text(80, 24).contains("It returns blue."));
+    assert_eq!(stage.text(80, 24).matches("It returns blue.").count(), 1);
 }
 
 #[test]

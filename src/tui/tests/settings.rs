@@ -34,7 +34,7 @@ fn six_settings_come_first_and_the_cards_stay_in_sight() {
         let mut rest = text.as_str();
         for word in [
             "oslo",
-            "blue",
+            "tokyo",
             "Settings",
             "Replicas",
             "Copies (N)",

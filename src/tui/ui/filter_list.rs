@@ -14,6 +14,8 @@ pub(crate) struct FilterList {
     pub(crate) selected: usize,
     /// True once the user has typed or moved. Until then help shows its first page.
     pub(crate) is_touched: bool,
+    /// True if the list was opened over a question, which comes back when the list closes.
+    pub(crate) covers_question: bool,
 }
 
 impl FilterList {
@@ -27,6 +29,7 @@ impl FilterList {
             filter: String::new(),
             selected,
             is_touched: false,
+            covers_question: false,
         }
     }
 
