@@ -61,7 +61,7 @@ scenes!(
             lead("\x0f", &["Presets: Enter opens"]),
             hides(Choice, "close", "Esc", &["Presets: Enter opens"]),
             lead("\x0fcomments", &["► comments"]),
-            shows(Choice, "accept", "Enter", &["The answer"]),
+            shows(Choice, "accept", "Enter", &["The answer", "running"]),
         ],
     },
     keys_of_help = Scene {

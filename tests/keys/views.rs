@@ -32,7 +32,7 @@ scenes!(
             close("⎋", &["Copies (N)"]),
             shows(Main, "fog", ":fog", &["only what lima can know"]),
             shows(Main, "fog", ":fog", &["only what ann can know"]),
-            hides(Main, "fog", ":fog", &["fog of war"]),
+            hides(Main, "fog", ":fog", &["only what ann can know"]),
             shows(Main, "compare", "V", &["Side by side, on one clock"]),
             close("⎋", &["Side by side, on one clock"]),
             shows(Main, "next-theme", ":next-theme", &["theme: light"]),

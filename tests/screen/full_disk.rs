@@ -29,15 +29,15 @@ fn files(folder: &Path) -> Vec<String> {
         .collect()
 }
 
-/// The warning stays whatever is answered meanwhile, and goes with Esc.
+/// The warning outlasts other answers, and goes with Esc.
 fn heed(pty: &mut Pty, warning: &str) {
     pty.wait_text(warning);
     answered(pty);
-    assert!(
-        shows(&pty.look(), &[warning, "Esc close"]),
-        "{}",
-        pty.look().text()
-    );
+    // A refusal covers the warning until the next key.
+    pty.send("1");
+    pty.wait("the warning again", |terminal| {
+        shows(terminal, &[warning, "Esc close"])
+    });
     pty.send("\x1b");
     pty.wait("the warning's end", |terminal| !shows(terminal, &[warning]));
 }

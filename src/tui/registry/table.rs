@@ -141,7 +141,7 @@ actions! {
     PreviousKey "previous-key" Move Hidden "previous key" =>
         "Show the previous key of the data.",
     Inspect "inspect" Move Aside "explain", Main: Key(Enter) =>
-        "Inspect what is selected, compare the run with the change chosen under `e`, explain the chosen operation, type a value for the chosen setting, highlight the causal past in the Timeline, or copy the admin code in the join view.",
+        "Show the details of the selected replica. In a panel, a tab or the join page, act on what is chosen there.",
     Filter "filter" Views Aside "filter", Main: key('/') =>
         "Show only the operations with these words: client:bob key:cart kind:read outcome:unknown stale.",
     Close "close" Move Aside "close", Main Prompt Choice Help Question: Key(Esc); Help: Key(F(1)) =>
@@ -151,7 +151,7 @@ actions! {
     ReadTyped "read-typed" Data Hidden "read …" =>
         "Read with a key, level and client of your own.",
     Delete "delete" Data Hidden "delete" =>
-        "Delete the shown key at the selected replica; in the join view, take the chosen participant out of the class.",
+        "Delete the shown key at the selected replica; on the join page, take the chosen participant out of the class.",
     WriteLevel "write-level" Data Hidden "write level" also "consistency quorum" =>
         "Ask more replicas to acknowledge a write, then one again.",
     ReadLevel "read-level" Data Hidden "read level" also "consistency quorum" =>
@@ -185,7 +185,7 @@ actions! {
     MoreLatency "more-latency" Network Shown "more latency" also "delay", Main: key('+'), key('=') =>
         "More latency on every link; acts on what is sent from now on.",
     Messages "messages" Network Hidden "messages", Main: key('d') =>
-        "Stop the clock and list the messages on their way: deliver one, drop, double, delay or hold it.",
+        "Stop the clock and list the messages in flight: deliver one, drop, double, delay or hold it.",
     LinkFaults "link-faults" Network Hidden "loss" =>
         "Set loss, duplication and reordering.",
     StepForward "step" Time Shown "step", Main: key('.') =>
@@ -213,7 +213,7 @@ actions! {
     PreviousAnomaly "previous-anomaly" Time Hidden "last anomaly" =>
         "Go back to the last thing that went wrong.",
     LuckCurve "luck-curve" Time Hidden "when decided?" also "chance probability" =>
-        "When was it decided? Draw how often the explained or last anomaly returns with other luck from each moment; run it again to hide the curve.",
+        "When was it decided? Draw how often the explained or last anomaly returns with other seeds from each moment; run it again to hide the curve.",
     TurningPoint "turning-point" Time Hidden "turning point" =>
         "Go to the turning point of that curve: the step at which it rises most.",
     TellOn "tell-on" Time Shown "go on" also "next story", Main: key('n') =>
