@@ -6,6 +6,7 @@ mod class;
 mod comparison;
 mod course;
 mod cures;
+mod deciding;
 mod explanations;
 mod first_minutes;
 mod fog;

@@ -289,7 +289,7 @@ impl<'a> Tiles<'a> {
     fn render_legend(&self, grid: &Grid<'_>, area: Rect, buffer: &mut Buffer) {
         let mut entries = self.legend(grid);
         let mut lines = Vec::new();
-        if area.height > 1 {
+        if area.height > 2 {
             lines.extend(self.selection(true).map(Line::from));
         } else if let Some(selection) = self.selection(false) {
             entries.insert(0, selection);
