@@ -69,7 +69,7 @@ scenes!(
             lead(":isolate", &["► isolate"]),
             shows(Choice, "accept", "Enter", &["1 oslo", "┃", "2 lima"]),
             lead(":open quorum", &["► open"]),
-            shows(Choice, "accept", "Enter", &["Two out of three"]),
+            shows(Choice, "accept", "Enter", &["Two out of three", "running"]),
         ],
     },
     the_palette_and_help_find_by_every_word_in_any_order = Scene {
