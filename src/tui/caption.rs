@@ -66,7 +66,9 @@ impl<'a> Caption<'a> {
             };
         }
         if let Some(observer) = ui.fog.observer(&ui.selection) {
-            let headline = sentences::fog_headline(observer_name(observer, snapshot));
+            let mut headline = sentences::fog_headline(observer_name(observer, snapshot));
+            let next = ui.fog.next_hint(&ui.selection, snapshot);
+            headline.rest = format!("{} {next}.", headline.rest);
             return Self {
                 note: answer(ui, snapshot),
                 ..Self::of_headline(styles, headline)

@@ -4,7 +4,6 @@
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
-    text::Line,
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
 };
 
@@ -12,18 +11,14 @@ use crate::{
     base::{ClientId, NodeId},
     lab::{Observer, ObserverKnowledge, Snapshot},
     sentences::list_text,
-    terminal::theme::ColourRole,
 };
 
-use super::{
-    cluster::ClusterPicture,
-    ui::{Ui, observer_name},
-};
+use super::{cluster::ClusterPicture, ui::Ui};
 
 /// The most replicas that the summary names as believed down.
 const MAX_NAMES: usize = 4;
 
-/// The picture in the fog, below two lines about the observer. It reports the places of the cards.
+/// The picture in the fog, below a line about the observer. It reports the places of the cards.
 pub(super) struct FogPicture<'a> {
     pub(super) ui: &'a Ui,
     pub(super) snapshot: &'a Snapshot,
@@ -35,23 +30,17 @@ impl StatefulWidget for FogPicture<'_> {
 
     fn render(self, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
         let styles = self.ui.styles();
-        let name = observer_name(self.observer, self.snapshot);
-        let heading = format!("Fog of war: only what {name} can know.");
         let knowledge = self.snapshot.knowledge(self.observer);
         let summary = match &knowledge {
             Ok(knowledge) => self.summary(knowledge),
             Err(why) => format!("There is no fog here: {why}."),
         };
-        let lines = vec![
-            Line::from(styles.span(heading, ColourRole::Title)),
-            Line::from(summary),
-        ];
-        let text = Paragraph::new(lines).wrap(Wrap { trim: true });
+        let text = Paragraph::new(summary).wrap(Wrap { trim: true });
         if knowledge.is_err() {
             return text.render(area, buffer);
         }
         let [top, rest] = area.layout(&Layout::vertical([
-            Constraint::Length(3),
+            Constraint::Length(2),
             Constraint::Fill(1),
         ]));
         text.render(top, buffer);
@@ -78,11 +67,12 @@ impl FogPicture<'_> {
 
     fn replica_summary(&self, node: NodeId, heard: usize) -> Vec<String> {
         let snapshot = self.snapshot;
+        let name = snapshot.replica_name(node);
         if !snapshot.is_up(node) {
-            return vec!["It does not run, so it knows nothing.".to_owned()];
+            return vec![format!("{name} does not run, so it knows nothing.")];
         }
         let others = snapshot.view.replicas.len() - 1;
-        let mut sentences = vec![format!("It has heard from {heard} of {others} others.")];
+        let mut sentences = vec![format!("{name} has heard from {heard} of {others} others.")];
         let down = &snapshot.replica(node).believes_down;
         if !down.is_empty() {
             let names = list_text(down.iter().map(|it| snapshot.replica_name(*it)), MAX_NAMES);

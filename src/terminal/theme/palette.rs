@@ -54,7 +54,7 @@ pub(super) static NAMED_COLOURS: [Swatch; 29] = [
     swatch("yellow", fill(0xF5_F55A, 227)),
     swatch("orange", fill(0xF0_6E14, 202)),
     swatch("gold", fill(0xC8_AF37, 178)),
-    swatch("teal", fill(0x00_7878, 30)),
+    swatch("teal", fill(0x00_7878, 37)),
     swatch("purple", fill(0x8C_14C8, 92)),
     swatch("pink", fill(0xFF_C0CB, 218)),
     swatch("black", fill(0x00_0000, 16)),

@@ -21,12 +21,12 @@ fn the_others_are_what_they_last_said_and_nothing_else_shows() {
     // Green everywhere, and acknowledged; then a partition, and red behind it.
     let text = fog("w|||||1p2w|||1:fog⏎");
     assert!(
-        text.contains("only what ams can know") && text.contains("heard of 2 of 2 others"),
+        text.contains("only what ams can know") && text.contains("heard from 2 of 2 others"),
         "{text}"
     );
     let seen = fog("w|||||1p2w|||1");
-    assert!(seen.contains('▒') && seen.contains("DIVERGED"), "{seen}");
-    for hidden in ["▒", "DIVERGED", "STALE", "in flight", "writes"] {
+    assert!(seen.contains('┃') && seen.contains("version 3"), "{seen}");
+    for hidden in ["┃", "PARTITION", "STALE", "behind", "version 3", "wrote"] {
         assert!(
             !text.contains(hidden),
             "{hidden:?} is no knowledge of ams\n{text}"
@@ -34,8 +34,8 @@ fn the_others_are_what_they_last_said_and_nothing_else_shows() {
     }
     assert_eq!(
         text.matches("green").count(),
-        4,
-        "its own twice, and what two said\n{text}"
+        3,
+        "its own, and what two said\n{text}"
     );
     assert_eq!(text.matches("said ").count(), 2, "{text}");
 }
@@ -44,10 +44,10 @@ fn the_others_are_what_they_last_said_and_nothing_else_shows() {
 fn another_replica_knows_other_things() {
     let text = fog("w|||:fog⏎2");
     assert!(
-        text.contains("only what lon can know") && text.contains("never heard of"),
+        text.contains("only what lon can know") && text.contains("never heard from"),
         "{text}"
     );
-    assert!(text.contains("heard of 1 of 2 others"), "{text}");
+    assert!(text.contains("heard from 1 of 2 others"), "{text}");
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn who_is_picked_in_fog_is_the_one_whose_knowledge_is_drawn() {
             "{text}"
         );
         assert!(
-            text.contains(&format!("heard of {heard} of 2 others")),
+            text.contains(&format!("heard from {heard} of 2 others")),
             "{name}\n{text}"
         );
     }
@@ -96,7 +96,7 @@ fn where_replicas_do_not_say_what_they_hold_there_is_no_fog_and_the_screen_says_
     let mut stage = Stage::new(monitored());
     stage.keys(":fog⏎");
     let text = stage.text(80, 24);
-    assert!(text.contains("there is no fog here"), "{text}");
+    assert!(text.contains("There is no fog here"), "{text}");
 }
 
 #[test]
@@ -114,12 +114,12 @@ fn in_fog_no_list_tells_what_the_replica_cannot_know() {
         );
         let text = stage.text(80, 24);
         assert!(
-            text.contains("can know") && !text.contains("w1"),
+            text.contains("can know") && !text.contains("v2"),
             "{key}\n{text}"
         );
     }
     stage.keys(":fog⏎:fog⏎d");
-    assert!(stage.text(80, 24).contains("w1"), "{}", stage.text(80, 24));
+    assert!(stage.text(80, 24).contains("v2"), "{}", stage.text(80, 24));
 }
 
 #[test]
@@ -127,20 +127,17 @@ fn a_client_knows_what_it_was_answered_and_nothing_else() {
     // Green is written behind a partition; blue is read on the other side.
     let text = fog("1pw2r||:fog⏎:fog⏎");
     assert!(text.contains("only what you can know"), "{text}");
-    assert!(text.contains("you: answers of 2 of 3 replicas"), "{text}");
+    assert!(text.contains("have come from 2 of 3 replicas"), "{text}");
     assert_eq!(
         (
             text.matches("took it").count(),
-            text.matches("read 0s ago").count()
+            text.matches("read 0 s ago").count()
         ),
         (1, 1),
         "{text}"
     );
-    assert!(
-        text.contains("no answer from it") && text.contains("its place"),
-        "{text}"
-    );
-    for hidden in ["▒", "DIVERGED", "STALE", "in flight", "writes"] {
+    assert!(text.contains("no answer from it"), "{text}");
+    for hidden in ["┃", "PARTITION", "STALE", "behind", "version 3", "wrote"] {
         assert!(
             !text.contains(hidden),
             "{hidden:?} is no knowledge of a client\n{text}"
@@ -148,9 +145,9 @@ fn a_client_knows_what_it_was_answered_and_nothing_else() {
     }
     let text = fog("2c:fog⏎:fog⏎2r|");
     assert!(
-        text.contains("answers of 0 of 3"),
+        text.contains("from 0 of 3"),
         "one who is down says nothing: {text}"
     );
     let text = fog(":write-level⏎:write-level⏎:write-level⏎:write-level⏎:fog⏎:fog⏎w");
-    assert!(text.contains("waits for 1"), "{text}");
+    assert!(text.contains("A request is still open"), "{text}");
 }

@@ -124,9 +124,10 @@ impl<'a> Picture<'a> {
                 Some(_) => r"has \d+ of \d+|\d+/\d+|v1|version 1".to_owned(),
                 None => format!(r"(v|version ){number}\b"),
             };
-            let footer = self.text_of(area.rows().next_back().expect("a row"));
-            if !Regex::new(&pattern).expect("a pattern").is_match(&footer) {
-                return Err(format!("the footer {footer:?} lacks version {number}"));
+            let text: Vec<String> = area.rows().map(|row| self.text_of(row)).collect();
+            let text = text.join("\n");
+            if !Regex::new(&pattern).expect("a pattern").is_match(&text) {
+                return Err(format!("the card {text:?} lacks version {number}"));
             }
         }
         Ok(())
