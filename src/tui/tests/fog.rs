@@ -114,7 +114,7 @@ fn in_fog_no_list_tells_what_the_replica_cannot_know() {
         );
         let text = stage.text(80, 24);
         assert!(
-            text.contains("can know") && !text.contains("v2"),
+            text.contains("the fog hides") && !text.contains("v2"),
             "{key}\n{text}"
         );
     }
