@@ -45,7 +45,7 @@ fn a_version_keeps_its_name_while_a_replica_holds_it() {
         "
 title: Long ago
 data: {x: 0, y: 0}
-workload: {rate: 2000/s, reads: 0%, keys: [x], stop: 15s}
+workload: {rate: 5000/s, reads: 0%, keys: [x], stop: 15s}
 clients: [{name: ann, at: a}]
 script:
   - workload: stop
