@@ -3,7 +3,7 @@
 //! Time by the clock, in milliseconds. A *frame* is the picture built and the difference to the last one written
 //! into memory; a *snapshot* is what the actor hands out for it. The first frame of a snapshot computes
 //! the answers that it needs. A *seek* is from the key to the bytes: the journey, the
-//! snapshot, the picture, and the space-time diagram where that is shown. Nothing here fails on time.
+//! snapshot, and the frame, with the ribbons where they are shown. Nothing here fails on time.
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
 #[expect(dead_code, reason = "frames are too short for CPU time")]

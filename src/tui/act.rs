@@ -5,7 +5,7 @@
 //! time       clock, script, branches, marks       look       views, layout, theme, help
 //! typing     prompts and lists                    copy       clipboard
 //! mouse      clicks and the wheel                 snapshot   what a new snapshot changes
-//! lanes      what stands under the timeline
+//! lanes      the luck curve
 //! ```
 
 mod cluster;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Rect},
+    style::Color,
     text::{Line, Span, Text},
     widgets::{Cell, HighlightSpacing, Row, StatefulWidget, Table, TableState, Widget},
 };
@@ -14,6 +15,7 @@ use unicode_width::UnicodeWidthStr;
 use super::list_window::ListWindow;
 use crate::{
     action::NodeStatus,
+    base::ClientId,
     lab::{EventCategory, EventLine, Snapshot},
     terminal::{
         paint::{cells, clip},
@@ -133,7 +135,7 @@ pub(super) fn raise(row: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
     };
     for position in row.positions() {
         let cell = &mut buffer[position];
-        if cell.bg == ratatui::style::Color::Reset {
+        if cell.bg == Color::Reset {
             cell.set_bg(background);
         }
     }
@@ -229,6 +231,11 @@ impl EventList<'_> {
                     words.push(self.styles.span("–", ColourRole::Dim));
                     rest = &rest[1..];
                 }
+            } else if words.is_empty()
+                && let Some(name) = self.client_named(word)
+            {
+                words.push(self.styles.span(name, ColourRole::Title));
+                rest = &rest[word.len()..];
             } else {
                 words.push(self.styles.span(word, word_role(word, event.category)));
                 rest = &rest[word.len()..];
@@ -240,6 +247,15 @@ impl EventList<'_> {
             words.insert(0, self.styles.span("×", ColourRole::Trouble));
         }
         words
+    }
+
+    /// Returns the name of a client as sentences write it, if `word` is one.
+    fn client_named(&self, word: &str) -> Option<String> {
+        let clients = &self.snapshot.view.clients;
+        let index = clients
+            .iter()
+            .position(|it| it.name.eq_ignore_ascii_case(word))?;
+        Some(self.snapshot.client_name(ClientId::at(index)))
     }
 
     /// Turns `key=green (v2)` at the start of `text` into a chip, and returns the rest of the text.

@@ -305,12 +305,21 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         View::Replicas => add_replica_keys(hints, ui, snapshot),
         View::Timeline => {
             hints.add_group("←→", "choose an event");
+            hints.add(Action::Inspect, "its causes");
+            hints.add_all(&[Action::Explain, Action::PauseOrRun], snapshot);
+        }
+        View::Events => {
+            hints.add_group("↑↓", "choose");
             hints.add(Action::Inspect, "go there");
             hints.add_all(&[Action::Explain, Action::PauseOrRun], snapshot);
         }
-        View::Events | View::Operations => {
+        View::Operations => {
             hints.add_group("↑↓", "choose");
-            hints.add(Action::Inspect, "go there");
+            let is_explaining = ui.views.operations.is_explaining;
+            hints.add(
+                Action::Inspect,
+                if is_explaining { "go there" } else { "explain" },
+            );
             hints.add_all(&[Action::Explain, Action::Filter], snapshot);
         }
         View::Metrics => hints.add_all(

@@ -163,7 +163,7 @@ impl Metrics<'_> {
                 .map(|it| format!(" │ {}", format_per_mille(it)));
             let label = format!(
                 "< {:>6}  {:>width$}{}",
-                short_duration(age.upper),
+                age.upper.to_string(),
                 measured(age),
                 predicted.unwrap_or_default()
             );

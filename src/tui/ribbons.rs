@@ -57,6 +57,8 @@ use scene::Scene;
 const MIN_AXIS_WIDTH: u16 = 12;
 /// While the clock runs, the axis makes room for messages that arrive within this time.
 const LOOKAHEAD: SimDuration = SimDuration::secs(10);
+/// While a workload runs, the axis reaches at least this far.
+const WORKLOAD_SPAN: SimTime = SimTime(SimDuration::secs(5).0);
 
 /// The ribbons of the shown key. The widget reports where they stand, for the mouse.
 pub(super) struct Ribbons<'a> {
@@ -139,8 +141,13 @@ impl<'a> Ribbons<'a> {
         let mut last = end.at;
         let mut busy: Vec<Range<SimTime>> = chart.busy.clone();
         let looks_ahead = self.snapshot.is_running() && !self.snapshot.is_in_past();
+        // The messages of a workload come and go too quickly to fit the axis to them.
+        if looks_ahead && self.snapshot.scenario.workload.is_some() && end.at < WORKLOAD_SPAN {
+            let period = SimTime::ZERO..WORKLOAD_SPAN;
+            return TimeAxis::new(width, period.clone(), &[period]);
+        }
         for wire in chart.in_flight.iter().filter(|it| it.sent.step <= end.step) {
-            if looks_ahead {
+            if looks_ahead && self.snapshot.scenario.workload.is_none() {
                 last = last.max(wire.due.min(end.at + LOOKAHEAD));
             }
             busy.push(wire.sent.at..last);

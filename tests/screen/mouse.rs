@@ -30,84 +30,71 @@ const DOWN: u8 = 65;
 const UP: u8 = 64;
 
 #[test]
-fn cards_hints_and_the_timeline_take_clicks() {
+fn cards_and_hints_take_clicks() {
     let mut pty = laggard(&["--motion", "off"]);
     pty.send(" ");
-    pty.wait_text("PAUSED");
+    pty.wait_text("paused");
     click(&mut pty, "2 lima");
-    pty.wait_text("╔ 2 lima");
+    pty.wait_text("► 2 lima");
     click(&mut pty, "w write");
-    pty.wait_text("wrote user123.color=green (w1)");
-    click(&mut pty, "e why?");
-    pty.wait_text("why? lima");
+    pty.wait_text("version 2");
+    click(&mut pty, "Events");
+    pty.wait_text("wrote  green v2");
     click(&mut pty, "Space run");
-    pty.wait("time goes on", |t| {
-        shows(t, &["RUN"]) && !shows(t, &["t=0.0"])
-    });
-    pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\r ");
-    answered(&mut pty);
-    pty.send("\x1b");
-    pty.wait("the timeline", |t| {
-        shows(t, &["PAUSED", "\n 0 "]) && !shows(t, &["why? lima"])
-    });
-    let bar = pty
-        .look()
-        .text()
-        .lines()
-        .position(|line| line.starts_with(" 0 "))
-        .expect("a bar");
-    click_at(&mut pty, (4, bar));
-    pty.wait("the past", |t| shows(t, &["PAST"]));
-    click_at(&mut pty, (71, bar));
-    pty.wait("the head", |t| !shows(t, &["PAST"]));
+    pty.wait_text("running");
+}
+
+/// Returns true if the row with the selection mark has these words.
+fn is_chosen(terminal: &Terminal, words: &str) -> bool {
+    let text = terminal.text();
+    let mut lines = text.lines();
+    lines.any(|line| line.starts_with(" ►") && line.contains(words))
 }
 
 #[test]
 fn the_wheel_scrolls_events_lists_and_operations() {
     let mut pty = laggard(&["--motion", "off"]);
-    pty.send(" wwwwwwwwwwwwwwwwwwwwwwwwwwwwww");
-    pty.wait_text("(w30)");
+    pty.send(" wwwwwwwwwwwwwwwwwwwwwwwwwwwwww\t\t");
+    pty.wait("the newest event", |t| is_chosen(t, " v31 "));
+    wheel(&mut pty, UP, 1);
+    pty.wait("an older event", |t| is_chosen(t, " v28 "));
     wheel(&mut pty, DOWN, 1);
-    pty.wait("older events", |t| {
-        shows(t, &["(w27)"]) && !shows(t, &["(w30)"])
-    });
-    wheel(&mut pty, UP, 1);
-    pty.wait("the newest", |t| shows(t, &["(w30)"]));
-    pty.send("?");
-    pty.wait_text("▸ 1-9");
+    pty.wait("the newest again", |t| is_chosen(t, " v31 "));
+    pty.send(":");
+    answered(&mut pty);
+    let list = pty.look().text();
     wheel(&mut pty, DOWN, 2);
-    pty.wait("further down", |t| {
-        shows(t, &["Help"]) && !shows(t, &["▸ 1-9"])
-    });
+    pty.wait("further down", |t| t.text() != list);
     wheel(&mut pty, UP, 2);
-    pty.wait_text("▸ 1-9");
+    pty.wait("the top", |t| t.text() == list);
     pty.send("\x1b");
-    pty.wait("no help", |t| !shows(t, &["Help: type"]));
-    pty.send("\t\t\t");
-    let chosen = |t: &Terminal, word: &str| {
-        t.text()
-            .lines()
-            .any(|l| l.starts_with('▸') && l.contains(word))
-    };
-    pty.wait("the table", |t| chosen(t, " w30 "));
+    pty.wait("no list", |t| is_chosen(t, " v31 "));
+    pty.send("\t");
+    pty.wait("the table", |t| {
+        shows(t, &["verdict"]) && is_chosen(t, " v31 ")
+    });
     wheel(&mut pty, UP, 1);
-    pty.wait("three up", |t| chosen(t, " w27 "));
-    click(&mut pty, " w25 ");
-    pty.wait("the clicked row", |t| chosen(t, " w25 "));
-    click(&mut pty, " w25 ");
-    pty.wait_text("user123 asked oslo at");
+    pty.wait("three up", |t| is_chosen(t, " v28 "));
+    click(&mut pty, " v26 ");
+    pty.wait("the clicked row", |t| is_chosen(t, " v26 "));
+    click(&mut pty, " v26 ");
+    pty.wait_text("asked oslo at");
 }
 
 #[test]
-fn a_click_in_the_space_time_view_goes_there() {
+fn a_click_or_a_drag_on_the_ribbons_travels_in_time() {
     let mut pty = laggard(&["--motion", "off"]);
     pty.send(" w");
-    pty.wait_text("user123 wrote");
+    pty.wait_text("version 2");
     pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\rg");
-    pty.wait("agreement", |t| shows(t, &["CONVERGED", "PAUSED"]));
+    pty.wait("agreement", |t| {
+        shows(t, &["paused"]) && !shows(t, &["version 1"])
+    });
     pty.send("\t");
-    pty.wait("the diagram", |t| shows(t, &["space-time,", "2 lima"]));
-    let (_, row) = place(&pty.look(), "2 lima");
-    click_at(&mut pty, (14, row));
-    pty.wait("the past", |t| shows(t, &["PAST"]));
+    pty.wait_text("the replicas last differed for");
+    let (x, y) = place(&pty.look(), "blue v1");
+    pty.send(format!("\x1b[<0;{};{}M", x + 1, y + 1));
+    pty.wait_text("past");
+    pty.send(format!("\x1b[<32;80;{}M", y + 1));
+    pty.wait_text("paused");
 }

@@ -9,12 +9,7 @@ fn the_operations_of_a_run_are_listed_filtered_explained_and_gone_to() {
     pty.wait("two operations", |terminal| {
         shows(
             terminal,
-            &[
-                "operations: 2",
-                "write ▲ green w1",
-                "read → ● blue",
-                "STALE -1",
-            ],
+            &["verdict", "write  green v2", "read  blue v1", "STALE"],
         )
     });
     pty.send("\x1b[H");
@@ -22,22 +17,28 @@ fn the_operations_of_a_run_are_listed_filtered_explained_and_gone_to() {
         terminal
             .text()
             .lines()
-            .any(|line| line.starts_with('▸') && line.contains("write"))
+            .any(|line| line.starts_with(" ►") && line.contains("write"))
     });
     pty.send("\x1b[F");
     pty.wait("the last", |terminal| {
         terminal
             .text()
             .lines()
-            .any(|line| line.starts_with("▸✗") && line.contains("read"))
+            .any(|line| line.starts_with(" ►") && line.contains("read"))
     });
+    for (key, chosen) in [("\x1b[5~", "write"), ("\x1b[6~", "read")] {
+        pty.send(key);
+        pty.wait(chosen, |terminal| {
+            let text = terminal.text();
+            text.lines()
+                .any(|line| line.starts_with(" ►") && line.contains(chosen))
+        });
+    }
     for (key, words) in [
-        ("\x1b[5~", "End: newest"),
-        ("\x1b[6~", "operations: 2 (Enter explains, / filters)"),
         ("/kind:write", "/kind:write: 1 of 2"),
-        ("\x1b", "operations: 2"),
-        ("\r", "STALE by 1 version: it misses w1"),
-        ("e", "lima is STALE: 1 version behind"),
+        ("\x1b", "read  blue v1"),
+        ("\r", "STALE by 1 version: it misses v2"),
+        ("e", "What would have helped"),
     ] {
         pty.send(key);
         pty.wait_text(words);

@@ -312,7 +312,7 @@ impl<'a> CellRun<'a> {
     }
 
     fn draw(&self, colours: &DefaultColours, elements: &mut Vec<SvgElement>) {
-        use GlyphOutline::{Bars, Dots};
+        use GlyphOutline::Bars;
         let style = self.first.style();
         let has = |modifier| style.add_modifier.contains(modifier);
         let (foreground, _) = colours.of_cell(self.first);
@@ -340,7 +340,6 @@ impl<'a> CellRun<'a> {
                 dim,
                 SvgPrimitive::Filled(bars.iter().map(|span| bar(self.at, width, *span)).collect()),
             ),
-            Some(Dots(dots)) => (dim, SvgPrimitive::Filled(braille_path(self.at, dots))),
             Some(GlyphOutline::Filled(path)) => {
                 (dim, SvgPrimitive::Filled(format!("M{x} {y}{path}")))
             }
@@ -442,8 +441,6 @@ enum GlyphOutline {
     /// A path from the cell's upper left corner.
     Filled(&'static str),
     Stroked(&'static str),
-    /// The eight dots of a Braille character as bits.
-    Dots(u32),
 }
 
 /// `None`: every font has the character.
@@ -491,7 +488,7 @@ fn glyph_outline(symbol: &str) -> Option<GlyphOutline> {
         "╎" => Stroked("m4.5 2v5m0 4v5"),
         "╱" => Stroked("m0 18l9-18"),
         "╲" => Stroked("m0 0l9 18"),
-        _ => return quadrants(symbol).or_else(|| braille(symbol)),
+        _ => return quadrants(symbol),
     })
 }
 
@@ -512,37 +509,6 @@ fn quadrants(symbol: &str) -> Option<GlyphOutline> {
         "▟" => "m4.5 0h4.5v18h-9v-9h4.5z",
         _ => return None,
     }))
-}
-
-fn braille(symbol: &str) -> Option<GlyphOutline> {
-    let number = u32::from(symbol.chars().next()?);
-    (0x2800..=0x28ff)
-        .contains(&number)
-        .then(|| GlyphOutline::Dots(number - 0x2800))
-}
-
-/// The dots of a Braille character as squares. Unicode numbers three rows of the left column, three of the right one, then
-/// the fourth row.
-fn braille_path((x, y): (u32, u32), dots: u32) -> String {
-    const POSITIONS: [(u32, u32); 8] = [
-        (0, 0),
-        (0, 1),
-        (0, 2),
-        (1, 0),
-        (1, 1),
-        (1, 2),
-        (0, 3),
-        (1, 3),
-    ];
-    let mut path = String::new();
-    for (_, (column, row)) in (0..8_u32)
-        .zip(POSITIONS)
-        .filter(|(bit, _)| dots >> bit & 1 == 1)
-    {
-        let (left, top) = (x * 10 + 15 + column * 45, y * 10 + 15 + row * 45);
-        let _ = write!(path, "M{} {}h1.5v1.5h-1.5z", tenths(left), tenths(top));
-    }
-    path
 }
 
 /// A bar from `x` and `y` on. Its top and its height are tenths of a pixel.

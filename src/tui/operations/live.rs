@@ -60,10 +60,10 @@ impl<'a> RunRows<'a> {
             TableColumn::new("asked", time, time, 0),
             TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
             TableColumn::new("key", key.min(6), key.min(20), 3),
-            TableColumn::new("operation", 17, 28, 0),
+            TableColumn::new("operation", 16, 28, 0),
             TableColumn::new("level", level.min(5), level, 5),
             TableColumn::new("heard", 5, 5, 4),
-            TableColumn::new("verdict", 15, 30, 0),
+            TableColumn::new("verdict", 17, 30, 0),
         ];
         let wrongs = Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies());
         Self {
@@ -138,7 +138,7 @@ impl<'a> RunRows<'a> {
                 if broken.is_empty() {
                     (stale, Trouble)
                 } else {
-                    (format!("{stale}; {broken}"), Trouble)
+                    (format!("STALE, {broken}"), Trouble)
                 }
             }
             _ if !broken.is_empty() => (broken, Trouble),
@@ -207,7 +207,10 @@ impl RowSource for RunRows<'_> {
                     format!("{:>8}", self.precision.format(operation.invoked.at.at)),
                     Dim,
                 ),
-                plain(truncated(&client), Text),
+                plain(
+                    truncated(&self.snapshot.client_name(operation.client)),
+                    Text,
+                ),
                 plain(truncated(&key), Text),
                 what,
                 plain(operation.level.to_string(), Dim),

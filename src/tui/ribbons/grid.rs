@@ -34,6 +34,17 @@ pub(super) enum Content {
     Solid,
 }
 
+impl Content {
+    /// Returns true unless a text, a wall or a horizontal line is in the way.
+    pub(super) fn is_crossable(self) -> bool {
+        match self {
+            Self::Free => true,
+            Self::Lines(sides) => sides & (LEFT | RIGHT) == 0,
+            Self::Wall | Self::Solid => false,
+        }
+    }
+}
+
 pub(super) struct Grid<'a> {
     buffer: &'a mut Buffer,
     area: Rect,

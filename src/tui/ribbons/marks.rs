@@ -20,9 +20,6 @@ use crate::{
     },
 };
 
-/// With fewer columns than this for each mark, only those of trouble are drawn.
-const COLUMNS_PER_MARK: usize = 3;
-
 struct Mark {
     at: RunPosition,
     node: NodeId,
@@ -40,7 +37,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
     marks.retain(|mark| scene.has_happened(mark.at));
-    let limit = usize::from(scene.layout.area.width) / COLUMNS_PER_MARK;
+    let limit = scene.capacity();
     if marks.len() > limit {
         marks.retain(|mark| mark.trouble.is_some());
     }
@@ -184,15 +181,16 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     let is_free: fn(Content) -> bool = |content| content == Content::Free;
     let is_line: fn(Content) -> bool = |content| content != Content::Solid;
     let [full, short, none] = texts(scene, mark);
-    let attempts = match mark.trouble {
-        Some(_) => vec![
-            (&full, is_free),
-            (&short, is_free),
-            (&short, is_line),
-            (&none, is_line),
-        ],
-        None => vec![(&full, is_free), (&short, is_free), (&none, is_free)],
-    };
+    let is_crossable: fn(Content) -> bool = Content::is_crossable;
+    let mut attempts = vec![
+        (&full, is_free),
+        (&full, is_crossable),
+        (&short, is_crossable),
+    ];
+    match mark.trouble {
+        Some(_) => attempts.extend([(&short, is_line), (&none, is_line)]),
+        None => attempts.push((&none, is_crossable)),
+    }
     for (text, has_room) in attempts {
         let role = match mark.trouble {
             _ if scene.is_faded(mark.node, mark.at) => ColourRole::Dim,

@@ -54,6 +54,14 @@ impl Scene<'_> {
         self.snapshot.run.position()
     }
 
+    /// Returns the number of marks, or of wires, beyond which they would run together.
+    pub(super) fn capacity(&self) -> usize {
+        const COLUMNS_FOR_EACH: u16 = 3;
+        const LEAST: u16 = 8;
+        let columns = self.layout.axis.column(self.end.at);
+        usize::from((columns / COLUMNS_FOR_EACH).max(LEAST))
+    }
+
     pub(super) fn has_happened(&self, at: RunPosition) -> bool {
         at.step <= self.end.step
     }

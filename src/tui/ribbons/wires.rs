@@ -16,9 +16,6 @@ use crate::{
     terminal::{paint::cells, theme::ColourRole},
 };
 
-/// With fewer columns than this for each wire, the wires would run together.
-const COLUMNS_PER_WIRE: usize = 3;
-
 /// Returns the partitions that have begun.
 pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {
     let cuts = scene.chart.cuts.iter();
@@ -57,7 +54,7 @@ pub(super) fn draw_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
     }
 }
 
-/// Names each partition where its line is free, as far to the right as possible.
+/// Names each partition as far to the right on its line as possible, or else beside the line.
 pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
     let name = |node: NodeId| scene.snapshot.replica_name(node);
     for cut in cuts(scene) {
@@ -69,14 +66,16 @@ pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
         let (first, last) = cut_columns(scene, cut).into_inner();
         for upper in lanes_above(scene, cut) {
             let row = scene.layout.rows.wall_row(upper);
-            for text in [text.as_str(), " cut "] {
-                let label = Line::from(scene.styles.span(text, ColourRole::Trouble));
-                let width = cells(label.width());
-                let is_free = |x: &u16| grid.all(*x..x + width, row, |it| it == Content::Wall);
-                if let Some(x) = (first + 1..last.saturating_sub(width)).rfind(is_free) {
-                    grid.text(x, row, &label);
-                    break;
-                }
+            let label = Line::from(scene.styles.span(&text, ColourRole::Trouble));
+            let width = cells(label.width());
+            let is_wall = |x: &u16| grid.all(*x..x + width, row, |it| it == Content::Wall);
+            let is_free = |x: &u16| grid.all(*x..x + width, row, |it| it == Content::Free);
+            let on_line = (first + 1..last.saturating_sub(width)).rfind(is_wall);
+            let beside = [first.saturating_sub(width), last + 1]
+                .into_iter()
+                .find(is_free);
+            if let Some(x) = on_line.or(beside) {
+                grid.text(x, row, &label);
             }
         }
     }
@@ -93,7 +92,7 @@ pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
     };
     let all = ended.iter().chain(&scene.chart.in_flight);
     let wires: Vec<&Wire> = all.filter(is_shown).collect();
-    if wires.len() * COLUMNS_PER_WIRE > usize::from(scene.layout.area.width) {
+    if wires.len() > scene.capacity() {
         return;
     }
     for wire in wires {
@@ -147,6 +146,12 @@ impl Route {
         let is_in_last_gap = |index: &usize| !layout.rows.is_ribbon(rows[*index]);
         let mut tracks: Vec<usize> = (0..tip_index).rev().take_while(is_in_last_gap).collect();
         tracks.push(tip_index);
+        // Further back, a wire keeps off the rows in which marks stand.
+        let is_spare = |index: &usize| {
+            let row = rows[*index];
+            !layout.rows.is_ribbon(row) && !layout.rows.is_ribbon(row + 1)
+        };
+        tracks.extend((0..tip_index).rev().filter(is_spare));
 
         let is_faded = match end {
             Some(end) if scene.causes.is_some() => {
@@ -180,12 +185,8 @@ impl Route {
 
     fn draw(&self, grid: &mut Grid<'_>) {
         let (first, last) = (self.first_column, self.last_column);
-        let is_passable = |content| match content {
-            Content::Free => true,
-            Content::Lines(sides) => sides & (LEFT | RIGHT) == 0,
-            Content::Wall | Content::Solid => false,
-        };
-        let is_free = |track: &&usize| grid.all(first + 1..last, self.rows[**track], is_passable);
+        let is_free =
+            |track: &&usize| grid.all(first + 1..last, self.rows[**track], Content::is_crossable);
         let tip_index = self.rows.len() - 1;
         if let Some(&track) = self.tracks.iter().find(is_free) {
             self.draw_line(track, grid);

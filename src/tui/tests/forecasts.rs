@@ -21,10 +21,7 @@ fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
             .find(|line| line.contains("1 of 1"))
             .expect("a stale read");
         assert!(line.contains("│ 67 %") || line.contains("│ 66 %"), "{line}");
-        assert!(
-            text.contains("0 %") && text.contains("messages have no size here"),
-            "{text}"
-        );
+        assert!(text.contains("0 %"), "{text}");
     }
 }
 

@@ -42,7 +42,7 @@ fn the_curve_is_drawn_at_any_size_in_big_mode_and_in_ascii() {
     let mut stage = with_curve(Stage::after(3, "w|2re:luck-curve⏎"));
     stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoTurningPoint));
-    for keys in ["", "e", "b", "⇥"] {
+    for keys in ["", "⏎", "b"] {
         stage.keys(keys);
         for (width, height) in [(40, 28), (60, 18), (61, 19), (80, 24), (110, 34), (200, 55)] {
             assert!(

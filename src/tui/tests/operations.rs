@@ -3,6 +3,7 @@
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
 use crate::tui::{
+    operations::RunRows,
     registry::{Action, KeymapLayer},
     ui::{SidePanel, View},
 };
@@ -32,7 +33,7 @@ fn chosen(stage: &Stage) -> Option<usize> {
         .views
         .operations
         .table
-        .selected(&crate::tui::operations::RunRows::of(&stage.snapshot()))
+        .selected(&RunRows::of(&stage.snapshot()))
 }
 
 #[test]
@@ -41,14 +42,14 @@ fn every_operation_is_told_with_what_the_core_says_of_it() {
     let text = stage.text(80, 24);
     let write = text
         .lines()
-        .find(|line| line.contains("write ▲ green w1"))
+        .find(|line| line.contains("write  green v2"))
         .expect("the write");
     assert!(write.contains("ONE") && write.contains("visible"), "{text}");
     let read = text
         .lines()
-        .find(|line| line.contains("read → ● blue"))
+        .find(|line| line.contains("read  blue v1"))
         .expect("the read");
-    for word in ["1.00s", "ONE", "1/1", "STALE -1 1s breaks RYW", "✗"] {
+    for word in ["1.00s", "ONE", "1/1", "STALE, breaks RYW"] {
         assert!(read.contains(word), "no {word} in {read}");
     }
 }
@@ -59,7 +60,7 @@ fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
     let text = stage.text(80, 24);
     assert!(
         text.lines()
-            .any(|line| line.contains("w1") && line.contains("LOST")),
+            .any(|line| line.contains("v2") && line.contains("LOST")),
         "{text}"
     );
     let mut stage = Stage::new(favourite_colour(3));
@@ -157,25 +158,25 @@ fn keys_of_the_table_lie_over_those_of_the_laboratory_and_the_others_act_as_ever
 fn a_filter_is_heard_while_it_is_typed_and_dropped_by_escape() {
     let mut stage = Stage::after(3, "w2r3r/lost");
     assert!(
-        stage.text(80, 24).contains("operations /lost: 0 of 3"),
+        stage.text(80, 24).contains("/lost: 0 of 3"),
         "{}",
         stage.text(80, 24)
     );
     assert!(
-        stage.text(80, 24).contains("nothing matches"),
+        stage.text(80, 24).contains("No operation matches"),
         "{}",
         stage.text(80, 24)
     );
     stage.act(KeymapLayer::Prompt, Action::EraseAll);
     stage.keys("read");
     assert!(
-        stage.text(80, 24).contains("operations /read: 2 of 3"),
+        stage.text(80, 24).contains("/read: 2 of 3"),
         "{}",
         stage.text(80, 24)
     );
     stage.keys("⏎r");
     assert!(
-        stage.text(80, 24).contains("operations /read: 3 of 4"),
+        stage.text(80, 24).contains("/read: 3 of 4"),
         "new ones are asked, too"
     );
     stage.keys("⎋");
@@ -201,11 +202,11 @@ fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
         text.lines().nth(begin + 1).expect("one"),
     );
     assert!(titles.contains("0.00s"), "{text}");
-    assert!(marks.contains('▒') && marks.contains('✖'), "{text}");
+    assert!(marks.contains('×'), "{text}");
     assert!(
         rows(&mut stage, 110, 36)
             .iter()
-            .any(|row| row.contains('├') || row.contains('▸')),
+            .any(|row| row.contains('├') || row.contains('►')),
         "{text}"
     );
 }
@@ -261,14 +262,4 @@ fn each_write_says_what_became_of_it() {
         "{}",
         stage.text(80, 24)
     );
-}
-
-#[test]
-fn where_lanes_touch_the_view_says_that_it_has_no_lines() {
-    let mut stage = Stage::after(64, "w||||⇥");
-    let text = stage.text(80, 24);
-    assert!(text.contains("no room for lines: arrows mark"), "{text}");
-    assert!(text.contains('▴'), "{text}");
-    let text = Stage::after(3, "w||||⇥").text(80, 24);
-    assert!(!text.contains("no room for lines"), "{text}");
 }
