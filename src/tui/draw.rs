@@ -296,9 +296,10 @@ impl Canvas<'_> {
             ribbons = ribbons.bookmarks(bookmarks.collect());
         }
         if self.ui.view == View::Timeline {
-            ribbons = ribbons
-                .selected(self.ui.selection.replica)
-                .with_luck_curve();
+            ribbons = ribbons.with_luck_curve();
+            if self.ui.export.is_none() || self.ui.views.timeline.shows_causes {
+                ribbons = ribbons.selected(self.ui.selection.replica);
+            }
             if self.ui.views.timeline.shows_causes {
                 ribbons = ribbons.with_causes();
             }

@@ -288,10 +288,12 @@ fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
     }
     if let Some(note) = note(scene) {
         let note = Line::from(scene.styles.span(format!(" {note}"), ColourRole::Dim));
-        let start = layout.area.right().saturating_sub(cells(note.width()));
-        let columns = start..layout.area.right();
-        if grid.all(columns, layout.area.y, |it| it == Content::Free) {
-            grid.text(start, layout.area.y, &note);
+        let width = cells(note.width());
+        let y = layout.area.y;
+        let is_free = |x: &u16| grid.all(*x..x + width, y, |it| it == Content::Free);
+        let mut starts = layout.area.x..=layout.area.right().saturating_sub(width);
+        if let Some(x) = starts.rfind(is_free) {
+            grid.text(x, y, &note);
         }
     }
 }

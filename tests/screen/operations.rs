@@ -58,7 +58,7 @@ fn a_wide_terminal_shows_intervals_as_bars() {
         terminal
             .text()
             .lines()
-            .any(|line| line.contains("waiting") && line.contains("─▸"))
+            .any(|line| line.contains("waiting") && line.contains("─►"))
     });
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);

@@ -390,6 +390,7 @@ impl Follower {
                         let end = WireEnd {
                             at: fact.at,
                             dropped: None,
+                            has_effect: true,
                         };
                         chart.add_wire(flight.wire(Arc::clone(version)), end);
                     }
@@ -426,7 +427,14 @@ impl Follower {
         };
         if !chart.wires.iter().flatten().any(is_same) {
             let at = self.simulation.position();
-            chart.add_wire(wire, WireEnd { at, dropped });
+            chart.add_wire(
+                wire,
+                WireEnd {
+                    at,
+                    dropped,
+                    has_effect: false,
+                },
+            );
         }
     }
 

@@ -67,6 +67,8 @@ pub struct WireEnd {
     pub at: RunPosition,
     /// `None` if the message arrived.
     pub dropped: Option<DropReason>,
+    /// True if the receiver showed another state afterwards.
+    pub has_effect: bool,
 }
 
 /// What a client did at a replica.

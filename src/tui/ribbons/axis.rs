@@ -12,6 +12,8 @@ const MINUTE: u64 = 60 * SECOND;
 const FIRST_SPAN: u64 = 5 * SECOND;
 /// The fewest columns of a shortened stretch, and the most.
 const IDLE_COLUMNS: Range<u64> = 4..12;
+/// If something happens in the first instant, up to this many columns show the state before it.
+const LEAD_COLUMNS: u16 = 10;
 /// The fewest columns between two ticks.
 const TICK_DISTANCE: u64 = 10;
 
@@ -35,7 +37,13 @@ impl TimeAxis {
     /// Fits `period`, including its end, into `width` columns. The `busy` periods are never
     /// shortened; they must be sorted by their starts.
     pub(super) fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
-        let width = u64::from(width.max(1));
+        let is_busy_at_once = busy.first().is_some_and(|it| it.start <= period.start);
+        let lead = if is_busy_at_once {
+            (width / 8).min(LEAD_COLUMNS)
+        } else {
+            0
+        };
+        let width = u64::from(width.max(1) - lead);
         let (first, last) = (period.start.0, period.end.0.max(period.start.0));
         let pauses = long_pauses(first..last, busy, width / (2 * IDLE_COLUMNS.start + 2));
         let count = pauses.len() as u64;
@@ -57,7 +65,7 @@ impl TimeAxis {
 
         let mut time = first;
         for pause in &pauses {
-            if pause.start > first || busy.first().is_some_and(|it| it.start.0 <= first) {
+            if pause.start > first || is_busy_at_once {
                 while time <= pause.start {
                     axis.starts.push(time);
                     time = time.saturating_add(axis.scale);
@@ -85,7 +93,16 @@ impl TimeAxis {
         }
         axis.starts
             .truncate(usize::try_from(width).unwrap_or(0) + 1);
+        axis.prepend(usize::from(lead), first);
         axis
+    }
+
+    /// Adds columns of no duration in front of the first one.
+    fn prepend(&mut self, count: usize, time: u64) {
+        self.starts.splice(..0, vec![time; count]);
+        for columns in &mut self.idle {
+            *columns = columns.start + count..columns.end + count;
+        }
     }
 
     pub(super) fn width(&self) -> u16 {
@@ -225,7 +242,7 @@ mod tests {
         let axis = TimeAxis::new(100, millis(0..2_900), &[millis(700..2_900)]);
         let expected = ["0", "0.5 s", "1 s", "1.5 s", "2 s", "2.5 s", "3 s"];
         assert_eq!(labels(&axis), expected);
-        let axis = TimeAxis::new(60, millis(0..600_000), &[millis(0..600_000)]);
+        let axis = TimeAxis::new(60, millis(0..600_000), &[millis(1..600_000)]);
         assert_eq!(labels(&axis)[..3], ["0", "2 min", "4 min"]);
     }
 

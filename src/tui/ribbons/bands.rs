@@ -1,11 +1,11 @@
 //! Draws the ribbons themselves. A column has the fill of the value that the replica held at the
 //! end of the column's period.
 
-use std::ops::Range;
+use std::{ops::Range, sync::Arc};
 
 use ratatui::{
     buffer::Buffer,
-    layout::Rect,
+    layout::{Constraint, Layout, Rect},
     style::Style,
     text::{Line, Span},
     widgets::Widget,
@@ -202,6 +202,14 @@ fn draw_values(
     buffer: &mut Buffer,
 ) {
     let versions = held.versions();
+    if versions.len() > 1 && versions.len() <= usize::from(area.height) {
+        let bands = Layout::vertical(versions.iter().map(|_| Constraint::Fill(1))).split(area);
+        for (version, band) in versions.iter().zip(bands.iter()) {
+            let sibling = KeyState::One(Arc::clone(version));
+            draw_values(styles, &sibling, status, *band, buffer);
+        }
+        return;
+    }
     let value = versions[0].value.to_string();
     let fill = styles.fill(&value);
     if !styles.is_filled(&value) {

@@ -192,6 +192,13 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
         None => attempts.push((&none, is_crossable)),
     }
     for (text, has_room) in attempts {
+        // The tip of a wire, or another mark, may point at the same moment.
+        if text.is_empty() && mark.trouble.is_some() {
+            let above = ribbon.start - 1;
+            if place_beside(x, above, &full, grid) || place_beside(x, above, &short, grid) {
+                return;
+            }
+        }
         let role = match mark.trouble {
             _ if scene.is_faded(mark.node, mark.at) => ColourRole::Dim,
             Some(_) => ColourRole::Trouble,
@@ -211,18 +218,35 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     }
 }
 
+/// Draws a text next to column `x`. Returns false if neither side has room.
+fn place_beside(x: u16, y: u16, text: &[Span<'static>], grid: &mut Grid<'_>) -> bool {
+    let line = padded(text);
+    let width = cells(line.width());
+    let has_room = |start: &u16| grid.all(*start..start + width, y, |it| it != Content::Solid);
+    let start = [x + 1, x.saturating_sub(width)].into_iter().find(has_room);
+    if let Some(start) = start {
+        grid.text(start, y, &line);
+    }
+    start.is_some()
+}
+
+/// A blank on each side keeps a text apart from the next one.
+fn padded(text: &[Span<'static>]) -> Line<'static> {
+    let mut line = Line::from(" ");
+    line.extend(text.iter().cloned());
+    line.push_span(" ");
+    line
+}
+
 /// Returns the text to the right of an arrow in column `x`, and to its left, each with its first
-/// column. A blank keeps it apart from the next text.
+/// column.
 fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u16, Line<'static>)> {
     if text.is_empty() {
         return vec![(x, Line::from(arrow))];
     }
-    let mut padded = vec![Span::raw(" ")];
-    padded.extend_from_slice(text);
-    padded.push(Span::raw(" "));
     let mut right = Line::from(arrow.clone());
-    right.extend(padded.clone());
-    let mut left = Line::from(padded);
+    right.extend(padded(text));
+    let mut left = padded(text);
     let left_start = x.checked_sub(cells(left.width()));
     left.push_span(arrow);
     let mut arrangements = vec![(x, right)];

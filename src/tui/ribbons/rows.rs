@@ -30,7 +30,12 @@ impl Rows {
     /// Arranges `nodes` from the top of `room`, which must not be empty.
     pub(super) fn new(nodes: &[NodeId], room: Range<u16>) -> Self {
         let height = room.end - room.start;
-        let group_size = nodes.len().div_ceil(usize::from(height)).max(1);
+        // Groups leave a row for the note that explains them.
+        let group_size = if nodes.len() <= usize::from(height) {
+            1
+        } else {
+            nodes.len().div_ceil(usize::from(height - 1).max(1))
+        };
         let groups = nodes.chunks(group_size);
         let count = cells(groups.len());
         let fits = |gap: u16, thickness: u16| {

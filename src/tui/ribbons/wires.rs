@@ -165,8 +165,9 @@ impl Route {
         } else {
             scene.styles.ink(&wire.version.value.to_string())
         };
-        let tip = end.map(|_| match (dropped, is_downward) {
+        let tip = end.map(|end| match (dropped, is_downward) {
             (Some(_), _) => ("×", scene.styles.style(ColourRole::Trouble)),
+            _ if !end.has_effect => ("○", style),
             (None, true) => ("▼", style),
             (None, false) => ("▲", style),
         });

@@ -96,7 +96,7 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
     for word in [
         "to read, key user123, level ONE (1 must answer)",
         "asked: lon",
-        "STALE by 1 version: it misses w1",
+        "STALE by 1 version: it misses v2",
     ] {
         assert!(text.contains(word), "no {word} in\n{text}");
     }
@@ -116,7 +116,7 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
         (View::Replicas, SidePanel::Explanation)
     );
     assert!(
-        stage.text(80, 24).contains("lon is STALE"),
+        stage.text(80, 24).contains("What would have helped"),
         "{}",
         stage.text(80, 24)
     );

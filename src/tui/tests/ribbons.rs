@@ -1,12 +1,19 @@
 //! The ribbons: their colours are true, they keep secrets, and they lead through time.
 
+use std::sync::Arc;
+
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
+use ratatui::{
+    buffer::Buffer,
+    layout::Rect,
+    style::{Color, Modifier},
+    widgets::StatefulWidget,
+};
 
 use super::stage::{Stage, rows};
 use crate::{
     action::NodeStatus,
-    base::SimTime,
+    base::{KeyId, RunPosition, Seed, SimTime},
     lab::{self, Snapshot, Timeline, paused_snapshot},
     scenario::Scenario,
     terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
@@ -59,8 +66,11 @@ fn assert_true_colours(name: &str, line: &Timeline) -> usize {
     let mut replay = line.restarted();
     let mut compared = 0;
     for column in 0..=layout.axis.column(line.end().at) {
+        if layout.axis.period(column).is_empty() {
+            continue;
+        }
         let last = SimTime(layout.axis.period(column).end.0.saturating_sub(1));
-        let until = crate::base::RunPosition::end_of_instant(last);
+        let until = RunPosition::end_of_instant(last);
         replay.replay_to(
             line,
             if last < line.end().at {
@@ -96,7 +106,7 @@ fn assert_true_colours(name: &str, line: &Timeline) -> usize {
 fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
     let mut compared = 0;
     for (name, _) in crate::scenario::builtin_presets() {
-        let scenario = std::sync::Arc::new(Scenario::find(name).expect("built in"));
+        let scenario = Arc::new(Scenario::find(name).expect("built in"));
         let report = lab::run(&scenario, scenario.seed, |_, _| {});
         compared += assert_true_colours(name, &report.timeline);
     }
@@ -105,7 +115,7 @@ fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
 
 #[test]
 fn a_stale_read_is_told_by_marks_a_wire_and_a_note() {
-    let mut stage = Stage::after(3, "|w|2r⇥");
+    let mut stage = Stage::after(3, "·w|2r⇥");
     let words = [
         "blue v1",
         "green v2",
@@ -131,6 +141,20 @@ fn a_partition_sorts_the_ribbons_and_stops_wires_and_a_lost_write_is_marked() {
     assert_eq!(order, [0, 2, 1]);
     stage.keys("Pg||||||||");
     assert_shows(&mut stage, &["LOST"]);
+}
+
+#[test]
+fn the_initial_value_stays_visible_before_a_write_in_the_first_instant() {
+    let mut stage = Stage::after(3, "w|· ⇥");
+    let text = stage.text(80, 24);
+    let ribbon = text
+        .lines()
+        .find(|it| it.starts_with(" ams"))
+        .expect("a ribbon");
+    assert!(
+        ribbon.contains("v1") && ribbon.contains("green v2"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -240,10 +264,11 @@ fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
     let is_bright = |node: usize, second: u64| {
         let x = ribbons.x(SimTime(second * 1_000_000_000)) - 1;
         let y = ribbons.rows.lanes[node].rows.start;
-        let bright = before.content.iter().any(|cell| {
-            cell.bg == after[(x, y)].bg && cell.modifier.contains(ratatui::style::Modifier::BOLD)
-        });
-        assert_ne!(after[(x, y)].bg, ratatui::style::Color::Reset);
+        let bright = before
+            .content
+            .iter()
+            .any(|cell| cell.bg == after[(x, y)].bg && cell.modifier.contains(Modifier::BOLD));
+        assert_ne!(after[(x, y)].bg, Color::Reset);
         bright
     };
     assert!(is_bright(0, 1) && is_bright(visited[3].1, 3));
@@ -284,14 +309,14 @@ fn an_open_question_hides_its_replica_and_the_verdicts() {
 fn under_load_a_frame_changes_only_the_newest_columns() {
     let preset = "{title: Busy, cluster: {replicas: 5}, network: {latency: 400ms}, workload: {rate: 200/s, reads: 50%, keys: 3}}";
     let scenario = Scenario::from_text("busy.yaml", preset.as_bytes()).expect("a preset");
-    let mut line = Timeline::new(std::sync::Arc::new(scenario), crate::base::Seed(1));
+    let mut line = Timeline::new(Arc::new(scenario), Seed(1));
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
     let mut series = lab::SnapshotSeries::default();
     let mut last: Option<Buffer> = None;
     let mut changed = 0;
     for frame in 0..100 {
         line.advance_to(SimTime(10_100_000_000 + frame * 15_000_000));
-        let snapshot = series.take(&line, crate::base::KeyId(0));
+        let snapshot = series.take(&line, KeyId(0));
         ui.assign_colours(&snapshot);
         let (buffer, _) = render(&ui, &snapshot, Rect::new(0, 0, 194, 20));
         changed += last.map_or(0, |last| last.diff(&buffer).len());

@@ -135,13 +135,13 @@ fn what_was_undone_is_no_longer_among_the_events() {
     let partitions = told(&stage, "lon");
     stage.keys("u");
     assert!(
-        told(&stage, "lon") < partitions && told(&stage, "w1") > 0,
+        told(&stage, "lon") < partitions && told(&stage, "v2") > 0,
         "{:?}",
         stage.snapshot().events
     );
     stage.keys("u");
     assert_eq!(
-        (told(&stage, "lon"), told(&stage, "w1")),
+        (told(&stage, "lon"), told(&stage, "v2")),
         (0, 0),
         "{:?}",
         stage.snapshot().events
@@ -170,7 +170,7 @@ fn a_smaller_cluster_has_nobody_picked_whom_it_lacks() {
     ))]);
     assert_eq!(stage.ui.selection.replica.index(), 2);
     assert!(
-        stage.text(80, 24).contains("╔ 3 nyc"),
+        stage.text(80, 24).contains("► 3 nyc"),
         "{}",
         stage.text(80, 24)
     );

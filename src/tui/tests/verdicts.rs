@@ -46,7 +46,7 @@ fn a_read_that_breaks_a_promise_says_so_in_words() {
         "{}",
         read.text
     );
-    // Alone, the letters of the glyph set mark it.
+    stage.ui.view = crate::tui::ui::View::Events;
     assert!(stage.text(200, 55).contains("breaks read your writes"));
 }
 
@@ -79,7 +79,7 @@ fn what_would_have_prevented_it_is_tried() {
 fn enter_on_what_would_have_prevented_it_shows_both_runs() {
     let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
     stage.keys("w|2r");
-    stage.keys("e⏎quorum⏎");
+    stage.keys("e⏎");
     let text = stage.text(120, 36);
     assert!(text.contains("with reads and writes at QUORUM"), "{text}");
     let reads = text

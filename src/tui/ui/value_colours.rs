@@ -40,7 +40,8 @@ impl ColourAssignment {
                 recent.extend(recent_values(run, *key));
             }
         }
-        let values = held.into_iter().chain(recent);
+        let merged = merged_values(snapshot);
+        let values = held.into_iter().chain(&merged).chain(recent);
         let values = values.filter(|value| has_colour(value));
         self.colours.assign(values.map(ToString::to_string));
         let newest = held_values(snapshot, snapshot.focus).into_iter().next();
@@ -67,6 +68,24 @@ fn held_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     let mut values: Vec<&Value> = versions.iter().map(|version| &version.value).collect();
     values.dedup();
     values
+}
+
+/// Returns the latest values of the focused key if it is a counter or a set, the newest first. No
+/// write has these values, but the ribbons show them.
+fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
+    let simulation = snapshot.run.simulation();
+    if !simulation.settings().kind(snapshot.focus).is_crdt() {
+        return Vec::new();
+    }
+    let chart = snapshot.chart();
+    let lanes = chart.holdings.iter();
+    let mut holdings: Vec<_> = lanes
+        .flat_map(|it| it.iter().rev().take(RECENT_WRITES))
+        .collect();
+    holdings.sort_by_key(|holding| std::cmp::Reverse(holding.from));
+    let states = holdings.into_iter().filter_map(|it| it.held.as_ref());
+    let versions = states.flat_map(|state| state.versions());
+    versions.map(|version| version.value.clone()).collect()
 }
 
 /// Returns the values of the last writes, the newest first, and then the initial value.
