@@ -38,7 +38,7 @@ fn the_operations_of_a_run_are_listed_filtered_explained_and_gone_to() {
         ("/kind:write", "/kind:write: 1 of 2"),
         ("\x1b", "read  blue v1"),
         ("\r", "STALE by 1 version: it misses v2"),
-        ("e", "What would have helped"),
+        ("e", "asked only lima"),
     ] {
         pty.send(key);
         pty.wait_text(words);

@@ -116,7 +116,7 @@ fn enter_explains_and_again_goes_to_the_moment_and_e_says_why_there() {
         (View::Replicas, SidePanel::Explanation)
     );
     assert!(
-        stage.text(80, 24).contains("What would have helped"),
+        stage.text(80, 24).contains("asked only lon"),
         "{}",
         stage.text(80, 24)
     );

@@ -86,10 +86,10 @@ fn enter_on_what_would_have_prevented_it_shows_both_runs() {
         .lines()
         .find(|line| line.contains("stale reads"))
         .unwrap_or_default();
-    assert!(
-        reads.contains("1 of 1") && reads.contains("0 of "),
-        "{text}"
-    );
+    let counts = reads
+        .split_whitespace()
+        .filter(|it| it.parse::<u32>().is_ok());
+    assert_eq!(counts.collect::<Vec<_>>(), ["1", "0"], "{text}");
 }
 
 #[test]
