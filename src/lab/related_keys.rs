@@ -13,7 +13,7 @@ const RECENT_OPERATIONS: usize = 8;
 /// and that operation's version had not reached all replicas. The write may then overtake it.
 pub(super) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
     let simulation = timeline.simulation();
-    if simulation.workload_running() || !simulation.settings().protocol.has_no_leader() {
+    if simulation.scenario().workload.is_some() || !simulation.settings().protocol.has_no_leader() {
         return None;
     }
     let operations = timeline.history().operations.iter().rev();

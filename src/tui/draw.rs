@@ -55,6 +55,8 @@ const WIDE: u16 = 100;
 const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
 /// From this height on the ribbons may stand under the cards.
 const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
+/// The rows that cards give up so that the ribbons fit.
+const SPARE_CARD_ROWS: u16 = 2;
 /// The names of the replicas, and cards of one row.
 const LOW_CARDS: u16 = 2;
 /// A tab with fewer rows than this has no cards above it.
@@ -233,12 +235,14 @@ impl Canvas<'_> {
             let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);
             return picture.render(area, self.buffer, &mut self.frame.cards);
         }
-        let picture_height = ClusterPicture::preferred_height(area.as_size());
+        // Each ribbon needs two rows, and so does the axis.
+        let needed = cells(2 * self.snapshot.view.replicas.len() + 2);
+        let preferred = ClusterPicture::preferred_height(area.as_size());
+        let left_over = area.height.saturating_sub(needed.saturating_add(1));
+        let picture_height = left_over.clamp(preferred.saturating_sub(SPARE_CARD_ROWS), preferred);
         let [picture, ribbons] = Layout::vertical([Length(picture_height), Fill(1)])
             .spacing(1)
             .areas(area);
-        // Each ribbon needs two rows, and so does the axis.
-        let needed = cells(2 * self.snapshot.view.replicas.len() + 2);
         let is_tall = self.buffer.area.height >= MIN_HEIGHT_FOR_RIBBONS;
         if is_tall && !self.ui.is_big() && ribbons.height >= needed {
             self.draw_cluster(picture);

@@ -19,7 +19,7 @@ use super::{
     counter_sums::CounterSums,
     fork::Fork,
     lanes::Lanes,
-    quorum::{Bracket, Quorums, READ_BRACKET_HEIGHT, draw_read},
+    quorum::{Bracket, Quorums, draw_read},
     scene::{Placement, Scene},
     wires::Wires,
 };
@@ -41,8 +41,15 @@ impl Widget for Band<'_> {
             return;
         }
         if self.quorums.read.is_some() {
-            let [bracket, rest] = split_top(area, READ_BRACKET_HEIGHT);
-            draw_read(self.scene, self.quorums, self.cards, bracket, buffer);
+            let rows = draw_read(
+                self.scene,
+                self.quorums,
+                self.cards,
+                self.walls,
+                area,
+                buffer,
+            );
+            let [_, rest] = split_top(area, rows);
             return self.lanes().render(rest, buffer);
         }
         if let Some(fork) = &self.scene.fork

@@ -9,7 +9,7 @@ use crate::{
     action::{Command, KeyOperation, RoutingPolicy},
     base::{NodeId, OperationId},
     check::run_history::RunOperation,
-    data::{CrdtUpdate, KeyState, Value},
+    data::{CrdtUpdate, KeyState, Value, Version},
     lab::Snapshot,
     sentences::short_duration,
     sim::{ClientView, OperationOutcome},
@@ -393,10 +393,14 @@ impl OperationWords<'_> {
         }
         let held = self.view.held(self.node);
         let conflicts = snapshot.view.settings.conflict_resolution(self.view.key());
-        let is_ahead_of = |state: &KeyState| {
-            held.versions()
-                .iter()
-                .any(|it| !state.reflects(it, conflicts))
+        let came_later = |version: &Version| {
+            let record = snapshot.run.ledger().record(version.key, version.id);
+            let since = record.and_then(|record| record.reflected(self.node));
+            since.is_none_or(|since| since >= self.operation.invoked.at.at)
+        };
+        let is_ahead_of = |found: &KeyState| {
+            let mut versions = held.versions().iter();
+            versions.any(|it| !found.reflects(it, conflicts) && came_later(it))
         };
         match (&self.operation.answer, &self.operation.accepted) {
             (Some(OperationOutcome::Found(found)), _) => is_ahead_of(found),

@@ -25,7 +25,7 @@ use super::{
 const MIN_CARD_WIDTH: u16 = 15;
 const MAX_CARD_HEIGHT: u16 = 6;
 /// The columns on the right of a stack, for its wires.
-const WIRE_COLUMNS: u16 = 10;
+const WIRE_COLUMNS: u16 = 11;
 const MAX_WIRES: usize = 2;
 /// The rows under each card for its log.
 const LOG_ROWS: u16 = 2;
@@ -229,7 +229,7 @@ impl<'a> CardGrid<'a> {
         let mut chips = Vec::new();
         for (index, (chip, from, to)) in (0..).zip(wires) {
             let edge = from.right();
-            let x = edge + 3 + 4 * index;
+            let x = edge + 3 + 5 * index;
             let start = from.y + from.height / 2;
             let end = to.y + to.height / 2;
             canvas.put(edge, end, styles.span("◄", ColourRole::Dim));

@@ -91,7 +91,7 @@ impl Lanes<'_> {
             canvas.put(lane.x, next_row, head);
             next_row += 1;
         }
-        if next_row >= lane.bottom() {
+        if next_row >= lane.bottom() || chips.is_empty() {
             return;
         }
         if !is_low {

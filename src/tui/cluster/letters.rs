@@ -15,7 +15,7 @@ const FULL_HEIGHT: usize = 9;
 const MARGIN: usize = 2;
 
 /// The letters whose middle column may be repeated.
-const STRETCHABLE: &str = "abcdefghnopqrsuyABCDEFHJLOPQRSU023456789-";
+const STRETCHABLE: &str = "abcdeghnopqrsuyABCDEFHJLOPQRSU023456789-";
 
 /// The rows of each letter, from the top.
 const LETTERS: &[(char, &str)] = &[
@@ -24,7 +24,7 @@ const LETTERS: &[(char, &str)] = &[
     ('c', "... ... ### #.. #.. #.. ###"),
     ('d', "..# ..# ### #.# #.# #.# ###"),
     ('e', "... ... ### #.# ### #.. ###"),
-    ('f', "### #.. ##. #.. #.. #.. #.."),
+    ('f', ".## .#. ### .#. .#. .#. .#."),
     ('g', "... ... ### #.# #.# #.# ### ..# ###"),
     ('h', "#.. #.. ### #.# #.# #.# #.#"),
     ('i', "# . # # # # #"),

@@ -11,7 +11,10 @@ use crate::{
     base::NodeId,
     check::run_history::RunOperation,
     sim::OperationOutcome,
-    terminal::theme::{ColourRole, Styles},
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
 };
 
 use super::{
@@ -20,8 +23,7 @@ use super::{
     scene::{Placement, Scene},
 };
 
-/// The rows of the read's bracket and its client.
-pub(super) const READ_BRACKET_HEIGHT: u16 = 2;
+const NO_OVERLAP: &str = "no overlap";
 
 /// The last write of the shown key, and the last read that began after it.
 #[derive(Default)]
@@ -133,17 +135,18 @@ impl Bracket<'_> {
     }
 }
 
-/// Draws the bracket of a read, and its client below.
+/// Draws the bracket of a read, and its client below. Returns the number of rows that it took.
 pub(super) fn draw_read(
     scene: &Scene<'_>,
     quorums: &Quorums<'_>,
     cards: &[Placement],
+    walls: &[u16],
     area: Rect,
     buffer: &mut Buffer,
-) {
+) -> u16 {
     let styles = scene.styles;
     let Some(read) = quorums.read else {
-        return;
+        return 0;
     };
     let bracket = Bracket {
         members: &read.answered,
@@ -153,7 +156,7 @@ pub(super) fn draw_read(
     let (Some((left, right)), Some(line)) =
         (bracket.span(), operation_line(scene.focus(), read, styles))
     else {
-        return;
+        return 0;
     };
     let mut canvas = Canvas::new(area, buffer);
     bracket.draw(&mut canvas, area.y, ColourRole::Text, styles);
@@ -168,20 +171,47 @@ pub(super) fn draw_read(
     };
     canvas.put(stem, area.y, styles.span("┬", ColourRole::Text));
     let [_, brief, bare] = line.forms;
-    let mut forms = vec![brief.clone(), bare];
-    if let Some(remark) = read_remark(scene, quorums, read) {
-        let remarked = brief + styles.span(format!(" · {remark}"), ColourRole::Dim);
-        forms.insert(0, remarked.clone());
+    let remark = read_remark(scene, quorums, read);
+    let mut forms = Vec::new();
+    if let Some(remark) = &remark {
+        let remarked = brief.clone() + styles.span(format!(" · {remark}"), ColourRole::Dim);
         if let Some(time) = waiting_time(read) {
-            forms.insert(
-                0,
-                remarked + styles.span(format!(" {time}"), ColourRole::Dim),
-            );
+            forms.push(remarked.clone() + styles.span(format!(" {time}"), ColourRole::Dim));
         }
+        forms.push(remarked);
     }
-    if let Some(line) = first_fitting(forms, area.width) {
-        canvas.put(canvas.centred_on(stem, line.width()), area.y + 1, line);
+    let mut canvas = Canvas::new(side_at(stem, walls, area), buffer);
+    let width = canvas.area.width;
+    let mut lines = Vec::from_iter(first_fitting(forms, width));
+    if lines.is_empty() {
+        lines.extend(first_fitting([brief, bare], width));
+        let mut remarks = Vec::from_iter(remark.as_deref());
+        if remarks.iter().any(|it| it.contains(NO_OVERLAP)) {
+            remarks.push(NO_OVERLAP);
+        }
+        let remarks = remarks
+            .into_iter()
+            .map(|it| styles.span(it, ColourRole::Dim).into());
+        lines.extend(first_fitting(remarks, width));
     }
+    let height = 1 + cells(lines.len());
+    for (y, line) in (area.y + 1..).zip(lines) {
+        canvas.put(canvas.centred_on(stem, line.width()), y, line);
+    }
+    height
+}
+
+/// Returns the part of an area that lies on the same side of all walls as the column `x`.
+fn side_at(x: u16, walls: &[u16], area: Rect) -> Rect {
+    let left = walls
+        .iter()
+        .rfind(|wall| **wall < x)
+        .map_or(area.left(), |wall| wall + 2);
+    let right = walls
+        .iter()
+        .find(|wall| **wall > x)
+        .map_or(area.right(), |wall| wall.saturating_sub(1));
+    Rect::new(left, area.y, right.saturating_sub(left), area.height)
 }
 
 fn read_remark(scene: &Scene<'_>, quorums: &Quorums<'_>, read: &RunOperation) -> Option<String> {
@@ -193,7 +223,7 @@ fn read_remark(scene: &Scene<'_>, quorums: &Quorums<'_>, read: &RunOperation) ->
         write.returned.is_some() && write.answered.iter().all(|it| !read.answered.contains(it))
     });
     if misses && !scene.snapshot.has_question() {
-        Some(format!("{answered}, no overlap with the write"))
+        Some(format!("{answered}, {NO_OVERLAP} with the write"))
     } else {
         Some(answered)
     }

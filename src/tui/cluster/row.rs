@@ -138,6 +138,14 @@ impl<'a> CardRow<'a> {
         heights.cards += take(keys);
         heights.clients = take(1);
         heights.cards += take(1) + take(1);
+        if snapshot
+            .view
+            .active_clients()
+            .any(|(_, it)| is_balanced(it))
+            && !scene.is_foggy()
+        {
+            heights.balancer = take(1);
+        }
         if self.has_strip() {
             heights.strip = take(STRIP_HEIGHT);
         }
@@ -150,14 +158,6 @@ impl<'a> CardRow<'a> {
             heights.cards += take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
         } else {
             heights.cards += take(keys);
-        }
-        if snapshot
-            .view
-            .active_clients()
-            .any(|(_, it)| is_balanced(it))
-            && !scene.is_foggy()
-        {
-            heights.balancer = take(1);
         }
         if band == 2 {
             band += take(1);
