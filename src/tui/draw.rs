@@ -393,7 +393,11 @@ impl Canvas<'_> {
     /// A question has blank rows only while it leaves half of the screen to the picture.
     fn question_height(&self, width: u16) -> u16 {
         let explanation = self.answer_explanation_height(width);
-        let room = (self.buffer.area.height / 2).saturating_sub(2 + explanation);
+        let mut room = (self.buffer.area.height / 2).saturating_sub(2 + explanation);
+        if explanation > 0 {
+            // The picture needs more rows now, because it shows what decided the answer.
+            room = (self.buffer.area.height / 3).saturating_sub(explanation);
+        }
         let question = panels::QuestionWidget::of(self.ui);
         question.map_or(0, |question| question.height(width, room)) + explanation
     }

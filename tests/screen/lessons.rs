@@ -1,6 +1,10 @@
 //! A course that was stopped goes on at the same sentence, and whoever speaks has notes beside it that the class never sees.
 
-use std::{fs, path::Path};
+use std::{
+    fs,
+    path::Path,
+    time::{Duration, Instant},
+};
 
 use portable_pty::CommandBuilder;
 
@@ -39,7 +43,7 @@ fn a_course_goes_on_next_week_at_the_same_question() {
     let mut notes = Pty::start(at_home(&folder, &["notes"]), 80, 24);
     notes.wait_text("right  b: 200");
     pty.send("n");
-    pty.wait_text("PREDICT");
+    pty.wait_text("What do you expect?");
     has_without(&notes, "Most say a", "Carol writes 200");
     assert!(
         !pty.look().text().contains("Most say a"),
@@ -53,11 +57,11 @@ fn a_course_goes_on_next_week_at_the_same_question() {
     pty.wait_text("go on");
     pty.wait_text("Two writes at once");
     pty.send("\r");
-    has_without(&pty, "a-e: answer", "go on  ");
+    has_without(&pty, "a-b answer", "go on  ");
     pty.send("b\r");
     pty.wait_text("Carol's 200.");
     pty.send("N");
-    pty.wait_text("a-e: answer");
+    pty.wait_text("a-b answer");
     leave(&mut pty);
 }
 
@@ -80,7 +84,7 @@ fn a_later_lesson_can_have_measured_latencies() {
         80,
         24,
     );
-    for text in ["All agree.", "n: the next lesson", "The second title"] {
+    for text in ["All agree.", "next lesson", "The second title"] {
         pty.send("n");
         pty.wait_text(text);
     }
@@ -132,34 +136,65 @@ fn a_file_may_list_a_course() {
     leave(&mut pty);
 }
 
-/// What the screen says while the story is on its way to the next sentence or question.
-const BETWEEN: [&str; 2] = ["go on with the story", "running until this step is done"];
+/// Returns the place of the sentence in its lesson, as the header shows it: `3/8`.
+fn place(screen: &str) -> Option<&str> {
+    let mut words = screen.lines().next()?.split_whitespace();
+    words.find(|word| word.contains('/'))
+}
 
 /// Goes on to the next sentence, question or last page, by `n` or with an answer, and lets the story take its time.
 fn go_on(pty: &mut Pty, answer: &str) {
     let before = pty.look().text();
-    pty.send(if before.contains("v: second vote") {
+    pty.send(if before.contains("v vote again") {
         answer
     } else {
         "n"
     });
-    let head = |text: &str| text.lines().skip(1).take(2).collect::<String>();
     pty.wait("the next thought", |terminal| {
         let text = terminal.text();
-        !BETWEEN.iter().any(|words| text.contains(words))
-            && (text.contains(": the end") || head(&text) != head(&before))
+        text.contains(": the end") || place(&text).is_some_and(|now| Some(now) != place(&before))
     });
 }
 
 /// What the clock of the screen shows, in seconds.
 fn clock(terminal: &Terminal) -> f64 {
     let text = terminal.text();
-    let shown = text
-        .split_once("t=")
-        .and_then(|(_, rest)| rest.split_once('s'));
-    shown
-        .and_then(|(seconds, _)| seconds.parse().ok())
-        .unwrap_or(0.0)
+    let header = text.lines().next().unwrap_or_default();
+    let mut words = header.split_whitespace().rev();
+    let unit = words.next();
+    let number: f64 = words
+        .next()
+        .and_then(|word| word.parse().ok())
+        .unwrap_or(0.0);
+    if unit == Some("ms") {
+        number / 1000.0
+    } else {
+        number
+    }
+}
+
+/// Returns the number of actions that the caption of a goal says are left.
+fn actions_left(screen: &str) -> Option<u32> {
+    let words: Vec<&str> = screen.split_whitespace().collect();
+    let phrase = words
+        .windows(3)
+        .find(|words| words[1].starts_with("action") && words[2].starts_with("left"))?;
+    phrase[0].trim_start_matches('(').parse().ok()
+}
+
+/// Waits until `holds`, or until the screen is idle: when nothing is in flight, its clock stands.
+fn wait_unless_idle(pty: &Pty, holds: impl Fn(&Terminal) -> bool) {
+    const IDLE_AFTER: Duration = Duration::from_secs(5);
+    let mut shown = pty.look().text();
+    let mut changed = Instant::now();
+    while !holds(&pty.look()) && changed.elapsed() < IDLE_AFTER {
+        std::thread::sleep(Duration::from_millis(20));
+        let text = pty.look().text();
+        if text != shown {
+            shown = text;
+            changed = Instant::now();
+        }
+    }
 }
 
 /// Presses the keys that reach a goal, each when the one before has done something.
@@ -170,11 +205,8 @@ fn reach(pty: &mut Pty, keys: &str) {
         let before = pty.look().text();
         let now = clock(&pty.look());
         match key {
-            // Where nothing is on its way, the clock of the screen stands.
-            '|' => pty.wait("a second", |terminal| {
-                clock(terminal) >= now + 1.0
-                    || terminal.text().contains("nothing is on its way")
-                    || reached(terminal)
+            '|' => wait_unless_idle(pty, |terminal| {
+                clock(terminal) >= now + 1.0 || reached(terminal)
             }),
             ':' => {
                 let name: String = keys.by_ref().take_while(|key| *key != '⏎').collect();
@@ -185,7 +217,7 @@ fn reach(pty: &mut Pty, keys: &str) {
         // A command counts as an action, whatever else it does.
         if key.is_alphabetic() || key == ':' {
             pty.wait("an action less", |terminal| {
-                terminal.text().lines().nth(2) != before.lines().nth(2)
+                actions_left(&terminal.text()) != actions_left(&before)
             });
         }
     }
@@ -218,13 +250,13 @@ fn each_lesson_is_walked_and_its_goal_reached_by_keys() {
             );
         }
         pty.send("\r");
-        pty.wait_text("left   n: a hint");
+        pty.wait_text("n a hint");
         reach(&mut pty, keys);
         pty.send("n");
         pty.wait_text(if number == goals::REACHED.len() {
             "The rules of the course"
         } else {
-            "n: begin the lesson"
+            "n begin"
         });
         leave(&mut pty);
     };

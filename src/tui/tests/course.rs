@@ -120,6 +120,18 @@ fn every_sentence_is_shown_in_full_and_no_frame_names_a_write_by_its_id() {
 }
 
 #[test]
+fn the_timestamps_that_a_sentence_names_are_drawn_above_it() {
+    let mut stage = Stage::new(lesson("lesson-conflicts"));
+    for stamp in ["0.5 s", "5.7 s"] {
+        while !go_on(&mut stage, "a").expect("a sentence").contains(stamp) {
+            assert_eq!(stage.ui.summary_page, SummaryPage::Hidden, "{stamp}");
+        }
+        let text = stage.text(80, 24);
+        assert!(text.contains(&format!("stamped {stamp}")), "{text}");
+    }
+}
+
+#[test]
 fn the_first_lesson_defines_eventual_consistency_in_a_step_and_in_its_rule() {
     let first = lesson(&lesson_names().next().expect("a lesson"));
     let has_term = |text: &str| text.to_lowercase().contains("eventual consistency");
