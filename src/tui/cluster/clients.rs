@@ -353,8 +353,16 @@ impl OperationWords<'_> {
             .as_ref()
             .is_some_and(OperationOutcome::is_ok);
         let answered = &self.operation.answered;
-        if !is_done || !snapshot.view.settings.protocol.has_no_leader() || answered.len() < 2 {
+        let settings = &snapshot.view.settings;
+        if !is_done || !settings.protocol.has_no_leader() {
             return None;
+        }
+        if answered.len() < 2 {
+            // The header names the usual level, which this read did not use.
+            let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
+            let is_unusual =
+                self.operation.act.is_read() && self.operation.required == 1 && usual.count > 1;
+            return is_unusual.then(|| "asked 1".to_owned());
         }
         let names: Vec<&str> = answered
             .iter()

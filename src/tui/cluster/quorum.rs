@@ -230,12 +230,19 @@ fn read_remark(scene: &Scene<'_>, quorums: &Quorums<'_>, read: &RunOperation) ->
 }
 
 /// Returns the end of a writer's line: `· 2 confirmed`.
-pub(super) fn write_remark(write: &RunOperation, styles: Styles<'_>) -> Line<'static> {
+pub(super) fn write_remark(
+    quorums: &Quorums<'_>,
+    write: &RunOperation,
+    styles: Styles<'_>,
+) -> Line<'static> {
     if write.returned.is_none() {
         return Line::default();
     }
     let mut text = format!(" · {} confirmed", write.answered.len());
-    if let Some(time) = waiting_time(write) {
+    // After a read, the row is needed for other readers.
+    if let Some(time) = waiting_time(write)
+        && quorums.read.is_none()
+    {
         text = format!("{text} {time}");
     }
     styles.span(text, ColourRole::Dim).into()

@@ -48,6 +48,8 @@ const MAX_KEY_WIDTH: usize = 9;
 const CARD_HEIGHT: u16 = 8;
 const LOW_CARD_HEIGHT: u16 = 6;
 const BAND_HEIGHT: u16 = 4;
+/// The rows of clients, names, two-row cards, and a fork or logs.
+const MIN_DECISION_HEIGHT: u16 = 7;
 /// The time for which the bracket of a finished read hides a fork.
 const READ_BEFORE_FORK: SimDuration = SimDuration::millis(500);
 
@@ -137,7 +139,12 @@ impl<'a> CardRow<'a> {
         };
         heights.cards += take(keys);
         heights.clients = take(1);
-        heights.cards += take(1) + take(1);
+        // In a low picture, what decides matters more than tall cards.
+        let has_decision = scene.fork.is_some() || scene.has_logs();
+        let prefers_band = has_decision && self.area.height >= MIN_DECISION_HEIGHT;
+        if !prefers_band {
+            heights.cards += take(1) + take(1);
+        }
         if snapshot
             .view
             .active_clients()
@@ -151,8 +158,11 @@ impl<'a> CardRow<'a> {
         }
         // Two rows for messages come before block letters, which need a card of six rows.
         let mut band = take(2);
-        if band > 0 && (scene.fork.is_some() || scene.has_logs()) {
+        if band > 0 && has_decision {
             band += take(1);
+        }
+        if prefers_band {
+            heights.cards += take(1) + take(1);
         }
         if keys == 1 {
             heights.cards += take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
@@ -316,7 +326,7 @@ impl<'a> CardRow<'a> {
             for line in &mut lines {
                 if line.operation == Some(write.op) {
                     line.forms[0] = line.forms[1].clone();
-                    line.forms[0].extend(write_remark(write, styles));
+                    line.forms[0].extend(write_remark(quorums, write, styles));
                 }
             }
             let bracket = Bracket {

@@ -126,7 +126,7 @@ impl QuestionPanel {
         {
             _ if !voted.is_empty() => format!("the class said: {}", voted.join(", ")),
             Some(choice) => format!("you said {}: {}", choice.letter, choice.text),
-            None => "nobody guessed".into(),
+            None => "nobody voted".into(),
         }
     }
 
@@ -210,7 +210,7 @@ impl QuestionResult {
             }
             ([], Some(true)) => "as you said".into(),
             ([], Some(false)) => "you thought otherwise".into(),
-            ([], None) => "nobody guessed".into(),
+            ([], None) => "nobody voted".into(),
         }
     }
 }
