@@ -35,4 +35,4 @@ pub use position::GamePosition;
 pub use progress::GameProgress;
 pub use run::GameRun;
 pub use session::{GameChoice, GameSession};
-pub use words::time_text;
+pub use words::{time_text, with_full_stop};

@@ -24,7 +24,7 @@ pub fn time_text(time: SimTime) -> String {
 }
 
 /// Ends a sentence, unless its last word, such as the value `Pizza?`, has done that already.
-pub(super) fn with_full_stop(sentence: &str) -> String {
+pub fn with_full_stop(sentence: &str) -> String {
     if sentence.ends_with(['.', '?', '!']) {
         sentence.to_owned()
     } else {

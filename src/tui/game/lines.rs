@@ -6,7 +6,7 @@ use super::progress_file::ProgressFile;
 use crate::{
     lab::{
         Timeline,
-        game::{GameChoice, GamePage, GameSession},
+        game::{GameChoice, GamePage, GameSession, with_full_stop},
     },
     sentences::values_text,
     sim::ReplicaView,
@@ -62,12 +62,12 @@ fn replica_lines(timeline: &Timeline) -> Vec<String> {
             .map(|(key, held)| format!("{key}={}", values_text(held)));
         let leader = replica.role_label.as_ref().filter(|role| role.is_leader);
         let role = leader.map_or_else(String::new, |role| format!(", {}", role.name));
-        format!(
-            "{} ({}{role}) has {}.",
+        with_full_stop(&format!(
+            "{} ({}{role}) has {}",
             replica.name,
             replica.status.labels().0,
             join(held, ", ")
-        )
+        ))
     };
     view.replicas.iter().map(line).collect()
 }

@@ -240,14 +240,14 @@ fn the_log_opens_at_its_end_and_scrolls_to_its_beginning() {
     let mut screen = begin("score-goes-back");
     lose(&mut screen);
     press(&mut screen, KeyCode::Char('l'));
-    let end = frame(&mut screen, 80, 18);
+    let end = frame(&mut screen, 80, 12);
     assert!(!end.contains("Everything that has happened"), "{end}");
     for _ in 0..20 {
         press(&mut screen, KeyCode::Left);
     }
-    assert!(frame(&mut screen, 80, 18).contains("Everything that has happened"));
+    assert!(frame(&mut screen, 80, 12).contains("Everything that has happened"));
     press(&mut screen, KeyCode::Esc);
-    assert!(frame(&mut screen, 80, 18).contains("Goal:"));
+    assert!(frame(&mut screen, 80, 12).contains("Goal:"));
 }
 
 proptest! {
