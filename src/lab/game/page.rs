@@ -27,6 +27,8 @@ pub struct GamePage<'a> {
     pub run: Option<&'a GameRun>,
     /// An earlier moment of the run that is shown in place of its end.
     held: Option<&'a Timeline>,
+    /// The message that arrives if the player lets it.
+    pub upcoming_message: Option<MessageId>,
     /// Stands above the question: the result, a hint.
     pub outcome: Vec<(TextTone, String)>,
     pub question: String,
@@ -214,6 +216,7 @@ impl GameSession {
         page.text[0].0 = TextTone::Aside;
         if let Some(turn) = &position.turn {
             page.question = turn_text(turn);
+            page.upcoming_message = turn.upcoming.message;
             page.choices
                 .push(("Let it happen".into(), GameChoice::Pass));
             for &offer in &turn.offers {

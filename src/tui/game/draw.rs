@@ -198,6 +198,11 @@ impl PageWidget<'_> {
         let noted = moves.iter().rposition(|played| played.on_wire.is_some());
         if let Some((message, note)) = noted.and_then(|index| moves[index].on_wire.as_ref()) {
             picture = picture.message_note(*message, format!("{MOVE_LABEL}{note}"));
+        } else if let Some(message) = self.page.upcoming_message
+            && !self.game.is_animating()
+        {
+            // The picture leaves out a receipt or a request unless it has a note.
+            picture = picture.message_note(message, String::new());
         }
         Widget::render(picture, area, buffer);
         // A low picture has no wires, and then the move needs a line like any other.

@@ -25,7 +25,7 @@ pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str)
 /// The page, without the first `known` lines of its log.
 pub fn page_text(page: &GamePage<'_>, known: usize) -> String {
     let mut lines = vec![
-        format!("{}. {}", page.title, page.status)
+        format!("{} {}", with_full_stop(&page.title), page.status)
             .trim_end()
             .to_owned(),
     ];

@@ -74,12 +74,15 @@ impl<'a> TextWrapper<'a> {
         lines
     }
 
-    /// Returns the last entries of `log` that fit into `rows`, without the minor ones and the moves.
+    /// Returns the last entries of `log` that fit into `rows`, without the moves. If rows are short,
+    /// the minor entries are left out.
     pub(super) fn last_entries(self, log: &[LogLine], rows: usize) -> Vec<Line<'static>> {
-        let is_major =
-            |entry: &&LogLine| entry.kind != LogKind::Move && log_role(entry) != ColourRole::Dim;
+        let mut entries: Vec<&LogLine> = log.iter().filter(|it| it.kind != LogKind::Move).collect();
+        if entries.len() > rows {
+            entries.retain(|entry| log_role(entry) != ColourRole::Dim);
+        }
         let mut lines = Vec::new();
-        for entry in log.iter().rev().filter(is_major) {
+        for entry in entries.into_iter().rev() {
             let mut longer = self.log_entry(entry);
             if !lines.is_empty() && lines.len() + longer.len() > rows {
                 break;
