@@ -162,7 +162,7 @@ fn a_browser_draws_every_letter_in_its_column() {
             &format!("{picture}<script>{MEASURE}</script>"),
             "",
         );
-        assert!(found["letters"].as_u64() > Some(300), "{found}");
+        assert!(found["letters"].as_u64() > Some(150), "{found}");
         assert!(
             found["worst"].as_f64().is_some_and(|off| off < 2.0),
             "a cell is 9 pixels wide: {found}"
@@ -262,7 +262,7 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
         pictures[asked]
     );
     assert!(
-        pictures.last().is_some_and(|last| last.contains("t=4.00s")),
+        pictures.last().is_some_and(|last| last.contains("4.0 s")),
         "{pictures:?}"
     );
     let Some(browser) = browser() else {

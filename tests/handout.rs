@@ -182,7 +182,7 @@ fn a_sentence_that_compares_two_runs_has_both_below_it() {
             sheets.contains("with QUORUM for both") && sheets.contains("with ALL for both"),
             "{sheets}"
         );
-        let stale = Regex::new(r"stale reads +1 of 1.* 0 of 1").expect("a pattern");
+        let stale = Regex::new(r"stale reads +1 +│ +stale reads +0").expect("a pattern");
         assert_eq!(stale.find_iter(&sheets).count(), 2, "{sheets}");
     }
 }

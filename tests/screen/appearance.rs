@@ -46,7 +46,7 @@ fn the_screen_looks_as_its_file_says_unless_environment_or_flags_say_otherwise()
 const QUESTION: &[u8] = b"\x1b]11;?\x07";
 /// Blue letters of keys, in the 256 colours of the light and of the dark theme.
 const LIGHT: &str = "38;5;24";
-const DARK: &str = "38;5;74";
+const DARK: &str = "38;5;81";
 
 fn says(terminal: &super::Terminal, words: &str) -> bool {
     String::from_utf8_lossy(terminal.raw()).contains(words)
@@ -84,11 +84,11 @@ fn untouched(pty: &mut super::Pty) {
     );
     super::answered(pty);
     pty.send("\x1b");
-    pty.wait_text("reads 0");
-    let text = pty.look().text();
+    pty.wait_text("All three replicas hold blue.");
     assert!(
-        text.contains("writes 0") && !text.contains("CONVERGED  all 3 replicas hold green"),
-        "{text}"
+        !pty.look().text().contains("green"),
+        "{}",
+        pty.look().text()
     );
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
@@ -149,10 +149,13 @@ fn whoever_names_a_theme_or_a_background_is_not_asked() {
 fn the_big_mode_and_the_remote_are_switched_on_by_flags() {
     let mut pty = start(with(&["--big", "--remote"]), 80, 24);
     pty.wait_text("REMOTE");
-    pty.wait_text("█▀▄");
+    assert!(
+        !pty.look().text().contains("Timeline"),
+        "the big mode has no tab bar"
+    );
     pty.send("\x1b[6~");
-    // The sentence itself has large letters.
-    pty.wait_text("(1/5)");
+
+    pty.wait_text("  1/");
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
 }

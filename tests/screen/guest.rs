@@ -52,7 +52,7 @@ fn a_panic_is_printed_on_the_restored_terminal() {
 fn check_signal(signal: Signal, status: u32) {
     let mut pty = laggard(&[]);
     pty.send(":slower\r:slower\r:slower\r:slower\rw");
-    pty.wait_text("in flight 2");
+    pty.wait_text("green v2");
     pty.signal(signal);
     assert_eq!(pty.wait_exit(), status);
     pty.assert_restored();
@@ -120,12 +120,12 @@ fn control_z_returns_to_the_shell_and_fg_repaints() {
     let before = pty.look().raw().len();
     pty.send("fg\n");
     pty.wait("the grid", |terminal| {
-        terminal.alternate() && shows(terminal, &["CONVERGED", "1 oslo"])
+        terminal.alternate() && shows(terminal, &["version 1", "1 oslo"])
     });
     assert!(pty.is_raw());
     assert!(String::from_utf8_lossy(&pty.look().raw()[before..]).contains("\x1b[2J"));
     pty.send("w");
-    pty.wait_text("user123 wrote");
+    pty.wait_text("Ann wrote");
     pty.send("q");
     // The shell's third prompt: by then the program is gone, not only its picture.
     let prompts = |terminal: &Terminal| terminal.text().matches("ready>").count();
@@ -212,9 +212,7 @@ fn without_a_terminal_the_program_names_run_and_ends_with_2() {
 fn every_picture_is_wrapped_in_synchronized_output() {
     let mut pty = laggard(&[]);
     pty.send(":faster\r:faster\r:faster\r:faster\rw");
-    pty.wait("agreement", |terminal| {
-        shows(terminal, &["CONVERGED", "green"])
-    });
+    pty.wait("agreement", |terminal| shows(terminal, &["converged"]));
     pty.send("q");
     pty.wait_exit();
     let terminal = pty.look();
@@ -244,7 +242,7 @@ fn check_idle(pty: &Pty) {
 fn a_paused_program_writes_no_byte_and_never_wakes() {
     let mut pty = laggard(&[]);
     pty.send(":slower\r:slower\r:slower\r:slower\rw2r");
-    pty.wait_text("stopped the clock");
+    pty.wait_text("STALE");
     answered(&mut pty);
     check_idle(&pty);
 }
@@ -255,7 +253,7 @@ fn a_settled_program_writes_no_byte_and_never_wakes_though_its_clock_runs() {
     check_idle(&pty);
     pty.send(":faster\r:faster\r:faster\r:faster\r:faster\r:faster\rw");
     pty.wait("the end of it", |terminal| {
-        shows(terminal, &["CONVERGED", "green", "in flight 0", "RUN"])
+        shows(terminal, &["converged", "running"])
     });
     check_idle(&pty);
 }

@@ -27,14 +27,14 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
 
     // Rome has missed Ann's second write.
     browser.open(&format!("file://{}#t=2s", page.display()));
-    browser.wait(&format!("{SEEN}.includes('STALE')"));
+    browser.wait(&format!("{SEEN}.includes('behind')"));
     // Where it asks, the picture does not answer.
     browser.run("location.hash = '#t=2.5s'");
-    browser.wait(&format!("!{SEEN}.includes('STALE')"));
+    browser.wait(&format!("!{SEEN}.includes('behind')"));
     browser
         .wait("document.querySelector('#story .now').textContent.includes('What does Cleo read')");
     browser.run("location.hash = '#t=1s'");
-    browser.wait(&format!("{SEEN}.includes('STALE')"));
+    browser.wait(&format!("{SEEN}.includes('behind')"));
     browser.wait("document.getElementById('clock').textContent === '1.00s'");
 
     let drag = "const slider = document.getElementById('time');
@@ -44,13 +44,13 @@ fn the_page_opens_at_a_moment_follows_the_slider_and_answers_when_it_is_asked() 
     browser.wait(
         "location.hash === '#t=' + document.getElementById('time').dataset.names.split(' ').pop()",
     );
-    browser.wait(&format!("{SEEN}.includes('CONVERGED')"));
+    browser.wait(&format!("!{SEEN}.includes('behind')"));
 
     let answer = "document.querySelector('.answer').checkVisibility()";
     assert_eq!(browser.run(answer), false, "it is covered");
     browser.run("document.querySelector('#story summary').click()");
     browser.wait(answer);
     browser.wait("location.hash === '#t=0s'");
-    browser.wait(&format!("{SEEN}.includes('STALE')"));
+    browser.wait(&format!("{SEEN}.includes('behind')"));
     browser.picture(&folder.join("phone.png"));
 }

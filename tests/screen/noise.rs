@@ -4,7 +4,7 @@ use std::{env, fs, time::Instant};
 
 use laggard::scenario::builtin_presets;
 
-use crate::{Pty, answered, folder, holds, laggard, shows, start, support::runs::runs, with};
+use crate::{Pty, answered, folder, laggard, shows, start, support::runs::runs, with};
 
 #[test]
 fn a_terminal_too_small_is_told_the_size_needed_and_shows_the_grid_once_it_has_it() {
@@ -12,12 +12,12 @@ fn a_terminal_too_small_is_told_the_size_needed_and_shows_the_grid_once_it_has_i
     pty.wait_text("laggard needs 60x18");
     pty.resize(80, 24);
     pty.wait("the grid", |terminal| {
-        shows(terminal, &["CONVERGED", "1 oslo", "3 tokyo"])
+        shows(terminal, &["? help", "1 oslo", "3 tokyo"])
     });
     pty.resize(1, 1);
     pty.resize(60, 18);
     pty.wait("the list", |terminal| {
-        shows(terminal, &["CONVERGED", "oslo", "tokyo"])
+        shows(terminal, &["? help", "oslo", "tokyo"])
     });
 }
 
@@ -32,7 +32,7 @@ fn a_resize_storm_ends_with_a_picture_of_the_last_size() {
     pty.wait_text("this is 47x9");
     pty.resize(110, 34);
     pty.wait("the grid", |terminal| {
-        shows(terminal, &["1 oslo", "green", "seed 1"])
+        shows(terminal, &["1 oslo", "green", "Metrics"])
     });
 }
 
@@ -77,7 +77,7 @@ fn check_noise(name: &str, seed: u64, but: &[u8]) {
     pty.send("\x1b\x1b\x1b\x1b");
     answered(&mut pty);
     pty.send("?");
-    pty.wait_text("Help: type to search");
+    pty.wait_text("type to search");
     pty.send("\x03");
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
@@ -187,7 +187,7 @@ fn an_unfinished_escape_sequence_does_not_freeze_the_screen() {
     pty.send([b'l'; 1000]);
     pty.send("\x1b[");
     pty.wait("the message's arrival", |terminal| {
-        shows(terminal, &["CONVERGED", "green"])
+        shows(terminal, &["converged"])
     });
 }
 
@@ -196,18 +196,20 @@ fn a_flood_of_keys_is_answered_to_the_last() {
     let mut pty = laggard(&[]);
     pty.send([b'l'; 9_000]);
     pty.send(":faster\r");
-    pty.wait_text("RUN ×2");
+    pty.wait_text("running ×2");
 }
 
 #[test]
 fn a_paste_arrives_whole_where_one_types() {
     let mut pty = laggard(&[]);
     pty.send("W");
-    pty.wait_text("write:");
+    pty.wait_text("Esc c");
     pty.send("\x1b[200~crimson\x1b[201~");
     pty.wait_text("crimson");
     pty.send("\r");
-    pty.wait("a write", |terminal| holds(terminal, "1 oslo", "crimson"));
+    pty.wait("a write", |terminal| {
+        shows(terminal, &["Ann saved crimson at oslo"])
+    });
 }
 
 #[test]
@@ -223,7 +225,7 @@ fn what_only_looks_like_the_beginning_of_a_sequence_takes_no_key_away() {
         });
     }
     pty.send("\x1b[<w");
-    pty.wait_text("user123 wrote");
+    pty.wait_text("Ann wrote");
     pty.send("\x1b[?quorum");
     pty.wait_text("/ quorum");
 }
@@ -232,9 +234,11 @@ fn what_only_looks_like_the_beginning_of_a_sequence_takes_no_key_away() {
 fn a_paste_without_an_end_ends_with_a_pause() {
     let mut pty = laggard(&[]);
     pty.send("W");
-    pty.wait_text("write:");
+    pty.wait_text("Esc c");
     pty.send("\x1b[200~crimson");
     pty.wait_text("crimson");
     pty.send("\r");
-    pty.wait("a write", |terminal| holds(terminal, "1 oslo", "crimson"));
+    pty.wait("a write", |terminal| {
+        shows(terminal, &["Ann saved crimson at oslo"])
+    });
 }

@@ -10,7 +10,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
     let mut command = with(&[]);
     command.cwd(&folder);
     let mut pty = start(command, 80, 24);
-    pty.wait_text("w: write");
+    pty.wait_text("w write");
     pty.send(" :screenshot\r");
     pty.wait_text("saved laggard-favorite-color-");
     pty.send(":screenshot\r");
@@ -18,7 +18,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
     pty.send(":record\r");
     pty.wait_text("recording laggard-favorite-color.cast");
     pty.send("w");
-    pty.wait_text("DIVERGED");
+    pty.wait_text("behind");
     // A picture is recorded right after it is shown: once later keys are answered, it has been.
     answered(&mut pty);
     let files = || {
@@ -45,7 +45,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
         serde_json::from_str::<serde_json::Value>(line).expect("each line is JSON");
     }
     assert!(
-        recorded.contains("\"version\":2") && recorded.contains("DIVERGED"),
+        recorded.contains("\"version\":2") && recorded.contains("behind"),
         "{recorded}"
     );
     // It plays: what it wrote, written to another terminal, shows the same.
@@ -58,7 +58,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
         }
     }
     assert!(
-        parser.screen().contents().contains("DIVERGED"),
+        parser.screen().contents().contains("behind"),
         "{}",
         parser.screen().contents()
     );
@@ -72,7 +72,7 @@ fn a_picture_and_a_recording_are_saved_beside_the_work_and_nothing_is_written_ov
     assert_eq!(pictures.len(), 2, "{pictures:?}");
     let picture = fs::read_to_string(pictures[0]).expect("text");
     assert!(
-        picture.starts_with("<svg ") && picture.contains("CONVERGED"),
+        picture.starts_with("<svg ") && picture.contains(">oslo<"),
         "{picture}"
     );
     pty.send("q");
@@ -88,7 +88,7 @@ fn where_nothing_can_be_written_the_key_says_so() {
     let mut command = with(&[]);
     command.cwd("/proc");
     let mut pty = start(command, 80, 24);
-    pty.wait_text("w: write");
+    pty.wait_text("w write");
     pty.send(" :screenshot\r");
     pty.wait_text("not saved: ");
     pty.send("\x1b");
@@ -106,11 +106,11 @@ fn a_recording_is_of_the_version_that_was_chosen() {
         let mut command = with(&["--cast", version]);
         command.cwd(&folder);
         let mut pty = start(command, 80, 24);
-        pty.wait_text("w: write");
+        pty.wait_text("w write");
         pty.send(" :record\r");
         pty.wait_text("recording laggard-");
         pty.send("w");
-        pty.wait_text("DIVERGED");
+        pty.wait_text("behind");
         answered(&mut pty);
         pty.send(":record\r");
         pty.wait_text("recorded laggard-");
