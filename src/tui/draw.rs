@@ -254,8 +254,10 @@ impl Canvas<'_> {
 
     fn draw_cluster(&mut self, area: Rect) {
         let snapshot = self.ui.calm_picture.shown(self.snapshot);
-        let picture =
-            ClusterPicture::new(snapshot, self.ui.styles()).selected(self.ui.selection.replica);
+        let mut picture = ClusterPicture::new(snapshot, self.ui.styles());
+        if self.ui.export.is_none() {
+            picture = picture.selected(self.ui.selection.replica);
+        }
         StatefulWidget::render(picture, area, self.buffer, &mut self.frame.cards);
     }
 

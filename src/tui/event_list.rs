@@ -242,8 +242,10 @@ impl EventList<'_> {
             }
             previous = word;
         }
-        let trouble = self.styles.style(ColourRole::Trouble);
-        if is_trouble(event.category) && words.iter().all(|word| word.style != trouble) {
+        let names_trouble = words
+            .iter()
+            .any(|word| word_role(&word.content, event.category) == ColourRole::Trouble);
+        if is_trouble(event.category) && !names_trouble {
             words.insert(0, self.styles.span("×", ColourRole::Trouble));
         }
         words

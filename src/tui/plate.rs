@@ -4,12 +4,13 @@
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},
+    style::Modifier,
     widgets::StatefulWidget,
 };
 
 use crate::{
     lab::Snapshot,
-    terminal::theme::{Theme, UNICODE},
+    terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
 
 use super::{
@@ -25,32 +26,67 @@ const COMPARISON_SIZE: Size = Size::new(78, 20);
 #[derive(Debug)]
 pub struct Plates {
     ui: Ui,
+    /// True if only the characters of the pictures are kept, without their styles.
+    is_plain: bool,
 }
 
 impl Plates {
     pub fn new(theme: Theme) -> Self {
         Self {
             ui: Ui::new(theme, &UNICODE),
+            is_plain: false,
+        }
+    }
+
+    /// Returns plates whose characters alone show everything: all cards are outlined.
+    pub fn plain() -> Self {
+        Self {
+            is_plain: true,
+            ..Self::new(Theme::new(ThemeKind::Mono, ColourDepth::None))
         }
     }
 
     pub fn cluster(&mut self, snapshot: &Snapshot) -> Buffer {
-        self.ui.assign_colours(snapshot);
+        self.assign_colours(snapshot);
         let mut buffer = empty_buffer(size(snapshot.view.replicas.len()));
         let picture = ClusterPicture::new(snapshot, self.ui.styles());
         picture.render(buffer.area, &mut buffer, &mut Vec::new());
+        self.finish(buffer)
+    }
+
+    fn assign_colours(&mut self, snapshot: &Snapshot) {
+        // Without an assignment no value is the newest, which would be in reverse video.
+        if !self.is_plain {
+            self.ui.assign_colours(snapshot);
+        }
+    }
+
+    /// Block letters consist partly of reversed cells, which plain text must spell with other blocks.
+    fn finish(&self, mut buffer: Buffer) -> Buffer {
+        if !self.is_plain {
+            return buffer;
+        }
+        for cell in &mut buffer.content {
+            if cell.modifier.contains(Modifier::REVERSED) {
+                match cell.symbol() {
+                    " " => cell.set_char('█'),
+                    "▄" => cell.set_char('▀'),
+                    _ => continue,
+                };
+            }
+        }
         buffer
     }
 
     /// Draws both runs of a snapshot's comparison, with their figures.
     pub fn comparison(&mut self, snapshot: &Snapshot) -> Buffer {
-        self.ui.assign_colours(snapshot);
+        self.assign_colours(snapshot);
         let mut buffer = empty_buffer(COMPARISON_SIZE);
         if let Some(comparison) = &snapshot.comparison {
             let picture = ComparisonPicture::new(&self.ui, snapshot, comparison);
             picture.render(buffer.area, &mut buffer, &mut Vec::new());
         }
-        buffer
+        self.finish(buffer)
     }
 }
 

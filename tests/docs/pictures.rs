@@ -5,7 +5,7 @@ use std::{env, fs, process::Command};
 
 /// Which file, by which `laggard export … --format svg`.
 const PICTURES: [(&str, &str); 1] = [(
-    "assets/pictures/space-time.svg",
+    "assets/pictures/timeline.svg",
     "favorite-color --at 4s --size 80x24 --view timeline",
 )];
 

@@ -86,7 +86,7 @@ fn untouched(pty: &mut super::Pty) {
     pty.send("\x1b");
     pty.wait_text("All three replicas hold blue.");
     assert!(
-        !pty.look().text().contains("green"),
+        !pty.look().text().contains("version 2"),
         "{}",
         pty.look().text()
     );

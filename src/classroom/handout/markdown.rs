@@ -5,11 +5,7 @@ use std::{collections::BTreeMap, fmt::Write as _};
 use ratatui::buffer::Buffer;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::{
-    base::RunPosition,
-    terminal::theme::{ColourDepth, Theme, ThemeKind},
-    tui::plate::Plates,
-};
+use crate::{base::RunPosition, tui::plate::Plates};
 
 use super::content::{HandoutContent, NarrationLine, PresetReference};
 
@@ -157,7 +153,7 @@ fn pictures<'a>(
 ) -> BTreeMap<RunPosition, String> {
     let moments: Vec<RunPosition> = lines.map(|line| line.at).collect();
     let mut pictures = BTreeMap::new();
-    let mut plates = Plates::new(plain_theme());
+    let mut plates = Plates::plain();
     content.replay(&moments, |moment, snapshot| {
         pictures.insert(moment, code_block(&plates.cluster(snapshot)));
     });
@@ -167,13 +163,7 @@ fn pictures<'a>(
 /// Two runs side by side, if the script compares them during this line.
 fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<String> {
     let snapshot = content.comparison(line)?;
-    Some(code_block(
-        &Plates::new(plain_theme()).comparison(&snapshot),
-    ))
-}
-
-fn plain_theme() -> Theme {
-    Theme::new(ThemeKind::Mono, ColourDepth::None)
+    Some(code_block(&Plates::plain().comparison(&snapshot)))
 }
 
 /// The cells as text, without trailing blanks and without empty rows above and below.

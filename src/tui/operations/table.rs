@@ -72,6 +72,7 @@ impl StatefulWidget for OperationsTable<'_> {
         let block = Block::new()
             .borders(Borders::TOP)
             .border_style(self.styles.style(ColourRole::Border))
+            .title_style(ratatui::style::Color::Reset)
             .title(self.styles.span("The chosen operation ", ColourRole::Title));
         Paragraph::new(explanation)
             .block(block)

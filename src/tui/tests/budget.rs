@@ -27,7 +27,7 @@ fn the_same_snapshot_drawn_again_writes_nothing() {
 
 #[test]
 fn a_frame_writes_nothing_while_the_clock_stands() {
-    for keys in [" ", "w| ", "w|2r", "2pw1w|||Pg|||||||||| "] {
+    for keys in [" ", "w| ", "w|2r", "2pw1w|||Pg||||||||||"] {
         let mut stage = Stage::after(3, keys);
         stage.show();
         stage.frame();
@@ -88,7 +88,7 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
 
 #[test]
 fn a_frame_writes_nothing_in_any_view_while_the_clock_stands() {
-    for keys in [" ", "w| ", "2pw1w|||Pg|||||||||| "] {
+    for keys in [" ", "w| ", "2pw1w|||Pg||||||||||"] {
         for view in View::ALL {
             let mut stage = Stage::after(3, keys);
             stage.ui.view = view;

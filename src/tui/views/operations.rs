@@ -6,18 +6,13 @@ use crate::{
     lab::{LaboratoryRequest, Snapshot},
     terminal::paint::join,
     tui::{
-        operations::{RunRows, TableState},
+        operations::RunRows,
         registry::Action,
         ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
     },
 };
 
-#[derive(Debug, Default)]
-pub(crate) struct OperationsViewState {
-    pub(crate) table: TableState,
-    /// True if a panel below the table explains the selected operation.
-    pub(crate) is_explaining: bool,
-}
+use super::states::OperationsViewState;
 
 /// Returns the description of the chosen operation, after a name for it.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {

@@ -1,8 +1,8 @@
 //! The state of each view and page.
 
-use crate::lab::EventLine;
+use crate::{lab::EventLine, tui::operations::TableState};
 
-use super::{compare::CompareViewState, join::JoinViewState, operations::OperationsViewState};
+use super::{compare::CompareViewState, join::JoinViewState};
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {
@@ -20,4 +20,11 @@ pub(crate) struct TimelineViewState {
     pub(crate) shows_causes: bool,
     /// True if the last click was on the ribbons, so that a drag moves the playhead.
     pub(crate) is_dragging: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct OperationsViewState {
+    pub(crate) table: TableState,
+    /// True if a panel below the table explains the selected operation.
+    pub(crate) is_explaining: bool,
 }
