@@ -180,29 +180,6 @@ fn holds(terminal: &Terminal, title: &str, words: &str) -> bool {
     card(terminal, title).contains(&format!("{words} "))
 }
 
-/// Returns the version that a card shows: `version 2`.
-fn value(terminal: &Terminal, title: &str) -> String {
-    let card = card(terminal, title);
-    let words = card
-        .split_whitespace()
-        .skip_while(|word| *word != "version");
-    words.take(2).collect::<Vec<_>>().join(" ")
-}
-
-fn number_before(terminal: &Terminal, words: &str) -> u32 {
-    let text = terminal.text();
-    let before = text
-        .split(words)
-        .next()
-        .filter(|before| before.len() < text.len())
-        .unwrap_or_default();
-    before
-        .split_whitespace()
-        .last()
-        .and_then(|number| number.parse().ok())
-        .unwrap_or(0)
-}
-
 fn shows(terminal: &Terminal, words: &[&str]) -> bool {
     let text = terminal.text();
     words.iter().all(|word| text.contains(word))

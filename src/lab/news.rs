@@ -154,6 +154,13 @@ impl Snapshot {
     fn state_after(&self, event: Event<'_>) -> Option<News> {
         match event {
             Event::Anomaly(anomaly) if anomaly.kind == AnomalyKind::LostWrite => None,
+            // With two leaders, writes in the wrong order are only a symptom.
+            Event::Anomaly(Anomaly {
+                kind: AnomalyKind::Broken(guarantee),
+                ..
+            }) if !guarantee.is_read_guarantee() => {
+                self.two_leaders().or_else(|| self.convergence_after(event))
+            }
             Event::Operation(operation) if operation.answer.is_none() => None,
             Event::Operation(operation) if is_acknowledged_write(operation) => self
                 .two_leaders()

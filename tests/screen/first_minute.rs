@@ -163,7 +163,7 @@ fn keys_typed_ahead_are_judged_by_what_the_keys_before_them_did() {
         shows(terminal, &["running", "×5"])
     });
     pty.send("====");
-    pty.wait_text("latency ×5:");
+    pty.wait_text("latency 10–15 s");
     // Two writes are two values.
     pty.send(" 1w2w");
     pty.wait("two writes", |terminal| {

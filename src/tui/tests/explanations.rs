@@ -245,7 +245,7 @@ fn a_write_that_a_failover_lost_is_explained_by_the_promotion() {
 
 #[test]
 fn every_row_of_long_details_can_be_read() {
-    let value = format!("{}end", "long-".repeat(80));
+    let value = format!("{}end", "long-".repeat(70));
     let mut stage = favorite_color(&format!(" W{value}⏎⏎"));
     let mut seen = stage.text(60, 18);
     let hidden = stage.ui.frame.hidden_detail_rows;

@@ -232,11 +232,8 @@ fn events_that_are_milliseconds_apart_show_different_times() {
         stage.keys("w|⇥⇥");
         let text = stage.text(80, 24);
         let time = |row: &str| {
-            row.trim_start_matches([' ', '►'])
-                .split_whitespace()
-                .next()?
-                .parse::<f64>()
-                .ok()
+            let (time, _) = row.split_once(" s ")?;
+            time.trim_start_matches([' ', '►']).parse::<f64>().ok()
         };
         let times: Vec<f64> = text.lines().filter_map(time).collect();
         assert!(times.len() == 3 && times[0] < times[2], "{text}");
