@@ -104,7 +104,7 @@ impl Snapshot {
             }
             _ => match self.winner_over(version) {
                 Some(winner) if winner.write() < write.write() => {
-                    steps.extend(self.rival_steps(winner, write)?)
+                    steps.extend(self.rival_steps(winner, write)?);
                 }
                 Some(winner) => steps.extend(self.rival_steps(write, winner)?),
                 None => steps.push(self.write_step(write, &words)?),

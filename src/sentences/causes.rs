@@ -372,7 +372,7 @@ pub fn price_text(change: &PresetChange, cost: ChangeCost, waits: LongerWaits) -
         waits.read.map(short_duration),
     ) {
         (Some(write), Some(read)) if write == read => {
-            parts.push(format!("each waits up to {write}"))
+            parts.push(format!("each waits up to {write}"));
         }
         (Some(write), Some(read)) => parts.push(format!("writes wait {write}, reads {read}")),
         (Some(write), None) => parts.push(format!("a write waits {write}")),

@@ -3,6 +3,8 @@
 //! The first of these that exists is shown: a warning or a refusal; the sentence or the goal of a
 //! lesson; the answer to the last key, unless the run has newer news; the news of the run.
 
+use std::slice::from_ref;
+
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -169,12 +171,12 @@ impl<'a> Caption<'a> {
         if let Some(advice) = &self.advice {
             let advice = styles.span(advice, ColourRole::Text);
             layouts.push(paragraphs(&[
-                &[lead.clone()],
+                from_ref(&lead),
                 &[rest.clone(), advice.clone()],
             ]));
             layouts.push(paragraphs(&[&[lead.clone(), rest.clone()], &[advice]]));
         }
-        layouts.push(paragraphs(&[&[lead.clone()], &[rest.clone()]]));
+        layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
         let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
         let mut lines = fitting.unwrap_or_else(|| paragraphs(&[&[lead, rest]]));
         if let Some(note) = &self.note {

@@ -227,7 +227,7 @@ impl Judge<'_> {
         self.write(words)
             .answer
             .as_ref()
-            .is_some_and(|answer| answer.is_ok())
+            .is_some_and(crate::sim::OperationOutcome::is_ok)
     }
 
     fn holds(&self, node: NodeId, words: &WriteWords) -> bool {
@@ -268,6 +268,7 @@ impl Judge<'_> {
             .is_some_and(|role| role.is_leader)
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]
     fn is_true(&self, news: &News) -> bool {
         let snapshot = self.0;
         match news {
