@@ -18,7 +18,7 @@ use crate::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
-    tui::ui::{LastFrame, Overlay, QuestionPhase, Ui, Votes, correct_choice},
+    tui::ui::{LastFrame, Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
 };
 
 use super::parts::{MARK, titled_rule, wrapped};
@@ -72,7 +72,7 @@ impl<'a> QuestionWidget<'a> {
             QuestionPhase::Answered => {
                 let mut results = state.results.iter();
                 let result = results.find(|result| Some(result.step) == state.step);
-                result.map_or_else(String::new, |result| result.describe())
+                result.map_or_else(String::new, QuestionResult::describe)
             }
         };
         Some(Self {
