@@ -226,7 +226,7 @@ impl EventList<'_> {
             if let Some((chip, after)) = self.chip(rest, values, is_answer.then_some(event)) {
                 let is_punctuation = |sign: char| matches!(sign, ',' | ':' | ';');
                 words.extend(chip);
-                rest = after.trim_start_matches(|sign| sign == ',');
+                rest = after.trim_start_matches(',');
                 if rest.starts_with(is_punctuation) {
                     words.push(self.styles.span("–", ColourRole::Dim));
                     rest = &rest[1..];

@@ -1,6 +1,6 @@
 //! The mouse in the real program: clicks on cards, hints, the timeline and rows; the wheel.
 
-use crate::{Pty, Terminal, answered, laggard, shows};
+use crate::{Pty, Terminal, laggard, shows};
 
 /// Where the words begin, from 0.
 fn place(terminal: &Terminal, words: &str) -> (usize, usize) {
@@ -51,6 +51,12 @@ fn is_chosen(terminal: &Terminal, words: &str) -> bool {
     lines.any(|line| line.starts_with(" ►") && line.contains(words))
 }
 
+/// Returns the lowest row with a selection mark.
+fn last_choice(terminal: &Terminal) -> Option<String> {
+    let text = terminal.text();
+    text.lines().rfind(|it| it.contains('►')).map(str::to_owned)
+}
+
 #[test]
 fn the_wheel_scrolls_events_lists_and_operations() {
     let mut pty = laggard(&["--motion", "off"]);
@@ -61,14 +67,14 @@ fn the_wheel_scrolls_events_lists_and_operations() {
     wheel(&mut pty, DOWN, 1);
     pty.wait("the newest again", |t| is_chosen(t, " v31 "));
     pty.send(":");
-    answered(&mut pty);
-    let list = pty.look().text();
+    pty.wait_text("Esc close");
+    let list = last_choice(&pty.look());
     wheel(&mut pty, DOWN, 2);
-    pty.wait("further down", |t| t.text() != list);
+    pty.wait("further down", |t| last_choice(t) != list);
     wheel(&mut pty, UP, 2);
-    pty.wait("the top", |t| t.text() == list);
+    pty.wait("the top", |t| last_choice(t) == list);
     pty.send("\x1b");
-    pty.wait("no list", |t| is_chosen(t, " v31 "));
+    pty.wait_text("Enter go there");
     pty.send("\t");
     pty.wait("the table", |t| {
         shows(t, &["verdict"]) && is_chosen(t, " v31 ")

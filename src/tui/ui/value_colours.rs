@@ -3,7 +3,7 @@
 use crate::{
     action::{ClientOperation, Command, KeyOperation},
     base::KeyId,
-    data::Value,
+    data::{KeyState, Value},
     lab::Snapshot,
     scenario::{Scenario, StepAction},
     terminal::theme::ValueColours,
@@ -84,7 +84,7 @@ fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
         .collect();
     holdings.sort_by_key(|holding| std::cmp::Reverse(holding.from));
     let states = holdings.into_iter().filter_map(|it| it.held.as_ref());
-    let versions = states.flat_map(|state| state.versions());
+    let versions = states.flat_map(KeyState::versions);
     versions.map(|version| version.value.clone()).collect()
 }
 

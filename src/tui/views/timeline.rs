@@ -19,8 +19,7 @@ impl Ui {
     ) -> Option<Vec<Effect>> {
         let state = &mut self.views.timeline;
         match action {
-            Action::Inspect if state.shows_causes => state.shows_causes = false,
-            Action::Close if state.shows_causes => state.shows_causes = false,
+            Action::Inspect | Action::Close if state.shows_causes => state.shows_causes = false,
             Action::Inspect => {
                 state.shows_causes = true;
                 if snapshot.is_running() {
