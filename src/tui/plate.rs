@@ -2,7 +2,7 @@
 //! and a clock.
 
 use ratatui::{
-    buffer::Buffer,
+    buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
     style::Modifier,
     widgets::StatefulWidget,
@@ -32,8 +32,10 @@ pub struct Plates {
 
 impl Plates {
     pub fn new(theme: Theme) -> Self {
+        let mut ui = Ui::new(theme, &UNICODE);
+        ui.export = Some(ExportLayout { sentence: 0 });
         Self {
-            ui: Ui::new(theme, &UNICODE),
+            ui,
             is_plain: false,
         }
     }
@@ -66,13 +68,18 @@ impl Plates {
         if !self.is_plain {
             return buffer;
         }
-        for cell in &mut buffer.content {
-            if cell.modifier.contains(Modifier::REVERSED) {
-                match cell.symbol() {
-                    " " => cell.set_char('█'),
-                    "▄" => cell.set_char('▀'),
-                    _ => continue,
-                };
+        let is_reversed = |cell: &Cell| cell.modifier.contains(Modifier::REVERSED);
+        for run in buffer
+            .content
+            .chunk_by_mut(|one, other| is_reversed(one) == is_reversed(other))
+        {
+            // A reversed label has other characters, and keeps its blanks.
+            let is_block = |cell: &Cell| is_reversed(cell) && matches!(cell.symbol(), " " | "▄");
+            if run.iter().all(is_block) {
+                for cell in run {
+                    let block = if cell.symbol() == " " { '█' } else { '▀' };
+                    cell.set_char(block);
+                }
             }
         }
         buffer
