@@ -232,7 +232,9 @@ impl CardWidget<'_> {
         };
         Line::from(Span::styled(format!("{version}{padding}"), Modifier::BOLD))
             .render(inner, buffer);
-        let fits = |note: &&String| version.width() + 1 + note.width() <= room;
+        // "no version" must not run into "1 behind".
+        let gap = if area.width < WIDE_CARD { 1 } else { 2 };
+        let fits = |note: &&String| version.width() + gap + note.width() <= room;
         if let Some(note) = self.card.note.iter().find(fits) {
             let plain = Style::new().remove_modifier(Modifier::BOLD);
             Line::from(Span::styled(format!("{padding}{note}"), plain))
