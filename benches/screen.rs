@@ -118,7 +118,7 @@ impl Stage {
     }
 
     /// One picture; bytes written.
-    fn present(&mut self) -> usize {
+    fn draw(&mut self) -> usize {
         let (ui, snapshot) = (&mut self.ui, Arc::clone(&self.handle.snapshots.borrow()));
         self.screen
             .draw(|buffer| present(ui, &snapshot, buffer))

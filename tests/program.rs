@@ -153,33 +153,6 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
-/// Returns the rows of a replica's card down to its footer. `title` is its number and its name.
-fn card(terminal: &Terminal, title: &str) -> String {
-    /// The columns of a card, if three stand in 80 columns.
-    const WIDTH: usize = 26;
-    let text = terminal.text();
-    let mut rows = text.lines();
-    let Some(before) = rows.find_map(|row| Some(row.split_once(title)?.0)) else {
-        return String::new();
-    };
-    // The mark of the selected replica stands inside the card's columns.
-    let left = before.chars().count().saturating_sub(2);
-    let mut card = String::new();
-    for row in rows {
-        card.extend(row.chars().skip(left).take(WIDTH));
-        card.push_str(" \n");
-        if card.contains("version") {
-            break;
-        }
-    }
-    card
-}
-
-/// Returns true if a card has these words, such as `version 2`. Block letters are no words.
-fn holds(terminal: &Terminal, title: &str, words: &str) -> bool {
-    card(terminal, title).contains(&format!("{words} "))
-}
-
 fn shows(terminal: &Terminal, words: &[&str]) -> bool {
     let text = terminal.text();
     words.iter().all(|word| text.contains(word))

@@ -257,7 +257,6 @@ fn settings() -> Vec<Setting> {
     settings
 }
 
-#[expect(clippy::too_many_lines, reason = "one line for each tip")]
 fn tips() -> Vec<Tip> {
     let [ams, lon, nyc, eu] = ["ams", "lon", "nyc", "eu"].map(str::to_owned);
     let recover = |then| Tip::Recover {

@@ -197,7 +197,7 @@ mod tests {
         let mut screen = RecordedScreen::new(20, 3);
         screen.draw(|buffer| {
             for (index, cell) in buffer.content.iter_mut().enumerate() {
-                cell.set_bg(Color::Rgb(10, 20, 30 + index as u8 % 2));
+                cell.set_bg(Color::Rgb(10, 20, 30 + u8::from(index % 2 == 1)));
             }
             None
         });

@@ -7,6 +7,7 @@ use ratatui::{
     widgets::Widget,
 };
 
+use crate::terminal::paint::cells;
 use crate::terminal::theme::{ColourByDepth, Styles, Theme};
 
 /// The widths of the quiet zone, in modules. The standard asks for four, but readers accept two,
@@ -66,7 +67,7 @@ impl QrCodeWidget {
 
     fn size(&self) -> Size {
         // The largest QR code has 177 modules in a row.
-        let modules = self.code.width() as u16 + 2 * self.quiet_zone;
+        let modules = cells(self.code.width()) + 2 * self.quiet_zone;
         let columns = modules * self.scale;
         Size::new(columns, columns.div_ceil(2))
     }

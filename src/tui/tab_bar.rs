@@ -82,12 +82,12 @@ impl StatefulWidget for TabBar<'_> {
         frame.hints.push((key, Action::NextView));
 
         let titles = tabs.into_iter().enumerate().map(|(index, (label, _))| {
-            let role = if index == selected {
+            let colour = if index == selected {
                 ColourRole::Title
             } else {
                 ColourRole::Dim
             };
-            self.styles.span(label, role)
+            self.styles.span(label, colour)
         });
         Tabs::new(titles)
             .select(selected)

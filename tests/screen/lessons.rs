@@ -1,10 +1,6 @@
 //! A course that was stopped goes on at the same sentence, and whoever speaks has notes beside it that the class never sees.
 
-use std::{
-    fs,
-    path::Path,
-    time::{Duration, Instant},
-};
+use std::{fs, path::Path, time::Duration};
 
 use portable_pty::CommandBuilder;
 
@@ -184,16 +180,14 @@ fn actions_left(screen: &str) -> Option<u32> {
 
 /// Waits until `holds`, or until the screen is idle: when nothing is in flight, its clock stands.
 fn wait_unless_idle(pty: &Pty, holds: impl Fn(&Terminal) -> bool) {
-    const IDLE_AFTER: Duration = Duration::from_secs(5);
+    const IDLE_AFTER_POLLS: u32 = 250;
     let mut shown = pty.look().text();
-    let mut changed = Instant::now();
-    while !holds(&pty.look()) && changed.elapsed() < IDLE_AFTER {
+    let mut unchanged = 0;
+    while !holds(&pty.look()) && unchanged < IDLE_AFTER_POLLS {
         std::thread::sleep(Duration::from_millis(20));
         let text = pty.look().text();
-        if text != shown {
-            shown = text;
-            changed = Instant::now();
-        }
+        unchanged = if text == shown { unchanged + 1 } else { 0 };
+        shown = text;
     }
 }
 

@@ -204,7 +204,7 @@ impl Breach<'_> {
         for fact in self.facts() {
             match fact.kind {
                 EventKind::Purged { node, key: of, .. } if of == key => {
-                    purged.push((node, fact.at.at))
+                    purged.push((node, fact.at.at));
                 }
                 EventKind::Stored {
                     node,

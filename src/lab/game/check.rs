@@ -5,6 +5,7 @@ use std::{fmt::Write as _, sync::Arc};
 use super::{
     breach::breach_text,
     defence::{calm_prices, repeat_attack, with_cure},
+    position::GamePosition,
     run::{GameRun, PlayedMove},
     search::{CHECK_BUDGET, LevelSearch},
     words::attack_text,
@@ -162,7 +163,7 @@ fn cure_lines(start: &GameRun, cured: &GameRun, search: &LevelSearch) -> Vec<Str
     ];
     let mut ends = search.wins.iter().map(|moves| repeat_attack(cured, moves));
     let breach = ends
-        .find(|end| end.is_won())
+        .find(GamePosition::is_won)
         .and_then(|end| breach_text(&end.run));
     lines.extend(breach.map(|why| format!("an attack still works: {why}")));
     lines.extend((!price.is_empty()).then(|| format!("without any move {}", price.join(", "))));

@@ -56,7 +56,7 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = PlacedCel
     let mut cells: Vec<PlacedCell<'a>> = cells.collect();
     // A wide character covers its neighbour, so there the order of writing matters.
     if cells.iter().all(|(_, _, cell)| cell.symbol().width() == 1) {
-        cells = group_by_style(cells);
+        cells = group_by_style(&cells);
     }
     let mut style = PLAIN;
     let mut cursor: Option<(u16, u16)> = None;
@@ -78,7 +78,7 @@ pub(super) fn write<'a>(out: &mut Vec<u8>, cells: impl Iterator<Item = PlacedCel
 
 /// Puts the cells of each style together, so that a frame names each style once. A change of two
 /// true colours takes up to 38 bytes, and a move of the cursor only about 8.
-fn group_by_style(cells: Vec<PlacedCell<'_>>) -> Vec<PlacedCell<'_>> {
+fn group_by_style<'a>(cells: &[PlacedCell<'a>]) -> Vec<PlacedCell<'a>> {
     let mut groups = vec![(PLAIN, Vec::new())];
     for run in cells.chunk_by(|left, right| AnsiStyle::of(left.2) == AnsiStyle::of(right.2)) {
         let style = AnsiStyle::of(run[0].2);

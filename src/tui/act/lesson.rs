@@ -12,7 +12,7 @@ use crate::{
     sentences::{Refusal, SAVE_ANSWER},
     tui::{
         registry::{self, Action, ActionGroup},
-        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View, Votes},
+        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
     },
 };
 
@@ -154,10 +154,6 @@ impl Ui {
             }
             _ => {}
         }
-    }
-
-    pub(crate) fn votes(&self) -> Votes {
-        self.question.votes(&self.class.state())
     }
 
     pub(super) fn on_question_action(

@@ -186,7 +186,7 @@ impl<'a> CardGrid<'a> {
     fn draw_divider(&self, canvas: &mut Canvas<'_>, divider: &Divider) {
         let styles = self.scene.styles;
         let Rect { x, width, .. } = self.area;
-        let (rule, role, label) = match &divider.zone {
+        let (sign, role, label) = match &divider.zone {
             Some(zone) => (
                 "─",
                 ColourRole::Border,
@@ -198,7 +198,7 @@ impl<'a> CardGrid<'a> {
                 first_fitting(self.scene.wall_labels(), width),
             ),
         };
-        canvas.put(x, divider.y, styles.span(rule.repeat(width.into()), role));
+        canvas.put(x, divider.y, styles.span(sign.repeat(width.into()), role));
         if let Some(mut label) = label {
             label.push_span(" ");
             canvas.put(x, divider.y, label);

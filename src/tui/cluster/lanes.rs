@@ -95,8 +95,8 @@ impl Lanes<'_> {
             return;
         }
         if !is_low {
-            let line = [next_row, lane.bottom() - 1].map(|y| Position::new(lane.x + 1, y));
-            canvas.path(&line, scene.styles.style(ColourRole::Border));
+            let ends = [next_row, lane.bottom() - 1].map(|y| Position::new(lane.x + 1, y));
+            canvas.path(&ends, scene.styles.style(ColourRole::Border));
         }
         let rows = lane.bottom() - next_row;
         let is_full = chips.len() > usize::from(rows) && rows > 1;

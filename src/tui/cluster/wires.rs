@@ -24,7 +24,7 @@ pub(super) struct Wires<'a> {
     scene: &'a Scene<'a>,
     cards: &'a [Placement],
     /// The shortest first.
-    wires: Vec<Wire<'a>>,
+    by_length: Vec<Wire<'a>>,
     has_wall: bool,
 }
 
@@ -105,7 +105,7 @@ impl<'a> Wires<'a> {
         Some(Self {
             scene,
             cards,
-            wires,
+            by_length: wires,
             has_wall: !walls.is_empty(),
         })
     }
@@ -113,9 +113,10 @@ impl<'a> Wires<'a> {
     /// Returns the column at which a wire meets a card. Longer wires meet it further from their
     /// other end, so that they pass below the shorter ones.
     fn port(&self, index: usize, card: Placement) -> u16 {
-        let indices = 0..self.wires.len();
-        let on_side =
-            |is_right| move |it: &usize| self.wires[*it].is_right_of(card.node) == Some(is_right);
+        let indices = 0..self.by_length.len();
+        let on_side = |is_right| {
+            move |it: &usize| self.by_length[*it].is_right_of(card.node) == Some(is_right)
+        };
         let left = indices.clone().filter(on_side(false));
         let right = indices.rev().filter(on_side(true));
         let order: Vec<usize> = left.chain(right).collect();
@@ -128,7 +129,7 @@ impl<'a> Wires<'a> {
     /// Draws the line of a wire. Returns the columns between which its chip travels.
     fn draw_line(&self, canvas: &mut Canvas<'_>, index: usize, y: u16) -> (u16, u16) {
         let styles = self.scene.styles;
-        let wire = &self.wires[index];
+        let wire = &self.by_length[index];
         let top = canvas.area.y;
         let start = self.port(index, wire.from);
         let mut corners = vec![Position::new(start, top), Position::new(start, y)];
@@ -200,13 +201,13 @@ impl Widget for Wires<'_> {
         let mut canvas = Canvas::new(area, buffer);
         // The last row is for the name of a wall.
         let rows = area.height.saturating_sub(u16::from(self.has_wall));
-        let spacing = if 2 * cells(self.wires.len()) <= rows {
+        let spacing = if 2 * cells(self.by_length.len()) <= rows {
             2
         } else {
             1
         };
         let mut tracks = Vec::new();
-        for index in 0..self.wires.len() {
+        for index in 0..self.by_length.len() {
             let y = area.y + 1 + spacing * cells(index);
             let (start, end) = self.draw_line(&mut canvas, index, y);
             tracks.push(Rect::new(
@@ -217,7 +218,7 @@ impl Widget for Wires<'_> {
             ));
         }
         let mut notes = Vec::new();
-        for (wire, track) in self.wires.iter().zip(tracks) {
+        for (wire, track) in self.by_length.iter().zip(tracks) {
             let x = self.draw_chip(&mut canvas, wire, track);
             notes.extend(wire.chip.note.as_ref().map(|note| (note, x, track.y)));
         }

@@ -75,7 +75,7 @@ impl Application for GameApp {
         {
             return;
         }
-        std::future::pending().await
+        std::future::pending::<()>().await;
     }
 
     async fn advance(&mut self) -> io::Result<bool> {

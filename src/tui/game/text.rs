@@ -8,7 +8,7 @@ use crate::{
         game::{LogKind, LogLine, TextTone, time_text},
     },
     terminal::{
-        paint::wrap_words,
+        paint::{cells, wrap_words},
         theme::{ColourRole, Styles},
     },
 };
@@ -97,7 +97,7 @@ impl<'a> TextWrapper<'a> {
     /// Returns the line for a move that the picture does not show on a wire.
     pub(super) fn move_line(self, text: &str) -> Line<'static> {
         let label = self.styles.span(MOVE_LABEL, ColourRole::Trouble);
-        let room = self.width.saturating_sub(MOVE_LABEL.len() as u16);
+        let room = self.width.saturating_sub(cells(MOVE_LABEL.len()));
         let text = wrap_words(text, (room, room), 1, "…").concat();
         Line::from(vec![label, Span::raw(text)])
     }

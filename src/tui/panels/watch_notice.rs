@@ -50,7 +50,7 @@ impl<'a> WatchNoticePanel<'a> {
                         // A quoted line and the marks below it must keep their columns.
                         rest if is_quoted(rest) => lines.push(Line::from(format!("  {line}"))),
                         rest if rest.starts_with("error") => {
-                            lines.extend(wrapped("× ", rest, ColourRole::Trouble))
+                            lines.extend(wrapped("× ", rest, ColourRole::Trouble));
                         }
                         rest => {
                             let indent = " ".repeat(2 + line.len() - rest.len());

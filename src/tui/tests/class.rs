@@ -51,7 +51,7 @@ fn phones_count_beside_the_hands_and_hear_what_came_out() {
     assert!(stage.text(80, 24).contains("1 of 2 phones have voted"));
     assert!(stage.ui.class.vote("ben", 0));
     stage.keys("b+");
-    assert_eq!(stage.ui.votes(), [1, 2, 0, 0, 0]);
+    assert_eq!(stage.votes(), [1, 2, 0, 0, 0]);
     stage.keys("⏎");
     assert_eq!(
         question(&stage).map(|question| question.answer),
@@ -85,13 +85,13 @@ fn a_question_that_is_put_aside_keeps_its_votes() {
             CommandSource::Program,
         ))]);
         assert_eq!(
-            stage.ui.votes(),
+            stage.votes(),
             [0, 2, 0, 0, 0],
             "what others do meanwhile takes no question away"
         );
     }
     stage.keys("n");
-    assert_eq!(stage.ui.votes(), [0, 2, 0, 0, 0]);
+    assert_eq!(stage.votes(), [0, 2, 0, 0, 0]);
     assert_eq!(
         question(&stage).map(|question| question.answer),
         Some(AnswerState::Known("blue".into()))

@@ -391,7 +391,7 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
         "the picture gives nothing away\n{text}"
     );
     stage.keys("a+++b+v");
-    assert_eq!(stage.ui.votes(), [0; 5], "a second vote");
+    assert_eq!(stage.votes(), [0; 5], "a second vote");
     stage.keys("b++a+⏎|");
     let text = stage.text(80, 24);
     for shown in ["blue (correct)", "1 of 4 were right, then 2", "(first 3)"] {

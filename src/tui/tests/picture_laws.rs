@@ -308,7 +308,7 @@ fn brackets_show_whether_a_read_overlaps_the_write() {
 fn a_reply_that_overtakes_its_post_shows_both_keys() {
     let mut counts = Vec::new();
     for_each_moment("comments", |snapshot| {
-        counts.push(snapshot.shown_keys().len())
+        counts.push(snapshot.shown_keys().len());
     });
     assert_eq!(counts[0], 1);
     assert!(counts.contains(&2), "{counts:?}");

@@ -21,6 +21,7 @@ use crate::{
         screen::Screen,
         theme::{ColourDepth, Glyphs, Theme, ThemeKind, UNICODE},
     },
+    tui::ui::Votes,
     tui::{
         app::on_key,
         draw::present,
@@ -206,6 +207,10 @@ impl Stage {
         } else {
             self.run(entry.name);
         }
+    }
+
+    pub(crate) fn votes(&self) -> Votes {
+        self.ui.question.votes(&self.ui.class.state())
     }
 
     pub(crate) fn status(&self) -> String {
