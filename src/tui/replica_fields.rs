@@ -406,7 +406,8 @@ fn add_hints(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     }
     for (index, (target, writes)) in targets.iter().enumerate() {
         let name = if index == 0 { "hints" } else { "" };
-        let (count, target) = (writes.len(), snapshot.replica_name(*target));
+        let count = writes.len();
+        let target = snapshot.replica_name(*target);
         fields.add(
             name,
             &format!("{count} for {target}: {}", version_list(writes, snapshot)),

@@ -59,8 +59,11 @@ script:
 ",
     );
     let timeline = lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
-    let (ledger, simulation) = (timeline.ledger(), timeline.simulation());
-    let (x, write_of_y, write_of_x) = (KeyId(0), WriteId(2), WriteId(3));
+    let ledger = timeline.ledger();
+    let simulation = timeline.simulation();
+    let x = KeyId(0);
+    let write_of_y = WriteId(2);
+    let write_of_x = WriteId(3);
     assert!(simulation.held(NodeId(2), x).contains_id(write_of_x));
     assert!(ledger.record(x, write_of_x).is_none(), "it has no record");
     assert!(ledger.find(write_of_y).is_none(), "it is not recent");

@@ -204,10 +204,10 @@ impl OperationWords<'_> {
         if detail != Detail::Bare || chips.is_empty() {
             let verb = self.verb(is_faded);
             // The client of a preset without clients is called "you".
-            let verb = if name == "You" {
-                verb.trim_end_matches('s')
-            } else {
-                verb
+            let verb = match verb {
+                "reads" if name == "You" => "are reading",
+                _ if name == "You" => verb.trim_end_matches('s'),
+                _ => verb,
             };
             parts.push(self.styles.span(verb, role(ColourRole::Text)));
         }

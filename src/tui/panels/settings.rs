@@ -254,7 +254,8 @@ impl<'a> SettingsPanel<'a> {
         let stops: Vec<SimDuration> = (0..TRACK_DECADES)
             .flat_map(|decade| TRACK_STEPS.map(|step| SimDuration(step * 10_u64.pow(decade + 3))))
             .collect();
-        let (low, high) = (" 1 ms ", " 10 s");
+        let low = " 1 ms ";
+        let high = " 10 s";
         let role = if is_chosen {
             ColourRole::Accent
         } else {

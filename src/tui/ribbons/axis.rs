@@ -44,7 +44,8 @@ impl TimeAxis {
             0
         };
         let width = u64::from(width.max(1) - lead);
-        let (first, last) = (period.start.0, period.end.0.max(period.start.0));
+        let first = period.start.0;
+        let last = period.end.0.max(first);
         let pauses = long_pauses(first..last, busy, width / (2 * IDLE_COLUMNS.start + 2));
         let count = pauses.len() as u64;
         let idle_columns = (width / 2 / count.max(1))
@@ -136,7 +137,8 @@ impl TimeAxis {
             if first >= width {
                 break;
             }
-            let (from, to) = (self.starts[first], self.starts[end.min(width)]);
+            let from = self.starts[first];
+            let to = self.starts[end.min(width)];
             let round = from.div_ceil(step)..to.div_ceil(step);
             let mut times: Vec<u64> = round.map(|count| count * step).collect();
             if times.is_empty() {

@@ -123,7 +123,8 @@ impl Route {
         let layout = scene.layout;
         let from = layout.rows.lane_of(wire.from)?;
         let to = layout.rows.lane_of(wire.to)?;
-        let (sender, receiver) = (&layout.rows.lanes[from].rows, &layout.rows.lanes[to].rows);
+        let sender = &layout.rows.lanes[from].rows;
+        let receiver = &layout.rows.lanes[to].rows;
         let is_downward = from < to;
         let mut rows: Vec<u16> = if is_downward {
             (sender.end..receiver.start).collect()
@@ -185,7 +186,8 @@ impl Route {
     }
 
     fn draw(&self, grid: &mut Grid<'_>) {
-        let (first, last) = (self.first_column, self.last_column);
+        let first = self.first_column;
+        let last = self.last_column;
         let is_free =
             |track: &&usize| grid.all(first + 1..last, self.rows[**track], Content::is_crossable);
         let tip_index = self.rows.len() - 1;
@@ -201,7 +203,8 @@ impl Route {
     }
 
     fn draw_line(&self, track: usize, grid: &mut Grid<'_>) {
-        let (first, last) = (self.first_column, self.last_column);
+        let first = self.first_column;
+        let last = self.last_column;
         let track_row = self.rows[track];
         for row in &self.rows[..track] {
             grid.join(first, *row, UP | DOWN, self.style);
