@@ -71,9 +71,9 @@ fn check_flat(conflicts: ConflictResolution) {
         early.0,
         late.0
     );
-    // The newest times to consistency (4,096), keys of writes (16,384) and anomalies (2,048, which clones share)
+    // The newest times to consistency (4,096), names of versions (16,384) and anomalies (2,048, which clones share)
     // are kept: full, they are this long.
-    let full = 4_096 * 20 + 16_384 * 11 + 2_048 * 800;
+    let full = 4_096 * 20 + 16_384 * 46 + 2_048 * 800;
     assert!(
         late.1 < early.1 * 2 + full,
         "{conflicts:?}: a ledger of {} became one of {}",
