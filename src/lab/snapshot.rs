@@ -200,6 +200,8 @@ pub struct ScriptView {
 }
 
 const DROP_VISIBLE_TIME: SimDuration = SimDuration::millis(800);
+/// The longest run that is repeated for the chart of one exported picture.
+const MAX_REPEATED_STEPS: u64 = 100_000;
 const MAX_WRITE_OUTCOMES: usize = 256;
 
 impl ConvergenceStatus {
@@ -342,6 +344,15 @@ impl Snapshot {
             Some(_) => Detail::Samples,
             None => Detail::EveryStep,
         };
+        // The future decides which messages get a wire, so a picture without one follows a run that
+        // ends here.
+        let position = self.run.position();
+        let hides_future = self.run.is_in_past() && !self.is_in_past();
+        if hides_future && position.step <= MAX_REPEATED_STEPS && self.run.pruned().is_none() {
+            let mut past = self.run.restarted();
+            past.replay_to(&self.run, position);
+            return AnswerCache::default().chart.of(&past, self.focus, detail);
+        }
         self.answers().chart.of(&self.run, self.focus, detail)
     }
 
