@@ -273,6 +273,16 @@ fn a_player_shows_each_marker_on_its_picture_and_comes_to_the_last() {
             "ASCIINEMA_PLAYER does not name the folder of npm's asciinema-player: does the recording play?",
         );
     };
+    // The player draws half blocks as shapes, so they are missing from its text.
+    let without_blocks = |picture: &String| {
+        let picture = picture.replace('▄', " ");
+        picture
+            .lines()
+            .map(str::trim_end)
+            .collect::<Vec<_>>()
+            .join("\n")
+    };
+    let pictures: Vec<String> = pictures.iter().map(without_blocks).collect();
     let script = PathBuf::from(player).join("dist/bundle/asciinema-player.min.js");
     let json = |value: Value| value.to_string().replace('<', "\\u003c");
     let page = format!(

@@ -344,10 +344,18 @@ impl Judge<'_> {
                     && (has_timestamps || !names_timestamps)
             }
             News::Conflict { first, second, .. } => {
+                // A client may have written the same value to another key, too.
+                let holds = |node, words: &WriteWords| {
+                    let held = snapshot.run.simulation().held(node, snapshot.focus);
+                    held.all_versions().iter().any(|version| {
+                        Some(version.number) == words.number
+                            && version.value.to_string() == words.value
+                    })
+                };
                 let is_held_alone = |one, other| {
                     snapshot
                         .node_ids()
-                        .any(|node| self.holds(node, one) && !self.holds(node, other))
+                        .any(|node| holds(node, one) && !holds(node, other))
                 };
                 is_held_alone(first, second) && is_held_alone(second, first)
             }
