@@ -34,6 +34,17 @@ use crate::{action::KeyOperation, lab::Snapshot};
 impl Ui {
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {
         self.status.clear();
+        // The join page would cover the next sentence or question.
+        if matches!(
+            action,
+            Action::TellOn
+                | Action::TellBack
+                | Action::NextStep
+                | Action::Forward
+                | Action::Backward
+        ) {
+            self.views.join.is_open = false;
+        }
         if action == Action::Close && !self.status.warnings.is_empty() {
             self.status.warnings.remove(0);
             return Vec::new();
