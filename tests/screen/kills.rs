@@ -101,10 +101,16 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
         pty.send(format!("W\x15hand{round}\r"));
         if round % 4 == 0 {
             let value = format!("hand{round}");
+            // Among so many operations, the line of the write is on the screen only for a while.
+            let is_readable = || {
+                let read = request(&address, "GET /kv/x", "", "");
+                read.is_some_and(|(_, answer)| answer.trim_end().ends_with(&value))
+            };
             pty.wait("the write by hand", |terminal| {
                 let text = terminal.text();
                 text.lines()
                     .any(|line| line.contains(&value) && line.contains("OK"))
+                    || is_readable()
             });
             // The next request comes after the acknowledgement, which takes a millisecond more.
             request(&address, "GET /kv/x", "", "").expect("an answer");

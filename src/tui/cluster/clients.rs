@@ -24,7 +24,7 @@ use super::{
     key_view::{KeyView, colour_of, short_version},
 };
 
-/// The number of recent operations among which the clients' last ones are sought.
+/// The number of recent operations on the shown keys among which the clients' last ones are sought.
 const SEARCHED_OPERATIONS: usize = 64;
 /// The most siblings of an answer that get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
@@ -73,11 +73,11 @@ pub(super) fn recent_operations(
 ) -> impl Iterator<Item = (&KeyView, &RunOperation)> {
     let operations = views[0].snapshot.operations.operations.iter().rev();
     operations
-        .take(SEARCHED_OPERATIONS)
         .filter_map(|operation| {
             let view = views.iter().find(|view| view.key() == operation.key)?;
             Some((view, operation))
         })
+        .take(SEARCHED_OPERATIONS)
 }
 
 /// Returns at most one line for each replica, the newest first.
