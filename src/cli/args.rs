@@ -259,7 +259,7 @@ edn     Jepsen's and Knossos's events; `laggard judge` reads them too. Keys that
         returned siblings, are refused: no model knows them
 json    all that is known of each operation and fault, by the schema `laggard-history/2`
 csv     a line for each operation (RFC 4180)
-svg     a picture of the screen at one instant: --at, --size, --view, --layout, --theme, --big; or the run in motion,
+svg     a picture of the screen at one instant: --at, --size, --view, --theme, --big; or the run in motion,
         for a page or a slide: --animate, --from, --at
 html    a page in which the run can be dragged through, what the preset says beside it; one file, no network
 cast    a recording of the run for terminal players (asciicast 2; cast3: asciicast 3), ten pictures a second of

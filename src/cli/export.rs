@@ -28,7 +28,7 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
         ExportFormatArg::Cast3 => return pictures::export_cast(args, AsciicastVersion::Three),
     };
     if args.animate || args.picture != PictureArgs::default() {
-        return Err("error: --at, --from, --animate, --size, --view, --layout, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out".into());
+        return Err("error: --at, --from, --animate, --size, --view, --theme and --big are for pictures\nhelp: --format svg or cast, or leave them out".into());
     }
     if args.key.is_some() && matches!(format, None | Some(ExportFormat::Shiviz)) {
         let what = if format.is_none() {
