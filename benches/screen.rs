@@ -33,6 +33,7 @@ use laggard::{
     },
 };
 use ratatui::layout::Size;
+use strum::VariantArray;
 
 const SIZES: [(u16, u16); 2] = [(80, 24), (200, 55)];
 const VIEWS: [View; 4] = [
@@ -126,7 +127,7 @@ impl Stage {
     }
 
     fn turn_to(&mut self, view: View) {
-        let place = View::ALL
+        let place = View::VARIANTS
             .iter()
             .position(|other| *other == view)
             .unwrap_or(0);

@@ -12,7 +12,6 @@ mod promotion;
 mod protocol;
 mod settings;
 mod shared_operation;
-mod variant_name;
 
 pub use crate::protocol::{
     chain::policy::ChainPolicy,

@@ -1,7 +1,6 @@
 //! Floor 0: time, identifiers, probabilities and random numbers. Everything here is a pure function of its
 //! arguments: it reads no clock and no environment, and knows no replicas or networks.
 
-mod choices;
 mod ids;
 mod lazy_value;
 mod node_set;
@@ -15,7 +14,6 @@ mod shared_list;
 mod short_list;
 mod time;
 
-pub use choices::choices;
 pub use ids::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, WriteId, ZoneId};
 pub use lazy_value::LazyValue;
 pub use node_set::NodeSet;

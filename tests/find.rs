@@ -18,6 +18,7 @@ use laggard::{
     },
     scenario::{Scenario, StepAction},
 };
+use strum::VariantArray;
 
 /// A search with 100,000 runs begins with the same runs.
 const RUNS: u64 = 4_000;
@@ -113,7 +114,11 @@ fn systems(kind: AnomalyKind) -> &'static [(&'static str, usize)] {
 fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
     for kind in AnomalyKind::ALL {
         for (system, shortest) in systems(kind) {
-            let scenario = found(kind.name(), &format!("system: {system}"), &FaultKind::ALL);
+            let scenario = found(
+                kind.name(),
+                &format!("system: {system}"),
+                FaultKind::VARIANTS,
+            );
             assert!(shows(&scenario, kind), "{}", scenario.text);
             assert!(
                 commands(&scenario).len() <= *shortest.min(&5),
@@ -126,7 +131,7 @@ fn each_anomaly_is_found_in_real_systems_with_at_most_five_commands() {
 
 #[test]
 fn the_mildest_cause_wins_and_only_allowed_faults_are_used() {
-    let all = &FaultKind::ALL;
+    let all = FaultKind::VARIANTS;
     assert_eq!(
         faults(&found(
             "violated: monotonic_reads",

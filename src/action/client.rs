@@ -1,6 +1,7 @@
 //! The session rules of a client: its guarantees, and the choice of a replica for its requests.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::base::NodeId;
 
@@ -18,9 +19,10 @@ pub struct ClientPolicy {
 
 /// By what a client gets its guarantees.
 // Terry et al. 1994, §4; SEMANTICS §9. Only with a token does anybody check anything.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum SessionMechanism {
     /// It stays with one server, which remembers its session; when that is down, another one begins anew.
     Sticky,
@@ -31,10 +33,18 @@ pub enum SessionMechanism {
     Quorum,
 }
 
+impl SessionMechanism {
+    /// Returns the name in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}
+
 /// What becomes of an operation at a replica that may not serve it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum GuaranteeFallback {
     /// It fails.
     #[default]
@@ -45,12 +55,20 @@ pub enum GuaranteeFallback {
     Wait,
 }
 
+impl GuaranteeFallback {
+    /// Returns the name in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}
+
 /// Which replica operations go to. A crashed one is known to be down; a partitioned or frozen one is not.
 // A client reaches every replica without delay: which one serves it is a matter of where the data is, not of the way
 // there.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum RoutingPolicy {
     /// The client's own, up or down.
     #[default]
@@ -106,6 +124,11 @@ impl ClientPolicy {
 }
 
 impl RoutingPolicy {
+    /// Returns the name in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     pub const ALL: [Self; 5] = [
         Self::Fixed,
         Self::Sticky,

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::{
     base::{ClientId, KeyId, NodeId, Probability, SimDuration},
@@ -138,9 +139,12 @@ pub struct CountRange {
 
 /// What a session may promise to its client.
 // The session guarantees of Terry et al. (SEMANTICS §9).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
+)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum SessionGuarantee {
     /// A read sees every earlier write of the same client.
     ReadYourWrites,
@@ -197,6 +201,11 @@ impl CountRange {
 }
 
 impl SessionGuarantee {
+    /// Returns the name in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     /// True if an answer can break it. The others break at a replica.
     pub fn is_read_guarantee(self) -> bool {
         matches!(self, Self::ReadYourWrites | Self::MonotonicReads)

@@ -3,18 +3,19 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-
+use strum::IntoStaticStr;
 use thiserror::Error;
 
-use super::{ReadConsistency, variant_name::variant_name};
+use super::ReadConsistency;
 use crate::base::ZoneId;
 
 /// A level's name.
 // As Cassandra has them (SEMANTICS §6).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, schemars(rename = "LevelName"))]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum ConsistencyLevel {
     /// Writes only: one replica, or a hint for one that is down.
     Any,
@@ -165,7 +166,7 @@ impl fmt::Display for ConsistencyLevel {
         match self {
             Self::Exactly(count) => write!(f, "{count}"),
             Self::Fresh(level) => write!(f, "{level}"),
-            named => f.write_str(&variant_name(named).to_uppercase()),
+            named => f.write_str(named.into()),
         }
     }
 }

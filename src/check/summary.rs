@@ -3,6 +3,8 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
+use strum::VariantArray;
+
 use crate::{
     action::SessionGuarantee,
     base::{ClientId, KeyId, NodeId, RunPosition, sentence},
@@ -241,9 +243,9 @@ impl Ledger {
         if counts.total() == 0 {
             return judged(subject, Some(NO_WRITE), None, String::new());
         }
-        let parts = WriteOutcome::ALL.map(|outcome| (counts.of(outcome), outcome.name()));
-        let parts = parts
-            .into_iter()
+        let parts = WriteOutcome::VARIANTS
+            .iter()
+            .map(|&outcome| (counts.of(outcome), outcome.name()))
             .chain([(counts.unfollowed, "no longer followed")]);
         let (mut says, mut separator) = (sentence!("of {}", counts.total()), ":");
         for (count, name) in parts.filter(|(count, _)| *count > 0) {

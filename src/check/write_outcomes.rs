@@ -17,22 +17,31 @@
 //! orders the writes, that counts only while some replica has one of the two in its log. Merged updates (counters, sets)
 //! are never superseded. The last three outcomes together are the lost writes of the ledger.
 
-use crate::base::choices;
+use strum::{IntoStaticStr, VariantArray};
 
-choices! {
-    pub enum WriteOutcome {
-        /// A majority of its key's replicas show it, or some do and it is on its way to more.
-        Visible "visible",
-        /// A later write was made on top of it.
-        Superseded "superseded",
-        /// A concurrent write replaced it silently.
-        Overwritten "overwritten while concurrent",
-        /// Only a minority shows it, or no replica does while it is on its way, kept as a hint or hidden by a winner.
-        Stranded "stranded",
-        /// A member of a replica set discarded it to follow its primary.
-        RolledBack "rolled back",
-        /// It was lost for another reason.
-        Lost "lost",
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum WriteOutcome {
+    /// A majority of its key's replicas show it, or some do and it is on its way to more.
+    Visible,
+    /// A later write was made on top of it.
+    Superseded,
+    /// A concurrent write replaced it silently.
+    #[strum(serialize = "overwritten while concurrent")]
+    Overwritten,
+    /// Only a minority shows it, or no replica does while it is on its way, kept as a hint or hidden by a winner.
+    Stranded,
+    /// A member of a replica set discarded it to follow its primary.
+    #[strum(serialize = "rolled back")]
+    RolledBack,
+    /// It was lost for another reason.
+    Lost,
+}
+
+impl WriteOutcome {
+    /// Returns the words for the outcome in summaries.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -52,8 +61,9 @@ pub struct WriteOutcomeCounts {
 impl WriteOutcomeCounts {
     /// All acknowledged writes.
     pub fn total(&self) -> u64 {
-        WriteOutcome::ALL
-            .into_iter()
+        WriteOutcome::VARIANTS
+            .iter()
+            .copied()
             .map(|outcome| self.of(outcome))
             .sum::<u64>()
             + self.unfollowed
@@ -92,7 +102,7 @@ impl WriteOutcomeCounts {
 
     /// Adds all counts except `unfollowed`.
     pub(super) fn add(&mut self, other: &Self) {
-        for outcome in WriteOutcome::ALL {
+        for &outcome in WriteOutcome::VARIANTS {
             *self.of_mut(outcome) += other.of(outcome);
         }
     }

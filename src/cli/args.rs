@@ -4,6 +4,7 @@ use std::{net::SocketAddr, path::PathBuf};
 
 use clap::{Parser, Subcommand, ValueEnum, builder::PossibleValue};
 use clap_complete::Shell;
+use strum::VariantArray;
 
 use crate::{
     sweep::SeedRange,
@@ -386,7 +387,7 @@ pub(super) enum ExportFormatArg {
 
 impl ValueEnum for View {
     fn value_variants<'a>() -> &'a [Self] {
-        &Self::ALL
+        Self::VARIANTS
     }
 
     fn to_possible_value(&self) -> Option<PossibleValue> {

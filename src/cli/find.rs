@@ -6,6 +6,8 @@ use std::{
     sync::Arc,
 };
 
+use strum::VariantArray;
+
 use crate::{
     base::Seed,
     check::pluralize,
@@ -81,13 +83,14 @@ pub(super) fn find(args: &FindArgs) -> CliResult {
 }
 
 fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
-    let known = FaultKind::ALL.map(FaultKind::name);
+    let known: Vec<&str> = FaultKind::VARIANTS.iter().map(|kind| kind.name()).collect();
     let fault = |name: &String| {
-        FaultKind::ALL
-            .into_iter()
+        FaultKind::VARIANTS
+            .iter()
+            .copied()
             .find(|fault| fault.name() == name)
             .ok_or_else(|| {
-                let near = nearest(name, known)
+                let near = nearest(name, known.iter().copied())
                     .map_or_else(String::new, |near| format!("did you mean `{near}`? "));
                 let help = format!("{near}write `none` alone, or some of {}", known.join(","));
                 format!(
@@ -97,7 +100,7 @@ fn allowed_faults(names: &[String]) -> CliResult<Vec<FaultKind>> {
             })
     };
     match names {
-        [] => Ok(FaultKind::ALL.into()),
+        [] => Ok(FaultKind::VARIANTS.to_vec()),
         [only] if only == "none" => Ok(Vec::new()),
         names => names.iter().map(fault).collect(),
     }

@@ -5,6 +5,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use strum::VariantArray;
+
 use crate::{
     base::Seed,
     check::Verdict,
@@ -58,7 +60,10 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
     print(&format_rows(&rows, args.format));
     let count = |result: GradeResult| grades.iter().filter(|grade| grade.result == result).count();
     if args.format == GradeFormat::Table {
-        let counts = GradeResult::ALL.map(|result| format!("{} {}", count(result), result.name()));
+        let counts: Vec<String> = GradeResult::VARIANTS
+            .iter()
+            .map(|&result| format!("{} {}", count(result), result.name()))
+            .collect();
         print(&format!("\n{}\n", counts.join(", ")));
     }
     if let Some(warning) = repeated_name_warning(&submissions, args.names) {

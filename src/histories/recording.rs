@@ -1,6 +1,8 @@
 //! Recorded histories, their formats, and the limits for their files.
 
-use crate::{base::choices, check::history::RecordedOperation};
+use strum::IntoStaticStr;
+
+use crate::check::history::RecordedOperation;
 
 /// The size limit for a file, in bytes.
 pub const MAX_BYTES: usize = 256 << 20;
@@ -21,19 +23,24 @@ pub struct RecordedHistory {
     pub skipped: usize,
 }
 
-choices! {
-    pub enum HistoryFormat {
-        /// Jepsen, Knossos, porcupine's key-value lines.
-        Edn "edn",
-        /// Operations as Jepsen prints them, one on each line: its log, `history.txt`, the console.
-        JepsenLog "jepsen-log",
-        Json "json",
-        /// Porcupine's operations, as the robustness tests of etcd write them.
-        Etcd "etcd",
-    }
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum HistoryFormat {
+    /// Jepsen, Knossos, porcupine's key-value lines.
+    Edn,
+    /// Operations as Jepsen prints them, one on each line: its log, `history.txt`, the console.
+    JepsenLog,
+    Json,
+    /// Porcupine's operations, as the robustness tests of etcd write them.
+    Etcd,
 }
 
 impl HistoryFormat {
+    /// Returns the name that `--format` takes.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     /// What a reader must know to understand a verdict on this format.
     pub fn caveat(self) -> Option<&'static str> {
         (self == Self::Etcd).then_some(

@@ -1,9 +1,10 @@
 //! The changes that are worth a try for a whole preset, and their order once they have been played.
 
+use strum::IntoStaticStr;
+
 use super::{figure::Figure, pooled_figures::FigureEstimates};
 use crate::{
     action::{Command, RoutingPolicy, SessionGuarantee},
-    base::choices,
     scenario::{ClientSpec, PresetChange, Scenario, StepAction, systems::DatabaseSystem},
 };
 
@@ -23,24 +24,34 @@ pub struct RankedCure {
     pub effect: CureEffect,
 }
 
-choices! {
-    /// Compares the numbers of anomalies and of errors in a run. "Fewer" and "more" mean: by more than chance explains.
-    /// The name is the line above the changes with this effect.
-    pub enum CureEffect {
-        /// It has fewer anomalies or errors, no anomaly at all, and not more errors.
-        Cures "No anomaly left, the fastest first",
-        FewerAnomalies "Fewer anomalies",
-        FewerAnomaliesMoreErrors "Fewer anomalies, but more errors",
-        /// The share of one kind of anomaly rises.
-        TradesAnomalies "Less of one anomaly, more of another",
-        FewerErrors "Fewer errors, but no cure for the anomalies",
-        /// More steps fail or more runs are cut off, so the gain may come from a different story.
-        ChangesTheStory "Looks better, but the script no longer plays as written",
-        NoGain "No clear gain",
-    }
+/// Compares the numbers of anomalies and of errors in a run. "Fewer" and "more" mean: by more than chance explains.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+pub enum CureEffect {
+    /// It has fewer anomalies or errors, no anomaly at all, and not more errors.
+    #[strum(serialize = "No anomaly left, the fastest first")]
+    Cures,
+    #[strum(serialize = "Fewer anomalies")]
+    FewerAnomalies,
+    #[strum(serialize = "Fewer anomalies, but more errors")]
+    FewerAnomaliesMoreErrors,
+    /// The share of one kind of anomaly rises.
+    #[strum(serialize = "Less of one anomaly, more of another")]
+    TradesAnomalies,
+    #[strum(serialize = "Fewer errors, but no cure for the anomalies")]
+    FewerErrors,
+    /// More steps fail or more runs are cut off, so the gain may come from a different story.
+    #[strum(serialize = "Looks better, but the script no longer plays as written")]
+    ChangesTheStory,
+    #[strum(serialize = "No clear gain")]
+    NoGain,
 }
 
 impl CureEffect {
+    /// Returns the heading above the changes with this effect.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     fn of(before: &FigureEstimates, after: &FigureEstimates) -> Self {
         let has_fewer_anomalies = after.anomalies.is_clearly_below(before.anomalies);
         let has_fewer_errors = after.errors.is_clearly_below(before.errors);

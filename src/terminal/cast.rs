@@ -10,20 +10,28 @@
 use std::time::Duration;
 
 use ratatui::layout::Size;
+use strum::{IntoStaticStr, VariantArray};
 
-use crate::base::choices;
+/// The file format.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Default, clap::ValueEnum, IntoStaticStr, VariantArray,
+)]
+pub enum AsciicastVersion {
+    /// asciicast 2
+    #[default]
+    #[value(name = "v2")]
+    #[strum(serialize = "asciicast 2")]
+    Two,
+    /// asciicast 3
+    #[value(name = "v3")]
+    #[strum(serialize = "asciicast 3")]
+    Three,
+}
 
-choices! {
-    /// The file format.
-    #[derive(Default, clap::ValueEnum)]
-    pub enum AsciicastVersion {
-        /// asciicast 2
-        #[default]
-        #[value(name = "v2")]
-        Two "asciicast 2",
-        /// asciicast 3
-        #[value(name = "v3")]
-        Three "asciicast 3",
+impl AsciicastVersion {
+    /// Returns the name in the command palette.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

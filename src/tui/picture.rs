@@ -181,6 +181,8 @@ impl<'a> Animation<'a> {
 mod tests {
     use std::sync::Arc;
 
+    use strum::VariantArray;
+
     use super::*;
     use crate::{
         base::SimTime,
@@ -203,7 +205,11 @@ mod tests {
             then.replay_to(&finished, RunPosition::end_of_instant(middle));
             finished.seek_time(middle);
             assert_eq!(then.position(), finished.position(), "{name}");
-            for view in View::ALL.into_iter().filter(|view| *view != View::Events) {
+            for view in View::VARIANTS
+                .iter()
+                .copied()
+                .filter(|view| *view != View::Events)
+            {
                 let look = RenderOptions {
                     size: Size {
                         width: 80,

@@ -11,6 +11,7 @@ use crate::system::events::KeyEvent;
 
 use keys::KeyPress;
 pub use keys::{ActionGroup, HintVisibility, KeyChord, KeymapLayer};
+use strum::VariantArray;
 pub use table::{Action, ActionEntry, TABLE};
 
 /// The action of a pressed key. A release has none, and modifiers must match exactly.
@@ -140,7 +141,7 @@ pub fn group(group: ActionGroup) -> impl Iterator<Item = &'static ActionEntry> {
 /// The table of the README: key, command and sentence, with a heading for each group.
 pub fn markdown_table() -> String {
     let mut table = String::from("| key | command | does |\n|---|---|---|\n");
-    for heading in ActionGroup::ALL {
+    for &heading in ActionGroup::VARIANTS {
         // Writing to a String cannot fail.
         let _ = writeln!(table, "| **{}** | | |", heading.name());
         for entry in group(heading) {

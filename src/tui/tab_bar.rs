@@ -10,6 +10,7 @@ use ratatui::{
     layout::{Constraint, Layout, Rect},
     widgets::{Block, Borders, StatefulWidget, Tabs, Widget},
 };
+use strum::VariantArray;
 
 use crate::{
     terminal::{
@@ -44,17 +45,18 @@ impl StatefulWidget for TabBar<'_> {
     type State = LastFrame;
 
     fn render(self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
-        let mut selected = View::ALL
+        let mut selected = View::VARIANTS
             .iter()
             .position(|view| *view == self.current)
             .unwrap_or(0);
-        let mut tabs: Vec<(String, Action)> = View::ALL
-            .map(|view| (self.label(view), Action::Show(view)))
-            .into();
+        let mut tabs: Vec<(String, Action)> = View::VARIANTS
+            .iter()
+            .map(|&view| (self.label(view), Action::Show(view)))
+            .collect();
         let width =
             |tabs: &[(String, Action)]| cells(tabs.iter().map(|(label, _)| label.len()).sum());
         if width(&tabs) + cells(KEY.len()) + 2 > area.width {
-            let place = format!(" {}/{}", selected + 1, View::ALL.len());
+            let place = format!(" {}/{}", selected + 1, View::VARIANTS.len());
             tabs = vec![
                 (self.label(self.current), Action::NextView),
                 (place, Action::NextView),

@@ -19,6 +19,7 @@ use laggard::{
     sim::{EventKind, Simulation},
 };
 use proptest::prelude::*;
+use strum::VariantArray;
 
 use crate::generate::{Move, for_plans, make, meets};
 
@@ -346,8 +347,9 @@ fn every_acknowledged_write_is_in_one_class_and_the_replicas_bear_it_out() {
     });
     let met = met.get();
     // Chance makes no failover that gives an acknowledged write up: presets do, below.
-    let mut chance = WriteOutcome::ALL
-        .into_iter()
+    let mut chance = WriteOutcome::VARIANTS
+        .iter()
+        .copied()
         .filter(|fate| *fate != WriteOutcome::RolledBack);
     assert!(
         chance.all(|fate| met.of(fate) >= meets(1_u64, 0)),

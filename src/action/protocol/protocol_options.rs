@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 use super::policy::ProtocolPolicy;
 use crate::{
-    action::variant_name::variant_name,
     data::ConflictResolution,
     protocol::{
         leaderless::policy::{CoordinatorRule, LeaderlessPolicy, ReadRepair},
@@ -137,7 +136,7 @@ macro_rules! rules {
             }
 
             fn name(self) -> &'static str {
-                variant_name(&self)
+                self.into()
             }
 
             fn meaning(self) -> &'static str {

@@ -2,22 +2,30 @@
 
 use std::fmt;
 
-use super::term::HistoryValue;
-use crate::base::choices;
+use strum::{IntoStaticStr, VariantArray};
 
-choices! {
-    /// The type of the objects in a history. It decides what an operation may return.
-    pub enum ObjectModel {
-        /// read, write
-        Register "register",
-        /// read, write, cas [old new]
-        CasRegister "cas-register",
-        /// Strings by key: get, put, append
-        Kv "kv",
-        /// add, remove, and read of all members
-        Set "set",
-        /// add of a whole number, and read of the sum
-        Counter "counter",
+use super::term::HistoryValue;
+
+/// The type of the objects in a history. It decides what an operation may return.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum ObjectModel {
+    /// read, write
+    Register,
+    /// read, write, cas [old new]
+    CasRegister,
+    /// Strings by key: get, put, append
+    Kv,
+    /// add, remove, and read of all members
+    Set,
+    /// add of a whole number, and read of the sum
+    Counter,
+}
+
+impl ObjectModel {
+    /// Returns the name that `--model` takes.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

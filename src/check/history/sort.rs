@@ -7,6 +7,7 @@ use super::{
 use HistoryValue::Nil;
 use ObjectModel::{CasRegister, Counter, Kv, Register, Set};
 use std::mem::take;
+use strum::VariantArray;
 
 /// An operation that the model does not know.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -115,8 +116,9 @@ fn with_fitting_model(
     error: UnsupportedOperation,
     recorded: &[RecordedOperation],
 ) -> UnsupportedOperation {
-    let help = match ObjectModel::ALL
-        .into_iter()
+    let help = match ObjectModel::VARIANTS
+        .iter()
+        .copied()
         .find(|other| first_error(*other, recorded).is_none())
     {
         Some(other) => format!(

@@ -12,6 +12,8 @@ use std::{
     },
 };
 
+use strum::IntoStaticStr;
+
 use super::{
     Budget, ExhaustedResource,
     decide::{CheckMethod, decide},
@@ -19,10 +21,7 @@ use super::{
     search::LinearizationResult,
     witness::{self, Witness, shrink},
 };
-use crate::{
-    base::choices,
-    check::history::{History, ObjectHistory},
-};
+use crate::check::history::{History, ObjectHistory};
 
 /// The steps of the first round (more for a long history), and the factor from one round to the next.
 const FIRST_STEPS: u64 = 50_000;
@@ -48,13 +47,20 @@ pub enum ObjectVerdict {
     NothingObserved,
 }
 
-choices! {
-    /// The condition on the order of the operations.
-    pub enum ConsistencyCheck {
-        /// Real time, key by key
-        Linearizable "linearizable",
-        /// For each process what it did one after another, all keys together
-        Sequential "sequential",
+/// The condition on the order of the operations.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum ConsistencyCheck {
+    /// Real time, key by key
+    Linearizable,
+    /// For each process what it did one after another, all keys together
+    Sequential,
+}
+
+impl ConsistencyCheck {
+    /// Returns the name on the command line and in reports.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 
@@ -232,19 +238,24 @@ fn parallel_map<T: Sync, R: Send + Sync>(
         .collect()
 }
 
-choices! {
-    /// The verdict on all objects together.
-    pub enum OverallVerdict {
-        /// Every object that was read has an order.
-        Holds "holds",
-        /// Some object has none.
-        Violated "violated",
-        /// A search spent its budget, or nothing was ever read.
-        Unknown "unknown",
-    }
+/// The verdict on all objects together.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum OverallVerdict {
+    /// Every object that was read has an order.
+    Holds,
+    /// Some object has none.
+    Violated,
+    /// A search spent its budget, or nothing was ever read.
+    Unknown,
 }
 
 impl OverallVerdict {
+    /// Returns the word for the verdict in reports.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     /// As a sentence.
     fn to_text(self, consistency: ConsistencyCheck) -> String {
         let what = match consistency {

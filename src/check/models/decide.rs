@@ -3,23 +3,30 @@
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
+use strum::{IntoStaticStr, VariantArray};
+
 use super::register_history::{
     Cycle, PartialOrder, RegisterAction, RegisterOperation, session_order, set_bits,
 };
-use crate::{
-    base::choices,
-    check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order},
-};
+use crate::check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
-choices! {
-    /// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
-    pub enum ConsistencyModel {
-        /// For each session an order of all writes and its own reads that keeps every session's order.
-        Pram "PRAM",
-        /// The same, and each write also comes after everything that its writer had read, directly or through others.
-        Causal "causal",
-        /// One order of everything that keeps every session's order.
-        Sequential "sequential",
+/// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum ConsistencyModel {
+    /// For each session an order of all writes and its own reads that keeps every session's order.
+    #[strum(serialize = "PRAM")]
+    Pram,
+    /// The same, and each write also comes after everything that its writer had read, directly or through others.
+    Causal,
+    /// One order of everything that keeps every session's order.
+    Sequential,
+}
+
+impl ConsistencyModel {
+    /// Returns the name in reports.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strum::VariantArray;
+
 use super::{
     ConsistencyModel, RegisterHistory, RegisterOperation, SmallestK, UnknownAtomicity,
     checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK},
@@ -208,9 +210,10 @@ impl ConsistencyChecker {
         }
         self.windows = windows;
         let mut evidence: Vec<u32> = Vec::new();
-        ConsistencyModel::ALL
-            .map(|model| self.check_model(model, &mut evidence, checkable))
-            .into()
+        ConsistencyModel::VARIANTS
+            .iter()
+            .map(|&model| self.check_model(model, &mut evidence, checkable))
+            .collect()
     }
 
     /// `evidence` is that against the weaker model, if there is some. It contains the evidence against this one, which

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use strum::{IntoStaticStr, VariantArray};
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::{
-    base::{RandomPurpose, Seed, SimDuration, choices},
+    base::{RandomPurpose, Seed, SimDuration},
     check::{Verdict, pluralize},
     lab::{
         Timeline,
@@ -28,13 +29,20 @@ pub struct Challenge {
     reader: SubmissionReader,
 }
 
-choices! {
-    pub enum GradeResult {
-        Pass "pass",
-        /// The steps keep to the rules, but are too many or miss the goal.
-        Fail "fail",
-        /// The file is no valid submission, or tries to change the challenge.
-        Refused "refused",
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum GradeResult {
+    Pass,
+    /// The steps keep to the rules, but are too many or miss the goal.
+    Fail,
+    /// The file is no valid submission, or tries to change the challenge.
+    Refused,
+}
+
+impl GradeResult {
+    /// Returns the word for the result in reports.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

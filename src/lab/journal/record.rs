@@ -7,11 +7,12 @@ use std::{
 
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::Value as Json;
+use strum::IntoStaticStr;
 use thiserror::Error;
 
 use super::json_patch::{self, JsonChange};
 use crate::{
-    base::{RunPosition, Seed, SimDuration, choices},
+    base::{RunPosition, Seed, SimDuration},
     scenario::{Scenario, ScriptStep, StepAction, StepTiming, file::to_inline_yaml},
     timeline::LoggedCommand,
 };
@@ -42,17 +43,24 @@ pub(super) struct JournalHeader {
     seed: u64,
 }
 
-choices! {
-    /// The parts of a session beside its commands.
-    pub enum StatePart {
-        /// The steps that the script has performed.
-        Story "story",
-        /// Participants, their secrets and their votes.
-        Class "class",
-        /// The course and the votes by hand.
-        Screen "screen",
-        /// The address and the access codes.
-        Server "server",
+/// The parts of a session beside its commands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum StatePart {
+    /// The steps that the script has performed.
+    Story,
+    /// Participants, their secrets and their votes.
+    Class,
+    /// The course and the votes by hand.
+    Screen,
+    /// The address and the access codes.
+    Server,
+}
+
+impl StatePart {
+    /// Returns the name in the journal.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

@@ -1,23 +1,27 @@
 //! The faults that a search may use.
 
-use crate::{
-    action::{Command, NodeFault},
-    base::choices,
-};
+use strum::{IntoStaticStr, VariantArray};
 
-choices! {
-    /// A fault, together with the command that ends it. It has the name of its step in presets.
-    pub enum FaultKind {
-        Partition "partition",
-        Crash "crash",
-        Freeze "freeze",
-        Skew "skew",
-        Promote "promote",
-        Destroy "destroy",
-    }
+use crate::action::{Command, NodeFault};
+
+/// A fault, together with the command that ends it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum FaultKind {
+    Partition,
+    Crash,
+    Freeze,
+    Skew,
+    Promote,
+    Destroy,
 }
 
 impl FaultKind {
+    /// Returns the name of the step in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     pub(super) fn severity(self) -> FaultSeverity {
         match self {
             Self::Partition | Self::Crash | Self::Freeze | Self::Skew => FaultSeverity::Ordinary,

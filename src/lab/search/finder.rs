@@ -10,6 +10,8 @@ use std::{
     thread,
 };
 
+use strum::VariantArray;
+
 use crate::{
     action::{Command, PromotionMethod},
     base::{NodeId, RandomPurpose, Seed},
@@ -132,7 +134,11 @@ impl ScriptSearch {
         let is_usable = |fault: &FaultKind| {
             options.faults.contains(fault) && (has_promotions || *fault != FaultKind::Promote)
         };
-        options.faults = FaultKind::ALL.into_iter().filter(is_usable).collect();
+        options.faults = FaultKind::VARIANTS
+            .iter()
+            .copied()
+            .filter(is_usable)
+            .collect();
         let generator = ScheduleGenerator::new(start.simulation(), goal.subjects());
         Ok(Self {
             original: Arc::clone(preset),

@@ -4,6 +4,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::{
     action::{Durability, ProtocolPolicy, SettingGroup},
@@ -130,9 +131,10 @@ pub enum LateRequests {
 }
 
 /// What a read does about replicas that turn out to be behind.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum ReadRepair {
     /// It sends them the data that they lack, and answers once as many replicas as the level says hold the
     /// result.
@@ -147,9 +149,10 @@ pub enum ReadRepair {
 }
 
 /// Which replicas may coordinate a request.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum CoordinatorRule {
     /// The replica that the client asks. Only writes of siblings, counters and sets are forwarded to a
     /// replica of the key.

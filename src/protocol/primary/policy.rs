@@ -2,6 +2,7 @@
 //! §7).
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::{
     action::{
@@ -63,9 +64,10 @@ pub struct ReplicaSet {
 }
 
 /// Which replicas answer reads.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum ReadPreference {
     /// Only a replica that believes it is the primary.
     Primary,
@@ -111,9 +113,10 @@ pub enum NonPrimaryWrites {
 }
 
 /// Whether the primary accepts writes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum PrimaryAccess {
     /// It accepts reads and writes.
     ReadWrite,

@@ -1,13 +1,15 @@
 //! The events of a SQL server, the errors that its clients get, and its timers.
 
 use serde::Serialize;
+use strum::IntoStaticStr;
 
 use super::policy::{AdminOrder, SqlDialect};
 use crate::base::{NodeId, OperationId, WriteId};
 
 /// An event of a SQL server, of its Patroni, or of the balancer's view of it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum SqlEvent {
     /// An administrator gave this order.
     Ordered(AdminOrder),
@@ -72,7 +74,7 @@ pub enum SqlEvent {
 impl SqlEvent {
     /// As exports spell it.
     pub fn name(self) -> &'static str {
-        serde_variant::to_variant_name(&self).unwrap_or_default()
+        self.into()
     }
 }
 
@@ -122,8 +124,9 @@ impl ReplicationFault {
 }
 
 /// An error that a client of a SQL database gets.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum SqlError {
     /// A write reached a standby.
     ReadOnly,
@@ -144,7 +147,7 @@ pub enum SqlError {
 impl SqlError {
     /// As exports spell it.
     pub fn name(self) -> &'static str {
-        serde_variant::to_variant_name(&self).unwrap_or_default()
+        self.into()
     }
 
     /// PostgreSQL's SQLSTATE or MariaDB's error number; `None` where the real error has none.

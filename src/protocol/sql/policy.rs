@@ -1,6 +1,7 @@
 //! The rules of a SQL primary and its standbys.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::{
     action::{
@@ -147,9 +148,10 @@ pub struct PatroniRules {
 }
 
 /// What a commit waits for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum SynchronousCommit {
     /// Nothing, not even the primary's disk.
     Off,
@@ -164,9 +166,10 @@ pub enum SynchronousCommit {
 }
 
 /// Whether a commit waits until one replica has received it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum SemiSyncMode {
     /// It does not wait.
     Off,

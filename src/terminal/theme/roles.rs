@@ -1,28 +1,39 @@
 //! The meanings of colours, and their look in each theme.
 
 use ratatui::style::{Color, Modifier, Style};
-
-use crate::base::choices;
+use strum::{IntoStaticStr, VariantArray};
 
 use super::colour::{ColourByDepth, ColourDepth, Rgb};
 
-choices! {
-    /// The four themes.
-    #[derive(Default)]
-    pub enum ThemeKind {
-        /// For a dark background.
-        #[default]
-        Dark "dark",
-        /// For a light background.
-        Light "light",
-        /// For a dark background; nothing is dimmed.
-        HighContrast "high-contrast",
-        /// No colour: bold, reverse, underline, glyphs and words.
-        Mono "mono",
-    }
+/// The four themes.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, IntoStaticStr, VariantArray,
+)]
+#[strum(serialize_all = "kebab-case")]
+pub enum ThemeKind {
+    /// For a dark background.
+    #[default]
+    Dark,
+    /// For a light background.
+    Light,
+    /// For a dark background; nothing is dimmed.
+    HighContrast,
+    /// No colour: bold, reverse, underline, glyphs and words.
+    Mono,
 }
 
 impl ThemeKind {
+    /// Returns the name that `--theme` takes.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns the next theme. The first follows the last.
+    #[must_use]
+    pub fn next(self) -> Self {
+        Self::VARIANTS[(self as usize + 1) % Self::VARIANTS.len()]
+    }
+
     /// Some terminals name their colours in the variable `COLORFGBG`, as `foreground;background`.
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let colours = variable("COLORFGBG")?;

@@ -2,6 +2,8 @@
 
 use std::mem;
 
+use strum::VariantArray;
+
 use crate::{
     lab::Snapshot,
     terminal::theme::Theme,
@@ -39,13 +41,13 @@ impl Ui {
     }
 
     pub(super) fn cycle_view(&mut self, action: Action) -> Vec<Effect> {
-        let count = View::ALL.len();
+        let count = View::VARIANTS.len();
         let step = if action == Action::NextView {
             1
         } else {
             count - 1
         };
-        self.show_view(View::ALL[(self.view as usize + step) % count])
+        self.show_view(View::VARIANTS[(self.view as usize + step) % count])
     }
 
     /// Shows a view, and closes the panel or the page that would hide it.
@@ -118,7 +120,7 @@ impl Ui {
     }
 
     pub(super) fn toggle_big(&mut self) -> Vec<Effect> {
-        self.options.big = self.options.big.next();
+        self.options.big = self.options.big.flipped();
         let key = registry::key_in(self.layer(), Action::Big);
         let back = key.map_or_else(String::new, |key| format!(" ({key} again: as it was)"));
         self.done(match self.options.big {

@@ -1,5 +1,7 @@
 //! What a typed line means.
 
+use strum::VariantArray;
+
 use crate::{
     base::{NodeId, SimDuration},
     lab::Snapshot,
@@ -212,7 +214,7 @@ pub(super) fn print_help(say: LineOutput<'_>) {
     say(
         "Every other line is an action of the screen, by its key or its name, with its words behind it:",
     );
-    for group in ActionGroup::ALL {
+    for &group in ActionGroup::VARIANTS {
         let layer = if group == ActionGroup::Question {
             KeymapLayer::Question
         } else {

@@ -2,10 +2,9 @@
 
 use std::fmt;
 
-use crate::{
-    base::choices,
-    system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers},
-};
+use strum::{IntoStaticStr, VariantArray};
+
+use crate::system::events::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyChord {
@@ -109,26 +108,25 @@ impl KeyPress {
     }
 }
 
-choices! {
-    /// One layer has the keyboard at a time. It binds each key to one action.
-    pub enum KeymapLayer {
-        /// Most keys.
-        Main,
-        /// A line being typed. Keys without an action are text.
-        Prompt,
-        /// A list, filtered by typing. Keys without an action are text.
-        Choice,
-        /// A list of actions, searched by typing. Enter runs one.
-        Help,
-        /// A question to the class.
-        Question,
-        /// The table of operations. Its keys come before those of `Main`.
-        Operations,
-        /// A presenter's remote. Its few keys come before those of `Main`.
-        Remote,
-        /// A question to the class, while a remote is in use.
-        RemoteQuestion,
-    }
+/// One layer has the keyboard at a time. It binds each key to one action.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
+pub enum KeymapLayer {
+    /// Most keys.
+    Main,
+    /// A line being typed. Keys without an action are text.
+    Prompt,
+    /// A list, filtered by typing. Keys without an action are text.
+    Choice,
+    /// A list of actions, searched by typing. Enter runs one.
+    Help,
+    /// A question to the class.
+    Question,
+    /// The table of operations. Its keys come before those of `Main`.
+    Operations,
+    /// A presenter's remote. Its few keys come before those of `Main`.
+    Remote,
+    /// A question to the class, while a remote is in use.
+    RemoteQuestion,
 }
 
 impl KeymapLayer {
@@ -142,29 +140,36 @@ impl KeymapLayer {
     }
 }
 
-choices! {
-    /// How help and the README sort the actions, in this order and under these headings.
-    pub enum ActionGroup {
-        /// Pick a replica, a client, a key.
-        Move "Move",
-        /// Writes and reads.
-        Data "Data",
-        /// Partitions, crashes, freezes, clocks.
-        Faults "Faults",
-        /// Latency and what links do to messages.
-        Network "Network",
-        /// Pause, step, undo, branches.
-        Time "Time",
-        /// What the screen shows.
-        Views "Views",
-        /// Help, presets, quit.
-        Program "Program",
-        /// While a line is typed or a list is up.
-        Typing "Typing",
-        /// While a question is up.
-        Question "Question",
-        /// While a presenter's remote is in use.
-        Remote "Presenter's remote",
+/// How help and the README sort the actions, in this order and under these headings.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+pub enum ActionGroup {
+    /// Pick a replica, a client, a key.
+    Move,
+    /// Writes and reads.
+    Data,
+    /// Partitions, crashes, freezes, clocks.
+    Faults,
+    /// Latency and what links do to messages.
+    Network,
+    /// Pause, step, undo, branches.
+    Time,
+    /// What the screen shows.
+    Views,
+    /// Help, presets, quit.
+    Program,
+    /// While a line is typed or a list is up.
+    Typing,
+    /// While a question is up.
+    Question,
+    /// While a presenter's remote is in use.
+    #[strum(serialize = "Presenter's remote")]
+    Remote,
+}
+
+impl ActionGroup {
+    /// Returns the heading of the group.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use strum::VariantArray;
 
 use super::*;
 use crate::action::NodeFault;
@@ -31,7 +32,7 @@ fn spelled_out(chord: KeyChord) -> Vec<String> {
 fn no_key_means_two_actions_in_one_layer() {
     let mut bound: BTreeMap<(KeymapLayer, String), &str> = BTreeMap::new();
     for entry in &*TABLE {
-        for layer in KeymapLayer::ALL {
+        for &layer in KeymapLayer::VARIANTS {
             let here = entry
                 .keys
                 .iter()
@@ -226,7 +227,7 @@ fn a_question_takes_its_answers_and_nothing_that_acts_on_the_cluster() {
 
 #[test]
 fn every_layer_can_be_left() {
-    for layer in KeymapLayer::ALL {
+    for &layer in KeymapLayer::VARIANTS {
         assert_eq!(
             lookup(layer, press(KeyCode::Esc, KeyModifiers::NONE)),
             Some(Action::Close),
@@ -262,7 +263,7 @@ fn the_markdown_table_has_a_row_for_every_action_and_group() {
     let table = markdown_table();
     assert_eq!(
         table.lines().count(),
-        2 + ActionGroup::ALL.len() + TABLE.len()
+        2 + ActionGroup::VARIANTS.len() + TABLE.len()
     );
     assert!(table.contains(
         "| `w` | write | Write the next value at the selected replica, as the selected client. |\n"

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use ratatui::layout::Size;
+use strum::VariantArray;
 
 use crate::tui::{registry::Action, ui::View};
 
@@ -58,7 +59,7 @@ fn frames(keys: &str, view: View, (width, height): (u16, u16)) -> Vec<usize> {
 fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view() {
     let mut told = String::new();
     let mut over = false;
-    let beside = |keys, what| View::ALL.map(|view| (view, keys, what));
+    let beside = |keys, what| View::VARIANTS.iter().map(move |&view| (view, keys, what));
     let besides = [
         ("", "alone"),
         ("e", "with the story"),
@@ -89,7 +90,7 @@ fn a_frame_of_ordinary_motion_takes_at_most_600_bytes_on_average_in_every_view()
 #[test]
 fn a_frame_writes_nothing_in_any_view_while_the_clock_stands() {
     for keys in [" ", "w| ", "2pw1w|||Pg||||||||||"] {
-        for view in View::ALL {
+        for &view in View::VARIANTS {
             let mut stage = Stage::after(3, keys);
             stage.ui.view = view;
             for (width, height) in TIERS {

@@ -1,6 +1,7 @@
 //! The frame around the picture: the header, the tab bar, panels and the big mode.
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use strum::VariantArray;
 
 use crate::{
     scenario::{Scenario, builtin_presets},
@@ -103,7 +104,7 @@ fn the_header_shows_a_level_that_one_operation_asks_for() {
 #[test]
 fn clicks_change_the_tab_and_the_latency() {
     let mut stage = Stage::after(3, "");
-    for view in View::ALL.into_iter().rev() {
+    for view in View::VARIANTS.iter().copied().rev() {
         click(&mut stage, 22, view.title());
         assert_eq!(stage.ui.view, view);
     }

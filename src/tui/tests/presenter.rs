@@ -1,6 +1,7 @@
 //! A presenter's remote, and how much moves: both are switched in the palette.
 
 use crossterm::event::KeyCode;
+use strum::VariantArray;
 
 use crate::{
     lab::LessonPrompt,
@@ -155,7 +156,7 @@ fn no_hint_names_a_key_that_the_remote_has_taken() {
         registry::key_in(KeymapLayer::Remote, Action::Write).as_deref(),
         Some("w")
     );
-    for layer in KeymapLayer::ALL {
+    for &layer in KeymapLayer::VARIANTS {
         for entry in &*registry::TABLE {
             let Some(key) = registry::key_in(layer, entry.action) else {
                 continue;

@@ -6,6 +6,7 @@ use ratatui::{
     buffer::Cell,
     style::{Color, Modifier},
 };
+use strum::VariantArray;
 
 use crate::{
     terminal::theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
@@ -26,7 +27,7 @@ const TYPED: &str = "千代田区の値";
 fn everywhere(mut look: impl FnMut(&mut Stage, (u16, u16), &str)) {
     for (name, mut stage) in some(states(), 7) {
         let own = stage.ui.view;
-        for view in View::ALL {
+        for &view in View::VARIANTS {
             let sizes = if view == own {
                 &TIERS[..]
             } else {
@@ -51,7 +52,7 @@ fn colours_change_no_text_and_no_color_keeps_bold_and_reverse() {
     let mut kept = Modifier::empty();
     everywhere(|stage, (width, height), place| {
         let mut texts = BTreeMap::new();
-        for kind in ThemeKind::ALL {
+        for &kind in ThemeKind::VARIANTS {
             for depth in [
                 ColourDepth::None,
                 ColourDepth::Sixteen,
@@ -99,7 +100,7 @@ fn the_ascii_set_shows_nothing_beyond_ascii() {
 #[test]
 fn a_terminal_too_small_has_one_plain_line_in_every_theme() {
     let mut stage = Stage::after(3, "w|2r");
-    for kind in ThemeKind::ALL {
+    for &kind in ThemeKind::VARIANTS {
         stage.theme(kind, ColourDepth::True);
         for (width, height, line) in [
             (59, 17, "laggard needs 60x18 or 40x28; this is 59x17"),

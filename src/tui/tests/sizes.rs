@@ -5,6 +5,7 @@ use ratatui::{
     layout::{Position, Rect},
     style::Style,
 };
+use strum::VariantArray;
 
 use unicode_width::UnicodeWidthStr;
 
@@ -162,7 +163,7 @@ fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
         Stage::after(3, "Vread level all⏎w|2r"),
     ];
     for stage in &mut stages {
-        for view in View::ALL {
+        for &view in View::VARIANTS {
             stage.ui.view = view;
             sweep(view.name(), stage, all_sizes());
         }
@@ -172,7 +173,7 @@ fn from_nothing_to_the_largest_terminal_every_view_is_drawn() {
 #[test]
 fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
     for (name, mut stage) in some(hard_to_draw(), 7) {
-        for view in View::ALL {
+        for &view in View::VARIANTS {
             stage.ui.view = view;
             sweep(name, &mut stage, sizes(11));
         }
@@ -183,7 +184,7 @@ fn every_view_is_drawn_at_every_size_whatever_is_going_on() {
 fn one_or_a_thousand_replicas_are_drawn_at_every_size_in_every_view() {
     for (replicas, coarse) in [(1, 2), (6, 3), (64, 5), (1_000, 11)] {
         let mut stage = Stage::after(replicas, "w|");
-        for view in View::ALL {
+        for &view in View::VARIANTS {
             stage.ui.view = view;
             sweep("many", &mut stage, sizes(coarse));
         }

@@ -1,5 +1,7 @@
 //! The entries of the lists that need nothing but data: presets, branches, replicas, help and the palette.
 
+use strum::VariantArray;
+
 use crate::{
     base::NodeId,
     check::pluralize,
@@ -31,7 +33,11 @@ pub(crate) fn action_entries() -> Vec<ListEntry> {
     let of_group = |group: ActionGroup| {
         with_heading(group.name(), registry::group(group).map(entry).collect())
     };
-    ActionGroup::ALL.into_iter().flat_map(of_group).collect()
+    ActionGroup::VARIANTS
+        .iter()
+        .copied()
+        .flat_map(of_group)
+        .collect()
 }
 
 /// The glossary. Terms that stand in a picture come first.
@@ -116,8 +122,9 @@ pub(crate) fn preset_entries() -> Vec<ListEntry> {
 
 /// Everything that has a name: actions, views, layouts, themes, options and presets.
 pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
-    let mut actions: Vec<&ActionEntry> = ActionGroup::ALL
-        .into_iter()
+    let mut actions: Vec<&ActionEntry> = ActionGroup::VARIANTS
+        .iter()
+        .copied()
         .flat_map(registry::group)
         .filter(|entry| entry.is_in_palette())
         .collect();
@@ -133,16 +140,24 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
     let named =
         |choice, label: &str, name: &str| ListEntry::new(choice, label, format!("{label} {name}"));
     let mut entries: Vec<ListEntry> = actions.collect();
-    entries.extend(View::ALL.map(|view| named(ListChoice::View(view), "view", view.name())));
-    entries.extend(ThemeKind::ALL.map(|kind| named(ListChoice::Theme(kind), "theme", kind.name())));
-    entries.extend(Motion::ALL.map(|motion| {
+    entries.extend(
+        View::VARIANTS
+            .iter()
+            .map(|&view| named(ListChoice::View(view), "view", view.name())),
+    );
+    entries.extend(
+        ThemeKind::VARIANTS
+            .iter()
+            .map(|&kind| named(ListChoice::Theme(kind), "theme", kind.name())),
+    );
+    entries.extend(Motion::VARIANTS.iter().map(|&motion| {
         named(
             ListChoice::Motion(motion),
             "motion",
             &format!("{}: {}", motion.name(), motion.doc()),
         )
     }));
-    let remote = options.remote.next();
+    let remote = options.remote.flipped();
     let text = format!(
         "presenter's remote: {} (PageDown forward, PageUp back, . and b pause)",
         remote.name()
@@ -166,7 +181,7 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
             &format!("as {}", it.name()),
         )
     };
-    entries.extend(AsciicastVersion::ALL.map(cast));
+    entries.extend(AsciicastVersion::VARIANTS.iter().copied().map(cast));
     entries.extend(builtin_presets().map(|(name, title)| {
         ListEntry::new(
             ListChoice::Name(name.into()),

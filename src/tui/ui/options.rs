@@ -2,8 +2,9 @@
 
 use std::{sync::Arc, time::Duration};
 
+use strum::{IntoStaticStr, VariantArray};
+
 use crate::{
-    base::choices,
     lab::ServerInfo,
     terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture},
 };
@@ -27,27 +28,49 @@ pub struct UiOptions {
     pub page: String,
 }
 
-choices! {
-    #[derive(Default, clap::ValueEnum)]
-    pub enum Toggle {
-        On "on",
-        #[default]
-        Off "off",
+/// The state of an option that is switched on and off.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, clap::ValueEnum, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Toggle {
+    On,
+    #[default]
+    Off,
+}
+
+impl Toggle {
+    /// Returns `on` or `off`.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns the other state.
+    #[must_use]
+    pub fn flipped(self) -> Self {
+        match self {
+            Self::On => Self::Off,
+            Self::Off => Self::On,
+        }
     }
 }
 
-choices! {
-    /// How often a moving picture is drawn.
-    #[derive(Default, clap::ValueEnum)]
-    pub enum Motion {
-        #[default]
-        Full "full",
-        Reduced "reduced",
-        Off "off",
-    }
+/// How often a moving picture is drawn.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Default, clap::ValueEnum, IntoStaticStr, VariantArray,
+)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Motion {
+    #[default]
+    Full,
+    Reduced,
+    Off,
 }
 
 impl Motion {
+    /// Returns the name that `--motion` takes.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     pub fn doc(self) -> &'static str {
         match self {
             Self::Full => "30 frames a second while messages are in flight",

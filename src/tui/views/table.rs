@@ -1,21 +1,27 @@
 //! The five views, in the order of the tab bar.
 
-use crate::base::choices;
+use strum::{IntoStaticStr, VariantArray};
 
-choices! {
-    /// A tab of the screen.
-    #[derive(Default)]
-    pub enum View {
-        #[default]
-        Replicas "replicas",
-        Timeline "timeline",
-        Events "events",
-        Operations "operations",
-        Metrics "metrics",
-    }
+/// A tab of the screen.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, IntoStaticStr, VariantArray,
+)]
+#[strum(serialize_all = "kebab-case")]
+pub enum View {
+    #[default]
+    Replicas,
+    Timeline,
+    Events,
+    Operations,
+    Metrics,
 }
 
 impl View {
+    /// Returns the name on the command line.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     /// Returns the name in the tab bar.
     pub(crate) fn title(self) -> &'static str {
         match self {

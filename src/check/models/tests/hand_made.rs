@@ -1,5 +1,7 @@
 //! Histories from the literature, and the small cases that a checker gets wrong.
 
+use strum::VariantArray;
+
 use super::*;
 
 /// A history in a line: `a:w x1 0-1` is a write by session a, `b:r x1 2-3` a read of what it wrote, `x0` what was there
@@ -39,7 +41,7 @@ fn calls(text: &str) -> Vec<RegisterOperation> {
 /// The strongest of the models that holds, linearizable included.
 fn strongest(text: &str) -> &'static str {
     let calls = calls(text);
-    for model in ConsistencyModel::ALL {
+    for &model in ConsistencyModel::VARIANTS {
         assert_eq!(
             found(&calls, model),
             by_definition(&calls, Kept::Model(model)),

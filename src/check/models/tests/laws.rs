@@ -1,5 +1,7 @@
 //! Thousands of small histories, each judged by the definitions and by the quick methods.
 
+use strum::VariantArray;
+
 use super::*;
 
 /// A small history: sessions that do one thing after the other, or now and then two at a time; short intervals on few
@@ -57,7 +59,7 @@ fn each_small_history(mut look: impl FnMut(u64, &[RegisterOperation])) {
 fn every_model_agrees_with_its_definition_on_thousands_of_small_histories() {
     let mut counts = [[0; 2]; 3];
     each_small_history(|seed, calls| {
-        for (place, model) in ConsistencyModel::ALL.into_iter().enumerate() {
+        for (place, model) in ConsistencyModel::VARIANTS.iter().copied().enumerate() {
             let expected = by_definition(calls, Kept::Model(model));
             assert_eq!(
                 found(calls, model),
@@ -102,7 +104,7 @@ fn what_holds_of_a_stronger_model_holds_of_every_weaker_one() {
 fn a_violation_is_shown_by_calls_of_which_none_can_be_spared() {
     let mut sizes = [0; 10];
     each_small_history(|seed, calls| {
-        for model in ConsistencyModel::ALL {
+        for &model in ConsistencyModel::VARIANTS {
             if found(calls, model) {
                 continue;
             }
@@ -139,7 +141,7 @@ fn a_spent_budget_is_no_verdict() {
     let mut spent = 0;
     each_small_history(|seed, calls| {
         let calls = RegisterHistory::full(calls).all;
-        for model in ConsistencyModel::ALL {
+        for &model in ConsistencyModel::VARIANTS {
             match decide(&calls, model, 1) {
                 OrderSearchResult::Exhausted(_) => spent += 1,
                 told => assert_eq!(told, decide(&calls, model, PLENTY), "history {seed}"),

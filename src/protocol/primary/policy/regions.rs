@@ -11,6 +11,7 @@
 use std::{fmt, sync::Arc};
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::base::SimDuration;
 
@@ -48,9 +49,12 @@ pub struct StalenessBound {
 
 /// How fresh a read is, the strongest first.
 // DynamoDB knows the first and the last.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
+)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum ReadConsistency {
     /// It misses no write that was acknowledged before it began: in its own region under `async`, anywhere
     /// under `one_log`.
@@ -58,17 +62,24 @@ pub enum ReadConsistency {
     Strong,
     /// It is at most as far behind as the bound says.
     #[serde(rename = "bounded_staleness")]
+    #[strum(serialize = "bounded_staleness")]
     Bounded,
     /// It misses nothing that its own client has written or read.
     Session,
     /// It shows the writes in their order.
     #[serde(rename = "consistent_prefix")]
+    #[strum(serialize = "consistent_prefix")]
     Prefix,
     /// It shows the data of any replica.
     Eventual,
 }
 
 impl ReadConsistency {
+    /// Returns the name in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     pub const ALL: [Self; 5] = [
         Self::Strong,
         Self::Bounded,

@@ -1,13 +1,15 @@
 //! The tasks that an administrator performs on a SQL server.
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use crate::base::{NodeId, SimDuration};
 
 /// A task of an administrator on one SQL server.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum AdminTask {
     /// The server follows `primary` from now on. An old primary becomes a standby; it may be down meanwhile.
     Follow,
@@ -54,6 +56,11 @@ pub enum AdminTask {
 }
 
 impl AdminTask {
+    /// Returns the name in presets.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
     pub fn needs_primary(self) -> bool {
         matches!(self, Self::Follow | Self::Rewind | Self::Copy)
     }
