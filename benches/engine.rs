@@ -12,12 +12,13 @@ mod w1;
 use std::{hint::black_box, sync::Arc, time::Duration};
 
 use clock::{cpu_time, median, wall_time};
-use laggard::{
-    base::{NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime},
-    lab::{self, ClockState, Laboratory, LaboratoryOptions, StaleReadAction, Timeline},
+use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
+use laggard_run::Timeline;
+use laggard_sim::{
+    EventQueue, NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime,
+    Simulation, StepRecord,
     net::{LatencyDistribution, LinkProfile, MessageSeedKey, Network},
     scenario::Scenario,
-    sim::{EventQueue, Simulation, StepRecord},
 };
 use plain_loop::PlainLoop;
 use w1::{KEYS, steps_for, w1};
@@ -417,12 +418,12 @@ impl Subject for Watched {
 /// Whole runs of the preset `quorum` with their verdicts, each with another seed.
 fn measure_short_runs() {
     const RUNS: u64 = 5_000;
-    let Ok(scenario) = Scenario::find("quorum").map(Arc::new) else {
+    let Ok(scenario) = laggard::presets::find("quorum").map(Arc::new) else {
         return;
     };
     let start = cpu_time();
     for seed in (0..RUNS).map(Seed) {
-        let timeline = lab::run(&scenario, seed, |_, _| {}).timeline;
+        let timeline = laggard_lab::run(&scenario, seed, |_, _| {}).timeline;
         black_box(timeline.ledger().verdicts(timeline.simulation()));
     }
     println!(

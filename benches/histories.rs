@@ -12,8 +12,8 @@
 
 use std::{num::NonZeroUsize, time::Instant};
 
-use laggard::check::{
-    history::{History, HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines},
+use laggard_history::{
+    History, HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines,
     linear::{Budget, ObjectVerdict, judge},
 };
 
@@ -272,7 +272,8 @@ fn row(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) {
 fn measure_live_judging() {
     use std::sync::Arc;
 
-    use laggard::{base::Seed, check::ConsistencyChecker, lab::Timeline, scenario::Scenario};
+    use laggard_run::{Timeline, check::ConsistencyChecker};
+    use laggard_sim::{Seed, scenario::Scenario};
 
     let yaml = "
 title: A steady load
@@ -281,7 +282,7 @@ network: {latency: 20ms}
 clients: [{name: ann, at: a}, {name: bob, at: b}, {name: cat, at: c}]
 workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
 ";
-    let scenario = Scenario::from_text("bench.yaml", yaml.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("bench.yaml", yaml.as_bytes()).expect("a preset");
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut judge = ConsistencyChecker::default();
     println!(
@@ -293,7 +294,7 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
             + (timeline.history().operations.len() as u64)
             < operations
         {
-            timeline.step_within(laggard::base::SimTime(u64::MAX));
+            timeline.step_within(laggard_sim::SimTime(u64::MAX));
         }
         let time = |judge: &mut ConsistencyChecker, timeline: &Timeline| {
             let start = Instant::now();
@@ -303,7 +304,7 @@ workload: {rate: 100/s, reads: 60%, keys: [x, y, z]}
         };
         let first = time(&mut ConsistencyChecker::default(), &timeline);
         time(&mut judge, &timeline);
-        let soon = timeline.position().at + laggard::base::SimDuration::millis(50);
+        let soon = timeline.position().at + laggard_sim::SimDuration::millis(50);
         timeline.advance_to(soon);
         let again = time(&mut judge, &timeline);
         let unchanged = time(&mut judge, &timeline);

@@ -10,7 +10,8 @@
 
 use std::{fmt::Write as _, time::Instant};
 
-use laggard::scenario::{Scenario, locate::DocumentTree, read::read_text};
+use laggard_preset::{locate::DocumentTree, read::read_text};
+use laggard_sim::scenario::Scenario;
 
 const RUNS: usize = 200;
 
@@ -24,7 +25,7 @@ fn main() {
         });
         measure("and mirrored", || read_text("bench.yaml", bytes).is_ok());
         measure("and resolved", || {
-            Scenario::from_text("bench.yaml", bytes).is_ok()
+            laggard_preset::parse("bench.yaml", bytes).is_ok()
         });
     }
 }

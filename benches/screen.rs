@@ -13,15 +13,6 @@ use std::{sync::Arc, time::Duration};
 
 use clock::{median, wall_time};
 use laggard::{
-    action::{AntiEntropy, AntiEntropyMode, DigestKind},
-    base::{KeyId, Probability, RandomPurpose, Seed, SimDuration, SimTime},
-    data::Value,
-    lab::{
-        ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
-        spawn,
-    },
-    net::{LatencyDistribution, LinkProfile, Network},
-    scenario::{Scenario, WorkloadSpec},
     terminal::{
         screen::Screen,
         theme::{ColourDepth, Theme, ThemeKind, UNICODE},
@@ -31,6 +22,16 @@ use laggard::{
         registry::Action,
         ui::{Effect, Ui, View},
     },
+};
+use laggard_lab::{
+    ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction, spawn,
+};
+use laggard_sim::{
+    KeyId, Probability, RandomPurpose, Seed, SimDuration, SimTime,
+    action::{AntiEntropy, AntiEntropyMode, DigestKind},
+    data::Value,
+    net::{LatencyDistribution, LinkProfile, Network},
+    scenario::{Scenario, WorkloadSpec},
 };
 use ratatui::layout::Size;
 use strum::VariantArray;

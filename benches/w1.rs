@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{KeyId, Probability, SimDuration},
+use laggard_sim::{
+    KeyId, Probability, SimDuration,
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
 };

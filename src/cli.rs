@@ -47,26 +47,26 @@ mod why;
 
 use std::ffi::OsString;
 
+use args::{Args, CliCommand, RunArgs};
 use clap::{
     CommandFactory as _, Parser as _,
     error::{ContextKind, ErrorKind},
 };
+use given::{apply_changes, hint, is_name, load};
+use laggard_lab::sentences::Refusal;
+use laggard_preset::{
+    problem::{nearest, quoted},
+    schema::schema,
+};
+use laggard_sim::Seed;
+use output::{CliResult, EXIT_REFUSED, OutputGuard, print, print_error, write_output};
+pub use settings::settings_table;
 
 use crate::{
-    base::Seed,
-    lab::RunLink,
-    scenario::{
-        problem::{nearest, quoted},
-        schema::schema,
-    },
-    sentences::Refusal,
+    link::RunLink,
     system::IS_WEB_PAGE,
     tui::find::{PRESETS, SearchablePreset, ranked_matches},
 };
-use args::{Args, CliCommand, RunArgs};
-use given::{apply_changes, hint, is_name, load};
-use output::{CliResult, EXIT_REFUSED, OutputGuard, print, print_error, write_output};
-pub use settings::settings_table;
 
 /// Runs the program and returns its exit status.
 pub fn run() -> u8 {

@@ -6,20 +6,17 @@
 //! #split-brain&moment=TEXT&v=0.1.0        seed and commands up to one moment, and the version that ran them
 //! ```
 //!
-//! `TEXT` is YAML in base64url (RFC 4648, section 5). A moment is the end of a saved session: see [`super::saved`].
+//! `TEXT` is YAML in base64url (RFC 4648, section 5). A moment is the end of a saved session: see [`laggard_lab::saved`].
 
 use std::fmt;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use laggard_lab::{Snapshot, VERSION, class::course::LESSON_PREFIX, saved};
+use laggard_sim::{Seed, scenario::Scenario};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 
-use crate::{
-    base::Seed,
-    scenario::{LESSON_PREFIX, Scenario, builtin_presets, builtin_text},
-};
-
-use super::{Snapshot, VERSION, saved};
+use crate::presets::{builtin_presets, builtin_text};
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 

@@ -6,11 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use crate::{
-    classroom::participants::Classroom,
-    lab::{ActorHandle, ServerInfo},
-    sentences::Refusal,
-};
+use laggard_lab::{ActorHandle, ServerInfo, class::participants::Classroom, sentences::Refusal};
 
 /// Accepts every address: [`listen`] gives the reason why none works.
 pub fn parse_address(_: &str) -> Result<SocketAddr, String> {

@@ -1,18 +1,22 @@
 //! The built-in presets, and the search for the preset that an argument names.
 
-use std::collections::BTreeSet;
-use std::path::{MAIN_SEPARATOR, Path as FilePath};
+use std::{
+    collections::BTreeSet,
+    path::{MAIN_SEPARATOR, Path as FilePath},
+};
 
-use super::Scenario;
-use super::locate::DocumentTree;
-use super::path::DocumentPath;
-use super::problem::{DocumentError, DocumentErrors, quoted};
+use laggard_preset::{
+    locate::DocumentTree,
+    path::DocumentPath,
+    problem::{DocumentError, DocumentErrors, quoted},
+};
+use laggard_sim::scenario::Scenario;
 
 macro_rules! presets {
     ($($name:literal)*) => {
         /// Name and text, in the order in which lists show them.
         const PRESETS: &[(&str, &str)] =
-            &[$(($name, include_str!(concat!("../../presets/", $name, ".yaml")))),*];
+            &[$(($name, include_str!(concat!("../presets/", $name, ".yaml")))),*];
     };
 }
 
@@ -125,17 +129,18 @@ fn title(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use laggard_preset::problem::RenderStyle;
+
     use super::*;
-    use crate::scenario::problem::RenderStyle;
 
     #[test]
     fn every_built_in_preset_is_found_by_its_name() {
         assert_eq!(builtin_presets().next().unwrap().0, "favorite-color");
         for (name, title) in builtin_presets() {
-            let scenario = Scenario::find(name)
+            let scenario = crate::presets::find(name)
                 .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
             assert_eq!(scenario.title, title);
-            assert!(Scenario::find(&format!("presets/{name}.yaml")).is_ok());
+            assert!(crate::presets::find(&format!("presets/{name}.yaml")).is_ok());
         }
     }
 
@@ -163,7 +168,7 @@ mod tests {
     #[test]
     fn a_misspelt_name_finds_the_nearest() {
         let told = |argument: &str| {
-            Scenario::find(argument)
+            crate::presets::find(argument)
                 .unwrap_err()
                 .render(RenderStyle::Plain)
         };

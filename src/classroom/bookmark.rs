@@ -13,15 +13,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use laggard_lab::{Snapshot, files::state_folder};
+use laggard_preset::files::describe_io_error;
+use laggard_sim::scenario::{Scenario, ScriptStep};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    lab::Snapshot,
-    latencies::find_preset,
-    scenario::{Scenario, ScriptStep, builtin_text},
-    system::{
-        WriteMode, describe_io_error, has_exited, process_id, state_folder, write_whole_file,
-    },
+    presets::{builtin_text, find_preset},
+    system::{WriteMode, has_exited, process_id, write_whole_file},
     tui::ui::Ui,
 };
 

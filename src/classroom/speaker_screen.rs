@@ -3,6 +3,11 @@
 
 use std::{io, ops::ControlFlow, time::Duration};
 
+use laggard_lab::{
+    class::speaker_notes::{NotesRow, speaker_notes},
+    text::clip,
+};
+use laggard_sim::scenario::Scenario;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -13,19 +18,16 @@ use ratatui::{
     widgets::{Paragraph, Row, Table, Widget, Wrap},
 };
 
-use super::{
-    bookmark::{Bookmark, BookmarkError},
-    speaker_notes::{NotesRow, speaker_notes},
-};
+use super::bookmark::{Bookmark, BookmarkError};
 use crate::{
-    latencies::find_preset,
-    scenario::Scenario,
+    presets::find_preset,
     system::events::{KeyCode, KeyModifiers},
     terminal::{
         backdrop::BackgroundQuery,
-        event_loop::{self, Application, UserInput},
+        event_loop,
+        event_loop::{Application, UserInput},
         guard::{TerminalGone, TerminalGuard},
-        paint::{clip, wrap},
+        paint::wrap,
         screen::Screen,
         theme::{ColourRole, Glyphs, Styles, Theme, ValueColours, replace_with_ascii},
     },

@@ -2,10 +2,10 @@
 
 use std::io::{self, IsTerminal as _};
 
-use crate::{
-    lab::ServerInfo,
-    system::{WriteMode, describe_io_error, state_folder, write_whole_file},
-};
+use laggard_lab::{ServerInfo, files::state_folder};
+use laggard_preset::files::describe_io_error;
+
+use crate::system::{WriteMode, write_whole_file};
 
 /// Every address, and the admin code for a program that reads standard output. A terminal gets the name of a private file
 /// with the code.

@@ -9,14 +9,12 @@ use std::{
     path::{Path as FilePath, PathBuf},
 };
 
-use crate::{
-    scenario::{
-        locate::DocumentTree,
-        path::DocumentPath,
-        problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
-        read,
-    },
-    system::user_folder,
+use laggard_lab::files::user_folder;
+use laggard_preset::{
+    locate::DocumentTree,
+    path::DocumentPath,
+    problem::{DocumentError, DocumentErrors, ErrorCollector, SourceFile, nearest, quoted},
+    read,
 };
 
 use super::{
@@ -148,8 +146,10 @@ fn is_blank(text: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::args::{ColorArg, ThemeArg};
-    use super::*;
+    use super::{
+        super::args::{ColorArg, ThemeArg},
+        *,
+    };
     use crate::{terminal::cast::AsciicastVersion, tui::ui::Toggle};
 
     fn understood(text: &str) -> Result<ScreenConfig, String> {

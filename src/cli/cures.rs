@@ -2,6 +2,12 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
+use laggard_lab::{
+    statistics::{CureRanking, PooledFigures, cure_candidates, own_settings},
+    sweep::{ShardIndex, SweepPlan, SweepVariant, VariantSettings},
+};
+use laggard_sim::scenario::{PresetChange, Scenario};
+
 use super::{
     figure_tables::{NamedRow, heading_text, runs_text, table_text},
     given::{apply_changes, load},
@@ -9,12 +15,7 @@ use super::{
     sweep::play_all,
     sweep_args::CuresArgs,
 };
-use crate::{
-    scenario::{PresetChange, Scenario},
-    statistics::{CureRanking, PooledFigures, cure_candidates, own_settings},
-    sweep::{ShardIndex, SweepPlan, SweepVariant, VariantSettings},
-    terminal::shell::{set_options, shell_quote},
-};
+use crate::terminal::shell::{set_options, shell_quote};
 
 /// Fewer runs give no useful intervals.
 const MIN_RUNS: u64 = 16;

@@ -2,6 +2,8 @@
 
 mod pictures;
 
+use laggard_lab::export::{ExportFormat, ExportedRun};
+
 use super::{
     args::{ExportArgs, ExportFormatArg, PictureArgs},
     given::{export_error, load_with_seed},
@@ -9,12 +11,7 @@ use super::{
     long_run::with_progress_message,
     output::{CliResult, print_error, write_output},
 };
-use crate::{
-    classroom::handout::page,
-    export::{ExportFormat, ExportedRun},
-    lab,
-    terminal::cast::AsciicastVersion,
-};
+use crate::{classroom::handout::page, terminal::cast::AsciicastVersion};
 
 pub(super) fn export(args: &ExportArgs) -> CliResult {
     let format = match args.format {
@@ -49,7 +46,7 @@ pub(super) fn export(args: &ExportArgs) -> CliResult {
     let run = with_progress_message(&args.preset, &scenario, || {
         ExportedRun::from_scenario(&scenario, seed, format)
     });
-    if lab::is_cut_off(&run.timeline) {
+    if laggard_run::is_cut_off(&run.timeline) {
         let end = run.timeline.position().at;
         print_error(&format!(
             "warning: the run is too long, so the export ends at {end}"

@@ -5,13 +5,16 @@ use std::{
     io::{self, IsTerminal as _},
 };
 
+use laggard_lab::{
+    statistics::{FigureEstimates, FigureTable},
+    sweep::SeedRange,
+};
+use laggard_preset::units::group_digits;
+use laggard_run::check::pluralize;
+use laggard_sim::scenario::Scenario;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
-    check::pluralize,
-    scenario::{Scenario, units::group_digits},
-    statistics::{FigureEstimates, FigureTable},
-    sweep::SeedRange,
     system::terminal_size,
     terminal::paint::{cells, wrap},
 };

@@ -6,27 +6,26 @@ use std::{
     sync::Arc,
 };
 
-use strum::VariantArray;
-
-use crate::{
-    base::Seed,
-    check::pluralize,
-    lab::search::{
-        FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script,
-    },
-    scenario::{
-        locate::is_forbidden,
-        problem::{nearest, quoted},
-    },
-    system::{WriteMode, write_whole_file},
-    terminal::shell::{set_options, shell_quote},
+use laggard_lab::search::{
+    FaultKind, FoundPreset, ScriptSearch, SearchOptions, SearchOutcome, without_script,
 };
+use laggard_preset::{
+    locate::is_forbidden,
+    problem::{nearest, quoted},
+};
+use laggard_run::check::pluralize;
+use laggard_sim::Seed;
+use strum::VariantArray;
 
 use super::{
     find_args::{DEFAULT_RUNS, FindArgs},
     given::{apply_changes, load},
     output::{CliResult, exists_error, file_error, print, print_error, write_output},
     threads::thread_count,
+};
+use crate::{
+    system::{WriteMode, write_whole_file},
+    terminal::shell::{set_options, shell_quote},
 };
 
 const EXIT_NOT_FOUND: u8 = 1;

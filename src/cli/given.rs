@@ -3,25 +3,26 @@
 use std::{fs, io::BufReader, path::Path, sync::Arc};
 
 use clap::CommandFactory as _;
-
-use crate::{
-    base::{Seed, SimTime},
-    check::run_history::Unmodelled,
-    classroom::course::lesson_name,
+use laggard_lab::{
+    JOURNAL_ENDING, SavedRun,
+    class::course::{LESSON_PREFIX, lesson_name},
     export::ExportError,
-    lab::{JOURNAL_ENDING, RunLink, SavedRun},
-    latencies::find_preset_with_notes,
-    scenario::{
-        LESSON_PREFIX, Scenario, builtin_text, lesson_names,
-        problem::{nearest, quoted},
-        units,
-    },
 };
+use laggard_preset::{
+    problem::{nearest, quoted},
+    units,
+};
+use laggard_run::check::run_history::Unmodelled;
+use laggard_sim::{Seed, SimTime, scenario::Scenario};
 
 use super::{
     args::Args,
     measured,
     output::{CliResult, document_error, print_error},
+};
+use crate::{
+    link::RunLink,
+    presets::{builtin_text, find_preset_with_notes, lesson_names},
 };
 
 /// Loads a preset by name, path or link.
@@ -88,7 +89,7 @@ fn linked_preset(link: &str) -> CliResult<Scenario> {
         .find(|pair| pair[0] == "--seed")
         .and_then(|pair| pair[1].parse().ok());
     let scenario =
-        Scenario::from_text("the link", text.as_bytes()).map_err(|why| document_error(&why))?;
+        laggard_preset::parse("the link", text.as_bytes()).map_err(|why| document_error(&why))?;
     Ok(Scenario {
         seed: seed.map_or(scenario.seed, Seed),
         ..scenario

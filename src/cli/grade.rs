@@ -5,13 +5,10 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use laggard_lab::grading::{Challenge, GradeResult, SubmissionGrade};
+use laggard_run::check::Verdict;
+use laggard_sim::Seed;
 use strum::VariantArray;
-
-use crate::{
-    base::Seed,
-    check::Verdict,
-    lab::grading::{Challenge, GradeResult, SubmissionGrade},
-};
 
 use super::{
     given::load,

@@ -5,7 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use crate::scenario::read::read_bytes;
+use laggard_preset::read::read_bytes;
 
 use super::{given::is_journal, grade_args::NameSource};
 

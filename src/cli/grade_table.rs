@@ -1,8 +1,7 @@
 //! Writes the rows of `laggard grade` as a table or as CSV. Students choose file names and texts, so no cell is trusted.
 
+use laggard_lab::{export::csv_field, text::clip};
 use unicode_width::UnicodeWidthChar as _;
-
-use crate::{export::csv_field, terminal::paint::clip};
 
 use super::{figure_tables::align_left, grade_args::GradeFormat};
 

@@ -2,17 +2,21 @@
 
 use std::{fs, path::Path};
 
-use crate::{
-    classroom::handout::{self, HandoutContent, PresetReference},
-    lab::RunLink,
-    scenario::{lesson_names, problem::quoted},
-};
+use laggard_preset::problem::quoted;
 
 use super::{
     args::{HandoutArgs, HandoutFormatArg, PageArgs},
     given::{find_lesson, load_with_seed},
     long_run::with_progress_message,
     output::{CliResult, write_output},
+};
+use crate::{
+    classroom::{
+        handout,
+        handout::{HandoutContent, PresetReference},
+    },
+    link::RunLink,
+    presets::lesson_names,
 };
 
 pub(super) fn handout(args: &HandoutArgs) -> CliResult {

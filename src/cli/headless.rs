@@ -2,14 +2,17 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{RunPosition, Seed},
-    check::{Tally, Verdict, convergence_blocker},
-    classroom::course::{lesson_name, unintroduced_terms},
-    lab::{self, ExpectationResult, LessonPrompt, Narrator, RunReport, TimePrecision},
-    scenario::{Scenario, lesson_names},
+use laggard_lab::{
+    Narrator, TimePrecision,
+    class::course::{lesson_name, unintroduced_terms},
     sentences::stranded_text,
 };
+use laggard_run::{
+    ExpectationResult, RunReport,
+    check::{Tally, Verdict, convergence_blocker},
+    script::LessonPrompt,
+};
+use laggard_sim::{RunPosition, Seed, scenario::Scenario};
 
 use super::{
     given::load_with_seed,
@@ -17,6 +20,7 @@ use super::{
     output::{EXIT_REFUSED, print, print_error},
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
+use crate::presets::lesson_names;
 
 /// The number of lost writes that the summary explains.
 const MAX_LOSSES: usize = 8;
@@ -29,7 +33,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
     }
     let mut events = Vec::new();
     let report = with_progress_message(&scenario.title, scenario, || {
-        lab::run(scenario, seed, |timeline, fact| {
+        laggard_lab::run(scenario, seed, |timeline, fact| {
             let line = (Narrator { timeline }).line(fact);
             events.extend(line.map(|line| (background_pattern(&fact.kind, &line.text), line)));
         })
@@ -176,8 +180,9 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
             worst = EXIT_REFUSED;
             continue;
         };
-        let mut report =
-            with_progress_message(preset, &scenario, || lab::run(&scenario, seed, |_, _| {}));
+        let mut report = with_progress_message(preset, &scenario, || {
+            laggard_lab::run(&scenario, seed, |_, _| {})
+        });
         report.findings.extend(check_tasks(&scenario, seed));
         let held = report
             .findings
@@ -224,9 +229,13 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
         .iter()
         .filter(|goal| !goal.solution.is_empty() || scenario.lesson.is_some());
     let goal = goal.map(|it| {
-        ExpectationResult::other(it.line, "the goal", lab::check_goal(scenario, it, seed))
+        ExpectationResult::other(
+            it.line,
+            "the goal",
+            laggard_lab::check_goal(scenario, it, seed),
+        )
     });
-    let level = lab::game::check_level(&Arc::new(Scenario {
+    let level = laggard_lab::game::check_level(&Arc::new(Scenario {
         seed,
         ..scenario.clone()
     }));
@@ -239,7 +248,7 @@ fn check_tasks(scenario: &Scenario, seed: Seed) -> Vec<ExpectationResult> {
 fn unsavable_challenge(scenario: &Scenario) -> Option<ExpectationResult> {
     scenario.allowed_actions.as_ref()?;
     let start = RunPosition::default();
-    lab::encode_session(scenario, scenario.seed, &[], start).err()?;
+    laggard_lab::encode_session(scenario, scenario.seed, &[], start).err()?;
     let why = "students cannot save an answer with :save; write one section a line, without quotes, anchors or `...`";
     Some(ExpectationResult::other(
         0,

@@ -3,24 +3,27 @@
 
 use std::sync::Arc;
 
-use serde_json::{Value, json};
-
-use crate::{
-    action::{AdminOrder, Command, KeyOperation, MessageFault},
-    base::{KeyId, NodeId, Seed, WriteId},
-    check::{ConsistencyChecker, PropertyVerdict, Verdict},
-    data::{self, CausalOrder, CrdtUpdate, Version},
+use laggard_lab::{
     export,
-    lab::{self, RunReport, Timeline},
+    sentences::{config_text, outcome_name},
+};
+use laggard_run::{
+    RunReport, Timeline,
+    check::{ConsistencyChecker, PropertyVerdict, Verdict},
+};
+use laggard_sim::{
+    DropReason, EventKind, Fact, KeyId, NodeId, OperationOutcome, Seed, WriteId,
+    action::{AdminOrder, Command, KeyOperation, MessageFault},
+    data,
+    data::{CausalOrder, CrdtUpdate, Version},
     protocol::{
         CoordinatorAction, Liveness,
         primary::{ReplicationEvent, Resync},
         sql::SqlEvent,
     },
     scenario::Scenario,
-    sentences::{config_text, outcome_name},
-    sim::{DropReason, EventKind, Fact, OperationOutcome},
 };
+use serde_json::{Value, json};
 
 use super::{long_run::with_progress_message, output::print};
 
@@ -45,7 +48,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
         print(&format!("{}\n", merged(fact_json(timeline, fact), moment)));
     };
     let report = with_progress_message(&scenario.title, scenario, || {
-        lab::run(scenario, seed, print_fact)
+        laggard_lab::run(scenario, seed, print_fact)
     });
     for finding in &report.findings {
         let (verdict, evidence) = finding.verdict.name_and_evidence();

@@ -3,21 +3,19 @@
 
 mod judge_report;
 
+use judge_report::JudgeReport;
+use laggard_history::{
+    HistoryValue, InitialState, ObjectModel,
+    formats::{HistoryParseError, MAX_BYTES},
+    linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
+};
+use laggard_preset::{files::read_limited, problem::quoted};
+
 use super::{
     args::JudgeArgs,
     output::{CliResult, print},
     threads::thread_count,
 };
-use crate::{
-    check::{
-        history::{HistoryValue, InitialState, ObjectModel},
-        linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
-    },
-    histories::{self, HistoryParseError, MAX_BYTES},
-    scenario::problem::quoted,
-    system::read_limited,
-};
-use judge_report::JudgeReport;
 
 pub(super) fn judge(args: &JudgeArgs) -> CliResult {
     let name = if args.history == "-" {
@@ -39,10 +37,11 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
              message,
              help,
          }| { format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}") };
-    let recording = histories::read(&bytes, args.format).map_err(malformed)?;
+    let recording = laggard_history::formats::read(&bytes, args.format).map_err(malformed)?;
     drop(bytes);
     let (format, skipped) = (recording.format, recording.skipped);
-    let history = histories::build_history(recording, args.model, initial).map_err(malformed)?;
+    let history = laggard_history::formats::build_history(recording, args.model, initial)
+        .map_err(malformed)?;
     let budget = Budget {
         steps: args.steps,
         memory: (args.memory as usize) << 20,
@@ -83,7 +82,7 @@ fn parse_initial(model: ObjectModel, text: &str) -> CliResult<InitialState> {
         )
     };
     Ok(InitialState::Known(
-        match (model, histories::parse_value(text)) {
+        match (model, laggard_history::formats::parse_value(text)) {
             (ObjectModel::Register | ObjectModel::CasRegister, value) => value,
             (ObjectModel::Kv, HistoryValue::Text(text)) => HistoryValue::Text(text),
             (ObjectModel::Kv, HistoryValue::Nil) => HistoryValue::Text(String::new()),

@@ -1,11 +1,7 @@
 //! The arguments of `laggard judge`.
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-
-use crate::{
-    check::{history::ObjectModel, linear::ConsistencyCheck},
-    histories::HistoryFormat,
-};
+use laggard_history::{ObjectModel, formats::HistoryFormat, linear::ConsistencyCheck};
 
 pub(super) const JUDGE_HELP: &str = "\
 Linearizable, key by key: every operation takes effect at one moment between its invocation and its return; an

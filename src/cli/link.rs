@@ -3,17 +3,17 @@
 
 use std::{env, ffi::OsString, path::PathBuf};
 
+use laggard_lab::VERSION;
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
-
-use crate::{
-    lab::{LinkError, RunLink, VERSION},
-    scenario::builtin_text,
-};
 
 use super::{
     args::{Args, CliCommand, PageArgs, PresentationArgs},
     given::{is_journal, load_with_seed},
     output::{CliResult, print, print_error},
+};
+use crate::{
+    link::{LinkError, RunLink},
+    presets::builtin_text,
 };
 
 /// The page in one file, as `assets/packages/make web` names it.

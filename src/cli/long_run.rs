@@ -7,7 +7,7 @@ use std::{
     time::Duration,
 };
 
-use crate::{lab, scenario::Scenario};
+use laggard_sim::scenario::Scenario;
 
 /// A workload with more operations gets a warning before the run begins.
 const MANY_OPERATIONS: u64 = 200_000;
@@ -22,7 +22,7 @@ pub(super) fn with_progress_message<T>(
     scenario: &Scenario,
     work: impl FnOnce() -> T,
 ) -> T {
-    if lab::workload_operations(scenario) > MANY_OPERATIONS {
+    if laggard_run::workload_operations(scenario) > MANY_OPERATIONS {
         let why = format!("its workload asks for more than {MANY_OPERATIONS} operations");
         let help = "give the workload an earlier `stop` or a lower `rate`; Ctrl-C ends the run";
         let _ = writeln!(

@@ -6,11 +6,10 @@ use std::{
     sync::Mutex,
 };
 
-use crate::{
-    latencies::{ExpandedText, expand_change},
-    scenario::Scenario,
-    system::IS_WEB_PAGE,
-};
+use laggard_preset::latencies::{ExpandedText, expand_change};
+use laggard_sim::scenario::Scenario;
+
+use crate::system::IS_WEB_PAGE;
 
 /// [`Scenario::with_changes`], for values that may name files.
 pub(super) fn change_with_files(

@@ -9,10 +9,12 @@ use std::{
     },
 };
 
-use crate::{
-    scenario::problem::{DocumentErrors, RenderStyle, quoted},
-    system::{WriteMode, describe_io_error, write_whole_file},
+use laggard_preset::{
+    files::describe_io_error,
+    problem::{DocumentErrors, RenderStyle, quoted},
 };
+
+use crate::system::{WriteMode, write_whole_file};
 
 /// The exit status for refused input or arguments.
 pub(super) const EXIT_REFUSED: u8 = 2;

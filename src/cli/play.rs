@@ -2,6 +2,13 @@
 
 use std::{net::SocketAddr, sync::Arc};
 
+use laggard_lab::{
+    class::participants::Classroom,
+    game::{GameChoice, GameSession, NamedLevel, solution_text},
+};
+use laggard_preset::problem::{nearest, quoted};
+use laggard_sim::scenario::Scenario;
+
 use super::{
     given::{is_name, load, unknown_name_error},
     linear::answer_lines,
@@ -11,17 +18,12 @@ use super::{
     serve::{PLACEHOLDER_OPTIONS, spawn_server},
 };
 use crate::{
-    classroom::participants::Classroom,
-    lab::game::{
-        GameChoice, GameSession, NamedLevel, builtin_level, builtin_level_names, solution_text,
-    },
-    scenario::{
-        Scenario, builtin_text,
-        problem::{nearest, quoted},
-    },
-    serve,
+    presets::{builtin_level, builtin_level_names, builtin_text},
     terminal::guard::{EnterError, TerminalGuard},
-    tui::game::{self, GameClass, GameScreen, ProgressFile},
+    tui::{
+        game,
+        game::{GameClass, GameScreen, ProgressFile},
+    },
 };
 
 pub(super) fn play(args: &PlayArgs) -> CliResult {
@@ -123,7 +125,7 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
 
 /// Phones only vote. The server needs a cluster, so it gets an empty one that has nothing to do with the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
-    let (listener, server) = serve::listen(address, code, &[])?;
+    let (listener, server) = laggard_http::listen(address, code, &[])?;
     let (room, server) = (Arc::<Classroom>::default(), Arc::new(server));
     let empty = Arc::new(Scenario {
         title: "You are the network".into(),

@@ -3,11 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
-    base::{RunPosition, SimTime},
-    protocol::primary::ReplicationEvent,
-    sim::EventKind,
-};
+use laggard_sim::{EventKind, RunPosition, SimTime, protocol::primary::ReplicationEvent};
 
 /// Fewer repetitions are printed one by one.
 const MIN_REPETITIONS: usize = 3;

@@ -2,15 +2,24 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{
+    ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
+    StaleReadAction, spawn_with_journal,
+};
+use laggard_sim::Seed;
+
+use super::{
+    args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
+    config,
+    given::{expand_lesson_lists, find_lesson, load},
+    output::{CliResult, failure, flush, print},
+    serve::spawn_server,
+    watch,
+};
 use crate::{
-    base::Seed,
     classroom::bookmark::Bookmark,
-    lab::{
-        ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest, RunLink,
-        StaleReadAction, spawn_with_journal,
-    },
-    scenario::lesson_names,
-    serve,
+    link::RunLink,
+    presets::lesson_names,
     system::run_to_end,
     terminal::{
         backdrop::BackgroundQuery,
@@ -21,15 +30,6 @@ use crate::{
         app,
         ui::{Toggle, Ui, UiOptions},
     },
-};
-
-use super::{
-    args::{AppearanceArgs, ColorArg, PresentationArgs, ScreenArgs, ThemeArg},
-    config,
-    given::{expand_lesson_lists, find_lesson, load},
-    output::{CliResult, failure, flush, print},
-    serve::spawn_server,
-    watch,
 };
 
 /// The preset that opens if the command names none.
@@ -113,7 +113,7 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         .then(|| watch::watcher(preset, &course, seed))
         .transpose()?;
     let seed = seed.unwrap_or(scenario.seed);
-    let listen = |address| serve::listen(address, args.code.as_deref(), &args.host);
+    let listen = |address| laggard_http::listen(address, args.code.as_deref(), &args.host);
     let served = args
         .serve
         .map(listen)

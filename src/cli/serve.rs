@@ -7,23 +7,18 @@ use std::{
     thread,
 };
 
+use laggard_lab::{
+    AccessCodes, ActorHandle, ClockMode, ClockState, JournalFile, JournalFolder, JournalWriter,
+    LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo, StaleReadAction, StatePart,
+    class::participants::Classroom, spawn_with_journal,
+};
+use laggard_sim::{Seed, scenario::Scenario};
 use serde::{Deserialize, Serialize};
 
 use super::{
     args::ServeArgs,
     given::load,
     output::{CliResult, failure, flush, print, print_error},
-};
-use crate::{
-    base::Seed,
-    classroom::participants::Classroom,
-    lab::{
-        AccessCodes, ActorHandle, ClockMode, ClockState, JournalFile, JournalFolder, JournalWriter,
-        LaboratoryOptions, LaboratoryRequest, SavedRun, ServerInfo, StaleReadAction, StatePart,
-        spawn_with_journal,
-    },
-    scenario::Scenario,
-    serve,
 };
 
 /// The address and the codes in a journal. A resumed server takes them again, so that its clients find it.
@@ -56,8 +51,8 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     let address = args
         .address
         .or(earlier.as_ref().map(|earlier| earlier.address));
-    let address = address.map_or_else(|| serve::parse_address(""), Ok)?;
-    let (listener, mut server) = serve::listen(address, args.code.as_deref(), &args.host)?;
+    let address = address.map_or_else(|| laggard_http::parse_address(""), Ok)?;
+    let (listener, mut server) = laggard_http::listen(address, args.code.as_deref(), &args.host)?;
     server.clock = if args.when_asked {
         ClockMode::OnRequest
     } else {
@@ -100,7 +95,7 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
         ));
         flush();
         tokio::spawn(print_journal_failures(handle.clone()));
-        serve::run(port, handle, class).await
+        laggard_http::run(port, handle, class).await
     };
     Ok(runtime()
         .and_then(|network| network.block_on(serving))
@@ -187,7 +182,7 @@ pub(super) fn spawn_server(
         JournalWriter::new(folder, Arc::clone(&class)),
         &port,
     )?;
-    let (answers, network) = (serve::run(port, handle.clone(), class), runtime()?);
+    let (answers, network) = (laggard_http::run(port, handle.clone(), class), runtime()?);
     thread::Builder::new()
         .name("network".into())
         .spawn(move || network.block_on(answers))?;

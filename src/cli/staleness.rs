@@ -2,13 +2,18 @@
 
 use std::{path::Path, sync::Arc};
 
-use crate::{
+use laggard_lab::statistics::PUBLISHED_FITS;
+use laggard_preset::{
+    latencies::{BucketPosition, Measurement, OptionSyntax},
+    problem::quoted,
+};
+use laggard_run::check::{
+    CoordinatorModel, DelayTable, QuorumHistograms, QuorumSizes, ReadProbe, WarsModel,
+};
+use laggard_sim::{
+    Probability, Seed, SimDuration, Simulation,
     action::{ConsistencyLevel, CountedReplicas},
-    base::{Probability, Seed, SimDuration},
-    check::{CoordinatorModel, DelayTable, QuorumHistograms, QuorumSizes, ReadProbe, WarsModel},
-    latencies::{BucketPosition, Measurement, OptionSyntax, PUBLISHED_FITS},
-    scenario::{Scenario, problem::quoted},
-    sim::Simulation,
+    scenario::Scenario,
 };
 
 use super::{

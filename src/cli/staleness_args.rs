@@ -3,16 +3,15 @@
 use std::path::PathBuf;
 
 use clap::{ArgGroup, builder::PossibleValuesParser, value_parser};
+use laggard_lab::statistics::PUBLISHED_FITS;
+use laggard_preset::{
+    file::LatencyUnit,
+    latencies::parse_unit,
+    units::{parse_duration, parse_share},
+};
+use laggard_sim::{Probability, SimDuration};
 
 use super::threads::threads_parser;
-use crate::{
-    base::{Probability, SimDuration},
-    latencies::{PUBLISHED_FITS, parse_unit},
-    scenario::{
-        file::LatencyUnit,
-        units::{parse_duration, parse_share},
-    },
-};
 
 const HELP: &str = "\
 The model is probabilistically bounded staleness (Bailis et al., VLDB 2012): a store without a leader sends each write

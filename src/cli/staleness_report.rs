@@ -1,14 +1,13 @@
 //! The answer of `laggard staleness`, as tables for 80 columns and as JSON.
 
+use laggard_preset::{
+    latencies::{LatencyRange, Measurement},
+    units::group_digits,
+};
+use laggard_run::check::{DurationHistogram, QuorumHistograms, QuorumSizes};
+use laggard_sim::{Probability, SimDuration};
 use serde::Serialize;
 use serde_json::{Value, json};
-
-use crate::{
-    base::{Probability, SimDuration},
-    check::{DurationHistogram, QuorumHistograms, QuorumSizes},
-    latencies::{LatencyRange, Measurement},
-    scenario::units::group_digits,
-};
 
 use super::staleness_trials::ProbeCounts;
 

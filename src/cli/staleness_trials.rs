@@ -1,13 +1,11 @@
 //! Runs the trials of `laggard staleness` on several threads. A trial depends only on its number and results are counts, so
 //! the number of threads changes nothing.
 
-use crate::{
-    base::{Seed, SimDuration},
-    check::{
-        CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH,
-        WarsModel, WarsSampler,
-    },
+use laggard_run::check::{
+    CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH,
+    WarsModel, WarsSampler,
 };
+use laggard_sim::{Seed, SimDuration};
 
 use super::threads::share_out;
 

@@ -8,6 +8,15 @@ use std::{
     sync::Arc,
 };
 
+use laggard_lab::{
+    statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount},
+    sweep::{
+        MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis,
+        SweepPlan, SweepRow, SweepVariant, VariantSettings,
+    },
+};
+use laggard_preset::units::group_digits;
+use laggard_sim::scenario::Scenario;
 use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{
@@ -20,16 +29,7 @@ use super::{
     sweep_args::{MergeArgs, SweepArgs, SweepFormatArg, SweepOutputArgs},
     threads::thread_count,
 };
-use crate::{
-    lab,
-    scenario::{Scenario, units::group_digits},
-    statistics::{BarPlot, FigureEstimates, PooledFigures, RunCount},
-    sweep::{
-        MergeError, RowFormat, SeedRange, ShardIndex, ShardName, ShardSet, ShardWriter, SweepAxis,
-        SweepPlan, SweepRow, SweepVariant, VariantSettings,
-    },
-    system::{exit_on_termination, survive_file_size_limit},
-};
+use crate::system::{exit_on_termination, survive_file_size_limit};
 
 /// A second try may help.
 const EXIT_INCOMPLETE: u8 = 1;
@@ -357,7 +357,7 @@ pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunAr
         let open = [RunCount::FailedExpectations, RunCount::UnknownExpectations]
             .map(|it| pooled.affected(it));
         if let Some(affected) = open[0].or(open[1]) {
-            let findings = lab::run(scenario, affected.first, |_, _| ()).findings;
+            let findings = laggard_lab::run(scenario, affected.first, |_, _| ()).findings;
             for finding in findings.iter().filter(|finding| !finding.verdict.holds()) {
                 print(&format!("{}\n", expectation_text(finding)));
             }

@@ -6,12 +6,12 @@ use clap::{
     ValueEnum,
     builder::{PossibleValuesParser, TypedValueParser},
 };
-
-use super::threads::threads_parser;
-use crate::{
+use laggard_lab::{
     statistics::Figure,
     sweep::{SeedRange, ShardIndex, SweepAxis},
 };
+
+use super::threads::threads_parser;
 
 pub(super) const CURES_HELP: &str = "\
 `laggard run PRESET --set … --seeds 1..1000` gives the figures of one line again. docs/many-runs.md defines them.

@@ -3,15 +3,15 @@
 
 use std::{io::IsTerminal as _, iter};
 
+use laggard_preset::{
+    problem::{nearest, quoted},
+    systems::{PROFILES, SystemProfile, all_settings, find_profile},
+};
 use serde_json::{Value, json};
 
 use super::{
     figure_tables::align_left,
     output::{CliResult, write_output},
-};
-use crate::scenario::{
-    problem::{nearest, quoted},
-    systems::{PROFILES, SystemProfile, all_settings, find_profile},
 };
 
 /// Shown if a system has no such setting.

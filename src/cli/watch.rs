@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use crate::{
-    base::Seed, scenario::problem::quoted, system::IS_WEB_PAGE, tui::watch::PresetWatcher,
-};
+use laggard_preset::problem::quoted;
+use laggard_sim::Seed;
 
 use super::{given::is_journal, output::CliResult};
+use crate::{system::IS_WEB_PAGE, tui::watch::PresetWatcher};
 
 const HELP: &str =
     "help: `laggard new mine` writes a file to begin with; then `laggard mine.yaml --watch`";

@@ -3,6 +3,24 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{
+    Narrator, ToldRead,
+    diagnosis::{
+        ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange,
+        WriteHistory,
+    },
+    export::find_key,
+    sentences::{list_text, split_version_name},
+};
+use laggard_preset::problem::{nearest, quoted};
+use laggard_run::{
+    Timeline,
+    check::{Anomaly, AnomalyKind},
+};
+use laggard_sim::{
+    KeyId, OperationId, Seed, Simulation, WriteId, action::Command, data::VersionName,
+    scenario::Scenario,
+};
 use serde_json::{Value, json};
 
 use super::{
@@ -11,27 +29,7 @@ use super::{
     long_run::with_progress_message,
     output::{CliResult, print, write_output},
 };
-use crate::{
-    action::Command,
-    base::{KeyId, OperationId, Seed, WriteId},
-    check::{Anomaly, AnomalyKind},
-    data::VersionName,
-    export::find_key,
-    lab::{
-        self, Narrator, Timeline, ToldRead,
-        diagnosis::{
-            ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange,
-            WriteHistory,
-        },
-    },
-    scenario::{
-        Scenario,
-        problem::{nearest, quoted},
-    },
-    sentences::{list_text, split_version_name},
-    sim::Simulation,
-    terminal::shell::set_options,
-};
+use crate::terminal::shell::set_options;
 
 /// An error names at most this many keys.
 const MAX_LISTED_KEYS: usize = 12;
@@ -43,7 +41,7 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
         .map(|at| parse_time(at, "--at"))
         .transpose()?;
     let mut timeline = with_progress_message(&scenario.title, scenario, || {
-        lab::run(scenario, seed, |_, _| {})
+        laggard_lab::run(scenario, seed, |_, _| {})
     })
     .timeline;
     if let Some(at) = at {

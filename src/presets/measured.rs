@@ -3,13 +3,15 @@
 
 use std::path::Path;
 
-use super::preset_text::{ExpandedText, expand_preset};
-use crate::{
-    scenario::{Scenario, problem::DocumentErrors},
-    system::IS_WEB_PAGE,
+use laggard_preset::{
+    latencies::preset_text::{ExpandedText, expand_preset},
+    problem::DocumentErrors,
 };
+use laggard_sim::scenario::Scenario;
 
-/// [`Scenario::find`], for a preset that may have `measured` latencies.
+use crate::system::IS_WEB_PAGE;
+
+/// [`crate::presets::find`], for a preset that may have `measured` latencies.
 pub fn find_preset(argument: &str) -> Result<Scenario, DocumentErrors> {
     find_preset_with_notes(argument, |_| {})
 }
@@ -20,7 +22,7 @@ pub fn find_preset_with_notes(
     report: fn(&ExpandedText),
 ) -> Result<Scenario, DocumentErrors> {
     // The engine refuses `measured`. The second attempt has the figures; other problems stay.
-    Scenario::find(argument).or_else(|problems| {
+    crate::presets::find(argument).or_else(|problems| {
         let is_measured = problems
             .list()
             .iter()
@@ -34,6 +36,6 @@ pub fn find_preset_with_notes(
         );
         let expanded = expand_preset(&source.name, &source.text, folder)?;
         report(&expanded);
-        Scenario::from_text(&source.name, expanded.text.as_bytes())
+        laggard_preset::parse(&source.name, expanded.text.as_bytes())
     })
 }

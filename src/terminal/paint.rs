@@ -1,8 +1,7 @@
 //! Measures, shortens and wraps text for the cells of a terminal.
 
+use laggard_lab::text::compact_value;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
-
-use super::theme::compact_value;
 
 /// A count as a number of cells. No screen is wider than `u16::MAX`.
 pub(crate) fn cells(count: usize) -> u16 {

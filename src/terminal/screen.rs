@@ -129,9 +129,10 @@ impl Screen {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::base::{RandomPurpose, Seed};
+    use laggard_sim::{RandomPurpose, Seed};
     use ratatui::style::{Color, Modifier, Style};
+
+    use super::*;
 
     /// A screen, and all bytes that it has made.
     struct RecordedScreen {

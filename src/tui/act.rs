@@ -20,6 +20,9 @@ mod snapshot;
 mod time;
 mod typing;
 
+use laggard_lab::Snapshot;
+use laggard_sim::action::KeyOperation;
+
 use super::{
     registry::Action,
     ui::{
@@ -29,7 +32,6 @@ use super::{
     },
     views,
 };
-use crate::{action::KeyOperation, lab::Snapshot};
 
 impl Ui {
     pub fn on_action(&mut self, action: Action, snapshot: &Snapshot) -> Vec<Effect> {

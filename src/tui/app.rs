@@ -3,28 +3,12 @@
 
 use std::{io, ops::ControlFlow, sync::Arc, time::Duration};
 
+use laggard_lab::{
+    ActorHandle, JournalFolder, LaboratoryRequest, Snapshot, class::participants::ClassState,
+    sentences::Refusal,
+};
 use ratatui::layout::Size;
 use tokio::{sync::watch, time::Instant};
-
-use crate::{
-    classroom::{bookmark::BookmarkWriter, participants::ClassState},
-    lab::{ActorHandle, JournalFolder, LaboratoryRequest, Snapshot},
-    latencies::find_preset,
-    sentences::Refusal,
-    system::{
-        IS_WEB_PAGE,
-        events::{KeyCode, KeyEvent},
-    },
-    terminal::{
-        backdrop::BackgroundQuery,
-        clipboard,
-        event_loop::{self, Application, FRAME_INTERVAL, UserInput},
-        guard::{self, TerminalGone, TerminalGuard},
-        input::{now, sleep_until},
-        screen::Screen,
-        theme::Theme,
-    },
-};
 
 use super::{
     draw::present,
@@ -33,6 +17,24 @@ use super::{
     save::{self, ScreenRecording},
     ui::{Effect, Motion, Ui},
     watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
+};
+use crate::{
+    classroom::bookmark::BookmarkWriter,
+    presets::find_preset,
+    system::{
+        IS_WEB_PAGE,
+        events::{KeyCode, KeyEvent},
+    },
+    terminal::{
+        backdrop::BackgroundQuery,
+        clipboard, event_loop,
+        event_loop::{Application, FRAME_INTERVAL, UserInput},
+        guard,
+        guard::{TerminalGone, TerminalGuard},
+        input::{now, sleep_until},
+        screen::Screen,
+        theme::Theme,
+    },
 };
 
 /// Runs until the user quits; gives the exit status.

@@ -5,6 +5,11 @@
 
 use std::slice::from_ref;
 
+use laggard_lab::{
+    GoalAttempt, GoalProgress, Snapshot, StatusMessage, sentences,
+    sentences::{Headline, News, split_first_sentence},
+};
+use laggard_run::script::LessonPrompt;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -12,19 +17,14 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use crate::{
-    lab::{GoalAttempt, GoalProgress, LessonPrompt, Snapshot, StatusMessage},
-    sentences::{self, Headline, News, split_first_sentence},
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::{
     coach,
     flow::flow,
     ui::{Overlay, StatusLine, Ui, observer_name},
+};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// A caption takes this many rows even if it needs fewer, so that the picture above it stands still.

@@ -24,24 +24,21 @@ mod strip;
 mod tiles;
 mod wires;
 
+use chips::MessageNote;
+use fork::Fork;
+use grid::CardGrid;
+use laggard_lab::{Observer, Snapshot};
+use laggard_sim::{KeyId, MessageId, NodeId};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect, Size},
     widgets::{StatefulWidget, Widget},
 };
-
-use crate::{
-    base::{KeyId, MessageId, NodeId},
-    lab::{Observer, Snapshot},
-    terminal::theme::Styles,
-};
-
-use chips::MessageNote;
-use fork::Fork;
-use grid::CardGrid;
 use row::CardRow;
 use scene::{Placement, Scene, SceneOptions};
 use tiles::Tiles;
+
+use crate::terminal::theme::Styles;
 
 /// On a narrower screen the cards are stacked.
 const MIN_ROW_SCREEN_WIDTH: u16 = 60;

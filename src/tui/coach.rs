@@ -9,28 +9,28 @@ mod partition;
 mod replication;
 mod sql;
 
-use crate::{
-    action::KeyOperation,
-    base::NodeId,
-    check::Loss,
-    lab::{EventCategory, Snapshot, diagnosis::RepairPlan},
+use laggard_lab::{
+    EventCategory, Snapshot,
+    diagnosis::RepairPlan,
     sentences::{
-        Advice,
+        Advice, Tip,
         Tip::{
-            self, BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite,
+            BeginLesson, ContinueScript, ExplainStaleRead, FindLoss, FirstWrite,
             InspectFalseBelief, Isolate, IsolateForTwoClients, ReadBeforeCatchUp, ReadRouted, Run,
             RunUntilAgreed, SwitchBranch, TryFaults, WriteAgain, WriteAlone, WriteInPast,
         },
     },
-    terminal::paint::clip,
+    text::clip,
 };
+use laggard_run::check::Loss;
+use laggard_sim::{NodeId, action::KeyOperation};
+use replication::{about_repair, advise, advise_at, clip_name, name, recover};
 
 use super::{
     registry::{self, Action, KeymapLayer},
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, next_write},
 };
-use replication::{about_repair, advise, advise_at, clip_name, name, recover};
 
 /// Returns the advice as a sentence.
 pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {

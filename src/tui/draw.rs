@@ -16,6 +16,7 @@
 
 mod hidden_names;
 
+use laggard_lab::{Snapshot, class::participants::NameVisibility};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -23,12 +24,6 @@ use ratatui::{
         Layout, Margin, Position, Rect, Size,
     },
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
-};
-
-use crate::{
-    classroom::participants::NameVisibility,
-    lab::Snapshot,
-    terminal::{paint::cells, theme::replace_with_ascii},
 };
 
 use super::{
@@ -46,6 +41,7 @@ use super::{
     ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
     views::{self, ComparisonPicture},
 };
+use crate::terminal::{paint::cells, theme::replace_with_ascii};
 
 /// A terminal needs one of these sizes: wide and low, or narrow and tall as a phone.
 const MIN_SIZES: [Size; 2] = [Size::new(60, 18), Size::new(40, 28)];

@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{EventCategory, EventLine, Snapshot, text::clip};
+use laggard_sim::{ClientId, action::NodeStatus};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Rect},
@@ -13,14 +15,9 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::list_window::ListWindow;
-use crate::{
-    action::NodeStatus,
-    base::ClientId,
-    lab::{EventCategory, EventLine, Snapshot},
-    terminal::{
-        paint::{cells, clip},
-        theme::{ColourRole, Styles},
-    },
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// A narrower list has no column for the replica.

@@ -2,13 +2,14 @@
 
 use std::sync::LazyLock;
 
-use crate::{
+use laggard_sim::{
     action::{Command, NodeStatus},
     net::PartitionShape,
-    scenario::{Scenario, StepAction, builtin_keywords, builtin_presets},
+    scenario::{Scenario, StepAction},
 };
 
 use super::registry::{self, Action};
+use crate::presets::{builtin_keywords, builtin_presets};
 
 /// How well a thing matches; the first is the best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -85,7 +86,7 @@ impl SearchablePreset {
         let mut words = builtin_keywords(name);
         let mut sentences = Vec::new();
         // A test reads all built-in presets.
-        if let Ok(scenario) = Scenario::find(name) {
+        if let Ok(scenario) = crate::presets::find(name) {
             sentences.push(scenario.about);
             for step in scenario.script {
                 sentences.extend(step.prompt().map(str::to_owned));

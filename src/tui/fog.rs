@@ -1,16 +1,12 @@
 //! Fog of war: the cluster as one replica or one client knows it. Partitions, messages and
 //! staleness are not drawn.
 
+use laggard_lab::{Observer, ObserverKnowledge, Snapshot, sentences::list_text};
+use laggard_sim::{ClientId, NodeId};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
-};
-
-use crate::{
-    base::{ClientId, NodeId},
-    lab::{Observer, ObserverKnowledge, Snapshot},
-    sentences::list_text,
 };
 
 use super::{cluster::ClusterPicture, ui::Ui};

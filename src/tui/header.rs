@@ -7,30 +7,26 @@
 
 mod rules;
 
+use laggard_lab::{Snapshot, Speed, sentences::short_duration, text::clip};
+use laggard_sim::SimDuration;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
     text::{Line, Span},
     widgets::{StatefulWidget, Widget},
 };
+use rules::Rules;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    base::SimDuration,
-    lab::{Snapshot, Speed},
-    sentences::short_duration,
-    terminal::{
-        paint::{cells, clip},
-        theme::ColourRole,
-    },
+    terminal::{paint::cells, theme::ColourRole},
     tui::{
-        registry::{self, Action},
+        registry,
+        registry::Action,
         settings::LatencyRange,
         ui::{LastFrame, Toggle, Ui},
     },
 };
-
-use rules::Rules;
 
 /// The columns between the left and the right part of a row.
 const GAP: u16 = 2;

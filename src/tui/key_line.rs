@@ -1,5 +1,7 @@
 //! The last row: at most five keys that suit the moment and the open panel or tab, and help.
 
+use laggard_lab::{GoalAttempt, GoalProgress, Snapshot, sentences::News};
+use laggard_run::script::LessonPrompt;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -10,19 +12,14 @@ use ratatui::{
     widgets::{StatefulWidget, Widget},
 };
 
-use crate::{
-    lab::{GoalAttempt, GoalProgress, LessonPrompt, Snapshot},
-    sentences::News,
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::{
     coach,
     registry::{self, Action, KeymapLayer},
     ui::{LastFrame, SidePanel, SummaryPage, Ui, View},
+};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 pub(crate) const MAX_KEYS: usize = 5;

@@ -2,16 +2,13 @@
 
 use std::path::Path;
 
-use crate::{
-    classroom::{
-        bookmark::{Bookmark, BookmarkError},
-        course::lesson_name,
-    },
-    latencies::find_preset,
-    scenario::builtin_presets,
-};
+use laggard_lab::class::course::lesson_name;
 
 use super::ui::{ListChoice, ListEntry, ListKind, Ui};
+use crate::{
+    classroom::bookmark::{Bookmark, BookmarkError},
+    presets::{builtin_presets, find_preset},
+};
 
 impl Ui {
     #[must_use]

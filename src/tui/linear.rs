@@ -16,21 +16,19 @@ mod words;
 
 use std::ops::ControlFlow;
 
-use crate::{
-    base::NodeId,
-    check::pluralize,
-    lab::{LaboratoryRequest, Snapshot},
-    scenario::problem::quoted,
-};
+use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_preset::problem::quoted;
+use laggard_run::check::pluralize;
+use laggard_sim::NodeId;
+pub use state::Repl;
+pub(super) use state::print_status;
+use state::{LineOutput, to_plain_text};
+use words::ReplCommand;
 
 use super::{
     registry::{self, Action},
     ui::{Overlay, SidePanel},
 };
-pub use state::Repl;
-pub(super) use state::print_status;
-use state::{LineOutput, to_plain_text};
-use words::ReplCommand;
 
 /// In bytes.
 const MAX_LINE_LENGTH: usize = 4_096;

@@ -3,6 +3,9 @@
 
 use std::{iter, mem};
 
+use laggard_lab::{Snapshot, sentences::short_duration};
+use laggard_run::check::{Bucket, Meters, Reads, pluralize};
+use laggard_sim::SimDuration;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -14,15 +17,9 @@ use ratatui::{
 };
 
 use super::scale::{format_per_mille, round_up};
-use crate::{
-    base::SimDuration,
-    check::{Bucket, Meters, Reads, pluralize},
-    lab::Snapshot,
-    sentences::short_duration,
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// The rows of the sparklines and the totals, without the axis.

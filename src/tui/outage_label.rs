@@ -1,6 +1,6 @@
 //! Words for a replica that is not up.
 
-use crate::{action::NodeStatus, protocol::sql::ProcessState, sim::ReplicaView};
+use laggard_sim::{ReplicaView, action::NodeStatus, protocol::sql::ProcessState};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct OutageLabel {

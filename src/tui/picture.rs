@@ -3,15 +3,12 @@
 
 use std::time::Duration;
 
+use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_run::{RunReport, Timeline, script::LessonPrompt};
+use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
-};
-
-use crate::{
-    base::{KeyId, RunPosition, SimDuration, SimTime},
-    lab::{LessonPrompt, RunReport, Snapshot, Timeline, paused_snapshot},
-    terminal::theme::{Glyphs, Theme},
 };
 
 use super::{
@@ -19,6 +16,7 @@ use super::{
     draw::draw,
     ui::{ExportLayout, Toggle, Ui, View},
 };
+use crate::terminal::theme::{Glyphs, Theme};
 
 #[derive(Debug, Clone, Copy)]
 pub struct RenderOptions {
@@ -181,13 +179,12 @@ impl<'a> Animation<'a> {
 mod tests {
     use std::sync::Arc;
 
+    use laggard_sim::{SimTime, scenario::Scenario};
     use strum::VariantArray;
 
     use super::*;
     use crate::{
-        base::SimTime,
-        lab,
-        scenario::{Scenario, builtin_presets},
+        presets::builtin_presets,
         terminal::theme::{ColourDepth, ThemeKind, UNICODE},
         tui::tests::every,
     };
@@ -196,8 +193,8 @@ mod tests {
     #[test]
     fn a_picture_knows_no_key_and_nothing_that_is_yet_to_happen() {
         for (name, _) in builtin_presets().step_by(every(4)) {
-            let scenario = Arc::new(Scenario::find(name).expect("built in"));
-            let report = lab::run(&scenario, scenario.seed, |_, _| {});
+            let scenario = Arc::new(crate::presets::find(name).expect("built in"));
+            let report = laggard_lab::run(&scenario, scenario.seed, |_, _| {});
             let mut finished = report.timeline.restarted();
             finished.replay_to(&report.timeline, report.timeline.end());
             let middle = SimTime(finished.end().at.0.min(20_000_000_000) / 2);

@@ -1,16 +1,12 @@
 //! The picture of the cluster for a handout, and the same in sentences. The page itself has a title
 //! and a clock.
 
+use laggard_lab::Snapshot;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::{Position, Rect, Size},
     style::Modifier,
     widgets::StatefulWidget,
-};
-
-use crate::{
-    lab::Snapshot,
-    terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
 };
 
 use super::{
@@ -19,6 +15,7 @@ use super::{
     ui::{ExportLayout, Ui},
     views::ComparisonPicture,
 };
+use crate::terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
-    action::SessionMechanism,
-    base::{KeyId, NodeId, SimDuration, WriteId, describe_skew},
-    check::pluralize,
-    data::{ClockKind, Timestamp, Version},
-    lab::{ReplicaFreshness, Snapshot},
-    protocol::primary::{ConnectionState, MemberRole},
+use laggard_lab::{
+    ReplicaFreshness, Snapshot,
     sentences::{guarantee_text, short_duration, values_text},
-    sim::{NodeStatus, RegionView, ReplicaView, UpstreamView},
-    terminal::paint::join,
+    text::join,
+};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    KeyId, NodeId, NodeStatus, RegionView, ReplicaView, SimDuration, UpstreamView, WriteId,
+    action::SessionMechanism,
+    data::{ClockKind, Timestamp, Version},
+    describe_skew,
+    protocol::primary::{ConnectionState, MemberRole},
 };
 
 use super::{

@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
-    lab::{ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart},
-    sentences::Refusal,
+use laggard_lab::{
+    ActorHandle, EndedSession, JournalFolder, SavedRun, Snapshot, StatePart, sentences::Refusal,
 };
+use serde::{Deserialize, Serialize};
 
 use super::{
     registry::{self, Action},

@@ -22,6 +22,15 @@ mod wires;
 
 use std::ops::Range;
 
+use axis::TimeAxis;
+use grid::{Content, Grid};
+use laggard_lab::{
+    Snapshot,
+    chart::{CausalPast, Holding, KeyChart},
+    sentences::short_duration,
+    text::clip,
+};
+use laggard_sim::{NodeId, RunPosition, SimDuration, SimTime, net::PartitionShape};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -31,28 +40,16 @@ use ratatui::{
     text::Line,
     widgets::{Paragraph, StatefulWidget, Widget, Wrap},
 };
-use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    base::{NodeId, RunPosition, SimDuration, SimTime},
-    lab::{
-        Snapshot,
-        chart::{CausalPast, Holding, KeyChart},
-    },
-    net::PartitionShape,
-    sentences::short_duration,
-    terminal::{
-        paint::{cells, clip},
-        theme::{ColourRole, Styles},
-    },
-};
-
-use axis::TimeAxis;
-use grid::{Content, Grid};
 use rows::{Lane, Rows};
 pub(super) use ruler::Bookmark;
 pub(super) use scene::RibbonsLayout;
 use scene::Scene;
+use unicode_width::UnicodeWidthStr;
+
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 
 const MIN_AXIS_WIDTH: u16 = 12;
 /// While the clock runs, the axis makes room for messages that arrive within this time.

@@ -6,23 +6,20 @@ use std::{
     io::{ErrorKind, Write},
 };
 
+use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
+use laggard_preset::files::describe_io_error;
 use ratatui::layout::Size;
 use tokio::time::Instant;
-
-use crate::{
-    lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session},
-    system::describe_io_error,
-    terminal::{
-        cast::{AsciicastVersion, AsciicastWriter},
-        input::now,
-        svg,
-    },
-};
 
 use super::{
     caption::{prompt_text, sentence_rows},
     picture::render_for_export,
     ui::Ui,
+};
+use crate::terminal::{
+    cast::{AsciicastVersion, AsciicastWriter},
+    input::now,
+    svg,
 };
 
 /// Saves the screen as SVG; gives the confirmation.

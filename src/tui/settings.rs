@@ -8,19 +8,18 @@ mod requests;
 mod restart;
 mod sql;
 
-use crate::{
-    action::{
-        CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
-    },
-    lab::Snapshot,
-    sentences::{
-        NO_LEADER, NOT_IN_SYSTEM,
-        Setting::{self, Detector, OtherWrites, ReadsAsk, Rule, SloppyQuorum, Tombstones},
-    },
-};
-
 pub(super) use dial::{SettingParser, SettingResult, SettingState, TurnDirection, parse_duration};
 use dial::{fixed, leaderless, protocol, rule_state};
+use laggard_lab::{
+    Snapshot,
+    sentences::{
+        NO_LEADER, NOT_IN_SYSTEM, Setting,
+        Setting::{Detector, OtherWrites, ReadsAsk, Rule, SloppyQuorum, Tombstones},
+    },
+};
+use laggard_sim::action::{
+    CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
+};
 pub(super) use links::{LatencyRange, parse_probability};
 pub(super) use requests::parse_level;
 pub(super) use restart::{

@@ -1,17 +1,14 @@
 //! The state of a SQL server in words, for its card, the inspector and `--linear`. Monitoring figures stand as operators see
 //! them, wrong where they are wrong.
 
-use crate::{
-    base::{NodeId, SimDuration},
-    check::pluralize,
-    lab::Snapshot,
+use laggard_lab::{Snapshot, sentences::fault_text, text::join};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    MonitoredLag, NodeId, NodeStatus, PatroniStatus, SimDuration, SqlServerView,
     protocol::sql::{
         ApplyState, ProcessState, ReceiverState, ReplicationFault, ServerPool, SqlRole,
         policy::SqlPolicy,
     },
-    sentences::fault_text,
-    sim::{MonitoredLag, NodeStatus, PatroniStatus, SqlServerView},
-    terminal::paint::join,
 };
 
 /// The inspector names at most this many writes that wait to be applied.

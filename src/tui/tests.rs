@@ -40,7 +40,11 @@ mod verdicts;
 
 /// Of all that can be drawn each so manieth, or with `RUNS` each.
 pub(crate) fn every(nth: usize) -> usize {
-    if crate::runs::runs(0, 1) == 0 { nth } else { 1 }
+    if laggard_testkit::runs(0, 1) == 0 {
+        nth
+    } else {
+        1
+    }
 }
 
 /// A state by its name, and how one comes there: to play them all takes longer than to draw some.

@@ -46,16 +46,6 @@ mod watch_notice;
 
 use std::{mem, sync::Arc};
 
-use crate::{
-    base::NodeId,
-    classroom::participants::Classroom,
-    lab::{LaboratoryRequest, RunLink, Snapshot, StepFocus},
-    sentences::Refusal,
-    terminal::theme::{Glyphs, Styles, Theme},
-};
-
-pub use super::views::View;
-use super::{registry::KeymapLayer, views::ViewStates};
 pub(super) use admin_list::admin_entries;
 use calm_picture::CalmPicture;
 pub(super) use command_plan::{CommandPlan, check_several_replicas, next_removal, next_write};
@@ -64,6 +54,10 @@ pub(super) use effect::{ActionResult, request_from_key};
 use explanation_panel::ExplanationPanel;
 pub(super) use filter_list::FilterList;
 pub(super) use fog_mode::{FogMode, observer_name};
+use laggard_lab::{
+    LaboratoryRequest, Snapshot, StepFocus, class::participants::Classroom, sentences::Refusal,
+};
+use laggard_sim::NodeId;
 pub use last_frame::LastFrame;
 pub(super) use list_contents::{
     action_entries, branch_entries, glossary_entries, link_entries, palette_entries,
@@ -88,6 +82,13 @@ pub(super) use timeline_mark::TimelineMark;
 pub(super) use value_colours::ColourAssignment;
 pub(super) use verdict_list::verdict_entries;
 pub(super) use watch_notice::WatchNotice;
+
+pub use super::views::View;
+use super::{registry::KeymapLayer, views::ViewStates};
+use crate::{
+    link::RunLink,
+    terminal::theme::{Glyphs, Styles, Theme},
+};
 
 #[derive(Debug, Default)]
 pub struct Ui {

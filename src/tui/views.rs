@@ -10,21 +10,18 @@ mod states;
 mod table;
 mod timeline;
 
+pub(super) use compare::{ComparisonPicture, branch_candidates};
+pub(super) use join::JoinPage;
+use laggard_lab::Snapshot;
 use ratatui::layout::Position;
-
-use crate::lab::Snapshot;
+pub(super) use states::ViewStates;
+pub use table::View;
 
 use super::{
     registry::Action,
     replica_fields::selected_replica_summary,
     ui::{Effect, SidePanel, Ui},
 };
-
-pub(super) use compare::{ComparisonPicture, branch_candidates};
-
-pub(super) use join::JoinPage;
-pub(super) use states::ViewStates;
-pub use table::View;
 
 /// Lets the open page or the current view handle an action. Returns `None` if the action means here
 /// what it means everywhere.

@@ -10,14 +10,12 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use crate::{
-    base::{KeyId, Seed},
-    lab::{LaboratoryRequest, ReloadReport, Snapshot},
-    latencies::find_preset,
-    scenario::{Scenario, read::read_bytes},
-};
+use laggard_lab::{LaboratoryRequest, ReloadReport, Snapshot};
+use laggard_preset::read::read_bytes;
+use laggard_sim::{KeyId, Seed, scenario::Scenario};
 
 use super::ui::{Ui, WatchNotice};
+use crate::presets::find_preset;
 
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(150);
 /// A file that may be incomplete must stay the same for this many polls.

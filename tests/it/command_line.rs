@@ -15,7 +15,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use laggard::scenario::builtin_presets;
+use laggard::presets::builtin_presets;
 use serde_json::Value;
 
 const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
@@ -273,7 +273,7 @@ fn check_ends_with_the_worst_of_its_presets() {
 /// A shell lists the lessons by the alphabet, and the README says `check presets/*.yaml`.
 #[test]
 fn a_course_is_in_order_however_a_shell_lists_it() {
-    let mut lessons: Vec<String> = laggard::scenario::lesson_names()
+    let mut lessons: Vec<String> = laggard::presets::lesson_names()
         .map(|name| format!("presets/{name}.yaml"))
         .collect();
     let check = |lessons: &[String]| {

@@ -52,7 +52,7 @@ fn the_documented_keys_are_those_of_the_registry() {
 
 #[test]
 fn the_documented_levels_are_those_of_the_game() {
-    use laggard::lab::game::{builtin_level, builtin_level_names};
+    use laggard::presets::{builtin_level, builtin_level_names};
     let rows = (1..)
         .zip(builtin_level_names().filter_map(builtin_level))
         .map(|(number, level): (u32, _)| {
@@ -76,7 +76,7 @@ fn the_documented_levels_are_those_of_the_game() {
 
 #[test]
 fn the_documented_moves_and_turns_are_those_of_the_schema() {
-    let schema = laggard::scenario::schema::schema();
+    let schema = laggard_preset::schema::schema();
     let table = |(name, heading): (&str, &str)| {
         let kinds = schema["$defs"][name]["oneOf"]
             .as_array()
@@ -113,7 +113,8 @@ fn the_documented_level_is_the_first_of_the_game() {
 
 #[test]
 fn the_documented_columns_are_those_of_a_sweep() {
-    let rows = laggard::sweep::columns().map(|(name, meaning)| format!("| `{name}` | {meaning} |"));
+    let rows =
+        laggard_lab::sweep::columns().map(|(name, meaning)| format!("| `{name}` | {meaning} |"));
     check_part(
         "docs/many-runs.md",
         "columns",
@@ -133,10 +134,10 @@ fn the_documented_preset_for_how_often_has_some_stale_reads() {
         .and_then(|rest| rest.split("```").next())
         .expect("a preset");
     let scenario =
-        laggard::scenario::Scenario::from_text("docs", preset.as_bytes()).expect("a preset");
+        laggard_sim::scenario::laggard_preset::parse("docs", preset.as_bytes()).expect("a preset");
     let scenario = std::sync::Arc::new(scenario);
     let tally = |seed| {
-        laggard::lab::run(&scenario, laggard::base::Seed(seed), |_, _| ())
+        laggard_lab::run(&scenario, laggard_sim::Seed(seed), |_, _| ())
             .timeline
             .ledger()
             .tally
@@ -172,7 +173,7 @@ fn the_readme_names_the_commands_that_run_and_test_in_their_order() {
     };
     assert!(at("cargo run --profile quick") < at("cargo install --path ."));
     assert!(at("cargo install") < at("cargo test"));
-    assert!(include_str!("../Cargo.toml").contains("[profile.quick]"));
+    assert!(include_str!("../../Cargo.toml").contains("[profile.quick]"));
 }
 
 #[test]

@@ -8,14 +8,11 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
+use laggard_lab::search::{FaultKind, ScriptSearch, SearchOptions, SearchOutcome};
+use laggard_run::check::AnomalyKind;
+use laggard_sim::{
+    Seed,
     action::{Command, SessionGuarantee},
-    base::Seed,
-    check::AnomalyKind,
-    lab::{
-        self,
-        search::{FaultKind, ScriptSearch, SearchOptions, SearchOutcome},
-    },
     scenario::{Scenario, StepAction},
 };
 use strum::VariantArray;
@@ -27,7 +24,8 @@ const QUORUM: &str =
 
 fn parse(text: &str) -> Arc<Scenario> {
     Arc::new(
-        Scenario::from_text("test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}\n{text}")),
+        laggard_preset::parse("test", text.as_bytes())
+            .unwrap_or_else(|why| panic!("{why}\n{text}")),
     )
 }
 
@@ -51,7 +49,7 @@ fn found(goal: &str, preset: &str, faults: &[FaultKind]) -> Arc<Scenario> {
         panic!("{goal} is not found in {preset}")
     };
     let scenario = parse(&saved.text);
-    let report = lab::run(&scenario, scenario.seed, |_, _| ());
+    let report = laggard_lab::run(&scenario, scenario.seed, |_, _| ());
     assert!(
         report.exit_code() == 0 && !report.findings.is_empty(),
         "{}",
@@ -80,7 +78,7 @@ fn faults(scenario: &Scenario) -> Vec<&'static str> {
 }
 
 fn shows(scenario: &Arc<Scenario>, kind: AnomalyKind) -> bool {
-    lab::run(scenario, scenario.seed, |_, _| ())
+    laggard_lab::run(scenario, scenario.seed, |_, _| ())
         .timeline
         .ledger()
         .anomalies()

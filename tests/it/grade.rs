@@ -8,13 +8,10 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
-    base::Seed,
-    lab::grading::{Challenge, GradeResult, SubmissionGrade},
-    scenario::Scenario,
-};
+use laggard_lab::grading::{Challenge, GradeResult, SubmissionGrade};
+use laggard_sim::{Seed, scenario::Scenario};
 
-const CHALLENGE: &str = include_str!("../assets/challenge.yaml");
+const CHALLENGE: &str = include_str!("../../assets/challenge.yaml");
 const ANSWER: &str = "script:
   - isolate: oslo
   - write: {by: ann, key: price, value: 12}
@@ -26,7 +23,7 @@ const SEED: Seed = Seed(7);
 
 fn challenge(text: &str) -> Challenge {
     let scenario =
-        Scenario::from_text("test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}"));
+        laggard_preset::parse("test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}"));
     Challenge::new(Arc::new(scenario)).expect("a challenge")
 }
 
@@ -100,7 +97,7 @@ fn column(output: &Output, index: usize) -> Vec<String> {
 
 #[test]
 fn the_documented_challenge_has_a_solution_and_the_documented_answer_passes() {
-    let page = include_str!("../docs/writing-lessons.md");
+    let page = include_str!("../../docs/writing-lessons.md");
     assert!(page.contains(CHALLENGE) && page.contains(ANSWER));
     let challenge = challenge(CHALLENGE);
     let seed = challenge.student_seed("ann");

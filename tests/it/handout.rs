@@ -3,7 +3,8 @@
 
 use std::process::Command;
 
-use laggard::scenario::{Scenario, StepAction, lesson_names};
+use laggard::presets::lesson_names;
+use laggard_sim::scenario::{Scenario, StepAction};
 use regex_lite::Regex;
 
 fn laggard(arguments: &str) -> String {
@@ -40,7 +41,7 @@ fn no_sheet_for_the_class_tells_an_answer() {
             .replace('\\', "")
     };
     for name in lesson_names() {
-        let scenario = Scenario::find(&name).expect("built in");
+        let scenario = laggard::presets::find(&name).expect("built in");
         let mut telling = vec![scenario.lesson.as_ref().expect("a lesson").rule.clone()];
         let prompts: Vec<_> = scenario
             .script
@@ -137,7 +138,9 @@ fn the_page_has_every_sentence_and_question_and_asks_nobody_else() {
             .filter(|it| it.0 == name && it.1.contains(with))
             .count()
     };
-    let script = Scenario::find("lesson-quorum").expect("built in").script;
+    let script = laggard::presets::find("lesson-quorum")
+        .expect("built in")
+        .script;
     let count_steps =
         |is: fn(&StepAction) -> bool| script.iter().filter(|step| is(&step.action)).count();
     let sentences = count_steps(|deed| matches!(deed, StepAction::Say(_)));

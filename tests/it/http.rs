@@ -203,7 +203,7 @@ fn every_line_of_the_page_is_answered_as_it_says() {
     if !has_curl() {
         return;
     }
-    let page = include_str!("../docs/http.md");
+    let page = include_str!("../../docs/http.md");
     let examples = examples(page);
     let server = Server::start("user-profile");
     let curls = examples

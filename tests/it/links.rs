@@ -3,13 +3,11 @@
 use std::process::{Command, Output};
 
 use laggard::{
-    base::Seed,
-    lab::{
-        ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, LinkError, RunLink,
-        StaleReadAction,
-    },
-    scenario::{Scenario, builtin_presets},
+    link::{LinkError, RunLink},
+    presets::builtin_presets,
 };
+use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction};
+use laggard_sim::{Seed, scenario::Scenario};
 
 fn laggard(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_laggard"))
@@ -32,7 +30,7 @@ fn laboratory(scenario: Scenario, seed: Seed, request: LaboratoryRequest) -> Lab
 }
 
 fn link_into_the_story(name: &str, seed: Seed) -> (Laboratory, String) {
-    let scenario = Scenario::find(name).expect("built in");
+    let scenario = laggard::presets::find(name).expect("built in");
     let half = LaboratoryRequest::RunScriptTo(scenario.script.len().div_ceil(2));
     let mut shared = laboratory(scenario, seed, half);
     let link = RunLink::to_moment(&shared.snapshot()).unwrap_or_else(|why| panic!("{name}: {why}"));
@@ -50,7 +48,7 @@ fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
             "a built-in preset is named, not carried"
         );
         let text = parsed.preset_text().expect("complete").expect("a session");
-        let session = Scenario::from_text("link", text.as_bytes()).expect("a preset");
+        let session = laggard_preset::parse("link", text.as_bytes()).expect("a preset");
         assert_eq!(session.seed, seed);
         let (before, after) = (
             shared.snapshot(),

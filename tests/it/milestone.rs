@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, HealTarget,
         KeyOperation,
     },
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime},
     data::{CausalOrder, Value},
-    lab::{CommandSource, Timeline},
     net::PartitionShape,
     scenario::Scenario,
 };
@@ -46,7 +46,7 @@ fn split_brain() -> Timeline {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
     let groups = vec![vec![NodeId(0), NodeId(1)], vec![NodeId(2)]];

@@ -18,10 +18,8 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
-    base::{RandomPurpose, RandomStream, Seed},
-    scenario::{builtin_presets, builtin_text},
-};
+use laggard::presets::{builtin_presets, builtin_text};
+use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use rand::Rng as _;
 use runs::runs;
 

@@ -2,18 +2,17 @@
 
 use std::{collections::BTreeSet, fs, path::Path, sync::Arc};
 
-use laggard::{
+use laggard::presets::{builtin_level, builtin_level_names};
+use laggard_lab::game::{
+    GameChoice, GamePosition, GameProgress, GameRun, GameSession, NamedLevel, TextTone,
+    check_level, solution_text,
+};
+use laggard_preset::problem::RenderStyle;
+use laggard_run::{Timeline, check::Verdict};
+use laggard_sim::{
+    NodeId, RandomPurpose, Seed,
     action::{Command, NodeStatus},
-    base::{NodeId, RandomPurpose, Seed},
-    check::Verdict,
-    lab::{
-        self, Timeline,
-        game::{
-            GameChoice, GamePosition, GameProgress, GameRun, GameSession, NamedLevel, TextTone,
-            builtin_level, builtin_level_names, check_level, solution_text,
-        },
-    },
-    scenario::{Scenario, problem::RenderStyle},
+    scenario::Scenario,
 };
 
 fn shipped() -> Vec<NamedLevel> {
@@ -23,7 +22,7 @@ fn shipped() -> Vec<NamedLevel> {
 }
 
 fn preset(text: &str) -> Arc<Scenario> {
-    let scenario = Scenario::from_text("level", text.as_bytes());
+    let scenario = laggard_preset::parse("level", text.as_bytes());
     Arc::new(scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain))))
 }
 
@@ -67,7 +66,7 @@ fn has_tone(session: &GameSession, tone: TextTone) -> bool {
 #[test]
 fn the_search_confirms_every_level() {
     for NamedLevel { name, scenario } in shipped() {
-        let report = lab::run(&scenario, scenario.seed, |_, _| ());
+        let report = laggard_lab::run(&scenario, scenario.seed, |_, _| ());
         assert_eq!(report.exit_code(), 0, "{name}: {:?}", report.findings);
         let results = check_level(&scenario);
         assert!(
@@ -287,7 +286,7 @@ fn a_wrong_play_section_is_refused_at_its_place() {
             "key",
         ),
     ] {
-        let problems = Scenario::from_text("level", text.as_bytes()).expect_err(&text);
+        let problems = laggard_preset::parse("level", text.as_bytes()).expect_err(&text);
         assert!(problems.list().iter().any(|it| it.path.keys().last() == Some(place)), "{place}: {problems}");
     }
 }
@@ -305,7 +304,7 @@ fn answers(timeline: &Timeline) -> String {
 #[test]
 fn without_a_move_a_game_is_the_plain_run_of_its_preset() {
     for NamedLevel { name, scenario } in shipped() {
-        let plain = lab::run(&scenario, scenario.seed, |_, _| ()).timeline;
+        let plain = laggard_lab::run(&scenario, scenario.seed, |_, _| ()).timeline;
         assert_eq!(
             answers(&first_position(&scenario).finish().run.timeline),
             answers(&plain),
@@ -329,7 +328,7 @@ fn every_game_is_an_ordinary_run_of_its_commands() {
                 };
             }
             let played = &position.run.timeline;
-            let again = lab::replay(
+            let again = laggard_run::replay(
                 played.restarted(),
                 (played.log(), played.position()),
                 |_, _| (),

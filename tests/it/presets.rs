@@ -2,16 +2,13 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::Seed,
-    check::Verdict,
-    lab::{RunReport, check_goal, run},
-    scenario::{Scenario, builtin_presets},
-    sim::Fact,
-};
+use laggard::presets::builtin_presets;
+use laggard_lab::{check_goal, run};
+use laggard_run::{RunReport, check::Verdict};
+use laggard_sim::{Fact, Seed, scenario::Scenario};
 
 fn preset(name: &str) -> Arc<Scenario> {
-    Arc::new(Scenario::find(name).unwrap_or_else(|problems| panic!("{problems}")))
+    Arc::new(laggard::presets::find(name).unwrap_or_else(|problems| panic!("{problems}")))
 }
 
 fn go(scenario: &Arc<Scenario>, seed: Seed) -> (RunReport, Vec<Fact>) {
@@ -107,7 +104,7 @@ fn every_goal_needs_an_action_and_can_be_reached_under_every_seed() {
 const CLUSTER: &str = "title: T\ndata: {x: old}\nclients: [{name: ann, at: a}, {name: ben, at: b}]\nnetwork: {latency: 100ms}\n";
 
 fn scenario_of(rest: &str) -> Arc<Scenario> {
-    let scenario = Scenario::from_text("test", format!("{CLUSTER}{rest}").as_bytes());
+    let scenario = laggard_preset::parse("test", format!("{CLUSTER}{rest}").as_bytes());
     Arc::new(scenario.unwrap_or_else(|problems| panic!("{problems}")))
 }
 

@@ -184,7 +184,7 @@ fn a_preset_may_be_a_file_or_a_built_in_name() {
     let file = folder.join("mine.yaml");
     fs::write(&file, "title: My own\ncluster: {replicas: [hot, cold]}\n").expect("a file");
     laggard(&[file.to_str().expect("UTF-8")]).wait_text("My own");
-    for (name, title) in laggard::scenario::builtin_presets().take(3) {
+    for (name, title) in laggard::presets::builtin_presets().take(3) {
         // A long title is cut where the line is full.
         laggard(&[name]).wait_text(title.split(' ').next().unwrap_or_default());
     }

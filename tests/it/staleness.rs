@@ -9,17 +9,14 @@ use std::{
     process::{Command, Output},
 };
 
-use laggard::{
-    base::{KeyId, NodeId, Seed, SimDuration},
-    check::{ProbeOutcome, ReadProbe},
-    lab::RunLink,
-    latencies::{
-        FORMATS, FormatSupport, LatencyError, Measurement, PUBLISHED_FITS, expand_preset,
-        parse_unit,
-    },
-    scenario::{Scenario, file::LatencyUnit},
-    sim::Simulation,
+use laggard::link::RunLink;
+use laggard_lab::statistics::PUBLISHED_FITS;
+use laggard_preset::{
+    file::LatencyUnit,
+    latencies::{FORMATS, FormatSupport, LatencyError, Measurement, expand_preset, parse_unit},
 };
+use laggard_run::check::{ProbeOutcome, ReadProbe};
+use laggard_sim::{KeyId, NodeId, Seed, SimDuration, Simulation, scenario::Scenario};
 use serde_json::Value;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
@@ -198,7 +195,7 @@ fn reading_of(
 
 #[test]
 fn every_sample_reads_as_expected_or_is_refused_by_name() {
-    let rows = include_str!("../assets/latencies/expected.tsv")
+    let rows = include_str!("../../assets/latencies/expected.tsv")
         .lines()
         .skip(1);
     for row in rows.map(|row| row.split('\t').collect::<Vec<_>>()) {
@@ -406,7 +403,7 @@ fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
 /// The paper assumes coordinators that hold no copy. Then 75 % of the reads at once are fresh, as with a file.
 #[test]
 fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
-    let scenario = Scenario::from_text("test", EXPONENTIAL.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("test", EXPONENTIAL.as_bytes()).expect("a preset");
     let (probe, simulation) = (
         ReadProbe::new(&scenario, KeyId(0)),
         Simulation::new(scenario.into(), Seed(0)),
@@ -441,7 +438,7 @@ script:
 fn a_measured_latency_becomes_quantiles_and_every_line_keeps_its_number() {
     let expanded = expand_preset("test", MEASURED, &samples()).expect("files");
     assert_eq!(expanded.notes.len(), 2);
-    let scenario = Scenario::from_text("test", expanded.text.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("test", expanded.text.as_bytes()).expect("a preset");
     assert_eq!(scenario.script[0].line, 13);
     let median = |to| {
         scenario
@@ -501,10 +498,10 @@ fn the_command_line_opens_files_of_latencies_and_a_link_does_not() {
 fn a_link_takes_half_of_a_measured_time_and_an_apply_all_of_it() {
     let slowest = |path: &str| {
         let change = format!("{path}={{measured: {{file: assets/latencies/ping.txt}}}}");
-        let expanded = laggard::latencies::expand_change(&change)
+        let expanded = laggard_preset::latencies::expand_change(&change)
             .expect("a file")
             .text;
-        Scenario::find("postgres-saved-profile")
+        laggard::presets::find("postgres-saved-profile")
             .expect("built in")
             .with_changes(std::slice::from_ref(&expanded))
             .expect("a preset");

@@ -20,10 +20,8 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use laggard::{
-    base::Seed,
-    lab::{self, EventCategory, Narrator},
-};
+use laggard_lab::{EventCategory, Narrator};
+use laggard_sim::Seed;
 use serde_json::Value;
 
 fn laggard(preset: &str, arguments: &[&str]) -> Output {
@@ -81,8 +79,8 @@ fn lost(preset: &str, set: &str) -> u64 {
 
 #[test]
 fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
-    let ahead = include_str!("cases/clock-decides-not-quorum.yaml");
-    let unheard = include_str!("cases/clock-decides-unheard.yaml");
+    let ahead = include_str!("../cases/clock-decides-not-quorum.yaml");
+    let unheard = include_str!("../cases/clock-decides-unheard.yaml");
     // Whoever never heard of the other has nothing to push its clock ahead.
     for (preset, hybrid_clocks_help) in [(ahead, true), (unheard, false)] {
         let (told, sets) = why(preset, "w2");
@@ -110,7 +108,7 @@ fn a_clock_that_is_wrong_is_to_be_set_right_and_no_quorum_helps() {
 
 #[test]
 fn a_forgotten_delete_needs_a_longer_grace_and_nothing_else() {
-    let (_, sets) = why(include_str!("cases/tombstone-forgotten.yaml"), "w1");
+    let (_, sets) = why(include_str!("../cases/tombstone-forgotten.yaml"), "w1");
     let [set] = &sets[..] else { panic!("{sets:?}") };
     assert!(
         set.starts_with("cluster.replication.leaderless.tombstones.gc_grace="),
@@ -186,7 +184,7 @@ fn a_version_is_asked_for_by_the_name_that_people_see() {
 
 #[test]
 fn nobody_waits_for_a_moment_after_the_end_of_the_run() {
-    let preset = include_str!("cases/clock-decides-unheard.yaml");
+    let preset = include_str!("../cases/clock-decides-unheard.yaml");
     let output = laggard(preset, &["--why", "last-read", "--at", "99999d"]);
     let told = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{told}");
@@ -195,12 +193,12 @@ fn nobody_waits_for_a_moment_after_the_end_of_the_run() {
 
 #[test]
 fn a_write_that_is_not_lost_is_explained_itself_and_no_replica_in_its_place() {
-    let (told, _) = why(include_str!("cases/cancelled-wait.yaml"), "w0");
+    let (told, _) = why(include_str!("../cases/cancelled-wait.yaml"), "w0");
     assert!(
         told.starts_with("ann wrote sold (v1)") && !told.contains("fresh"),
         "{told}"
     );
-    let (_, sets) = why(include_str!("cases/dynamodb-2025.yaml"), "w3");
+    let (_, sets) = why(include_str!("../cases/dynamodb-2025.yaml"), "w3");
     assert_eq!(sets, ["if_version.slow=last"]);
 }
 
@@ -218,7 +216,7 @@ fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
     };
     let stopped = text.lines().filter(|line| line.contains("stopped it"));
     let mut died = 0;
-    lab::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
+    laggard_lab::run(&support::scenario(preset), Seed(seed), |timeline, fact| {
         died += u64::from(
             Narrator { timeline }
                 .line(fact)
@@ -234,7 +232,7 @@ fn lines_and_stopped_messages(preset: &str, seed: u64) -> (usize, u64, u64) {
 
 #[test]
 fn a_background_event_that_repeats_is_told_once_and_then_counted() {
-    let preset = include_str!("cases/cut-off-for-hours.yaml");
+    let preset = include_str!("../cases/cut-off-for-hours.yaml");
     let elects = preset
         .replace("cut_off: refuse", "election: members")
         .replace("3h", "20m");

@@ -15,10 +15,10 @@ pub(crate) enum OrderSearchResult {
 }
 
 /// The result of a search, and the steps that it took.
-pub(super) type SearchOutcome = (OrderSearchResult, u64);
+pub(crate) type SearchOutcome = (OrderSearchResult, u64);
 
 /// The beginning of an order: it grows at its end, and its last operations can be removed.
-pub(super) trait OrderPrefix {
+pub(crate) trait OrderPrefix {
     /// Appends every read that returns the right value now, for reads change nothing. True once the order is complete.
     fn append_reads(&mut self) -> bool;
 
@@ -37,7 +37,7 @@ pub(super) trait OrderPrefix {
 }
 
 /// Looks for a complete order that begins with `prefix`. Each attempt to append a change costs a step.
-pub(super) fn search_order(prefix: &mut impl OrderPrefix, max_steps: u64) -> SearchOutcome {
+pub(crate) fn search_order(prefix: &mut impl OrderPrefix, max_steps: u64) -> SearchOutcome {
     // For each branch its length and the choices that are still untried.
     let mut branches: Vec<(usize, Vec<usize>)> = Vec::new();
     let mut steps = 0;

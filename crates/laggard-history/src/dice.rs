@@ -1,10 +1,10 @@
 //! Small random numbers for the tests of this floor.
 
 /// A source of small numbers that is the same on every machine.
-pub(super) struct Dice(pub(super) u64);
+pub(crate) struct Dice(pub(crate) u64);
 
 impl Dice {
-    pub(super) fn below(&mut self, most: u64) -> u64 {
+    pub(crate) fn below(&mut self, most: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -12,7 +12,7 @@ impl Dice {
         (mixed ^ (mixed >> 31)) % most
     }
 
-    pub(super) fn number(&mut self, most: u32) -> u32 {
+    pub(crate) fn number(&mut self, most: u32) -> u32 {
         u32::try_from(self.below(u64::from(most))).unwrap_or(0)
     }
 }

@@ -1,5 +1,5 @@
 //! Floor 5: reads histories that Jepsen, porcupine or another program recorded. Returns the operations, or the first error
-//! with its line, its column and advice. Limits everything: bytes, events, nesting, digits. [`crate::check::history`]
+//! with its line, its column and advice. Limits everything: bytes, events, nesting, digits. [`crate::history`]
 //! interprets the operations.
 
 mod edn;

@@ -23,7 +23,6 @@ mod visited_states;
 mod witness;
 mod zones;
 
-pub use super::backtracking::ExhaustedResource;
 pub use parallel::{
     ConsistencyCheck, HistoryVerdict, ObjectVerdict, OverallVerdict, ThreadCount, judge,
     judge_with_progress,
@@ -31,6 +30,8 @@ pub use parallel::{
 pub use problem::Budget;
 pub use sequential::judge_together;
 pub use witness::{Minimality, Witness};
+
+pub use crate::backtracking::ExhaustedResource;
 
 #[cfg(test)]
 mod tests;

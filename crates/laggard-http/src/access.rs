@@ -9,16 +9,16 @@ use axum::{
     middleware::Next,
     response::{IntoResponse as _, Response},
 };
+use laggard_lab::{
+    AccessCodes, ServerInfo,
+    class::participants::{Classroom, ParticipantStatus},
+};
 
-use super::{
+use crate::{
     answer::{STALE, STALE_FOR},
     origin::check_origin,
     peer_limits::{GUESS_DELAY, MAX_REQUESTS, PeerLimits, SenderKind, TooManyGuesses},
     problem::{HttpError, HttpResult},
-};
-use crate::{
-    classroom::participants::{Classroom, ParticipantStatus},
-    lab::{AccessCodes, ServerInfo},
 };
 
 /// Each role may do everything that the one before it may.
@@ -34,15 +34,15 @@ enum AccessRole {
 
 /// The address of a request; `None` for the teacher. [`authorize`] puts it into the request's extensions.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct StudentAddress(pub(super) Option<IpAddr>);
+pub(crate) struct StudentAddress(pub(crate) Option<IpAddr>);
 
 /// The state of [`authorize`].
 #[derive(Debug)]
-pub(super) struct AccessControl {
-    pub(super) server: Arc<ServerInfo>,
-    pub(super) class: Arc<Classroom>,
+pub(crate) struct AccessControl {
+    pub(crate) server: Arc<ServerInfo>,
+    pub(crate) class: Arc<Classroom>,
     /// A secret for every sender of a right code. It gives no role, but its owner never waits behind guessers.
-    pub(super) pass: String,
+    pub(crate) pass: String,
 }
 
 /// The page for phones needs these before it has a code.
@@ -66,7 +66,7 @@ pub(crate) const TOKEN_COOKIE: &str = "laggard";
 const MAX_CODE_LENGTH: usize = 32;
 
 /// New codes for this run of the program. The speaker may have chosen the code of the class.
-pub(super) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
+pub(crate) fn generate_codes(chosen: Option<&str>) -> Result<AccessCodes, getrandom::Error> {
     let join = chosen.map_or_else(|| random_code(4), |chosen| Ok(chosen.to_owned()))?;
     Ok(AccessCodes {
         join,
@@ -109,7 +109,7 @@ pub(crate) fn random_token() -> HttpResult<String> {
 }
 
 /// Finds the role of a request and refuses it if the address needs a higher one.
-pub(super) async fn authorize(
+pub(crate) async fn authorize(
     State(control): State<Arc<AccessControl>>,
     Extension(peer): Extension<Arc<PeerLimits>>,
     request: Request,

@@ -5,8 +5,9 @@ use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener},
 };
 
-use super::access::generate_codes;
-use crate::lab::{ClockMode, ServerInfo};
+use laggard_lab::{ClockMode, ServerInfo};
+
+use crate::access::generate_codes;
 
 /// The first choice for a server in a network without a given port: easy to type, and the same every day.
 const DEFAULT_PORT: u16 = 8080;

@@ -1,4 +1,4 @@
-//! Gives places to participants and sessions, and ends them as [`PlaceLimits`](super::place_limits::PlaceLimits) decides.
+//! Gives places to participants and sessions, and ends them as [`PlaceLimits`](crate::place_limits::PlaceLimits) decides.
 
 use std::{sync::Arc, time::Duration};
 
@@ -11,21 +11,19 @@ use axum::{
     response::Response,
 };
 use futures_util::StreamExt as _;
+use laggard_lab::{
+    CallError, ClockMode,
+    class::participants::{ClassPlace, HttpSession, JoinError, PlaceKind, client_named},
+};
 use tokio::{sync::MutexGuard, time::sleep};
 
-use super::{
+use crate::{
     access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
     answer::SESSION,
+    phones::identity::find_participant,
     place_limits::{BusyGuard, ClusterRoom, PlaceRefusal, REFILL_SECS},
     problem::{HttpError, HttpResult},
     service::{ClusterService, ServiceState},
-};
-use crate::{
-    classroom::{
-        participants::{ClassPlace, HttpSession, JoinError, PlaceKind, client_named},
-        phones::identity::find_participant,
-    },
-    lab::{CallError, ClockMode},
 };
 
 /// This word in the header [`SESSION`] begins a session.
@@ -45,7 +43,7 @@ pub(crate) async fn join(
 }
 
 /// Keeps a participant's place busy during a request, and as long as the stream of its page is open.
-pub(super) async fn track_participant(
+pub(crate) async fn track_participant(
     service: ServiceState,
     request: Request,
     next: Next,
@@ -63,7 +61,7 @@ pub(super) async fn track_participant(
 }
 
 /// Puts the [`HttpSession`] of a request into its extensions, and the secret into the response.
-pub(super) async fn attach_session(
+pub(crate) async fn attach_session(
     service: ServiceState,
     Extension(address): Extension<StudentAddress>,
     mut request: Request,
@@ -98,7 +96,7 @@ pub(super) async fn attach_session(
 }
 
 /// Ends the places that nobody uses, until the task is dropped.
-pub(super) async fn expire_places(service: Arc<ClusterService>) {
+pub(crate) async fn expire_places(service: Arc<ClusterService>) {
     loop {
         sleep(Duration::from_secs(REFILL_SECS)).await;
         let _turn = service.admission_lock.lock().await;
@@ -209,13 +207,11 @@ mod tests {
     use axum::{Router, middleware::from_fn_with_state, routing::get};
     use hyper::service::Service as _;
     use hyper_util::service::TowerToHyperService;
+    use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
+    use laggard_sim::scenario::Scenario;
 
     use super::*;
-    use crate::{
-        lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn},
-        scenario::Scenario,
-        serve::routes,
-    };
+    use crate::routes;
 
     #[tokio::test(start_paused = true)]
     async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_place() {

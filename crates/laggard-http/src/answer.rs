@@ -3,28 +3,24 @@
 use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-
-use super::{
-    context::{self, CONTEXT},
-    problem::HttpError,
-};
-use crate::{
-    action::OperationKind,
-    check::{pluralize, run_history::RunOperation},
-    classroom::participants::NAME_PREFIX,
-    lab::Snapshot,
+use laggard_lab::{
+    Snapshot,
+    class::participants::NAME_PREFIX,
     sentences::{CallError, OutcomeText, outcome_text, unknown_outcome_advice},
-    sim::{CommandError, OperationOutcome},
 };
+use laggard_run::check::{pluralize, run_history::RunOperation};
+use laggard_sim::{CommandError, OperationOutcome, action::OperationKind};
+
+use crate::{context, context::CONTEXT, problem::HttpError};
 
 const REPLICA: HeaderName = HeaderName::from_static("laggard-replica");
 const CLIENT: HeaderName = HeaderName::from_static("laggard-client");
 const VERSION: HeaderName = HeaderName::from_static("laggard-version");
-pub(super) const STALE: HeaderName = HeaderName::from_static("laggard-stale");
-pub(super) const STALE_FOR: HeaderName = HeaderName::from_static("laggard-stale-for");
+pub(crate) const STALE: HeaderName = HeaderName::from_static("laggard-stale");
+pub(crate) const STALE_FOR: HeaderName = HeaderName::from_static("laggard-stale-for");
 const TOOK: HeaderName = HeaderName::from_static("laggard-took");
 /// The secret of a session, in and out.
-pub(super) const SESSION: HeaderName = HeaderName::from_static("laggard-session");
+pub(crate) const SESSION: HeaderName = HeaderName::from_static("laggard-session");
 
 /// What there is to say of an operation that succeeded, or why it failed.
 pub(crate) fn headers(
@@ -77,7 +73,7 @@ pub(crate) fn headers(
 }
 
 /// As [`headers`], for an operation in a copy of the run. Its client and its writes mean nothing to a later request.
-pub(super) fn copy_headers(
+pub(crate) fn copy_headers(
     operation: &RunOperation,
     snapshot: &Snapshot,
 ) -> Result<HeaderMap, HttpError> {
@@ -140,7 +136,7 @@ fn operation_error(
 }
 
 /// The client said how long it waits, and that time is over.
-pub(super) fn timeout_error(after: Duration, operation: OperationKind) -> HttpError {
+pub(crate) fn timeout_error(after: Duration, operation: OperationKind) -> HttpError {
     let detail = format!(
         "No answer came within {} s, and you wait no longer.",
         after.as_secs()

@@ -7,27 +7,26 @@ use axum::{
     http::{StatusCode, Uri},
     response::{IntoResponse, Response},
 };
+use laggard_lab::{ClockMode, ClockState, Snapshot, export::value_json};
+use laggard_run::{CommandSource, check::PropertyVerdict};
+use laggard_sim::{
+    NodeId, SimDuration,
+    action::{Command, HealTarget},
+    scenario::{ScriptStep, StepAction, StepTiming},
+};
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use super::{
+use crate::{
     problem::{HttpError, HttpResult},
     resource::body_error,
     service::ServiceState,
-};
-use crate::{
-    action::{Command, HealTarget},
-    base::{NodeId, SimDuration},
-    check::PropertyVerdict,
-    export::value_json,
-    lab::{ClockMode, ClockState, CommandSource, Snapshot},
-    scenario::{ScriptStep, StepAction, StepTiming},
 };
 
 /// The cluster at one moment.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub(super) struct ClusterSummary<'a> {
+pub(crate) struct ClusterSummary<'a> {
     clients: Vec<&'a str>,
     clock: &'static str,
     replicas: Vec<ReplicaSummary<'a>>,
@@ -59,7 +58,7 @@ struct ReplicaSummary<'a> {
     status: &'static str,
 }
 
-pub(super) async fn state(service: ServiceState) -> Response {
+pub(crate) async fn state(service: ServiceState) -> Response {
     let snapshot = service.handle.fresh_snapshot().await;
     axum::Json(summarize(&snapshot)).into_response()
 }
@@ -116,7 +115,7 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
 }
 
 /// Runs a step of a preset: the path is its name, the body what a preset has behind the colon.
-pub(super) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) -> HttpResult {
+pub(crate) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) -> HttpResult {
     let step_name = uri.path().trim_start_matches('/');
     let body = body.map_err(|error| body_error(error.status()))?;
     // JSON has escapes that the YAML of presets does not know.
@@ -151,7 +150,7 @@ pub(super) async fn apply_step(service: ServiceState, uri: Uri, body: TextBody) 
 }
 
 /// Advances the clock of `laggard serve --when-asked`. The body is a duration as presets write it: `5s`.
-pub(super) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
+pub(crate) async fn wait(service: ServiceState, body: TextBody) -> HttpResult {
     let body = body.map_err(|error| body_error(error.status()))?;
     let span = serde_yaml::from_str::<SimDuration>(body.trim())
         .ok()

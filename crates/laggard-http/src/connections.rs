@@ -24,6 +24,7 @@ use hyper_util::{
     rt::{TokioIo, TokioTimer},
     service::TowerToHyperService,
 };
+use laggard::system;
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _, copy, sink},
     net::{TcpListener, TcpStream},
@@ -31,12 +32,11 @@ use tokio::{
     time::{MissedTickBehavior, interval, sleep, timeout},
 };
 
-use super::{
+use crate::{
     peer_limits::PeerLimits,
     problem::HttpError,
     resource::{MAX_BODY, body_error},
 };
-use crate::system;
 
 /// Enough for a class of 1,000, each with a page and its stream of changes, and as many again.
 const MAX_CONNECTIONS: u64 = 4_000;
@@ -55,7 +55,7 @@ const MAX_BUFFER: usize = 16 * 1_024;
 const LINGER_LIMITS: (Duration, u64) = (Duration::from_secs(2), 16 * 1_024 * 1_024);
 
 /// Serves until the task is dropped. Puts [`PeerLimits`] into the extensions of each request.
-pub(super) async fn accept(listener: TcpListener, routes: Router) {
+pub(crate) async fn accept(listener: TcpListener, routes: Router) {
     let permits = Arc::new(Semaphore::new(max_connections()));
     let rejection_permits = Arc::new(Semaphore::new(MAX_REJECTED));
     let mut peers: BTreeMap<IpAddr, Arc<PeerLimits>> = BTreeMap::new();
@@ -149,7 +149,7 @@ fn too_many_connections() -> Response {
 }
 
 /// Reads the whole body before the handler runs.
-pub(super) async fn read_body(request: Request, next: Next) -> Response {
+pub(crate) async fn read_body(request: Request, next: Next) -> Response {
     let (head, body) = request.into_parts();
     // A client that announces too long a body need not send it.
     if body.size_hint().lower() > MAX_BODY as u64 {

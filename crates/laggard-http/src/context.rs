@@ -4,19 +4,18 @@
 use std::collections::BTreeMap;
 
 use axum::http::{HeaderName, HeaderValue, StatusCode};
+use laggard_lab::Snapshot;
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{NodeId, action::CausalContext, data::VersionVector};
 use serde_json::Value as Json;
 
-use super::problem::{HttpError, HttpResult};
-use crate::{
-    action::CausalContext, base::NodeId, check::run_history::RunOperation, data::VersionVector,
-    lab::Snapshot,
-};
+use crate::problem::{HttpError, HttpResult};
 
 /// As presets write a version vector: `{"oslo": 2, "lima": 1}`.
-pub(super) const CONTEXT: HeaderName = HeaderName::from_static("laggard-context");
+pub(crate) const CONTEXT: HeaderName = HeaderName::from_static("laggard-context");
 
 /// The header of a response. None if no write led to it.
-pub(super) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> Option<String> {
     let mut vector = VersionVector::EMPTY;
     operation
         .versions()
@@ -30,7 +29,7 @@ pub(super) fn context_header(operation: &RunOperation, snapshot: &Snapshot) -> O
 }
 
 /// The header of a write. The replicas must know all of it: a context from an undone future would hide writes still to come.
-pub(super) fn parse_context(
+pub(crate) fn parse_context(
     text: &HeaderValue,
     key: &str,
     snapshot: &Snapshot,

@@ -11,13 +11,13 @@ use axum::{
 use futures_util::{StreamExt as _, stream};
 use tokio::time::timeout;
 
-use super::{news::events_since, service::ServiceState};
+use crate::{news::events_since, service::ServiceState};
 
 /// An empty comment keeps a silent connection open.
 const KEEP_ALIVE: &[u8] = b":\n\n";
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
-pub(super) async fn events(service: ServiceState, headers: HeaderMap) -> Response {
+pub(crate) async fn events(service: ServiceState, headers: HeaderMap) -> Response {
     let snapshot = service.handle.fresh_snapshot().await;
     let batches = service.events.subscribe();
     let last = headers

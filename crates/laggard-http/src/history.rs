@@ -6,25 +6,25 @@ use axum::{
     http::{StatusCode, header},
     response::IntoResponse as _,
 };
+use laggard_lab::export::{ExportError, ExportFormat, ExportedRun};
 use serde::Deserialize;
 use tokio::task::spawn_blocking;
 
-use super::{
+use crate::{
     problem::{HttpError, HttpResult},
     service::ServiceState,
 };
-use crate::export::{ExportError, ExportFormat, ExportedRun};
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct HistoryQuery {
+pub(crate) struct HistoryQuery {
     #[serde(default)]
     format: ExportFormat,
     /// Only operations of this key.
     key: Option<String>,
 }
 
-pub(super) async fn history(
+pub(crate) async fn history(
     service: ServiceState,
     query: Result<Query<HistoryQuery>, QueryRejection>,
 ) -> HttpResult {

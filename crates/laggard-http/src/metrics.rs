@@ -6,14 +6,12 @@ use axum::{
     http::header,
     response::{IntoResponse, Response},
 };
+use laggard_lab::Snapshot;
+use laggard_sim::{NodeId, SimDuration};
 
-use super::service::ServiceState;
-use crate::{
-    base::{NodeId, SimDuration},
-    lab::Snapshot,
-};
+use crate::service::ServiceState;
 
-pub(super) async fn metrics(service: ServiceState) -> Response {
+pub(crate) async fn metrics(service: ServiceState) -> Response {
     let content_type = [(header::CONTENT_TYPE, "text/plain; version=0.0.4")];
     let snapshot = service.handle.fresh_snapshot().await;
     let shown = snapshot.key_or_focus(&service.class.state().screen.key);

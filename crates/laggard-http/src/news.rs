@@ -3,31 +3,28 @@
 use std::{sync::Arc, time::Duration};
 
 use axum::body::Bytes;
+use laggard_lab::{EventLine, MAX_EVENTS, Snapshot};
+use laggard_sim::{RunPosition, SimDuration};
 use serde_json::json;
 use tokio::{sync::watch, time::sleep};
 
-use crate::{
-    base::{RunPosition, SimDuration},
-    lab::{EventLine, MAX_EVENTS, Snapshot},
-};
-
 /// How far a listener has read: the last step, and the timeline's generation.
-pub(super) type EventCursor = (u64, u64);
+pub(crate) type EventCursor = (u64, u64);
 
 /// The newest events. Most listeners have read up to `since` and get `text` as it is.
 #[derive(Debug, Clone, Default)]
-pub(super) struct EventBatch {
-    pub(super) since: EventCursor,
-    pub(super) until: EventCursor,
-    pub(super) text: Bytes,
+pub(crate) struct EventBatch {
+    pub(crate) since: EventCursor,
+    pub(crate) until: EventCursor,
+    pub(crate) text: Bytes,
     /// For the other listeners.
-    pub(super) snapshot: Option<Arc<Snapshot>>,
+    pub(crate) snapshot: Option<Arc<Snapshot>>,
 }
 
 const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Publishes batches while there are listeners, until the laboratory ends.
-pub(super) async fn publish_events(
+pub(crate) async fn publish_events(
     mut snapshots: watch::Receiver<Arc<Snapshot>>,
     events: watch::Sender<EventBatch>,
 ) {
@@ -48,7 +45,7 @@ pub(super) async fn publish_events(
 }
 
 /// The events after the cursor, oldest first, and the new cursor.
-pub(super) fn events_since(
+pub(crate) fn events_since(
     snapshot: &Snapshot,
     (step, generation): EventCursor,
 ) -> (Bytes, EventCursor) {

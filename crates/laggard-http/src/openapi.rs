@@ -4,32 +4,32 @@
 
 use axum::{http::header::CONTENT_TYPE, response::IntoResponse};
 
-pub(super) async fn get_document() -> impl IntoResponse {
+pub(crate) async fn get_document() -> impl IntoResponse {
     (
         [(CONTENT_TYPE, "application/json")],
-        include_str!("../../assets/openapi.json"),
+        include_str!("../openapi.json"),
     )
 }
 
 #[cfg(test)]
-pub(super) mod tests {
+pub(crate) mod tests {
     use std::{borrow::Cow, collections::BTreeSet, env, fs};
 
+    use laggard_lab::export::ExportFormat;
+    use laggard_preset::schema::schema;
     use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings, json_schema};
     use serde_json::{Map, Value as Json};
 
     use crate::{
-        classroom::phones::endpoints::{JoinRequest, OperationRequest, VoteRequest},
-        export::ExportFormat,
-        scenario::schema::schema,
-        serve::{
-            cluster::ClusterSummary, problem::ProblemDetails, resource::PatchOperation,
-            server::endpoints,
-        },
+        cluster::ClusterSummary,
+        phones::endpoints::{JoinRequest, OperationRequest, VoteRequest},
+        problem::ProblemDetails,
+        resource::PatchOperation,
+        server::endpoints,
     };
 
     /// What a key may hold, as the schema of presets describes it.
-    pub(in crate::serve) struct Value;
+    pub(crate) struct Value;
 
     impl JsonSchema for Value {
         fn inline_schema() -> bool {
@@ -63,7 +63,7 @@ pub(super) mod tests {
             )
             .expect("writable");
         } else {
-            let shipped = include_str!("../../assets/openapi.json");
+            let shipped = include_str!("../openapi.json");
             assert!(
                 made == shipped,
                 "run UPDATE_DOCS=1 cargo test --lib shipped_document"
@@ -72,7 +72,7 @@ pub(super) mod tests {
     }
 
     fn document() -> Json {
-        let text = include_str!("../../assets/openapi.yaml");
+        let text = include_str!("../openapi.yaml");
         let mut source: serde_yaml::Value = serde_yaml::from_str(text).expect("YAML");
         source.apply_merge().expect("maps to merge");
         let mut document = serde_json::to_value(source).expect("JSON");

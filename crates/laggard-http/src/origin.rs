@@ -5,9 +5,9 @@ use std::net::IpAddr;
 use axum::http::{
     HeaderMap, HeaderName, Method, StatusCode, Uri, header, request::Parts, uri::Authority,
 };
+use laggard_lab::ServerInfo;
 
-use super::problem::{HttpError, HttpResult};
-use crate::lab::ServerInfo;
+use crate::problem::{HttpError, HttpResult};
 
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 const FETCH_DESTINATION: HeaderName = HeaderName::from_static("sec-fetch-dest");
@@ -15,7 +15,7 @@ const FETCH_DESTINATION: HeaderName = HeaderName::from_static("sec-fetch-dest");
 /// A link on another site may open these: none of them runs an operation or takes a place.
 const LINKABLE_PATHS: [&str; 3] = ["/", "/notes", "/openapi.json"];
 
-pub(super) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<()> {
+pub(crate) fn check_origin(request: &Parts, server: &ServerInfo) -> HttpResult<()> {
     let host = parse_host(&request.headers).ok_or_else(|| {
         let advice = "Send the address that laggard printed, once: Host: 127.0.0.1:8080.";
         HttpError::bad_request("A request needs exactly one valid Host header.", advice)
@@ -99,9 +99,9 @@ fn opens_link(request: &Parts) -> bool {
 #[cfg(test)]
 mod tests {
     use axum::{http::Request, response::IntoResponse as _};
+    use laggard_lab::{AccessCodes, ClockMode};
 
     use super::*;
-    use crate::lab::{AccessCodes, ClockMode};
 
     #[test]
     fn other_sites_and_other_hosts_are_kept_out() {

@@ -16,21 +16,21 @@ use tokio::{
 /// A browser has a few, and many phones may share one address.
 const MAX_CONNECTIONS: usize = 256;
 /// Per second. A whole class behind one address needs fewer.
-pub(super) const MAX_REQUESTS: u32 = 200;
+pub(crate) const MAX_REQUESTS: u32 = 200;
 /// Per second: a participant may send this many, however many its neighbours send.
 const RESERVED_REQUESTS: u32 = 5;
 /// Each wrong code adds this to the time until an address has none left.
 const GUESS_COOLDOWN_SECS: u32 = 10;
 /// After this many wrong codes each further one delays the next check.
 const MAX_GUESSES: u32 = 20;
-pub(super) const GUESS_DELAY: Duration = Duration::from_secs(2);
+pub(crate) const GUESS_DELAY: Duration = Duration::from_secs(2);
 /// Requests that wait for the check of their code. They must leave connections for the others.
 const MAX_WAITING: usize = 100;
 const MAX_REMEMBERED_CODES: usize = 1_000;
 
 #[derive(Debug)]
-pub(super) struct PeerLimits {
-    pub(super) ip: IpAddr,
+pub(crate) struct PeerLimits {
+    pub(crate) ip: IpAddr,
     connections: Arc<Semaphore>,
     usage: Mutex<PeerUsage>,
     /// The server checks the codes of one address in turn, in the order of their arrival.
@@ -40,7 +40,7 @@ pub(super) struct PeerLimits {
 
 /// Each kind has [`MAX_REQUESTS`] of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum SenderKind {
+pub(crate) enum SenderKind {
     /// It may be guessing.
     Stranger,
     /// It has a secret that nobody can guess: the pass or the admin code.
@@ -48,7 +48,7 @@ pub(super) enum SenderKind {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct TooManyGuesses;
+pub(crate) struct TooManyGuesses;
 
 #[derive(Debug, Default)]
 struct PeerUsage {
@@ -63,7 +63,7 @@ struct PeerUsage {
 }
 
 impl PeerLimits {
-    pub(super) fn new(ip: IpAddr) -> Self {
+    pub(crate) fn new(ip: IpAddr) -> Self {
         let max_connections = if ip.is_loopback() {
             Semaphore::MAX_PERMITS
         } else {
@@ -79,12 +79,12 @@ impl PeerLimits {
     }
 
     /// The permit for one connection, if the address has one left.
-    pub(super) fn connect(&self) -> Option<OwnedSemaphorePermit> {
+    pub(crate) fn connect(&self) -> Option<OwnedSemaphorePermit> {
         Arc::clone(&self.connections).try_acquire_owned().ok()
     }
 
     /// Counts a request. True if it is one too many. Programs on this machine may send as many as it can answer.
-    pub(super) fn exceeds_rate_limit(
+    pub(crate) fn exceeds_rate_limit(
         &self,
         sender: SenderKind,
         participant: impl FnOnce() -> Option<u32>,
@@ -103,7 +103,7 @@ impl PeerLimits {
 
     /// Waits until the server may tell a stranger whether one of its `codes` is right. A right code waits like a wrong one:
     /// otherwise a guesser would need no answer.
-    pub(super) async fn wait_for_code_check(
+    pub(crate) async fn wait_for_code_check(
         &self,
         codes: &[&str],
         right: &str,
@@ -151,7 +151,7 @@ impl PeerLimits {
     }
 
     /// Called once a second. False if there is nothing left to remember.
-    pub(super) fn tick(&self) -> bool {
+    pub(crate) fn tick(&self) -> bool {
         let mut usage = self.usage();
         usage.requests = [0; 2];
         usage.reserved_requests.clear();

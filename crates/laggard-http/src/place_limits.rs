@@ -6,12 +6,12 @@
 use std::{cmp::Reverse, collections::BTreeMap, net::IpAddr, sync::Arc};
 
 use axum::http::StatusCode;
-
-use super::problem::HttpError;
-use crate::{
-    classroom::participants::{ClassPlace, ClassState, FEW_PLACES, PlaceKind, count_by_address},
-    scenario::limits::MAX_CLIENTS,
+use laggard_lab::class::participants::{
+    ClassPlace, ClassState, FEW_PLACES, PlaceKind, count_by_address,
 };
+use laggard_sim::scenario::limits::MAX_CLIENTS;
+
+use crate::problem::HttpError;
 
 /// Of each kind, for one address: a class behind one router.
 const MAX_PLACES: usize = 100;
@@ -23,10 +23,10 @@ const SESSION_SECS: u64 = 30 * 60;
 /// A phone may sleep through a whole lecture.
 const PARTICIPANT_SECS: u64 = 3 * 60 * 60;
 /// An address that has used up a [`RunResource`] gets one more after this time.
-pub(super) const REFILL_SECS: u64 = 10;
+pub(crate) const REFILL_SECS: u64 = 10;
 
 #[derive(Debug, Default)]
-pub(super) struct PlaceLimits {
+pub(crate) struct PlaceLimits {
     /// Seconds since the server began.
     now: u64,
     /// By secret.
@@ -36,14 +36,14 @@ pub(super) struct PlaceLimits {
 
 /// A run never gets these back, and has 10,000 of each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum RunResource {
+pub(crate) enum RunResource {
     /// A client that has left stays in the history.
     FormerClient(PlaceKind),
     Key,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum PlaceRefusal {
+pub(crate) enum PlaceRefusal {
     /// The address uses [`MAX_PLACES`] of this kind.
     AddressFull,
     ClassFull,
@@ -52,14 +52,14 @@ pub(super) enum PlaceRefusal {
 
 /// Whether the cluster can take one more client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ClusterRoom {
+pub(crate) enum ClusterRoom {
     Free,
     Full,
 }
 
 /// A place is busy while a request or an open page holds this.
 #[derive(Debug, Clone, Default)]
-pub(super) struct BusyGuard(Arc<()>);
+pub(crate) struct BusyGuard(Arc<()>);
 
 #[derive(Debug)]
 struct PlaceActivity {
@@ -79,7 +79,7 @@ enum PlaceUsage {
 
 impl PlaceLimits {
     /// Notes a new place.
-    pub(super) fn begin(&mut self, secret: &str) -> BusyGuard {
+    pub(crate) fn begin(&mut self, secret: &str) -> BusyGuard {
         let guard = BusyGuard::default();
         let activity = PlaceActivity {
             last_seen: self.now,
@@ -91,7 +91,7 @@ impl PlaceLimits {
     }
 
     /// Notes a request with the secret of a place.
-    pub(super) fn visit(&mut self, secret: &str) -> BusyGuard {
+    pub(crate) fn visit(&mut self, secret: &str) -> BusyGuard {
         let guard = self
             .activity
             .get(secret)
@@ -107,7 +107,7 @@ impl PlaceLimits {
     }
 
     /// The place that must end before a newcomer gets one, if any must.
-    pub(super) fn make_room<'a>(
+    pub(crate) fn make_room<'a>(
         &self,
         class: &'a ClassState,
         (address, kind): (Option<IpAddr>, PlaceKind),
@@ -139,7 +139,7 @@ impl PlaceLimits {
     }
 
     /// An error if the address has used up its share of the resource.
-    pub(super) fn check(
+    pub(crate) fn check(
         &self,
         address: Option<IpAddr>,
         resource: RunResource,
@@ -158,14 +158,14 @@ impl PlaceLimits {
         }
     }
 
-    pub(super) fn spend(&mut self, address: Option<IpAddr>, resource: RunResource) {
+    pub(crate) fn spend(&mut self, address: Option<IpAddr>, resource: RunResource) {
         if let Some(address) = address {
             *self.spent.entry((address, resource)).or_default() += 1;
         }
     }
 
     /// Lets [`REFILL_SECS`] pass. Returns the places that have expired.
-    pub(super) fn advance<'a>(&mut self, class: &'a ClassState) -> Vec<ClassPlace<'a>> {
+    pub(crate) fn advance<'a>(&mut self, class: &'a ClassState) -> Vec<ClassPlace<'a>> {
         self.now += REFILL_SECS;
         self.spent.retain(|_, spent| {
             *spent -= 1;
@@ -254,8 +254,9 @@ impl From<PlaceRefusal> for HttpError {
 mod tests {
     use std::ops::Range;
 
+    use laggard_lab::class::participants::Classroom;
+
     use super::*;
-    use crate::classroom::participants::Classroom;
 
     /// Phones are numbers, and so are their names and secrets.
     #[derive(Default)]

@@ -4,9 +4,8 @@ use axum::{
     http::{HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
+use laggard_run::check::pluralize;
 use serde::Serialize;
-
-use crate::check::pluralize;
 
 pub(crate) type HttpResult<T = Response> = Result<T, HttpError>;
 
@@ -43,7 +42,7 @@ impl HttpError {
         }
     }
 
-    pub(super) fn too_many_requests(seconds: u64, detail: &str) -> Self {
+    pub(crate) fn too_many_requests(seconds: u64, detail: &str) -> Self {
         let advice = format!("Ask again in {}.", pluralize(seconds, "second"));
         Self {
             retry_after: Some(seconds),
@@ -55,7 +54,7 @@ impl HttpError {
         Self::new(StatusCode::BAD_REQUEST, detail, advice)
     }
 
-    pub(super) fn is_not_found(&self) -> bool {
+    pub(crate) fn is_not_found(&self) -> bool {
         self.status == StatusCode::NOT_FOUND
     }
 }
@@ -64,7 +63,7 @@ impl HttpError {
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "Problem"))]
-pub(super) struct ProblemDetails {
+pub(crate) struct ProblemDetails {
     /// What went wrong.
     detail: String,
     /// The status of the answer.

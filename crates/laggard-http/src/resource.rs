@@ -7,19 +7,20 @@ use axum::{
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
+use laggard_lab::export::value_json;
+use laggard_preset::file::Literal;
+use laggard_sim::{
+    data::{CrdtUpdate, Value, Version},
+    scenario::limits::MAX_AMOUNT,
+};
 use serde::Deserialize;
 use serde_json::{Map, Value as Json};
 
-use super::problem::{HttpError, HttpResult};
-use crate::{
-    data::{CrdtUpdate, Value, Version},
-    export::value_json,
-    scenario::{file::Literal, limits::MAX_AMOUNT},
-};
+use crate::problem::{HttpError, HttpResult};
 
 #[derive(Debug, Clone)]
-pub(super) struct Resource {
-    pub(super) key: String,
+pub(crate) struct Resource {
+    pub(crate) key: String,
     format: ValueFormat,
 }
 
@@ -37,15 +38,15 @@ type JsonObject = Map<String, Json>;
 #[derive(Debug, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub(super) enum PatchOperation {
+pub(crate) enum PatchOperation {
     /// Adds to a counter.
     Increment(#[cfg_attr(test, schemars(range(min = 1, max = MAX_AMOUNT)))] u32),
     /// Subtracts from a counter.
     Decrement(#[cfg_attr(test, schemars(range(min = 1, max = MAX_AMOUNT)))] u32),
     /// Adds an element to a set.
-    Add(#[cfg_attr(test, schemars(with = "super::openapi::tests::Value"))] Literal),
+    Add(#[cfg_attr(test, schemars(with = "crate::openapi::tests::Value"))] Literal),
     /// Removes an element from a set: every copy that the replica has seen.
-    Remove(#[cfg_attr(test, schemars(with = "super::openapi::tests::Value"))] Literal),
+    Remove(#[cfg_attr(test, schemars(with = "crate::openapi::tests::Value"))] Literal),
 }
 
 impl PatchOperation {
@@ -84,13 +85,13 @@ fn single_line(text: &str) -> HttpResult<&str> {
 }
 
 /// Bytes of a body.
-pub(super) const MAX_BODY: usize = 4_096;
+pub(crate) const MAX_BODY: usize = 4_096;
 
 /// Profiles have addresses below this path.
 const USERS_PATH: &str = "/users/";
 
 impl Resource {
-    pub(super) async fn of(parts: &mut Parts) -> HttpResult<Self> {
+    pub(crate) async fn of(parts: &mut Parts) -> HttpResult<Self> {
         let is_profile = parts.uri.path().starts_with(USERS_PATH);
         let Path(name) = Path::<String>::from_request_parts(parts, &())
             .await
@@ -114,7 +115,7 @@ impl Resource {
     }
 
     /// The value in the body of a PUT.
-    pub(super) fn parse_value(&self, body: &[u8]) -> HttpResult<Value> {
+    pub(crate) fn parse_value(&self, body: &[u8]) -> HttpResult<Value> {
         match self.format {
             ValueFormat::Object => object_to_value(parse_object(body)?),
             ValueFormat::Plain => {
@@ -125,7 +126,7 @@ impl Resource {
     }
 
     /// The change in the body of a PATCH. None for an object: the server must read it first.
-    pub(super) fn parse_update(&self, patch: &[u8]) -> HttpResult<Option<CrdtUpdate>> {
+    pub(crate) fn parse_update(&self, patch: &[u8]) -> HttpResult<Option<CrdtUpdate>> {
         if self.format == ValueFormat::Object {
             return Ok(None);
         }
@@ -137,7 +138,7 @@ impl Resource {
     }
 
     /// Merges `patch` into the object that a replica holds.
-    pub(super) fn apply_patch(versions: &[Arc<Version>], patch: &[u8]) -> HttpResult<Value> {
+    pub(crate) fn apply_patch(versions: &[Arc<Version>], patch: &[u8]) -> HttpResult<Value> {
         let patch = parse_object(patch)?;
         let mut held = match live_values(versions).as_slice() {
             [] => JsonObject::new(),
@@ -156,7 +157,7 @@ impl Resource {
     }
 
     /// The response to a GET. Status 300 has several versions that conflict.
-    pub(super) fn to_response(&self, versions: &[Arc<Version>]) -> HttpResult {
+    pub(crate) fn to_response(&self, versions: &[Arc<Version>]) -> HttpResult {
         let json = |value: &Value| match self.format {
             ValueFormat::Object => value_to_object(value).map(Json::Object),
             ValueFormat::Plain => Ok(value_json(value)),
@@ -247,7 +248,7 @@ fn object_to_value(object: JsonObject) -> HttpResult<Value> {
 }
 
 /// The error for a body that axum could not read.
-pub(super) fn body_error(status: StatusCode) -> HttpError {
+pub(crate) fn body_error(status: StatusCode) -> HttpError {
     if status == StatusCode::PAYLOAD_TOO_LARGE {
         return body_too_large();
     }

@@ -8,23 +8,23 @@ use axum::{
     http::{HeaderMap, StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
+use laggard_lab::CallError;
+use laggard_sim::{
+    CommandError, NodeId, WriteId,
+    action::{CausalContext, KeyOperation, WritePrecondition},
+    data::{Value, Version},
+};
 
-use super::{
-    context::{self, CONTEXT},
+use crate::{
+    context,
+    context::CONTEXT,
     problem::{HttpError, HttpResult},
     resource::Resource,
     service::{ClusterService, CompletedOperation, RequestContext},
 };
-use crate::{
-    action::{CausalContext, KeyOperation, WritePrecondition},
-    base::{NodeId, WriteId},
-    data::{Value, Version},
-    lab::CallError,
-    sim::CommandError,
-};
 
 /// A request for a key, with everything that its handler needs.
-pub(super) struct KeyRequest {
+pub(crate) struct KeyRequest {
     service: Arc<ClusterService>,
     resource: Resource,
     context: RequestContext,
@@ -48,7 +48,7 @@ impl FromRequestParts<Arc<ClusterService>> for KeyRequest {
     }
 }
 
-pub(super) async fn get(request: KeyRequest) -> HttpResult {
+pub(crate) async fn get(request: KeyRequest) -> HttpResult {
     let CompletedOperation {
         operation, headers, ..
     } = request.run(KeyOperation::Read).await?;
@@ -77,12 +77,12 @@ fn is_not_modified(request_headers: &HeaderMap, response_headers: &HeaderMap) ->
         .any(|tag| tag == "*" || Some(tag.trim_start_matches("W/")) == found)
 }
 
-pub(super) async fn put(request: KeyRequest, body: Bytes) -> HttpResult {
+pub(crate) async fn put(request: KeyRequest, body: Bytes) -> HttpResult {
     let value = request.resource.parse_value(&body)?;
     request.write(value, request.write_context().await?).await
 }
 
-pub(super) async fn delete(request: KeyRequest) -> HttpResult {
+pub(crate) async fn delete(request: KeyRequest) -> HttpResult {
     request
         .write(Value::Tombstone, request.write_context().await?)
         .await
@@ -90,7 +90,7 @@ pub(super) async fn delete(request: KeyRequest) -> HttpResult {
 
 /// Counters and sets change at the replica. An object is read, merged, and written at the same replica. Without `If-Match`,
 /// another client may write in between.
-pub(super) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
+pub(crate) async fn patch(mut request: KeyRequest, patch: Bytes) -> HttpResult {
     let headers = &request.headers;
     if headers.contains_key(CONTEXT) {
         let advice = "Leave out Laggard-Context, or send the whole value with PUT.";

@@ -10,25 +10,23 @@ use axum::{
     response::Response,
     routing::{MethodRouter, get, post},
 };
+use laggard_lab::{ActorHandle, ServerInfo, class::participants::Classroom};
+use laggard_sim::action::NodeFault;
 
-use super::{
+use crate::{
     access::{AccessControl, authorize, random_token},
     admission::{attach_session, expire_places, track_participant},
     cluster,
     connections::{accept, read_body},
     events, history, metrics, openapi,
+    phones::endpoints as phones,
     problem::HttpError,
     routes,
     service::{ClusterService, ServiceState},
 };
-use crate::{
-    action::NodeFault,
-    classroom::{participants::Classroom, phones::endpoints as phones},
-    lab::{ActorHandle, ServerInfo},
-};
 
 /// Every address with its handlers. `assets/openapi.yaml` describes them.
-pub(super) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<ClusterService>>)> {
+pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<ClusterService>>)> {
     let key = || {
         get(routes::get)
             .put(routes::put)

@@ -10,52 +10,51 @@ use axum::{
     extract::{Query, State},
     http::{HeaderMap, HeaderName, StatusCode, request::Parts},
 };
+use laggard_lab::{
+    ActorHandle, CallError, CallerKind, ClockMode, CopyCall, ExternalCall, PausedClockPolicy,
+    Snapshot,
+    class::participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
+};
+use laggard_preset::problem::nearest;
+use laggard_run::{CommandSource, check::run_history::RunOperation};
+use laggard_sim::{
+    ClientId, ClusterView, NodeId,
+    action::{
+        CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation,
+        OperationKind, ReadConsistency, RoutingPolicy, SessionGuarantee,
+    },
+    scenario::limits::MAX_KEY_LENGTH,
+};
 use serde::Deserialize;
 use tokio::{
     sync::{Mutex, watch},
     time::timeout,
 };
 
-use super::{
+use crate::{
     access::{StudentAddress, cookie},
     answer,
     news::{EventBatch, publish_events},
+    phones::{copy_operations::CopyOperations, identity::find_participant},
     place_limits::{PlaceLimits, RunResource},
     problem::{HttpError, HttpResult},
-    story::{self, Caller},
-};
-use crate::{
-    action::{
-        CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation,
-        OperationKind, ReadConsistency, RoutingPolicy, SessionGuarantee,
-    },
-    base::{ClientId, NodeId},
-    check::run_history::RunOperation,
-    classroom::{
-        participants::{Classroom, HttpSession, Participant, ParticipantClients, PlaceKind},
-        phones::{copy_operations::CopyOperations, identity::find_participant},
-    },
-    lab::{
-        ActorHandle, CallError, CallerKind, ClockMode, CommandSource, CopyCall, ExternalCall,
-        PausedClockPolicy, Snapshot,
-    },
-    scenario::{limits::MAX_KEY_LENGTH, problem::nearest},
-    sim::ClusterView,
+    story,
+    story::Caller,
 };
 
 #[derive(Debug)]
 pub(crate) struct ClusterService {
-    pub(super) handle: ActorHandle,
-    pub(super) clock_mode: ClockMode,
+    pub(crate) handle: ActorHandle,
+    pub(crate) clock_mode: ClockMode,
     pub(crate) class: Arc<Classroom>,
     pub(crate) copy_operations: CopyOperations,
     /// For `GET /events`.
-    pub(super) events: watch::Sender<EventBatch>,
+    pub(crate) events: watch::Sender<EventBatch>,
     place_limits: std::sync::Mutex<PlaceLimits>,
     /// Places begin and expire one at a time.
-    pub(super) admission_lock: Mutex<()>,
+    pub(crate) admission_lock: Mutex<()>,
     /// `GET /history` replays the session for one request at a time.
-    pub(super) replay_lock: Mutex<()>,
+    pub(crate) replay_lock: Mutex<()>,
     /// Shared texts, because the log has each of them thousands of times.
     command_sources: [CommandSource; 5],
 }
@@ -66,7 +65,7 @@ pub(crate) type ServiceState = State<Arc<ClusterService>>;
 /// The query of a request for a key.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct RequestOptions {
+pub(crate) struct RequestOptions {
     /// A client of the preset, or the name of a new one.
     client: Option<String>,
     /// The replica.
@@ -80,7 +79,7 @@ pub(crate) struct RequestContext {
     participant: Option<Arc<ParticipantClients>>,
     /// As in [`StudentAddress`].
     address: Option<IpAddr>,
-    pub(super) at: Option<NodeId>,
+    pub(crate) at: Option<NodeId>,
     level: Option<ConsistencyLevel>,
     /// Real time that the caller waits, also for a paused clock.
     max_wait: Option<Duration>,
@@ -92,7 +91,7 @@ pub(crate) struct RequestContext {
 #[derive(Debug)]
 pub(crate) struct CompletedOperation {
     pub(crate) operation: RunOperation,
-    pub(super) headers: HeaderMap,
+    pub(crate) headers: HeaderMap,
     /// A copy of the run has answered, so the history lacks the operation.
     pub(crate) is_from_copy: bool,
 }
@@ -103,7 +102,7 @@ const ANYONE: &str = "anyone";
 const PREFER: HeaderName = HeaderName::from_static("prefer");
 
 impl ClusterService {
-    pub(super) fn new(handle: ActorHandle, clock_mode: ClockMode, class: Arc<Classroom>) -> Self {
+    pub(crate) fn new(handle: ActorHandle, clock_mode: ClockMode, class: Arc<Classroom>) -> Self {
         let (events, _) = watch::channel(EventBatch::default());
         let command_sources =
             ["phone", "GET", "PUT", "PATCH", "DELETE"].map(|word| CommandSource::Key(word.into()));
@@ -122,7 +121,7 @@ impl ClusterService {
         }
     }
 
-    pub(super) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
+    pub(crate) fn place_limits(&self) -> MutexGuard<'_, PlaceLimits> {
         self.place_limits
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
@@ -133,7 +132,7 @@ impl ClusterService {
         Arc::clone(&self.handle.snapshots.borrow())
     }
 
-    pub(super) async fn has_key(&self, key: &str) -> bool {
+    pub(crate) async fn has_key(&self, key: &str) -> bool {
         let is_in = |snapshot: &Snapshot| snapshot.view.keys.iter().any(|known| **known == *key);
         is_in(&self.snapshot()) || is_in(&*self.handle.fresh_snapshot().await)
     }
@@ -264,7 +263,7 @@ impl ClusterService {
     }
 
     /// Lets the client of a former place leave, unless the screen shows the past.
-    pub(super) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: PlaceKind) {
+    pub(crate) async fn dismiss(&self, client: ClientId, address: Option<IpAddr>, kind: PlaceKind) {
         self.place_limits()
             .spend(address, RunResource::FormerClient(kind));
         if !self.snapshot().is_in_past() {
@@ -361,7 +360,7 @@ impl ClusterService {
 
 impl RequestContext {
     /// The same request as a read of the leader's version, unless it names a replica or a level of its own.
-    pub(super) fn at_leader(self, view: &ClusterView) -> Self {
+    pub(crate) fn at_leader(self, view: &ClusterView) -> Self {
         let strong = ConsistencyLevel::Fresh(ReadConsistency::Strong);
         if view
             .settings
@@ -385,7 +384,7 @@ impl RequestContext {
     }
 
     /// The context of a write that names none.
-    pub(super) fn causal_context(&self) -> CausalContext {
+    pub(crate) fn causal_context(&self) -> CausalContext {
         if *self.client.name == *ANYONE {
             CausalContext::None
         } else {

@@ -4,25 +4,27 @@
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-
-use super::problem::{HttpError, HttpResult};
-use crate::{
-    action::{CausalContext, KeyOperation},
-    classroom::participants::{ClassState, Classroom},
-    lab::{CallerKind, CopyOperation},
-    scenario::file::PhoneAccess,
+use laggard_lab::{
+    CallerKind, CopyOperation,
+    class::participants::{ClassState, Classroom},
 };
+use laggard_sim::{
+    action::{CausalContext, KeyOperation},
+    scenario::PhoneAccess,
+};
+
+use crate::problem::{HttpError, HttpResult};
 
 /// The sender of a request.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Caller {
-    pub(super) kind: CallerKind,
+pub(crate) struct Caller {
+    pub(crate) kind: CallerKind,
     /// The participant's number, if the sender has joined.
-    pub(super) participant: Option<u32>,
+    pub(crate) participant: Option<u32>,
 }
 
 /// The operation for a copy of the run; `None` if the run itself performs it. `access` is that of the present moment.
-pub(super) fn operation_for_copy(
+pub(crate) fn operation_for_copy(
     caller: Caller,
     (key, action): (&str, &KeyOperation),
     access: PhoneAccess,
@@ -73,7 +75,7 @@ pub(super) fn operation_for_copy(
 }
 
 /// Keeps an acknowledged write in the state of the class, which outlives every copy.
-pub(super) fn keep_write(operation: CopyOperation, class: &Classroom) {
+pub(crate) fn keep_write(operation: CopyOperation, class: &Classroom) {
     if let CopyOperation::OwnKey {
         owner,
         action: KeyOperation::Write { value, .. },

@@ -13,6 +13,12 @@
 
 use std::{sync::Arc, time::Duration};
 
+use laggard_run::{CommandSource, check::run_history::RunOperation};
+use laggard_sim::{
+    RunPosition, SimDuration, SimTime,
+    action::{Command, KeyOperation},
+    scenario::Scenario,
+};
 use serde::Serialize;
 use tokio::{
     sync::{mpsc, oneshot, watch},
@@ -21,16 +27,9 @@ use tokio::{
 };
 
 use crate::{
-    action::{Command, KeyOperation},
-    base::{RunPosition, SimDuration, SimTime},
-    check::run_history::RunOperation,
-    scenario::Scenario,
-};
-
-use super::{
-    CallError, ClockState, CommandSource, CopyCall, CopyOperation, ExternalCall, JournalFile,
-    JournalWriter, Laboratory, LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed,
-    StatePart, laboratory::PendingCall,
+    CallError, ClockState, CopyCall, CopyOperation, ExternalCall, JournalFile, JournalWriter,
+    Laboratory, LaboratoryOptions, LaboratoryRequest, SavedRun, Snapshot, Speed, StatePart,
+    laboratory::PendingCall,
 };
 
 /// The other ends of the actor's channels.

@@ -14,7 +14,7 @@ mod key_chart;
 mod tests;
 
 pub use cone::CausalPast;
-pub(super) use follower::{ChartCache, Detail};
+pub(crate) use follower::{ChartCache, Detail};
 pub use key_chart::{
     ChartEvent, Cut, Disagreement, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd,
 };

@@ -10,21 +10,23 @@ mod difference;
 
 use std::{mem::discriminant, sync::Arc};
 
-use super::{
-    ClockState, CommandSource, Snapshot, Timeline,
-    command_replay::{CommandReplay, RepeatResult, RepeatedCommand, ReplayDelay},
-    command_timing::TimedCommand,
-    quiescence,
-    snapshot::{Comparison, ComparisonKind},
-    snapshot_cache::SnapshotCache,
-};
-use crate::{
+use difference::DifferenceWatch;
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    KeyId, RunPosition, SimTime,
     action::{Command, SettingChange},
-    base::{KeyId, RunPosition, SimTime},
     scenario::{PresetChange, Scenario},
 };
 
-use difference::DifferenceWatch;
+use crate::{
+    ClockState, Snapshot,
+    comparison::{
+        command_replay::{CommandReplay, RepeatResult, RepeatedCommand, ReplayDelay},
+        command_timing::TimedCommand,
+    },
+    explain::quiescence,
+    snapshot::{Comparison, ComparisonKind, cache::SnapshotCache},
+};
 
 /// The run to compare the line with.
 #[derive(Debug, Clone, PartialEq)]
@@ -54,7 +56,7 @@ impl CompareWith {
 }
 
 #[derive(Debug)]
-pub(super) struct ComparisonRun {
+pub(crate) struct ComparisonRun {
     replay: CommandReplay,
     with: CompareWith,
     /// The end of the other run when the comparison began.
@@ -64,7 +66,7 @@ pub(super) struct ComparisonRun {
     /// The beginning of the line at that time. If the line forgets it, the runs have no common past.
     beginning: RunPosition,
     /// True while the other run is on its way to the playhead of the line. Meanwhile the time of the line stands still.
-    pub(super) lags: bool,
+    pub(crate) lags: bool,
     /// The playhead, the line and its commands when the other run last reached them.
     followed: Option<(RunPosition, u64, usize)>,
     cache: SnapshotCache,
@@ -87,7 +89,7 @@ impl ComparisonRun {
     /// # Errors
     ///
     /// Says why the other run cannot begin.
-    pub(super) fn new(
+    pub(crate) fn new(
         line: &Timeline,
         scenario: &Arc<Scenario>,
         with: CompareWith,
@@ -123,17 +125,17 @@ impl ComparisonRun {
     }
 
     /// The setting or the change in which the other run differs; `None` for a branch.
-    pub(super) fn difference(&self) -> Option<CompareWith> {
+    pub(crate) fn difference(&self) -> Option<CompareWith> {
         Some(self.with.clone()).filter(|with| !matches!(with, CompareWith::Branch(_)))
     }
 
     /// True if the line has forgotten the common past.
-    pub(super) fn is_over(&self, line: &Timeline) -> bool {
+    pub(crate) fn is_over(&self, line: &Timeline) -> bool {
         self.beginning != line.beginning()
     }
 
     /// The time of the next event of the other run; `None` if no event will change the picture.
-    pub(super) fn wakes_at(&self) -> Option<SimTime> {
+    pub(crate) fn wakes_at(&self) -> Option<SimTime> {
         let quiet = !self.replay.run.is_in_past() && quiescence::is_quiescent(&self.replay.run);
         self.replay
             .run
@@ -145,7 +147,7 @@ impl ComparisonRun {
     }
 
     /// Brings the other run towards the playhead of the line, by at most `steps` steps. Returns true once it is there.
-    pub(super) fn follow(&mut self, line: &Timeline, mut steps: usize) -> bool {
+    pub(crate) fn follow(&mut self, line: &Timeline, mut steps: usize) -> bool {
         let now = (line.position(), line.generation(), line.applied_commands());
         if self.followed == Some(now) {
             self.lags = false;
@@ -171,19 +173,19 @@ impl ComparisonRun {
     }
 
     /// Returns a sentence if the runs have just begun to differ in a client's answer.
-    pub(super) fn new_difference(&mut self, line: &Timeline) -> Option<String> {
+    pub(crate) fn new_difference(&mut self, line: &Timeline) -> Option<String> {
         self.differences.look(line, &self.replay.run)
     }
 
     /// The progress on the way to the playhead, in percent.
-    pub(super) fn progress(&self, line: &Timeline) -> u64 {
+    pub(crate) fn progress(&self, line: &Timeline) -> u64 {
         let (there, here) = (self.replay.run.position().at.0, line.position().at.0);
         (u128::from(there) * 100 / u128::from(here.max(1)))
             .try_into()
             .unwrap_or(100)
     }
 
-    pub(super) fn snapshot(
+    pub(crate) fn snapshot(
         &mut self,
         line: &Timeline,
         focus: KeyId,

@@ -25,20 +25,15 @@ mod repair_options;
 mod target;
 mod write_history;
 
-use std::collections::BTreeMap;
-use std::{collections::VecDeque, sync::Arc, task::Poll};
-
-use crate::{
-    action::Command,
-    base::{MessageId, NodeId},
-    scenario::PresetChange,
-    sentences::LongerWaits,
-    statistics::CureRanking,
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::Arc,
+    task::Poll,
 };
 
-use super::{Timeline, freshness::find_conflicts};
-pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan};
 use cure_trials::CureTrials;
+use laggard_run::Timeline;
+use laggard_sim::{MessageId, NodeId, action::Command, scenario::PresetChange};
 pub use luck_curve::{LuckCurve, LuckMoment};
 pub use luck_survey::LuckSurvey;
 use prevention::ChangedReplay;
@@ -47,6 +42,9 @@ use repair_attempt::{MissingWrites, RepairAttempt, RepairGoal, SimulationFork};
 pub use repair_options::effect;
 use target::PreventionTarget;
 pub use write_history::WriteHistory;
+
+pub use crate::sentences::{ChangeCost, ChangeResult, RepairPlan};
+use crate::{sentences::LongerWaits, snapshot::freshness::find_conflicts, statistics::CureRanking};
 
 /// The effects of messages if they arrived now, in words.
 pub type DeliveryPreviews = BTreeMap<MessageId, String>;

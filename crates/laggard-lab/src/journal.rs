@@ -7,7 +7,7 @@
 //!   start · command · end · command · state · keep · command · end …        one record on each line
 //! ```
 
-pub(super) mod file;
+pub(crate) mod file;
 mod json_patch;
-pub(super) mod record;
-pub(super) mod writer;
+pub(crate) mod record;
+pub(crate) mod writer;

@@ -23,25 +23,25 @@ mod travel;
 #[cfg(test)]
 mod tests;
 
-pub(super) use external_calls::PendingCall;
-pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
-pub(super) use state::StoryProgress;
-pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
-
 use std::sync::Arc;
 
-use crate::{action::Command, base::SimTime, system::IS_WEB_PAGE};
-
-use super::{
-    ClockState, CommandSource, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot,
-    Speed, StatusMessage, Timeline,
-    comparison::ComparisonRun,
-    events::events_since,
-    quiescence,
-    saved::check_texts,
+pub(crate) use external_calls::PendingCall;
+pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
+use laggard::system::IS_WEB_PAGE;
+use laggard_run::{
+    CommandSource, Timeline,
     script::{CHECK_INTERVAL, RunTarget, StepResult},
 };
+use laggard_sim::{SimTime, action::Command};
+pub(crate) use state::StoryProgress;
+pub use state::{Laboratory, LaboratoryOptions, StaleReadAction};
 use state::{RunUntil, ScriptAdvance};
+
+use crate::{
+    ClockState, CompareWith, EventLine, LaboratoryRequest, Notification, Snapshot, Speed,
+    StatusMessage, comparison::ComparisonRun, explain::quiescence, saved::check_texts,
+    snapshot::events::events_since,
+};
 
 /// A run remembers 1,000 operations, and 256 neighbours are judged together. So with this many new
 /// ones, none of their neighbours is forgotten yet.
@@ -167,7 +167,7 @@ impl Laboratory {
             replay_status: self.replay_status(),
             reload_report: self.reload_report.clone(),
             breakpoint: self.breakpoint.map(|breakpoint| breakpoint.kind),
-            verdicts: super::snapshot::verdicts_on_demand(run, self.judge.clone()),
+            verdicts: crate::snapshot::verdicts_on_demand(run, self.judge.clone()),
             notification: self.notification.clone(),
             comparison,
             luck_curve: self.survey.as_ref().map(|survey| survey.curve().clone()),

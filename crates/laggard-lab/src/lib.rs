@@ -49,12 +49,6 @@ mod time_precision;
 mod told_read;
 mod write_facts;
 
-pub use crate::{
-    sentences::CallError,
-    timeline::{
-        Branch, CannotTravel, CommandSource, LoggedCommand, RewriteKind, Timeline, TimelineRewrite,
-    },
-};
 pub use actor::{ActorHandle, spawn, spawn_with_journal};
 pub use awaited_event::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
 pub use class_copy::{CopyCall, CopyOperation};
@@ -76,6 +70,9 @@ pub use journal::{
 pub use laboratory::{
     CallerKind, ExternalCall, Laboratory, LaboratoryOptions, PausedClockPolicy, RequestResult,
     StaleReadAction,
+};
+pub use laggard_run::{
+    Branch, CannotTravel, CommandSource, LoggedCommand, RewriteKind, Timeline, TimelineRewrite,
 };
 pub use link::{LinkError, RunLink};
 pub use narrate::{EventCategory, EventLine, Narrator, node_of};
@@ -100,3 +97,5 @@ pub use step_focus::StepFocus;
 pub use suggested_values::{format_typed, next_value, offers};
 pub use time_precision::TimePrecision;
 pub use told_read::ToldRead;
+
+pub use crate::sentences::CallError;

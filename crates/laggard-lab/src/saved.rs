@@ -4,26 +4,28 @@
 //! preset's text  - script, expect, seed, keys, play  + seed, keys, script: [{at: 1.5s, step: 812, write: {…}}, …]
 //! ```
 //!
-//! A run follows from its scenario, seed and log (see [`Timeline`](super::Timeline)). So the encoder reads its own text
+//! A run follows from its scenario, seed and log (see [`Timeline`](laggard_run::Timeline)). So the encoder reads its own text
 //! again and compares these three. It refuses a session that would not replay identically.
 
 mod script_encoder;
 
-use crate::{
+use laggard_preset::{
+    file::{StepConfig, to_inline_yaml},
+    locate::is_forbidden,
+};
+use laggard_run::LoggedCommand;
+use laggard_sim::{
+    RunPosition, Seed, SimDuration,
     action::Command,
-    base::{RunPosition, Seed, SimDuration},
     data::Value,
     scenario::{
         Scenario, StepAction, StepTiming,
-        file::{StepConfig, to_inline_yaml},
         limits::{MAX_KEY_LENGTH, MAX_STEPS, MAX_VALUE_LENGTH},
-        locate::is_forbidden,
     },
-    sentences::CallError,
 };
-
-use super::LoggedCommand;
 use script_encoder::ScriptEncoder;
+
+use crate::sentences::CallError;
 
 /// Top-level settings of a preset that a saved session replaces.
 const REPLACED: [&str; 5] = ["script", "expect", "seed", "keys", "play"];
@@ -72,7 +74,7 @@ pub fn encode_session(
 }
 
 /// The step that gives a command, in one line of YAML without its braces; `None` if a preset cannot express it.
-pub(super) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> {
+pub(crate) fn as_step(scenario: &Scenario, command: &Command) -> Option<String> {
     let step = to_inline_yaml(&ScriptEncoder::of(scenario).step(command)?);
     Some(step.strip_prefix('{')?.strip_suffix('}')?.to_owned())
 }
@@ -98,7 +100,7 @@ fn step_line(moment: RunPosition, step: StepConfig) -> String {
 }
 
 /// True if the text of a session ends with its [`last_line`].
-pub(super) fn is_complete(session: &str) -> bool {
+pub(crate) fn is_complete(session: &str) -> bool {
     session.ends_with("}\n")
         && session
             .lines()
@@ -107,7 +109,7 @@ pub(super) fn is_complete(session: &str) -> bool {
 }
 
 /// The beginning of a saved session: the preset without the settings in [`REPLACED`] and everything that belongs to them.
-pub(super) fn session_world(text: &str) -> String {
+pub(crate) fn session_world(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
         if !line.starts_with([' ', '\t', '#', '-', '\n', '\r', ']', '}']) {
@@ -130,7 +132,7 @@ fn check_replay(
     seed: Seed,
     log: &[LoggedCommand],
 ) -> Result<(), String> {
-    let read = Scenario::from_text("the saved session", text.as_bytes()).map_err(|problems| {
+    let read = laggard_preset::parse("the saved session", text.as_bytes()).map_err(|problems| {
         let first = problems.list().first();
         let why = first.map_or("", |problem| &problem.message);
         let step = first.and_then(|problem| step_at_line(text, problem.range?.line));
@@ -186,7 +188,7 @@ fn unsupported_command(LoggedCommand { at, command, .. }: &LoggedCommand) -> Str
 }
 
 /// Refuses a command with a key, a value or a name that no preset can contain: the session could not be saved as one.
-pub(super) fn check_texts(command: &Command) -> Result<(), CallError> {
+pub(crate) fn check_texts(command: &Command) -> Result<(), CallError> {
     let is_plain = |text: &str| !text.chars().any(|c| c.is_control() || is_forbidden(c));
     let fits = |text: &str, most: usize| is_plain(text) && text.chars().count() <= most;
     let is_valid = match command {

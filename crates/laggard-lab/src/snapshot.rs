@@ -10,40 +10,42 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use crate::{
-    action::{KeyOperation, RoutingPolicy},
-    base::{
-        KeyId, LazyValue, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId,
-        ZoneId,
-    },
+use laggard_run::{
+    CannotTravel, LoggedCommand, Timeline,
     check::{
         AnomalyKind, ConsistencyChecker, ForecastResult, Loss, PropertyVerdict, Staleness, Tally,
         WriteOutcome,
         run_history::{RunHistory, RunOperation},
     },
+    script::LessonPrompt,
+};
+use laggard_sim::{
+    ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
+    Seed, SimDuration, SimTime, WriteId, ZoneId,
+    action::{KeyOperation, RoutingPolicy},
     data::{KeyState, VersionVector},
     protocol::MessageKind,
-    scenario::{Scenario, file::PhoneAccess},
-    sim::{ClusterView, DropReason, EventKind, Fact},
+    scenario::{PhoneAccess, Scenario},
 };
 
-use super::{
-    CannotTravel, EventLine, Explanation, GoalAttempt, LessonPrompt, LoggedCommand, Notification,
-    ReloadReport, ReplicaFreshness, Speed, StepFocus, TimePrecision, Timeline, ToldRead,
+use crate::{
+    EventLine, Explanation, GoalAttempt, Notification, ReloadReport, ReplicaFreshness, Speed,
+    StepFocus, TimePrecision, ToldRead,
     chart::{Detail, KeyChart},
     diagnosis::{DeliveryPreviews, LuckCurve, RepairPlan},
-    explanation::preview_deliveries,
-    freshness::{find_conflicts, staleness, unconfirmed},
-    observer_knowledge::{Observer, ObserverKnowledge},
-    snapshot_cache::{AnswerCache, SnapshotCache},
-    step_focus::answering_step,
-    told_read::anomaly_to_explain,
+    explain::{explanation::preview_deliveries, told_read::anomaly_to_explain},
+    snapshot::{
+        cache::{AnswerCache, SnapshotCache},
+        freshness::{find_conflicts, staleness, unconfirmed},
+        observer_knowledge::{Observer, ObserverKnowledge},
+        step_focus::answering_step,
+    },
 };
 
 #[derive(Debug, Clone)]
 pub struct Snapshot {
     pub run: Arc<Timeline>,
-    pub(super) answers: Arc<Mutex<AnswerCache>>,
+    pub(crate) answers: Arc<Mutex<AnswerCache>>,
     pub scenario: Arc<Scenario>,
     pub seed: Seed,
     pub view: LazyValue<ClusterView>,
@@ -254,7 +256,7 @@ impl ConvergenceStatus {
 
 impl Snapshot {
     /// Everything that follows from the timeline alone. The rest is as if the clock stood and no request had been made.
-    pub(super) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
+    pub(crate) fn of(timeline: &Timeline, focus: KeyId, cache: &mut SnapshotCache) -> Self {
         let run = cache.copy_of(timeline);
         let focus = known_key(&run, focus);
         Self {
@@ -527,7 +529,7 @@ fn on_demand<T: Send + Sync + 'static>(
     LazyValue::new(move || answer(&run))
 }
 
-pub(super) fn verdicts_on_demand(
+pub(crate) fn verdicts_on_demand(
     run: &Arc<Timeline>,
     checker: ConsistencyChecker,
 ) -> LazyValue<Vec<PropertyVerdict>> {

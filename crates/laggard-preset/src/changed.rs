@@ -13,11 +13,11 @@
 
 use std::sync::Arc;
 
+use laggard_sim::scenario::{DEFAULT_CLIENT, Scenario};
 use serde_yaml::{Mapping, Value};
 
-use super::{
-    Scenario, locate::DocumentTree, model::DEFAULT_CLIENT, problem::quoted, protocol,
-    rules::OPERATIONS, systems::find_profile,
+use crate::{
+    locate::DocumentTree, problem::quoted, protocol, rules::OPERATIONS, systems::find_profile,
 };
 
 impl Scenario {
@@ -291,12 +291,14 @@ fn items<'a>(preset: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut 
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{
+    use laggard::presets::builtin_presets;
+    use laggard_sim::{
         action::{Command, ConsistencyLevel},
         data::ClockKind,
-        scenario::{StepAction, builtin_presets},
+        scenario::StepAction,
     };
+
+    use super::*;
 
     fn with(changes: &[&str]) -> Result<Scenario, String> {
         let text = "
@@ -308,7 +310,7 @@ script:
   - skew: {replica: a, by: 1s}
   - write: {by: p, key: x, value: 1, level: one}
 ";
-        let scenario = Scenario::from_text("test.yaml", text.as_bytes()).expect("a preset");
+        let scenario = crate::parse("test.yaml", text.as_bytes()).expect("a preset");
         scenario.with_changes(
             &changes
                 .iter()

@@ -1,10 +1,12 @@
 //! The commands of a run under a change of its preset. `changed.rs` does the same to the steps of a script, so that a
 //! replay and `laggard run --set` agree.
 
-use super::{PresetChange, Scenario};
-use crate::action::{
-    CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
-    SettingChange, WritePrecondition,
+use laggard_sim::{
+    action::{
+        CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
+        SettingChange, WritePrecondition,
+    },
+    scenario::{PresetChange, Scenario},
 };
 
 impl PresetChange {
@@ -95,7 +97,7 @@ impl PresetChange {
 }
 
 /// The key of a setting in a `set` step.
-pub(super) fn step_key(setting: &SettingChange) -> &'static str {
+pub(crate) fn step_key(setting: &SettingChange) -> &'static str {
     match setting {
         SettingChange::LatencyPercent(_) => "latency_percent",
         SettingChange::Copies(_) => "n",

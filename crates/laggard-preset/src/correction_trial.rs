@@ -2,7 +2,7 @@
 
 use serde_yaml::{Mapping, Value};
 
-use super::{
+use crate::{
     path::{DocumentPath, PathSegment},
     problem::{CorrectedValue, Correction, DocumentError, DocumentErrors},
     read::read_text,
@@ -14,7 +14,7 @@ const MAX_TRIED_BYTES: usize = 1 << 18;
 const MIN_TRIAL_BYTES: usize = 1 << 10;
 
 /// Gives each problem the help whose corrections pass. `check` returns the problems of a preset's text.
-pub(super) fn try_corrections(
+pub(crate) fn try_corrections(
     mut errors: DocumentErrors,
     check: impl Fn(&[u8]) -> Option<DocumentErrors>,
 ) -> DocumentErrors {

@@ -1,6 +1,6 @@
 //! The types of a preset's file, before names and ranges are checked.
 //!
-//! The JSON Schema is generated from them, and [`schema_validator`](super::schema_validator) refuses unknown settings by it.
+//! The JSON Schema is generated from them, and [`schema_validator`](crate::schema_validator) refuses unknown settings by it.
 //! Editors show the doc comments of the fields: each states the meaning, the unit and the default. Never use tags or range
 //! checks here: serde reports them at the wrong place.
 
@@ -20,9 +20,6 @@ mod value;
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
-
-use crate::scenario::systems::DatabaseSystem;
 pub use client::{ClientConfig, WorkloadConfig, WorkloadEnd, WorkloadKeys};
 pub use cluster::{
     ClockKindConfig, ClockSkew, ClusterConfig, ReplicaConfig, ReplicaItem, ReplicasConfig,
@@ -31,6 +28,7 @@ pub use condition::{
     Bounds, ConditionConfig, ConditionFields, ConvergenceDeadline, ConvergenceState, ExactOrBounds,
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
 };
+use laggard_sim::scenario::DatabaseSystem;
 pub use lesson::{GoalConfig, Lesson, PhoneAccess};
 pub use line::to_inline_yaml;
 pub use network::{
@@ -40,6 +38,7 @@ pub use network::{
 pub use play::{CureConfig, LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, TurnKind};
 pub use precondition::VersionPrecondition;
 pub use quantity::{ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry};
+use serde::Deserialize;
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,
     GossipConfig, HintsConfig, LinkEndpoints, OffKeyword, ReplicaWaitConfig,
@@ -56,7 +55,7 @@ pub use value::{ExpectedValues, InitialValue, Literal, PauseDuration, TypedIniti
 /// A preset of laggard: a cluster, its network and its clients, a script of what happens to them, and what must be
 /// true in the end.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Preset {
     /// The name shown in lists and on the screen's first line.
     pub title: String,

@@ -33,9 +33,9 @@ pub mod units;
 mod unmodelled_settings;
 mod what_if;
 
-pub use crate::action::ClientSpec;
 pub use builtin::{LESSON_PREFIX, builtin_keywords, builtin_presets, builtin_text, lesson_names};
 pub use game::{GameLevel, MoveRule};
+pub use laggard_sim::action::ClientSpec;
 pub use model::{
     Expectation, Goal, PredictionChoice, ReplicaSpec, Scenario, ScriptStep, StepAction, StepTiming,
     WorkloadSpec,

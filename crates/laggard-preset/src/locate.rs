@@ -14,7 +14,7 @@ pub use build::is_forbidden;
 use syntax_mistakes::{SyntaxMistake, find_mistake};
 use tree::{ByteRange, DocumentNode};
 pub use tree::{DocumentTree, MAX_BYTES, MAX_NESTING, MAX_VALUES};
-pub(in crate::scenario) use tree::{LocatedValue, NodeContent};
+pub(crate) use tree::{LocatedValue, NodeContent};
 
 #[cfg(test)]
 mod tests;

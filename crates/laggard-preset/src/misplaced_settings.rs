@@ -4,8 +4,10 @@ use std::collections::{BTreeSet, VecDeque};
 
 use serde_json::Value as Json;
 
-use super::path::{DocumentPath, PathSegment};
-use super::problem::normalized;
+use crate::{
+    path::{DocumentPath, PathSegment},
+    problem::normalized,
+};
 
 /// Other words for settings, and the settings that they may mean, the likeliest first.
 const SYNONYMS: &[(&[&str], &[&str])] = &[
@@ -93,7 +95,7 @@ const EXAMPLES: &[(&str, &str)] = &[
 ];
 
 /// A setting as it may be written.
-pub(super) fn example(setting: &str) -> Option<&'static str> {
+pub(crate) fn example(setting: &str) -> Option<&'static str> {
     EXAMPLES
         .iter()
         .find(|(name, _)| *name == setting)
@@ -101,7 +103,7 @@ pub(super) fn example(setting: &str) -> Option<&'static str> {
 }
 
 /// The settings that an unknown word may mean, the likeliest first.
-pub(super) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
+pub(crate) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
     let written = normalized(written);
     let row = SYNONYMS
         .iter()
@@ -111,7 +113,7 @@ pub(super) fn synonyms(written: &str) -> impl Iterator<Item = &'static str> {
 
 /// The place of a setting in the schema, and its name there.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct SettingLocation {
+pub(crate) struct SettingLocation {
     path: Vec<PathSegment>,
     name: String,
 }
@@ -122,7 +124,7 @@ const ITEM: PathSegment = PathSegment::Index(usize::MAX);
 impl SettingLocation {
     /// The nearest place of a setting or synonym below a part of the schema. Of several that are equally near: the one in
     /// a step or in its `set`, or else the only one whose map `is_written` in the file.
-    pub(super) fn of(
+    pub(crate) fn of(
         written: &str,
         (below, root): (&Json, &Json),
         is_written: impl Fn(&Self) -> bool,
@@ -152,12 +154,12 @@ impl SettingLocation {
     }
 
     /// The path of the setting in a file, where the part of the schema stands at `base`. A list gets a new item.
-    pub(super) fn target(&self, base: &DocumentPath) -> DocumentPath {
+    pub(crate) fn target(&self, base: &DocumentPath) -> DocumentPath {
         DocumentPath([&base.0[..], &self.path].concat()).key(&self.name)
     }
 
     /// A sentence with an example, in which the setting has this value.
-    pub(super) fn suggestion(&self, value: &str) -> String {
+    pub(crate) fn suggestion(&self, value: &str) -> String {
         let mut example = format!("{}: {value}", self.name);
         for turn in self.path.iter().rev() {
             example = match turn {
@@ -220,8 +222,10 @@ fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<PathSegment>> {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::scenario::Scenario;
+
     use super::*;
-    use crate::scenario::{Scenario, schema::schema};
+    use crate::schema::schema;
 
     #[test]
     fn every_word_means_a_setting_that_there_is() {
@@ -251,7 +255,7 @@ mod tests {
                 "claim" | "when" => format!("{world}script: [{{say: Hello, {example}}}]\n"),
                 _ => format!("{world}script: [{{{example}}}]\n"),
             };
-            let read = Scenario::from_text(setting, format!("title: T\n{text}").as_bytes());
+            let read = crate::parse(setting, format!("title: T\n{text}").as_bytes());
             assert!(read.is_ok(), "{}", read.unwrap_err());
         }
     }

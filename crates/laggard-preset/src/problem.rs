@@ -11,6 +11,6 @@ pub use correction::{CorrectedValue, Correction, Corrections};
 pub use document_error::{
     DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange, nearest, quoted,
 };
-pub(super) use document_error::{normalized, suggestion};
+pub(crate) use document_error::{normalized, suggestion};
 pub use render::RenderStyle;
 pub use report::ErrorCollector;

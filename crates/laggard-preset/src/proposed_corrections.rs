@@ -1,15 +1,18 @@
 //! Proposes corrections for an unknown setting or a value of the wrong kind. It knows only the schema:
-//! [`correction_trial`](super::correction_trial) finds out which of them the whole file accepts.
+//! [`correction_trial`](crate::correction_trial) finds out which of them the whole file accepts.
 
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
-use super::locate::{DocumentTree, NodeContent};
-use super::misplaced_settings::{self, SettingLocation};
-use super::path::{DocumentPath, PathSegment};
-use super::problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion};
-use super::schema_alternative::{SchemaAlternative, nouns, setting_names};
-use super::systems::find_profile;
+use crate::{
+    locate::{DocumentTree, NodeContent},
+    misplaced_settings,
+    misplaced_settings::SettingLocation,
+    path::{DocumentPath, PathSegment},
+    problem::{CorrectedValue, Correction, Corrections, nearest, quoted, suggestion},
+    schema_alternative::{SchemaAlternative, nouns, setting_names},
+    systems::find_profile,
+};
 
 /// A longer value is left out of an example.
 const MAX_SHOWN: usize = 40;
@@ -19,7 +22,7 @@ const NUMBER_WORDS: [&str; 10] = [
 ];
 
 /// For the unknown `key` at `path`, in a map of the schema `map`: a synonym, else a similar name, else another place.
-pub(super) fn for_unknown_key(
+pub(crate) fn for_unknown_key(
     (key, path): (&str, &DocumentPath),
     (map, root): (&Json, &Json),
     document: &DocumentTree,
@@ -105,7 +108,7 @@ fn other_places(
 }
 
 /// For the value at `path`, which has none of the `forms`.
-pub(super) fn for_wrong_value(
+pub(crate) fn for_wrong_value(
     content: &NodeContent,
     forms: &[SchemaAlternative<'_>],
     path: &DocumentPath,

@@ -2,32 +2,32 @@
 
 mod unsupported_settings;
 
+use laggard_sim::{
+    action::{ClusterSettings, ErrorText, ReadConsistency},
+    protocol::table::each_protocol,
+    scenario::PresetChange,
+};
 use serde::Deserialize;
 
 use crate::{
-    action::{ClusterSettings, ErrorText, ReadConsistency},
-    protocol::{leaderless::preset_config::LeaderlessConfig, table::each_protocol},
-};
-
-use super::{
     path::PathRef,
+    protocol::leaderless::LeaderlessConfig,
     resolve::{PresetResolver, ProtocolConfig as _},
-    what_if::PresetChange,
 };
 
 macro_rules! protocols {
     ($($(#[$doc:meta])* $key:ident: $section:ty,)*) => {
         /// The protocol between the replicas.
         #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-        #[cfg_attr(test, derive(schemars::JsonSchema))]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         pub struct ReplicationConfig { $($(#[$doc])* pub $key: Option<$section>,)* }
 
         /// Their keys in a preset.
-        pub(super) const PROTOCOLS: &[&str] = &[$(stringify!($key)),*];
+        pub(crate) const PROTOCOLS: &[&str] = &[$(stringify!($key)),*];
 
         impl ReplicationConfig {
             /// Applies the section that is given, or the defaults of the leaderless one.
-            pub(super) fn apply_to(&self, to: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
+            pub(crate) fn apply_to(&self, to: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
                 $(if let Some(section) = &self.$key {
                     return section.apply_to(to, &at.key(stringify!($key)));
                 })*
@@ -54,14 +54,14 @@ macro_rules! sections {
         policy: $($_policy:ident)+, message: $($_message:ident)+, replica: $_replica:ident,
         $($(#[$doc:meta])* $key:ident: $config:ident,)*
     })*) => {
-        protocols! { $($($(#[$doc])* $key: crate::protocol::$folder::preset_config::$config,)*)* }
+        protocols! { $($($(#[$doc])* $key: laggard_sim::protocol::$folder::preset_config::$config,)*)* }
     };
 }
 
 each_protocol!(sections);
 
 /// The paths below `replication` that set `level` for all reads and writes.
-pub(super) fn level_paths(level: &str) -> &'static [&'static str] {
+pub(crate) fn level_paths(level: &str) -> &'static [&'static str] {
     if ReadConsistency::parse(level).is_some() {
         &["multi_region.read"]
     } else {

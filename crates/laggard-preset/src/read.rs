@@ -1,15 +1,21 @@
 //! Reads the file of a preset and checks it against the schema.
 
-use std::fs::File;
-use std::io::{ErrorKind, Read};
-use std::path::Path as FilePath;
+use std::{
+    fs::File,
+    io::{ErrorKind, Read},
+    path::Path as FilePath,
+};
 
-use super::file::Preset;
-use super::locate::{DocumentTree, MAX_BYTES};
-use super::path::DocumentPath;
-use super::problem::{DocumentError, DocumentErrors, ErrorCollector, nearest};
-use super::schema::SCHEMA;
-use super::{protocol::PROTOCOLS, schema_validator, systems::SystemProfile};
+use crate::{
+    file::Preset,
+    locate::{DocumentTree, MAX_BYTES},
+    path::DocumentPath,
+    problem::{DocumentError, DocumentErrors, ErrorCollector, nearest},
+    protocol::PROTOCOLS,
+    schema::SCHEMA,
+    schema_validator,
+    systems::SystemProfile,
+};
 
 /// Reads a preset from `text`, which is called `name` in problems.
 pub fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), DocumentErrors> {

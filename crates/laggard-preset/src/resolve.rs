@@ -1,4 +1,4 @@
-//! Turns the types of the file into a [`Scenario`](super::Scenario): names become ids, and impossible settings are reported.
+//! Turns the types of the file into a [`Scenario`](laggard_sim::scenario::Scenario): names become ids, and impossible settings are reported.
 //!
 //! ```text
 //! cluster ──► network ──► keys ──► clients ──► workload ──► script ──► expect
@@ -6,7 +6,7 @@
 //! ```
 //!
 //! After a problem a harmless default takes the place of the value, so that one reading reports all problems. A scenario
-//! without problems cannot make the simulation fail: [`limits`](super::limits) has the bounds.
+//! without problems cannot make the simulation fail: [`limits`](laggard_sim::scenario::limits) has the bounds.
 
 mod clients;
 mod cluster;

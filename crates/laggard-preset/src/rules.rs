@@ -1,17 +1,17 @@
 //! Rules between the keys of a map: settings that exclude or need each other.
 //!
-//! [`schema_validator`](super::schema_validator) checks them, and the JSON Schema has them for editors.
+//! [`schema_validator`](crate::schema_validator) checks them, and the JSON Schema has them for editors.
 
 use std::sync::LazyLock;
 
-use crate::action::NodeFault;
-
-use super::protocol::PROTOCOLS;
 use KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne};
+use laggard_sim::action::NodeFault;
+
+use crate::protocol::PROTOCOLS;
 
 /// A rule over the keys of one kind of map.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum KeyConstraint {
+pub(crate) enum KeyConstraint {
     /// Exactly one of the keys must be there; `what` is what such a key is called: "action".
     ExactlyOne {
         what: &'static str,
@@ -39,7 +39,7 @@ pub(super) enum KeyConstraint {
 
 /// The rules of the map that the schema calls `name`.
 #[expect(clippy::too_many_lines, reason = "a table")]
-pub(super) fn constraints(name: &str) -> &'static [KeyConstraint] {
+pub(crate) fn constraints(name: &str) -> &'static [KeyConstraint] {
     match name {
         "StepConfig" => &STEP,
         "ConditionFields" => &TEST,
@@ -252,7 +252,7 @@ static TEST: LazyLock<Vec<KeyConstraint>> = LazyLock::new(|| {
 });
 
 /// The operations of clients.
-pub(super) const OPERATIONS: [&str; 7] = [
+pub(crate) const OPERATIONS: [&str; 7] = [
     "write",
     "read",
     "delete",
@@ -291,7 +291,7 @@ const WORDS: [&str; 8] = [
 ];
 
 /// The names of the actions that give a command.
-pub(super) fn command_actions() -> Vec<&'static str> {
+pub(crate) fn command_actions() -> Vec<&'static str> {
     ACTIONS
         .iter()
         .copied()

@@ -14,8 +14,8 @@ pub fn schema() -> Value {
 }
 
 /// The same, read once.
-pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
-    let shipped = include_str!("../../assets/preset.schema.json");
+pub(crate) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
+    let shipped = include_str!("../preset.schema.json");
     serde_json::from_str(shipped).expect("it is made by the test below")
 });
 
@@ -27,7 +27,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::scenario::{
+    use crate::{
         file::Preset,
         rules::{KeyConstraint, constraints},
         systems::SYSTEM_ALIASES,
@@ -136,7 +136,7 @@ mod tests {
             )
             .unwrap();
         } else {
-            let shipped = include_str!("../../assets/preset.schema.json");
+            let shipped = include_str!("../preset.schema.json");
             assert!(
                 made == shipped,
                 "run UPDATE_DOCS=1 cargo test -p laggard-engine shipped_schema"

@@ -5,15 +5,14 @@ use std::collections::BTreeSet;
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
-use super::file::VersionPrecondition;
-use super::units::{self, UnitError};
+use crate::{file::VersionPrecondition, units, units::UnitError};
 
 /// One way in which a value may be written.
 #[derive(Clone, Copy)]
-pub(super) struct SchemaAlternative<'a> {
+pub(crate) struct SchemaAlternative<'a> {
     /// The definition's name; the root's title otherwise.
-    pub(super) name: &'a str,
-    pub(super) schema: &'a Json,
+    pub(crate) name: &'a str,
+    pub(crate) schema: &'a Json,
 }
 
 impl<'a> SchemaAlternative<'a> {
@@ -21,12 +20,12 @@ impl<'a> SchemaAlternative<'a> {
         self.schema.get(name)?.as_str()
     }
 
-    pub(super) fn has_type(&self, kind: &str) -> bool {
+    pub(crate) fn has_type(&self, kind: &str) -> bool {
         self.keyword("type") == Some(kind)
     }
 
     /// The words that may be written.
-    pub(super) fn choices(&self) -> impl Iterator<Item = &'a str> + Clone + use<'a> {
+    pub(crate) fn choices(&self) -> impl Iterator<Item = &'a str> + Clone + use<'a> {
         let many = self
             .schema
             .get("enum")
@@ -38,7 +37,7 @@ impl<'a> SchemaAlternative<'a> {
     }
 
     /// True if the scalar, which the file spells as `source`, has this form. An error if only its number or its unit is wrong.
-    pub(super) fn accepts_scalar(&self, value: &Value, source: &str) -> Result<bool, UnitError> {
+    pub(crate) fn accepts_scalar(&self, value: &Value, source: &str) -> Result<bool, UnitError> {
         let Some(unit) = self.keyword("x-unit") else {
             return Ok(self.accepts_plain(value));
         };
@@ -72,7 +71,7 @@ impl<'a> SchemaAlternative<'a> {
         }
     }
 
-    pub(super) fn is_value(&self) -> bool {
+    pub(crate) fn is_value(&self) -> bool {
         matches!(self.keyword("x-unit"), Some("value" | "outcome"))
     }
 
@@ -101,7 +100,7 @@ impl<'a> SchemaAlternative<'a> {
 }
 
 /// The names of the forms, each once.
-pub(super) fn nouns<'a>(
+pub(crate) fn nouns<'a>(
     forms: impl IntoIterator<Item = &'a SchemaAlternative<'a>>,
 ) -> Vec<&'static str> {
     let mut seen = BTreeSet::new();
@@ -113,7 +112,7 @@ pub(super) fn nouns<'a>(
 }
 
 /// The settings of a map of the schema.
-pub(super) fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
+pub(crate) fn setting_names(map: &Json) -> impl Iterator<Item = &str> {
     map["properties"]
         .as_object()
         .into_iter()

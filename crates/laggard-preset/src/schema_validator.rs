@@ -3,24 +3,28 @@
 //! Serde stops at its first error, which is worded for programmers. So this check comes first, and serde only reads files
 //! that it accepts.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::{collections::BTreeMap, rc::Rc};
 
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
-use super::locate::{LocatedValue, NodeContent};
-use super::path::{BorrowedPath, PathRef, PathSegment};
-use super::problem::{Corrections, ErrorCollector, quoted};
-use super::proposed_corrections::{for_unknown_key, for_wrong_value};
-use super::rules::KeyConstraint::{self, AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne};
-use super::rules::constraints;
-use super::schema_alternative::{SchemaAlternative, nouns, setting_names};
-use super::units::UnitError;
-use super::unmodelled_settings::unmodelled_help;
+use crate::{
+    locate::{LocatedValue, NodeContent},
+    path::{BorrowedPath, PathRef, PathSegment},
+    problem::{Corrections, ErrorCollector, quoted},
+    proposed_corrections::{for_unknown_key, for_wrong_value},
+    rules::{
+        KeyConstraint,
+        KeyConstraint::{AtMostOne, ExactlyOne, OneUnless, OnlyWith, RequiresOne},
+        constraints,
+    },
+    schema_alternative::{SchemaAlternative, nouns, setting_names},
+    units::UnitError,
+    unmodelled_settings::unmodelled_help,
+};
 
 /// Reports every value of the document that does not fit `schema`.
-pub(super) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
+pub(crate) fn check(schema: &Json, report: &mut ErrorCollector<'_>) {
     let document = report.document.root;
     let mut validator = SchemaValidator {
         root: schema,

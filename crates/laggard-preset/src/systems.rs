@@ -9,15 +9,16 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
+use laggard_sim::scenario::PresetChange;
 use serde::{Deserialize, Serialize};
 
-use super::{units::parse_duration, what_if::PresetChange};
+use crate::units::parse_duration;
 
 macro_rules! systems {
     ($($(#[$doc:meta])* $system:ident $name:literal $(or $alias:literal)?),* $(,)?) => {
         /// A system with a profile.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
-        #[cfg_attr(test, derive(schemars::JsonSchema))]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         pub enum DatabaseSystem {
             $($(#[$doc])* #[serde(rename = $name $(, alias = $alias)?)] $system),*
         }
@@ -79,7 +80,7 @@ pub struct SystemProfile {
     settings: Vec<DefaultSetting>,
     /// The file.
     #[serde(skip)]
-    pub(super) text: &'static str,
+    pub(crate) text: &'static str,
 }
 
 /// One default.
@@ -129,7 +130,7 @@ impl SystemProfile {
     }
 
     /// The key of its section below `cluster.replication`.
-    pub(super) fn protocol(&self) -> Option<&str> {
+    pub(crate) fn protocol(&self) -> Option<&str> {
         self.settings().find_map(|setting| {
             setting
                 .path

@@ -1,6 +1,6 @@
 //! Words for features of real systems that the simulation does not have. Their error says so, and suggests no other setting.
 
-use super::problem::normalized;
+use crate::problem::normalized;
 
 /// The words, with blanks between them, and what the simulation has in their place.
 const UNMODELLED: &[(&str, &str)] = &[
@@ -51,7 +51,7 @@ const UNMODELLED: &[(&str, &str)] = &[
 ];
 
 /// The help for a word that is not modelled; `None` for all others.
-pub(super) fn unmodelled_help(written: &str) -> Option<&'static str> {
+pub(crate) fn unmodelled_help(written: &str) -> Option<&'static str> {
     let written = normalized(written);
     UNMODELLED
         .iter()
@@ -62,7 +62,7 @@ pub(super) fn unmodelled_help(written: &str) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::schema::schema;
+    use crate::schema::schema;
 
     #[test]
     fn no_setting_is_called_unmodelled() {

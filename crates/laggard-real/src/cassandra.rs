@@ -15,12 +15,12 @@ use std::{
     time::{Duration, Instant, SystemTime},
 };
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId,
     action::{
         ClientOperation, ClusterSettings, Command, NodeFault, Quorum, ReadRepair, ReadTargets,
         SettingChange,
     },
-    base::{KeyId, NodeId},
     scenario::Scenario,
 };
 use rustix::process::Signal;

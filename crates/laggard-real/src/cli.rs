@@ -10,7 +10,8 @@ use std::{
 };
 
 use clap::Parser;
-use laggard::scenario::{Scenario, problem::RenderStyle};
+use laggard_preset::problem::RenderStyle;
+use laggard_sim::scenario::Scenario;
 
 use crate::{
     clock::WakeupLatency,
@@ -91,7 +92,7 @@ fn run(args: &Args) -> Result<u8, String> {
     } else {
         args.presets.clone()
     };
-    let find = |name: String| match Scenario::find(&name) {
+    let find = |name: String| match laggard::presets::find(&name) {
         Ok(scenario) => Ok((name, scenario)),
         Err(problems) => Err(problems.render(RenderStyle::Plain)),
     };

@@ -1,9 +1,9 @@
 //! Chance in the model and in real servers: when a server's work of every second is due, which of several equal
 //! replicas is promoted, and which server a load balancer chooses.
 
-use laggard::{
+use laggard_sim::{
+    Seed,
     action::{Command, PrimaryPolicy, Protocol},
-    base::Seed,
     scenario::{Scenario, StepAction},
 };
 

@@ -2,17 +2,17 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use laggard::{
+use laggard_lab::run;
+use laggard_run::check::Verdict;
+use laggard_sim::{
+    EventKind, NodeId, NodeStatus, OperationOutcome, RunPosition, Seed, SimDuration, SimTime,
+    Simulation,
     action::Command,
-    base::{NodeId, RunPosition, Seed, SimDuration, SimTime},
-    check::Verdict,
-    lab::run,
     protocol::{
         primary::{ReplicationEvent as Told, Resync},
         sql::{ProcessState, ServerPool, SqlEvent, SqlRole, policy::SqlPolicy},
     },
     scenario::{Scenario, ScriptStep, StepAction},
-    sim::{EventKind, NodeStatus, OperationOutcome, Simulation},
 };
 
 use crate::record::{

@@ -14,9 +14,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-use laggard::{
+use laggard_sim::{
+    NodeId, RandomPurpose, Seed, SimTime,
     action::{AdminTask, Command, HealTarget, SettingChange},
-    base::{NodeId, RandomPurpose, Seed, SimTime},
     net::{ActivePartitions, Network},
     scenario::Scenario,
 };

@@ -7,9 +7,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-use laggard::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, Condition, KeyOperation, ReadCondition, ReplicaCondition},
-    base::{ClientId, KeyId, NodeId},
     data::Value,
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };

@@ -6,13 +6,12 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId, OperationOutcome,
     action::Command,
-    base::{KeyId, NodeId},
     data::KeyState,
     protocol::sql::{SqlError, policy::SqlDialect},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
-    sim::OperationOutcome,
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -16,9 +16,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId,
     action::{ClientOperation, Command, Durability, NodeFault, PromotionMethod, SettingChange},
-    base::{KeyId, NodeId},
     protocol::primary::policy::{NonPrimaryWrites, PrimaryPolicy},
     scenario::Scenario,
 };

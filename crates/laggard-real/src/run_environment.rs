@@ -18,7 +18,7 @@ use std::{
     time::Duration,
 };
 
-use laggard::base::NodeId;
+use laggard_sim::NodeId;
 
 use crate::process::{CleanupProcess, Process};
 

@@ -2,9 +2,9 @@
 
 use std::{io, time::Instant};
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId,
     action::{ClientOperation, Command, NodeFault},
-    base::{KeyId, NodeId},
 };
 
 use crate::record::{RecordedOutcome, ServerEvent, ServerRole};

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use laggard::{
+use laggard_sim::{
+    SimDuration,
     action::Condition,
-    base::SimDuration,
     scenario::{Scenario, StepAction, StepTiming},
 };
 

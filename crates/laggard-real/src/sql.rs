@@ -17,9 +17,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-use laggard::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId,
     action::{ClientOperation, Command, KeyOperation, NodeFault, Protocol, SettingChange},
-    base::{ClientId, KeyId, NodeId},
     protocol::sql::policy::{AdminOrder, AdminTask, SqlDialect, SqlPolicy},
     scenario::Scenario,
 };

@@ -7,10 +7,8 @@ use std::{
 };
 
 use clap::ValueEnum;
-use laggard::{
-    protocol::sql::policy::SqlDialect,
-    scenario::{Scenario, systems},
-};
+use laggard_preset::systems;
+use laggard_sim::{protocol::sql::policy::SqlDialect, scenario::Scenario};
 
 use crate::{
     cassandra::{self, Cassandra},

@@ -9,7 +9,7 @@ use std::{
     process::{self, Command, Stdio},
 };
 
-use laggard::protocol::sql::policy::SqlDialect;
+use laggard_sim::protocol::sql::policy::SqlDialect;
 use tool::{hear, wait};
 
 fn play(preset: &str) -> Option<Command> {

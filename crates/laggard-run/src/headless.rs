@@ -3,18 +3,17 @@
 
 use std::{fmt, sync::Arc};
 
-use crate::{
+use laggard_lab::statistics::{LatencyRecorder, RunCount, RunFigures};
+use laggard_sim::{
+    Fact, RunPosition, Seed, SimDuration, SimTime,
     action::{Command, Condition, WorkloadSwitch},
-    base::{RunPosition, Seed, SimDuration, SimTime},
-    check::Verdict,
     scenario::{Scenario, StepAction, StepTiming},
-    sim::Fact,
-    statistics::{LatencyRecorder, RunCount, RunFigures},
 };
 
-use super::{
-    CommandSource, LessonPrompt, LoggedCommand, Timeline,
-    script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult},
+use crate::{
+    check::Verdict,
+    script::{CHECK_INTERVAL, LessonPrompt, RunTarget, RunnerPoll, ScriptRunner, StepResult},
+    timeline::{CommandSource, LoggedCommand, Timeline},
 };
 
 #[derive(Debug)]
@@ -429,7 +428,7 @@ mod tests {
     fn a_run_that_is_too_long_says_what_was_cut_off() {
         let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
                     script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
-        let scenario = Arc::new(Scenario::from_text("long", text.as_bytes()).expect("a preset"));
+        let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
         let report = run_within(&scenario, Seed(1), (10_000, RunDetail::Story), |_, _| ());
         let told: Vec<String> = report
             .findings
@@ -447,7 +446,7 @@ mod tests {
 
     fn preset(rest: &str) -> Arc<Scenario> {
         let text = format!("title: long\ncluster: {{replicas: 3}}\n{rest}");
-        Arc::new(Scenario::from_text("long", text.as_bytes()).expect("a preset"))
+        Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"))
     }
 
     #[test]

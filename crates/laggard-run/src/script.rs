@@ -3,26 +3,28 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{Narrator, StatusMessage, StepFocus, explain::quiescence};
+use laggard_sim::{
+    ClientId, RunPosition, SimDuration, SimTime,
+    action::{ClientOperation, Condition, ReadCondition},
+    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    action::{ClientOperation, Condition, ReadCondition},
-    base::{ClientId, RunPosition, SimDuration, SimTime},
     check::{AnomalyKind, Verdict},
-    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
-};
-
-use super::{
-    AwaitedEvent, CommandSource, LoggedCommand, Narrator, StatusMessage, StepFocus, Timeline,
-    quiescence,
-    step_parts::{has_given, step_command, submitted},
+    script::{
+        AwaitedEvent,
+        step_parts::{has_given, step_command, submitted},
+    },
+    timeline::{CommandSource, LoggedCommand, Timeline},
 };
 
 /// The limit of a `when` or an `until` without its own.
 pub const DEFAULT_LIMIT: SimDuration = ScriptStep::DEFAULT_TIMEOUT;
 
 /// Without a clock, the run advances by this much time between two checks of its target.
-pub(super) const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
+pub(crate) const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
 
 /// A look into the future gives up after this many steps, which take a few hundredths of a second.
 const LOOKAHEAD_STEPS: usize = 20_000;
@@ -56,7 +58,7 @@ pub enum RunTarget {
 }
 
 #[derive(Debug)]
-pub(super) enum RunnerPoll {
+pub(crate) enum RunnerPoll {
     /// The driver must reach this target, then poll again.
     Pending(RunTarget),
     StepDone(StepResult),
@@ -109,18 +111,18 @@ impl LessonPrompt {
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct ScriptRunner {
+pub(crate) struct ScriptRunner {
     scenario: Arc<Scenario>,
-    pub(super) position: ScriptPosition,
+    pub(crate) position: ScriptPosition,
     /// Where the script came to the next step. `None` while it rests before it.
-    pub(super) began: Option<RunPosition>,
+    pub(crate) began: Option<RunPosition>,
     /// By step: when it was done. Valid for the steps before `next`.
     step_ends: Vec<SimTime>,
 }
 
 /// How far a [`ScriptRunner`] has come. A journal keeps it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct ScriptPosition {
+pub(crate) struct ScriptPosition {
     next: usize,
     /// When the next step performed its action. `None` while it waits for its time.
     acted_at: Option<SimTime>,
@@ -130,7 +132,7 @@ pub(super) struct ScriptPosition {
 
 impl RunTarget {
     /// True if it is reached, false if it can no longer be.
-    pub(super) fn state(&self, timeline: &Timeline) -> Option<bool> {
+    pub(crate) fn state(&self, timeline: &Timeline) -> Option<bool> {
         let (now, ledger, simulation) = (
             timeline.position(),
             timeline.ledger(),
@@ -178,7 +180,7 @@ impl RunTarget {
     }
 
     /// It makes no sense to run beyond this time.
-    pub(super) fn limit(&self) -> SimTime {
+    pub(crate) fn limit(&self) -> SimTime {
         match self {
             Self::Time(time)
             | Self::Moment(RunPosition { at: time, .. })
@@ -191,7 +193,7 @@ impl RunTarget {
 
     /// The time at which the run reaches it if nobody gives a command. `None` if it does not, or not within
     /// [`LOOKAHEAD_STEPS`].
-    pub(super) fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
+    pub(crate) fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
         let mut fork = timeline.fork();
         for _ in 0..LOOKAHEAD_STEPS {
             if let Some(is_reached) = self.state(&fork) {
@@ -203,7 +205,7 @@ impl RunTarget {
     }
 
     /// Performs the next step if it is due by `stop`. Returns false if none is; then time passes until `stop`.
-    pub(super) fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
+    pub(crate) fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
         let stop = stop.min(self.limit());
         let is_there = matches!(self, Self::Moment(moment) if timeline.position().step >= moment.step
             && timeline.next_at().is_none_or(|next| next >= moment.at));
@@ -216,7 +218,7 @@ impl RunTarget {
 }
 
 impl ScriptRunner {
-    pub(super) fn new(scenario: Arc<Scenario>) -> Self {
+    pub(crate) fn new(scenario: Arc<Scenario>) -> Self {
         let step_ends = vec![SimTime::ZERO; scenario.script.len()];
         Self {
             scenario,
@@ -227,7 +229,7 @@ impl ScriptRunner {
     }
 
     /// A runner at the end of the script.
-    pub(super) fn finished(scenario: Arc<Scenario>) -> Self {
+    pub(crate) fn finished(scenario: Arc<Scenario>) -> Self {
         let position = ScriptPosition {
             next: scenario.script.len(),
             ..ScriptPosition::default()
@@ -238,11 +240,11 @@ impl ScriptRunner {
         }
     }
 
-    pub(super) fn next(&self) -> usize {
+    pub(crate) fn next(&self) -> usize {
         self.position.next
     }
 
-    pub(super) fn set_position(
+    pub(crate) fn set_position(
         &mut self,
         ScriptPosition {
             next,
@@ -260,7 +262,7 @@ impl ScriptRunner {
     }
 
     /// Ends a step at the playhead without performing its action. `None` if the script has no such step.
-    pub(super) fn repeat_step(&mut self, index: usize, timeline: &Timeline) -> Option<StepResult> {
+    pub(crate) fn repeat_step(&mut self, index: usize, timeline: &Timeline) -> Option<StepResult> {
         self.scenario.script.get(index)?;
         self.position.next = index;
         Some(self.finish(timeline, None))
@@ -277,14 +279,14 @@ impl ScriptRunner {
     }
 
     /// Goes back to the step of an undone command, and returns that step.
-    pub(super) fn undo_step(&mut self, undone: &LoggedCommand) -> Option<usize> {
+    pub(crate) fn undo_step(&mut self, undone: &LoggedCommand) -> Option<usize> {
         let step = self.performed(undone)?;
         self.go_to(step, undone.at.at);
         Some(step)
     }
 
     /// Goes beyond the next step if the redone command belongs to it.
-    pub(super) fn redo_step(&mut self, redone: &LoggedCommand) {
+    pub(crate) fn redo_step(&mut self, redone: &LoggedCommand) {
         let mut after = self.clone();
         after.go_to(self.position.next + 1, redone.at.at);
         if after.performed(redone) == Some(self.position.next) {
@@ -292,7 +294,7 @@ impl ScriptRunner {
         }
     }
 
-    pub(super) fn go_to(&mut self, step: usize, done_at: SimTime) {
+    pub(crate) fn go_to(&mut self, step: usize, done_at: SimTime) {
         (self.position, self.began) = (
             ScriptPosition {
                 next: step,
@@ -310,7 +312,7 @@ impl ScriptRunner {
     }
 
     /// The next step will perform its action again.
-    pub(super) fn restart_step(&mut self) {
+    pub(crate) fn restart_step(&mut self) {
         (self.began, self.position.acted_at) = (None, None);
     }
 
@@ -325,7 +327,7 @@ impl ScriptRunner {
     }
 
     /// The focus of the step that began last, unless `last` belongs to the same step.
-    pub(super) fn new_focus(&self, last: Option<&StepFocus>) -> Option<StepFocus> {
+    pub(crate) fn new_focus(&self, last: Option<&StepFocus>) -> Option<StepFocus> {
         let begun = self
             .begun()
             .filter(|step| last.is_none_or(|last| last.step != *step))?;
@@ -333,7 +335,7 @@ impl ScriptRunner {
     }
 
     /// True if the next [`Self::poll`] gives a command.
-    pub(super) fn is_about_to_command(&self, timeline: &Timeline) -> bool {
+    pub(crate) fn is_about_to_command(&self, timeline: &Timeline) -> bool {
         let Some(step) = self.scenario.script.get(self.position.next) else {
             return false;
         };
@@ -346,7 +348,7 @@ impl ScriptRunner {
     }
 
     /// Advances the script as far as the timeline allows.
-    pub(super) fn poll(&mut self, timeline: &mut Timeline) -> RunnerPoll {
+    pub(crate) fn poll(&mut self, timeline: &mut Timeline) -> RunnerPoll {
         let Some(step) = self.scenario.script.get(self.position.next) else {
             return RunnerPoll::Finished;
         };

@@ -2,20 +2,16 @@
 
 use std::sync::Arc;
 
+use laggard_preset::file::Lesson;
 use serde::{Deserialize, Serialize};
 
-use super::{
-    file::{Lesson, PhoneAccess},
-    game::GameLevel,
-    systems::DatabaseSystem,
-    what_if::PresetChange,
-};
 use crate::{
     action::{ClientSpec, ClusterSettings, Command, Condition},
     base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     protocol::{OperationOutcome, Topology, replica_of},
+    scenario::{DatabaseSystem, PhoneAccess, PresetChange, game::GameLevel},
 };
 
 /// A checked preset. Indices in it are in range; levels can be met by N replicas; there is at least one

@@ -2,16 +2,19 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{KeyId, RunPosition, Seed},
-    classroom::{course::lesson_name, participants::AnswerState},
-    lab::{
-        self, EventLine, LessonPrompt, Narrator, RunLink, RunReport, Snapshot, SnapshotSeries,
-        StepFocus, outcome,
-    },
-    scenario::{PredictionChoice, Scenario, StepAction, file::Lesson},
-    terminal::shell::shell_quote,
+use laggard_lab::{
+    EventLine, Narrator, Snapshot, SnapshotSeries, StepFocus,
+    class::{course::lesson_name, participants::AnswerState},
+    outcome,
 };
+use laggard_preset::file::Lesson;
+use laggard_run::{RunReport, script::LessonPrompt};
+use laggard_sim::{
+    KeyId, RunPosition, Seed,
+    scenario::{PredictionChoice, Scenario, StepAction},
+};
+
+use crate::{link::RunLink, terminal::shell::shell_quote};
 
 /// How to open the preset from the command line and in the web page.
 #[derive(Debug, Clone, Default)]
@@ -83,7 +86,7 @@ impl AnsweredQuestion {
 impl HandoutContent {
     pub fn of(scenario: &Arc<Scenario>, seed: Seed, reference: PresetReference) -> Self {
         let mut events = Vec::new();
-        let report = lab::run(scenario, seed, |timeline, fact| {
+        let report = laggard_lab::run(scenario, seed, |timeline, fact| {
             events.extend((Narrator { timeline }).line(fact));
         });
         let focus_by_step = focus_by_step(scenario);
@@ -207,8 +210,8 @@ impl HandoutContent {
         );
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.at);
-        let mut snapshot = lab::paused_snapshot(&run, key, None);
-        snapshot.comparison = Some(Arc::new(lab::paused_comparison(&run, change, key)?));
+        let mut snapshot = laggard_lab::snapshot::paused(&run, key, None);
+        snapshot.comparison = Some(Arc::new(laggard_lab::paused_comparison(&run, change, key)?));
         Some(snapshot)
     }
 

@@ -3,7 +3,7 @@
 
 use std::iter;
 
-use crate::base::{RunPosition, SimDuration, SimTime};
+use laggard_sim::{RunPosition, SimDuration, SimTime};
 
 use super::content::HandoutContent;
 

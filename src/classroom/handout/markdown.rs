@@ -2,12 +2,12 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
+use laggard_sim::RunPosition;
 use ratatui::buffer::Buffer;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::{base::RunPosition, tui::plate::Plates};
-
 use super::content::{HandoutContent, NarrationLine, PresetReference};
+use crate::tui::plate::Plates;
 
 /// The sheet for the class: each question with its picture and the sentences that lead to it. A story without questions has
 /// all its sentences and pictures.

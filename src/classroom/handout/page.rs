@@ -3,19 +3,19 @@
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
-use crate::{
-    base::{RunPosition, SimDuration},
-    lab::Snapshot,
-    terminal::{
-        svg::{FrameSequence, ThemedFrame, escape_xml},
-        theme::{ColourDepth, Theme, ThemeKind},
-    },
-    tui::plate::{Plates, describe_cluster},
-};
+use laggard_lab::{Snapshot, text::escape_xml};
+use laggard_sim::{RunPosition, SimDuration};
 
 use super::{
     content::{AnsweredQuestion, HandoutContent, NarrationLine},
     frames::{moment_names, select_moments},
+};
+use crate::{
+    terminal::{
+        svg::{FrameSequence, ThemedFrame},
+        theme::{ColourDepth, Theme, ThemeKind},
+    },
+    tui::plate::{Plates, describe_cluster},
 };
 
 /// The template. `{{name}}` marks the place of a part.

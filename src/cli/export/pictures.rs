@@ -1,19 +1,19 @@
 //! `laggard export PRESET --format svg` or `cast`: draws the screen at one instant of a run, in motion, or as
 //! a recording.
 
+use laggard_lab::export::find_key;
+use laggard_preset::problem::quoted;
+use laggard_run::RunReport;
+use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use ratatui::layout::Size;
 
 use crate::{
-    base::{KeyId, RunPosition, SimDuration, SimTime},
     cli::{
         args::{ExportArgs, PictureArgs, ThemeArg},
         given::{export_error, load_with_seed, parse_time},
         long_run::with_progress_message,
         output::{CliResult, write_output},
     },
-    export::find_key,
-    lab::{self, RunReport},
-    scenario::problem::quoted,
     terminal::{
         cast::{AsciicastVersion, AsciicastWriter},
         screen::Screen,
@@ -68,7 +68,7 @@ impl PictureExport {
         let options = render_options(&args.picture)?;
         let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
         let report = with_progress_message(&args.preset, &scenario, || {
-            lab::run(&scenario, seed, |_, _| {})
+            laggard_lab::run(&scenario, seed, |_, _| {})
         });
         let named = |name| {
             find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name))

@@ -2,18 +2,16 @@
 
 use std::fmt::Write as _;
 
-use serde_json::{Value, json};
-
-use crate::{
-    check::{
-        history::{History, ObjectHistory, OutcomeCounts, shortened_to},
-        linear::{
-            Budget, ConsistencyCheck, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict,
-            Witness,
-        },
+use laggard_history::{
+    History, ObjectHistory, OutcomeCounts,
+    formats::HistoryFormat,
+    linear::{
+        Budget, ConsistencyCheck, HistoryVerdict, Minimality, ObjectVerdict, OverallVerdict,
+        Witness,
     },
-    histories::HistoryFormat,
+    shortened_to,
 };
+use serde_json::{Value, json};
 
 /// With more keys than this, the report lists only violated and undecided ones, and at most this many.
 const MAX_KEYS: usize = 20;

@@ -1,17 +1,17 @@
 //! Operations of clients, and faults of replicas, links and messages.
 
-use crate::{
+use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_sim::{
+    MessageId, NodeId,
     action::{ClientSpec, Command, KeyOperation, PromotionMethod},
-    base::{MessageId, NodeId},
-    lab::{LaboratoryRequest, Snapshot},
-    sentences::Refusal,
-    tui::{
-        registry::Action,
-        ui::{
-            ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay,
-            PartitionEditor, Ui, admin_entries, check_several_replicas, link_entries,
-            message_entries, message_fault_entries, request_from_key,
-        },
+};
+
+use crate::tui::{
+    registry::Action,
+    ui::{
+        ActionResult, CommandPlan, Effect, ListChoice, ListEntry, ListKind, Overlay,
+        PartitionEditor, Ui, admin_entries, check_several_replicas, link_entries, message_entries,
+        message_fault_entries, request_from_key,
     },
 };
 

@@ -1,8 +1,10 @@
 //! Copies to the clipboard: the selection, or the link or command line that opens the run again.
 
+use laggard_lab::{Snapshot, sentences::Refusal};
+use laggard_run::CommandSource;
+
 use crate::{
-    lab::{CommandSource, RunLink, Snapshot},
-    sentences::Refusal,
+    link::RunLink,
     system::IS_WEB_PAGE,
     terminal::shell::shell_quote,
     tui::{

@@ -1,11 +1,11 @@
 //! What keys do with the panels of `e` and Enter.
 
-use crate::{
-    lab::{CompareWith, LaboratoryRequest, Snapshot},
-    tui::{
-        registry::{self, Action, ActionGroup},
-        ui::{Effect, SidePanel, Ui},
-    },
+use laggard_lab::{CompareWith, LaboratoryRequest, Snapshot};
+
+use crate::tui::{
+    registry,
+    registry::{Action, ActionGroup},
+    ui::{Effect, SidePanel, Ui},
 };
 
 impl Ui {

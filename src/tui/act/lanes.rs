@@ -1,10 +1,11 @@
 //! The luck curve of an anomaly, and its turning point.
 
-use crate::{
-    lab::{LaboratoryRequest, Snapshot},
+use laggard_lab::{
+    LaboratoryRequest, Snapshot,
     sentences::{LuckFinding, Refusal},
-    tui::ui::{ActionResult, Effect, SidePanel, Ui, View},
 };
+
+use crate::tui::ui::{ActionResult, Effect, SidePanel, Ui, View};
 
 impl Ui {
     /// The curve stands in the Timeline tab, which an explanation would cover.

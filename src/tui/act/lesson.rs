@@ -2,18 +2,22 @@
 
 use std::{mem, sync::Arc};
 
-use crate::{
-    classroom::{
+use laggard_lab::{
+    GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
+    class::{
         course,
         participants::{AnswerState, NameVisibility, ScreenSummary},
     },
-    lab::{GoalAttempt, GoalProgress, LaboratoryRequest, LessonPrompt, Snapshot, outcome},
-    scenario::Goal,
+    outcome,
     sentences::{Refusal, SAVE_ANSWER},
-    tui::{
-        registry::{self, Action, ActionGroup},
-        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
-    },
+};
+use laggard_run::script::LessonPrompt;
+use laggard_sim::scenario::Goal;
+
+use crate::tui::{
+    registry,
+    registry::{Action, ActionGroup},
+    ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
 };
 
 impl Ui {

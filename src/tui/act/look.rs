@@ -2,14 +2,15 @@
 
 use std::mem;
 
+use laggard_lab::Snapshot;
 use strum::VariantArray;
 
 use crate::{
-    lab::Snapshot,
     terminal::theme::Theme,
     tui::{
         picture::visible_text,
-        registry::{self, Action},
+        registry,
+        registry::Action,
         ui::{
             Effect, FilterList, FogMode, ListEntry, ListKind, Overlay, Prompt, PromptKind,
             SidePanel, Toggle, Ui, View, action_entries, glossary_entries,

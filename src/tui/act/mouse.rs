@@ -1,10 +1,10 @@
 //! Clicks select a card, mark an answer or press a key hint. A click or a drag on the ribbons
 //! travels in time. The wheel scrolls.
 
+use laggard_lab::Snapshot;
 use ratatui::layout::Position;
 
 use crate::{
-    lab::Snapshot,
     system::events::{MouseButton, MouseEvent, MouseEventKind},
     tui::{
         registry::Action,

@@ -1,16 +1,13 @@
 //! Keys while the settings panel is open.
 
-use crate::{
-    lab::{LaboratoryRequest, Snapshot},
-    tui::{
-        registry::Action,
-        settings::{
-            CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule,
-        },
-        ui::{
-            ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
-            request_from_key,
-        },
+use laggard_lab::{LaboratoryRequest, Snapshot};
+
+use crate::tui::{
+    registry::Action,
+    settings::{CONFLICT_RULES, MAX_REPLICAS, Restart, SettingId, TurnDirection, conflict_rule},
+    ui::{
+        ActionResult, Effect, PromptKind, SettingRow, SettingsState, SidePanel, Ui,
+        request_from_key,
     },
 };
 

@@ -1,10 +1,9 @@
 //! What a new snapshot changes on the screen without a key.
 
-use crate::{
-    lab::{Snapshot, StepFocus},
-    tui::ui::{
-        ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries,
-    },
+use laggard_lab::{Snapshot, StepFocus};
+
+use crate::tui::ui::{
+    ListKind, Overlay, SidePanel, Ui, View, message_entries, session_entries, verdict_entries,
 };
 
 impl Ui {

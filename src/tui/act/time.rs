@@ -1,19 +1,16 @@
 //! The clock and the script; branches and marked moments to go back to.
 
-use crate::{
-    action::Condition,
-    base::RunPosition,
-    lab::{LaboratoryRequest, Snapshot, Speed},
-    sentences::Refusal,
-    tui::{
-        coach,
-        registry::Action,
-        ui::{
-            ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui,
-            branch_entries, stop_entries, with_heading,
-        },
-        views::branch_candidates,
+use laggard_lab::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
+use laggard_sim::{RunPosition, action::Condition};
+
+use crate::tui::{
+    coach,
+    registry::Action,
+    ui::{
+        ActionResult, Effect, ListChoice, ListEntry, ListKind, Overlay, TimelineMark, Ui,
+        branch_entries, stop_entries, with_heading,
     },
+    views::branch_candidates,
 };
 
 impl Ui {

@@ -2,11 +2,10 @@
 
 use std::mem;
 
+use laggard_lab::{LaboratoryRequest, Snapshot, sentences::Refusal};
+use laggard_sim::{KeyId, NodeId, action::Command};
+
 use crate::{
-    action::Command,
-    base::{KeyId, NodeId},
-    lab::{LaboratoryRequest, Snapshot},
-    sentences::Refusal,
     terminal::{guard::MouseCapture, theme::Theme},
     tui::{
         registry::Action,

@@ -1,17 +1,12 @@
 //! The band below a row of cards. It shows what decides at this moment, and the messages in flight.
 
+use laggard_lab::sentences::short_duration;
+use laggard_sim::{NodeId, NodeStatus, SimTime};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
     text::Line,
     widgets::Widget,
-};
-
-use crate::{
-    base::{NodeId, SimTime},
-    sentences::short_duration,
-    sim::NodeStatus,
-    terminal::theme::ColourRole,
 };
 
 use super::{
@@ -23,6 +18,7 @@ use super::{
     scene::{Placement, Scene},
     wires::Wires,
 };
+use crate::terminal::theme::ColourRole;
 
 /// A write to more replicas than this would need too many wires.
 const MAX_WIRED_REPLICAS: usize = 4;

@@ -1,5 +1,6 @@
 //! One replica as a block in the colour of its value, with its version in the footer.
 
+use laggard_lab::text::clip;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Margin, Rect},
@@ -9,15 +10,14 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::terminal::{
-    paint::{cells, clip, wrap_words},
-    theme::{ColourRole, Styles},
-};
-
 use super::{
     canvas::first_fitting,
     labels::Fields,
     letters::{BlockLetters, LetterSize},
+};
+use crate::terminal::{
+    paint::{cells, wrap_words},
+    theme::{ColourRole, Styles},
 };
 
 /// The most siblings that get a band each.

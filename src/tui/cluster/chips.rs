@@ -1,17 +1,13 @@
 //! The messages in flight that carry data, as chips in the colour of their value.
 
+use laggard_lab::{Snapshot, text::clip};
+use laggard_sim::{
+    DropReason, MessageId, MessageView, NodeId, SimTime, data::Value, protocol::MessageKind,
+};
 use ratatui::text::Span;
 
-use crate::{
-    base::{MessageId, NodeId, SimTime},
-    data::Value,
-    lab::Snapshot,
-    protocol::MessageKind,
-    sim::{DropReason, MessageView},
-    terminal::{paint::clip, theme::Styles},
-};
-
 use super::key_view::{KeyView, colour_of, find_version};
+use crate::terminal::theme::Styles;
 
 const MAX_VALUE_WIDTH: usize = 12;
 /// More chips than this would fill the lanes.

@@ -1,27 +1,24 @@
 //! The clients above the cards, each with its last operation and the answer.
 
+use laggard_lab::{Snapshot, sentences::short_duration, text::clip};
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{
+    ClientView, NodeId, OperationId, OperationOutcome,
+    action::{Command, KeyOperation, RoutingPolicy},
+    data::{CrdtUpdate, KeyState, Value, Version},
+};
 use ratatui::{
     layout::Position,
     text::{Line, Span},
 };
 
-use crate::{
-    action::{Command, KeyOperation, RoutingPolicy},
-    base::{NodeId, OperationId},
-    check::run_history::RunOperation,
-    data::{CrdtUpdate, KeyState, Value, Version},
-    lab::Snapshot,
-    sentences::short_duration,
-    sim::{ClientView, OperationOutcome},
-    terminal::{
-        paint::{cells, clip},
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::{
     canvas::Canvas,
     key_view::{KeyView, colour_of, short_version},
+};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// The number of recent operations on the shown keys among which the clients' last ones are sought.

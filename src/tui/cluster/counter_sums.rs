@@ -2,6 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use laggard_sim::{
+    NodeId,
+    data::{CrdtUpdate, Value, ValueKind, Version},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Margin, Rect},
@@ -9,16 +13,11 @@ use ratatui::{
     widgets::Widget,
 };
 
-use crate::{
-    base::NodeId,
-    data::{CrdtUpdate, Value, ValueKind, Version},
-    terminal::{paint::cells, theme::ColourRole},
-};
-
 use super::{
     canvas::first_fitting,
     scene::{Placement, Scene},
 };
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// The rows below each card: one for each replica that has counted.
 pub(super) const SUM_ROWS: u16 = 2;

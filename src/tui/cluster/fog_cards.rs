@@ -1,18 +1,14 @@
 //! Cards in the fog of war. Each shows what its replica told the observer last, or `?`.
 
+use laggard_lab::{LastKnownState, Observer, ReportKind, sentences::short_duration};
+use laggard_sim::{NodeId, SimTime};
 use ratatui::text::Line;
-
-use crate::{
-    base::{NodeId, SimTime},
-    lab::{LastKnownState, Observer, ReportKind},
-    sentences::short_duration,
-    terminal::theme::{ColourRole, Styles},
-};
 
 use super::{
     card::{Card, Face},
     key_view::KeyView,
 };
+use crate::terminal::theme::{ColourRole, Styles};
 
 /// Returns the card of each replica as far as `observer` knows it.
 pub(super) fn fog_cards(view: &KeyView, observer: Observer, styles: Styles<'_>) -> Vec<Card> {

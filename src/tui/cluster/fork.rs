@@ -12,6 +12,10 @@ mod conflict;
 
 use std::collections::BTreeSet;
 
+use conflict::Conflict;
+use laggard_lab::{Snapshot, text::clip};
+use laggard_run::check::WriteRecord;
+use laggard_sim::{NodeId, data::Version};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -20,19 +24,8 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    base::NodeId,
-    check::WriteRecord,
-    data::Version,
-    lab::Snapshot,
-    terminal::{
-        paint::clip,
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::labels::ValueLabels;
-use conflict::Conflict;
+use crate::terminal::theme::{ColourRole, Styles};
 
 /// The widest value on a chip.
 const MAX_VALUE_WIDTH: usize = 18;

@@ -1,18 +1,12 @@
 //! The arrangement in several rows: low cards by zone or side, or one stack on a narrow screen.
 
+use laggard_lab::text::clip;
+use laggard_sim::NodeId;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
     text::Line,
     widgets::Widget,
-};
-
-use crate::{
-    base::NodeId,
-    terminal::{
-        paint::{cells, clip},
-        theme::ColourRole,
-    },
 };
 
 use super::{
@@ -21,6 +15,7 @@ use super::{
     lanes::{arrival_forms, arrivals},
     scene::{Placement, Scene},
 };
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 const MIN_CARD_WIDTH: u16 = 15;
 const MAX_CARD_HEIGHT: u16 = 6;

@@ -1,23 +1,17 @@
 //! One key of a snapshot, and the cards that show it.
 
-use ratatui::text::Line;
-
-use crate::{
-    base::{KeyId, NodeId, SimDuration, WriteId},
+use laggard_lab::{ReplicaFreshness, Snapshot, sentences::short_duration, text::clip};
+use laggard_sim::{
+    KeyId, NodeId, NodeStatus, SimDuration, WriteId,
     data::{CrdtState, CrdtUpdate, KeyState, Value, Version},
-    lab::{ReplicaFreshness, Snapshot},
-    sentences::short_duration,
-    sim::NodeStatus,
-    terminal::{
-        paint::clip,
-        theme::{ColourRole, Styles},
-    },
 };
+use ratatui::text::Line;
 
 use super::{
     card::{Card, Face, SetChange, SetElement, Sibling},
     labels::ValueLabels,
 };
+use crate::terminal::theme::{ColourRole, Styles};
 
 /// The columns of a value in a note or a badge.
 const NOTE_VALUE_WIDTH: usize = 8;

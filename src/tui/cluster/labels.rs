@@ -1,14 +1,15 @@
 //! Short texts for the values of a key. Of long values they keep the part that differs.
 
+use laggard_lab::{
+    Snapshot, offers,
+    text::{clip, compact_value},
+};
+use laggard_sim::{
+    KeyId,
+    data::{CrdtUpdate, Value},
+};
 use serde_json::{Map, Value as Json};
 use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    base::KeyId,
-    data::{CrdtUpdate, Value},
-    lab::{Snapshot, offers},
-    terminal::{paint::clip, theme::compact_value},
-};
 
 /// The number of recent writes that are compared.
 const COMPARED_WRITES: usize = 8;

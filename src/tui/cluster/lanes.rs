@@ -1,5 +1,6 @@
 //! Arrival lanes: below each card, the messages for it rise in the order of their arrival.
 
+use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -7,17 +8,12 @@ use ratatui::{
     widgets::Widget,
 };
 
-use crate::{
-    base::NodeId,
-    sim::NodeStatus,
-    terminal::{paint::cells, theme::ColourRole},
-};
-
 use super::{
     canvas::{Canvas, first_fitting},
     chips::{Chip, has_lost_message},
     scene::{Placement, Scene},
 };
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// More rows would only make the eye travel further.
 const MAX_HEIGHT: u16 = 9;

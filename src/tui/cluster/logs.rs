@@ -9,6 +9,10 @@
 mod entries;
 mod notes;
 
+use entries::{EntryChips, EntryRow, ShownKeys, recent_branch};
+use laggard_lab::Snapshot;
+use laggard_sim::{KeyId, NodeId, protocol::LogView};
+use notes::{Note, Notes, Token};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -16,19 +20,11 @@ use ratatui::{
     widgets::Widget,
 };
 
-use crate::{
-    base::{KeyId, NodeId},
-    lab::Snapshot,
-    protocol::LogView,
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::canvas::first_fitting;
-use entries::{EntryChips, EntryRow, ShownKeys, recent_branch};
-use notes::{Note, Notes, Token};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
+};
 
 /// The logs of all replicas, each under its card.
 pub(crate) struct ReplicaLogs<'a> {

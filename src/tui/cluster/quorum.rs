@@ -1,26 +1,22 @@
 //! Quorums as brackets: above the replicas that confirmed the last write, and below those that
 //! answered the read after it. The read is fresh if the two share a replica.
 
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{NodeId, OperationOutcome};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
     text::Line,
 };
 
-use crate::{
-    base::NodeId,
-    check::run_history::RunOperation,
-    sim::OperationOutcome,
-    terminal::{
-        paint::cells,
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::{
     canvas::{Canvas, first_fitting, middle},
     clients::{operation_line, recent_operations, waiting_time},
     scene::{Placement, Scene},
+};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 const NO_OVERLAP: &str = "no overlap";

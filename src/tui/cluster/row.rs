@@ -10,6 +10,8 @@
 //!      ╰── v2 ► ──╯       ┃                  band
 //! ```
 
+use laggard_lab::text::clip;
+use laggard_sim::{NodeId, SimDuration};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Position, Rect},
@@ -17,14 +19,6 @@ use ratatui::{
     widgets::Widget,
 };
 use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    base::{NodeId, SimDuration},
-    terminal::{
-        paint::{cells, clip},
-        theme::ColourRole,
-    },
-};
 
 use super::{
     band::Band,
@@ -39,6 +33,7 @@ use super::{
     scene::{Placement, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
 };
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 const MIN_CARD_WIDTH: u16 = 11;
 /// A single card is no wider than one of two.

@@ -1,5 +1,7 @@
 //! Everything that the picture shows, before it is arranged.
 
+use laggard_lab::{Observer, Snapshot, text::clip};
+use laggard_sim::{KeyId, NodeId, NodeStatus};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -8,17 +10,6 @@ use ratatui::{
     widgets::Widget,
 };
 use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    base::{KeyId, NodeId},
-    lab::{Observer, Snapshot},
-    sim::NodeStatus,
-    terminal::{
-        paint::{cells, clip},
-        theme::{ColourRole, Styles},
-    },
-    tui::outage_label::OutageLabel,
-};
 
 use super::{
     canvas::first_fitting,
@@ -30,6 +21,13 @@ use super::{
     key_view::KeyView,
     letters::LetterSize,
     logs::ReplicaLogs,
+};
+use crate::{
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+    tui::outage_label::OutageLabel,
 };
 
 /// What the caller of the picture has chosen.

@@ -1,20 +1,15 @@
 //! A strip of all replicas in ring order, for a key that only a few of them own.
 
+use laggard_lab::text::clip;
+use laggard_sim::NodeId;
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
-
-use crate::{
-    base::NodeId,
-    terminal::{
-        paint::{cells, clip},
-        theme::ColourRole,
-    },
-};
 
 use super::{
     canvas::Canvas,
     quorum::Bracket,
     scene::{Placement, Scene},
 };
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// The strip, and the bracket below the owners.
 pub(super) const STRIP_HEIGHT: u16 = 2;

@@ -5,6 +5,11 @@ mod census;
 mod curve;
 mod grid;
 
+use census::{Census, Class};
+use curve::SpreadCurve;
+use grid::{Grid, Tile};
+use laggard_lab::{Snapshot, text::clip};
+use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -13,20 +18,8 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
-use crate::{
-    base::NodeId,
-    lab::Snapshot,
-    sim::NodeStatus,
-    terminal::{
-        paint::clip,
-        theme::{ColourRole, Styles},
-    },
-};
-
 use super::scene::{Placement, Scene};
-use census::{Census, Class};
-use curve::SpreadCurve;
-use grid::{Grid, Tile};
+use crate::terminal::theme::{ColourRole, Styles};
 
 /// An area of this size has the legend and the curve beside the tiles.
 const SIDE_PANEL: (u16, u16) = (60, 9);

@@ -1,5 +1,6 @@
 //! Wires below a row of cards, each with one chip that travels from sender to receiver.
 
+use laggard_sim::NodeId;
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -7,16 +8,12 @@ use ratatui::{
     widgets::Widget,
 };
 
-use crate::{
-    base::NodeId,
-    terminal::{paint::cells, theme::ColourRole},
-};
-
 use super::{
     canvas::{Canvas, first_fitting, middle},
     chips::{Chip, has_lost_message},
     scene::{Placement, Scene},
 };
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 const MAX_WIRES: usize = 3;
 

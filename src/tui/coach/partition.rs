@@ -3,17 +3,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::{
-    action::KeyOperation,
-    base::{ClientId, NodeId, WriteId},
-    data::Version,
-    lab::Snapshot,
-    protocol::replica_of,
+use laggard_lab::{
+    Snapshot,
     sentences::{Advice, Tip},
-    tui::ui::Ui,
+};
+use laggard_sim::{
+    ClientId, NodeId, WriteId, action::KeyOperation, data::Version, protocol::replica_of,
 };
 
 use super::replication::{advise, advise_at, clip_name, name};
+use crate::tui::ui::Ui;
 
 pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let view = &snapshot.view;

@@ -1,20 +1,23 @@
 //! Advice for a primary and its replicas, and for several regions that hold one table: which replica can take writes now,
 //! and what a region promises its readers.
 
-use crate::{
+use laggard_lab::{
+    EventCategory, Snapshot,
+    diagnosis::RepairPlan,
+    sentences::{Advice, AfterRecovery, Tip},
+    text::clip,
+};
+use laggard_sim::{
+    NodeId, NodeStatus,
     action::{
         Command, FailoverMode, NodeFault, NonPrimaryWrites, PrimaryPolicy, ReadConsistency,
         RegionPolicy, SingleWriteRegion,
     },
-    base::NodeId,
     data::KeyState,
-    lab::{EventCategory, Snapshot, diagnosis::RepairPlan},
     protocol::primary::MemberRole,
-    sentences::{Advice, AfterRecovery, Tip},
-    sim::NodeStatus,
-    terminal::paint::clip,
-    tui::ui::Ui,
 };
+
+use crate::tui::ui::Ui;
 
 /// What to do about a primary that is missing, isolated, or not the only one, in the replica set of the selected replica.
 pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {

@@ -1,17 +1,17 @@
 //! Advice for PostgreSQL and MariaDB: a database that is down, a missing primary, a commit that waits, a standby that follows
 //! the wrong server.
 
-use crate::{
-    lab::Snapshot,
-    protocol::sql::{
-        ProcessState, ServerPool, SqlRole,
-        policy::{EtcdReach, SqlPolicy},
-    },
+use laggard_lab::{
+    Snapshot,
     sentences::{Advice, Tip},
-    tui::{sql_status::SqlStatus, ui::Ui},
+};
+use laggard_sim::protocol::sql::{
+    ProcessState, ServerPool, SqlRole,
+    policy::{EtcdReach, SqlPolicy},
 };
 
 use super::replication::{advise, advise_at, is_untouched, name};
+use crate::tui::{sql_status::SqlStatus, ui::Ui};
 
 pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.sql()?;

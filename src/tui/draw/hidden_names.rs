@@ -1,9 +1,8 @@
 //! Hides the names of participants in a finished frame.
 
+use laggard_lab::class::participants::{ClassState, NAME_PREFIX, is_name_char};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
-
-use crate::classroom::participants::{ClassState, NAME_PREFIX, is_name_char};
 
 /// Replaces the names of participants, which all begin with `NAME_PREFIX`, by their numbers. A name that is cut off, that has no
 /// owner any more or that is shorter than its number becomes a dot.

@@ -1,9 +1,8 @@
 //! The animation of the part of a story that a choice has set off.
 
-use crate::{
-    base::SimTime,
-    lab::{Timeline, game::GamePage},
-};
+use laggard_lab::game::GamePage;
+use laggard_run::Timeline;
+use laggard_sim::SimTime;
 
 /// The number of frames between two events.
 const FRAMES_PER_EVENT: u64 = 10;

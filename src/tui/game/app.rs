@@ -2,21 +2,21 @@
 
 use std::{io, ops::ControlFlow, sync::Arc};
 
+use laggard_lab::class::participants::ClassState;
 use tokio::sync::watch;
 
 use super::{
     draw::draw,
     state::{DrawnAreas, GameScreen},
 };
-use crate::{
-    classroom::participants::ClassState,
-    terminal::{
-        backdrop::BackgroundQuery,
-        event_loop::{self, Application, UserInput},
-        guard::{self, TerminalGone, TerminalGuard},
-        screen::Screen,
-        theme::Theme,
-    },
+use crate::terminal::{
+    backdrop::BackgroundQuery,
+    event_loop,
+    event_loop::{Application, UserInput},
+    guard,
+    guard::{TerminalGone, TerminalGuard},
+    screen::Screen,
+    theme::Theme,
 };
 
 /// Runs until the player quits, and returns the exit status.

@@ -1,5 +1,10 @@
 //! One frame of the game. From the top: title, goal, picture, last events, question, choices, keys.
 
+use laggard_lab::{
+    Snapshot,
+    game::{GamePage, TextTone, time_text},
+    text::clip,
+};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -19,12 +24,8 @@ use super::{
     text::{MOVE_LABEL, TextWrapper},
 };
 use crate::{
-    lab::{
-        Snapshot,
-        game::{GamePage, TextTone, time_text},
-    },
     terminal::{
-        paint::{cells, clip},
+        paint::cells,
         theme::{ColourRole, Styles, replace_with_ascii},
     },
     tui::cluster::ClusterPicture,

@@ -1,5 +1,6 @@
 //! The page on which the phones of a class join the game.
 
+use laggard_lab::game::TextTone;
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -8,7 +9,7 @@ use ratatui::{
 };
 
 use super::{state::GameClass, text::TextWrapper};
-use crate::{lab::game::TextTone, terminal::theme::Styles, tui::qr_code::QrCodeWidget};
+use crate::{terminal::theme::Styles, tui::qr_code::QrCodeWidget};
 
 /// The columns for the text beside the QR code.
 const MIN_TEXT_WIDTH: u16 = 34;

@@ -2,16 +2,15 @@
 
 use std::ops::ControlFlow;
 
-use super::progress_file::ProgressFile;
-use crate::{
-    lab::{
-        Timeline,
-        game::{GameChoice, GamePage, GameSession, with_full_stop},
-    },
+use laggard_lab::{
+    game::{GameChoice, GamePage, GameSession, with_full_stop},
     sentences::values_text,
-    sim::ReplicaView,
-    terminal::paint::join,
+    text::join,
 };
+use laggard_run::Timeline;
+use laggard_sim::ReplicaView;
+
+use super::progress_file::ProgressFile;
 
 /// The key and the word for a choice that has no number.
 pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str) {

@@ -1,5 +1,7 @@
 //! The choices of a page: a row of buttons if they fit, or else a numbered list.
 
+use laggard_lab::{game::GameChoice, text::clip};
+use laggard_run::check::pluralize;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -8,13 +10,9 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use crate::{
-    check::pluralize,
-    lab::game::GameChoice,
-    terminal::{
-        paint::{cells, clip},
-        theme::{ColourRole, Styles},
-    },
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// The columns between two buttons.

@@ -8,10 +8,10 @@
 
 use std::{env, fs, io, path::PathBuf};
 
-use crate::{
-    lab::game::GameProgress,
-    system::{IS_WEB_PAGE, WriteMode, describe_io_error, state_folder, write_whole_file},
-};
+use laggard_lab::{files::state_folder, game::GameProgress};
+use laggard_preset::files::describe_io_error;
+
+use crate::system::{IS_WEB_PAGE, WriteMode, write_whole_file};
 
 #[derive(Debug, Default)]
 pub struct ProgressFile {

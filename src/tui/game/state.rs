@@ -3,17 +3,16 @@
 
 use std::{ops::ControlFlow, sync::Arc};
 
+use laggard_lab::{
+    ServerInfo, Snapshot, SnapshotSeries,
+    class::participants::Classroom,
+    game::{GameChoice, GamePage, GameSession},
+};
+use laggard_sim::{KeyId, scenario::PredictionChoice};
 use ratatui::layout::{Position, Rect};
 
 use super::{animation::StoryAnimation, progress_file::ProgressFile};
 use crate::{
-    base::KeyId,
-    classroom::participants::Classroom,
-    lab::{
-        ServerInfo, Snapshot, SnapshotSeries,
-        game::{GameChoice, GamePage, GameSession},
-    },
-    scenario::PredictionChoice,
     system::events::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind},
     terminal::theme::{Glyphs, Styles, Theme, UNICODE},
     tui::ui::{ColourAssignment, Motion},

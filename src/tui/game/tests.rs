@@ -1,6 +1,10 @@
 //! Every page of every level fits a small terminal, a win is held at its moment, and no key or
 //! size breaks the screen.
 
+use laggard_lab::{
+    game::{GameChoice, GameProgress, GameSession, TextTone},
+    sentences::values_text,
+};
 use proptest::prelude::*;
 use ratatui::{
     buffer::{Buffer, Cell},
@@ -9,10 +13,7 @@ use ratatui::{
 
 use super::{GameScreen, ProgressFile, draw::draw, page_text};
 use crate::{
-    lab::game::{
-        GameChoice, GameProgress, GameSession, TextTone, builtin_level, builtin_level_names,
-    },
-    sentences::values_text,
+    presets::{builtin_level, builtin_level_names},
     system::events::{KeyCode, KeyEvent, KeyModifiers},
     terminal::theme::{ASCII, Theme, UNICODE},
     tui::ui::Motion,

@@ -1,16 +1,14 @@
 //! The paragraphs, the log and the player's moves as styled lines.
 
+use laggard_lab::{
+    EventCategory,
+    game::{LogKind, LogLine, TextTone, time_text},
+};
 use ratatui::text::{Line, Span};
 
-use crate::{
-    lab::{
-        EventCategory,
-        game::{LogKind, LogLine, TextTone, time_text},
-    },
-    terminal::{
-        paint::{cells, wrap_words},
-        theme::{ColourRole, Styles},
-    },
+use crate::terminal::{
+    paint::{cells, wrap_words},
+    theme::{ColourRole, Styles},
 };
 
 /// Longer lines are hard to read.

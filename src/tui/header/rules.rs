@@ -1,26 +1,28 @@
 //! The rules of a cluster in one row: its copies, what a write waits for, and who answers a read.
 
-use unicode_width::UnicodeWidthStr;
-
-use crate::{
+use laggard_lab::{
+    Snapshot,
+    sentences::short_duration,
+    text::{clip, join},
+};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    ZoneId,
     action::{
         ClusterSettings, Command, ConsistencyLevel, CountedReplicas, OperationKind,
         WritePropagation,
     },
-    base::ZoneId,
-    check::pluralize,
     data::ValueKind,
-    lab::Snapshot,
     protocol::{
         leaderless::policy::ReadTargets,
         primary::policy::{PrimaryPolicy, ReadPreference},
         sql::policy::SqlPolicy,
     },
-    scenario::systems::DatabaseSystem,
-    sentences::short_duration,
-    terminal::paint::{clip, join},
-    tui::ui::Selection,
+    scenario::DatabaseSystem,
 };
+use unicode_width::UnicodeWidthStr;
+
+use crate::tui::ui::Selection;
 
 const SEPARATOR: &str = " · ";
 

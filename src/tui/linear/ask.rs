@@ -11,14 +11,14 @@
 
 use std::{cell::Cell, mem, sync::Arc};
 
+use laggard_lab::{
+    Laboratory, LaboratoryRequest, RequestResult, Snapshot, TimePrecision, sentences::LUCK_OFFER,
+};
+use laggard_run::{CommandSource, check::Verdict, script::LessonPrompt};
+
+use super::state::{LineOutput, Repl};
 use crate::{
-    check::Verdict,
-    lab::{
-        CommandSource, Laboratory, LaboratoryRequest, LessonPrompt, RequestResult, Snapshot,
-        TimePrecision,
-    },
-    latencies::find_preset,
-    sentences::LUCK_OFFER,
+    presets::find_preset,
     tui::{
         registry::Action,
         save,
@@ -29,8 +29,6 @@ use crate::{
         },
     },
 };
-
-use super::state::{LineOutput, Repl};
 
 /// Steps that one request may take.
 const MAX_STEPS: usize = 2_000_000;

@@ -2,21 +2,21 @@
 
 use std::{collections::BTreeSet, fmt::Write as _, sync::Arc};
 
-use crate::{
-    base::{NodeId, Seed},
-    check::pluralize,
-    data::{KeyState, Version},
-    lab::{
-        ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
-        ReplicaFreshness, Snapshot, StaleReadAction,
-    },
-    scenario::Scenario,
+use laggard_lab::{
+    ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest, Notification,
+    ReplicaFreshness, Snapshot, StaleReadAction,
     sentences::{GOAL_MISSED, challenge_text, goal_reached_text, list_text},
-    sim::DisplayNames,
-    terminal::{
-        paint::join,
-        theme::{ASCII, ColourDepth, Theme, ThemeKind},
-    },
+    text::join,
+};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    DisplayNames, NodeId, Seed,
+    data::{KeyState, Version},
+    scenario::Scenario,
+};
+
+use crate::{
+    terminal::theme::{ASCII, ColourDepth, Theme, ThemeKind},
     tui::{outage_label::OutageLabel, settings::SettingId, sql_status::SqlStatus, ui::Ui},
 };
 

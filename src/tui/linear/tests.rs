@@ -2,14 +2,12 @@
 
 use std::{ops::ControlFlow, sync::Arc};
 
-use crate::{
-    base::Seed,
-    scenario::Scenario,
-    tui::{
-        linear::Repl,
-        registry::{KeyChord, KeymapLayer, TABLE},
-        tests::{pictures::lesson, stage::favourite_colour},
-    },
+use laggard_sim::{Seed, scenario::Scenario};
+
+use crate::tui::{
+    linear::Repl,
+    registry::{KeyChord, KeymapLayer, TABLE},
+    tests::{pictures::lesson, stage::favourite_colour},
 };
 
 /// What is typed, each line after a `> `, and what is answered.

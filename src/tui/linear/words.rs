@@ -1,19 +1,17 @@
 //! What a typed line means.
 
+use laggard_lab::Snapshot;
+use laggard_preset::problem::{nearest, quoted};
+use laggard_sim::{NodeId, SimDuration};
 use strum::VariantArray;
 
-use crate::{
-    base::{NodeId, SimDuration},
-    lab::Snapshot,
-    scenario::problem::{nearest, quoted},
-    tui::{
-        registry::{self, Action, ActionGroup, KeymapLayer, TABLE},
-        settings::parse_duration,
-        ui::find_replica,
-    },
-};
-
 use super::state::{LineOutput, describe_replicas};
+use crate::tui::{
+    registry,
+    registry::{Action, ActionGroup, KeymapLayer, TABLE},
+    settings::parse_duration,
+    ui::find_replica,
+};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ReplCommand<'a> {

@@ -1,28 +1,32 @@
 //! The operations of the run as rows of a table: the newest that the core keeps, each with what the core says of it, and one
 //! of them in sentences.
 
-use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    action::NodeStatus,
-    check::{
-        WriteOutcome, history,
-        run_history::{Fault, FaultKind, RunOperation, Standing, Wrongs},
-    },
-    data::{Value, Version},
-    lab::{Snapshot, TimePrecision},
+use laggard_lab::{
+    Snapshot, TimePrecision,
     sentences::{
         anomaly_text, answer_text, guarantee_abbreviation, outcome_text, request_text,
         standing_text, write_outcome_text,
     },
-    sim::OperationOutcome,
-    terminal::{
-        paint::cells,
-        theme::ColourRole::{self, Dim, Text, Trouble},
-    },
 };
+use laggard_run::check::{
+    WriteOutcome,
+    run_history::{Fault, FaultKind, RunOperation, Standing, Wrongs},
+};
+use laggard_sim::{
+    OperationOutcome,
+    action::NodeStatus,
+    data::{Value, Version},
+};
+use unicode_width::UnicodeWidthStr;
 
 use super::row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow, truncated};
+use crate::terminal::{
+    paint::cells,
+    theme::{
+        ColourRole,
+        ColourRole::{Dim, Text, Trouble},
+    },
+};
 
 /// Borrowed for one picture or one key.
 pub(crate) struct RunRows<'a> {
@@ -194,10 +198,10 @@ impl RowSource for RunRows<'_> {
             what.extend(plain(truncated(&argument), Text));
         }
         let outcome = match operation.outcome() {
-            history::HistoryOutcome::Ok => "ok",
-            history::HistoryOutcome::Fail => "failed refused",
-            history::HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
-            history::HistoryOutcome::Unknown => "unknown",
+            laggard_history::HistoryOutcome::Ok => "ok",
+            laggard_history::HistoryOutcome::Fail => "failed refused",
+            laggard_history::HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
+            laggard_history::HistoryOutcome::Unknown => "unknown",
         };
         let names = &self.snapshot.view.names;
         let (client, key) = (names.client(operation.client), names.key(operation.key));

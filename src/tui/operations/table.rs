@@ -9,6 +9,8 @@
 //!          ├───────────►  no end
 //! ```
 
+use laggard_lab::Snapshot;
+use laggard_sim::SimTime;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -27,8 +29,6 @@ use super::{
     row::{CellStyle, Interval, RowSource, TableCell, TableColumn, TableRow},
 };
 use crate::{
-    base::SimTime,
-    lab::Snapshot,
     terminal::{
         paint::{cells, wrap},
         theme::{ColourRole, Styles},

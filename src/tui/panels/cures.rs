@@ -1,5 +1,11 @@
 //! The page of all changes: a row of figures for each, and below them the settings of the chosen one.
 
+use laggard_lab::{
+    CompareWith, Snapshot,
+    statistics::{CureRanking, FigureTable, RankedCure, own_settings},
+    text::clip,
+};
+use laggard_preset::units::group_digits;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -13,11 +19,8 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
-    lab::{CompareWith, Snapshot},
-    scenario::units::group_digits,
-    statistics::{CureRanking, FigureTable, RankedCure, own_settings},
     terminal::{
-        paint::{cells, clip},
+        paint::cells,
         shell::set_options,
         theme::{ColourRole, Styles},
     },

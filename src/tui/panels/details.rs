@@ -1,5 +1,6 @@
 //! The panel of Enter: everything about the selected replica that its card leaves out.
 
+use laggard_lab::{Snapshot, text::clip};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -12,9 +13,8 @@ use ratatui::{
 };
 
 use crate::{
-    lab::Snapshot,
     terminal::{
-        paint::{cells, clip},
+        paint::cells,
         theme::{ColourRole, Styles},
     },
     tui::{

@@ -1,6 +1,15 @@
 //! The panel of `e`: the plain cause in at most three dated steps, then the changes that prevented
 //! it in an experiment, each with its price.
 
+use laggard_lab::{
+    Snapshot,
+    diagnosis::{ChangeResult, TestedChange},
+    sentences::{
+        Cause, CauseStep, StepKind, StepPart, change_list, change_title, price_text, short_duration,
+    },
+    text::clip,
+};
+use laggard_sim::SimTime;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -14,16 +23,8 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    base::SimTime,
-    lab::{
-        Snapshot,
-        diagnosis::{ChangeResult, TestedChange},
-    },
-    sentences::{
-        Cause, CauseStep, StepKind, StepPart, change_list, change_title, price_text, short_duration,
-    },
     terminal::{
-        paint::{cells, clip},
+        paint::cells,
         theme::{ColourRole, Styles},
     },
     tui::{flow::flow, ui::Ui},

@@ -1,6 +1,8 @@
 //! The first page of help: what eventual consistency is, the most used keys, and how to read the
 //! picture. The full list of actions and words lies behind it.
 
+use laggard_lab::text::join;
+use laggard_preset::terms::TERMS;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -11,16 +13,14 @@ use ratatui::{
     widgets::{Clear, Paragraph, Row, Table, Widget},
 };
 
+use super::parts::{titled_rule, wrapped};
 use crate::{
-    scenario::terms::TERMS,
     terminal::{
-        paint::{cells, join},
+        paint::cells,
         theme::{ColourRole, Styles, ValueColours},
     },
     tui::registry::{Action, main_key},
 };
-
-use super::parts::{titled_rule, wrapped};
 
 /// The entry of the glossary that the page defines.
 const TERM: &str = "eventual consistency";

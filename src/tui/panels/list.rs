@@ -1,5 +1,6 @@
 //! A list to choose from: a title, the typed filter, and the entries that match it.
 
+use laggard_lab::{Snapshot, text::clip};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -11,16 +12,14 @@ use ratatui::{
 };
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+use super::parts::{MARK, titled_rule, wrapped};
 use crate::{
-    lab::Snapshot,
     terminal::{
-        paint::{cells, clip},
+        paint::cells,
         theme::{ColourRole, Styles},
     },
     tui::ui::{FilterList, LastFrame, ListEntry, ListKind, Ui},
 };
-
-use super::parts::{MARK, titled_rule, wrapped};
 
 /// Labels are cut to the minimum, or to more columns if two of them would look the same.
 const MIN_LABEL_WIDTH: usize = 19;

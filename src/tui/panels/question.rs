@@ -1,5 +1,6 @@
 //! The question to the class, below the cards: first with the votes, then also with the answer.
 
+use laggard_lab::class::participants::ClassQuestion;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -12,16 +13,14 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use super::parts::{MARK, titled_rule, wrapped};
 use crate::{
-    classroom::participants::ClassQuestion,
     terminal::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
     tui::ui::{LastFrame, Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
 };
-
-use super::parts::{MARK, titled_rule, wrapped};
 
 /// The columns of the mark and the letter of a choice.
 const LETTER_WIDTH: u16 = 5;

@@ -8,6 +8,8 @@
 
 mod meaning;
 
+use laggard_lab::Snapshot;
+use laggard_sim::{NodeId, SimDuration, action::ConsistencyLevel};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -19,10 +21,8 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
+use super::parts::{MARK, capitalised, titled_rule, wrapped};
 use crate::{
-    action::ConsistencyLevel,
-    base::{NodeId, SimDuration},
-    lab::Snapshot,
     terminal::{
         paint::cells,
         theme::{ColourRole, Styles},
@@ -35,8 +35,6 @@ use crate::{
         ui::{SettingRow, SettingsState, Ui},
     },
 };
-
-use super::parts::{MARK, capitalised, titled_rule, wrapped};
 
 /// The number of settings that are shown at once.
 const VISIBLE_ROWS: u16 = 6;

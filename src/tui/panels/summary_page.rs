@@ -1,6 +1,9 @@
 //! The last page of a lesson, with its rule and a summary of the run, and the last page of a
 //! course, with all its rules. A reader understands both pages without the lessons.
 
+use laggard_lab::{Snapshot, text::join};
+use laggard_preset::file::Lesson;
+use laggard_run::check::pluralize;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -11,18 +14,14 @@ use ratatui::{
     widgets::{Paragraph, Widget},
 };
 
+use super::parts::{spaced, titled_rule, wrapped};
 use crate::{
-    check::pluralize,
-    lab::Snapshot,
-    scenario::file::Lesson,
     terminal::{
-        paint::{cells, join, wrap},
+        paint::{cells, wrap},
         theme::{ColourRole, Styles},
     },
     tui::ui::{QuestionResult, SummaryPage, Ui},
 };
-
-use super::parts::{spaced, titled_rule, wrapped};
 
 /// Names of lessons up to this width stand in one column on every screen.
 const MIN_NAME_WIDTH: usize = 12;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use laggard_sim::action::NodeFault;
 use strum::VariantArray;
 
 use super::*;
-use crate::action::NodeFault;
 
 fn press(code: KeyCode, modifiers: KeyModifiers) -> KeyEvent {
     KeyEvent::new(code, modifiers)

@@ -3,7 +3,9 @@
 
 use std::{cmp::Reverse, ops::Range};
 
-use crate::{base::SimTime, tui::scale::round_up};
+use laggard_sim::SimTime;
+
+use crate::tui::scale::round_up;
 
 const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1_000 * MILLISECOND;

@@ -3,6 +3,14 @@
 
 use std::{ops::Range, sync::Arc};
 
+use laggard_lab::{
+    chart::Holding,
+    text::{clip, compact_value},
+};
+use laggard_sim::{
+    action::NodeStatus,
+    data::{KeyState, Value, Version},
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -13,14 +21,9 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use super::{rows::Lane, scene::Scene};
-use crate::{
-    action::NodeStatus,
-    data::{KeyState, Value, Version},
-    lab::chart::Holding,
-    terminal::{
-        paint::{cells, clip},
-        theme::{ColourRole, Styles, compact_value},
-    },
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourRole, Styles},
 };
 
 /// Siblings beyond this number are only counted.

@@ -1,6 +1,7 @@
 //! Draws the luck curve under the time axis: how often an anomaly returns when the run continues
 //! from each moment with other seeds.
 
+use laggard_lab::diagnosis::LuckCurve;
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -12,12 +13,9 @@ use ratatui::{
 };
 
 use super::scene::Scene;
-use crate::{
-    lab::diagnosis::LuckCurve,
-    terminal::{
-        paint::{cells, wrap},
-        theme::{ColourRole, Styles},
-    },
+use crate::terminal::{
+    paint::{cells, wrap},
+    theme::{ColourRole, Styles},
 };
 
 const CURVE_HEIGHT: u16 = 2;

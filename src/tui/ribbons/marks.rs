@@ -2,23 +2,23 @@
 
 use std::cmp::Reverse;
 
+use laggard_lab::{
+    chart::{MarkKind, OperationMark},
+    text::clip,
+};
+use laggard_run::check::AnomalyKind;
+use laggard_sim::{
+    NodeId, RunPosition,
+    action::{NodeStatus, OperationKind},
+    data::{CrdtUpdate, Value},
+};
 use ratatui::text::{Line, Span};
 
 use super::{
     grid::{Content, Grid},
     scene::Scene,
 };
-use crate::{
-    action::{NodeStatus, OperationKind},
-    base::{NodeId, RunPosition},
-    check::AnomalyKind,
-    data::{CrdtUpdate, Value},
-    lab::chart::{MarkKind, OperationMark},
-    terminal::{
-        paint::{cells, clip},
-        theme::ColourRole,
-    },
-};
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 struct Mark {
     at: RunPosition,

@@ -2,7 +2,9 @@
 
 use std::ops::Range;
 
-use crate::{base::NodeId, terminal::paint::cells};
+use laggard_sim::NodeId;
+
+use crate::terminal::paint::cells;
 
 /// Three rows between two ribbons hold a wire, a partition and a mark.
 const FULL_GAP: u16 = 3;

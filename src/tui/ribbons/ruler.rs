@@ -2,15 +2,13 @@
 
 use std::ops::Range;
 
+use laggard_lab::sentences::short_duration;
+use laggard_sim::SimTime;
 use ratatui::buffer::Buffer;
 use unicode_width::UnicodeWidthStr;
 
 use super::{scene::Scene, wires};
-use crate::{
-    base::SimTime,
-    sentences::short_duration,
-    terminal::{paint::cells, theme::ColourRole},
-};
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 pub(super) const HEIGHT: u16 = 2;
 

@@ -1,16 +1,14 @@
 //! What all parts of the ribbons are drawn from.
 
+use laggard_lab::{
+    Snapshot,
+    chart::{CausalPast, KeyChart},
+};
+use laggard_sim::{NodeId, RunPosition, SimTime};
 use ratatui::layout::{Position, Rect};
 
 use super::{axis::TimeAxis, rows::Rows};
-use crate::{
-    base::{NodeId, RunPosition, SimTime},
-    lab::{
-        Snapshot,
-        chart::{CausalPast, KeyChart},
-    },
-    terminal::theme::Styles,
-};
+use crate::terminal::theme::Styles;
 
 /// Where the ribbons stand on the screen.
 #[derive(Debug, Clone, PartialEq, Eq)]

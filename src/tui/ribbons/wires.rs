@@ -2,19 +2,15 @@
 
 use std::ops::RangeInclusive;
 
+use laggard_lab::chart::{Cut, Wire};
+use laggard_sim::{DropReason, NodeId, net::PartitionShape};
 use ratatui::{layout::Position, style::Style, text::Line};
 
 use super::{
     grid::{Content, DOWN, Grid, LEFT, RIGHT, UP},
     scene::Scene,
 };
-use crate::{
-    base::NodeId,
-    lab::chart::{Cut, Wire},
-    net::PartitionShape,
-    sim::DropReason,
-    terminal::{paint::cells, theme::ColourRole},
-};
+use crate::terminal::{paint::cells, theme::ColourRole};
 
 /// Returns the partitions that have begun.
 pub(super) fn cuts(scene: Scene<'_>) -> impl Iterator<Item = &Cut> {

@@ -1,11 +1,13 @@
 //! How a setting stands, how it is turned, and how its value is typed instead.
 
-use crate::{
-    action::{Command, EnumOption, Protocol, SettingChange},
-    base::SimDuration,
-    lab::Snapshot,
-    scenario::units,
+use laggard_lab::{
+    Snapshot,
     sentences::{HAS_LEADER, NO_LEADER, Setting, setting_meaning},
+};
+use laggard_preset::units;
+use laggard_sim::{
+    SimDuration,
+    action::{Command, EnumOption, Protocol, SettingChange},
 };
 
 /// A setting as it stands; or why this cluster has no such setting.

@@ -2,13 +2,15 @@
 
 use std::fmt;
 
-use crate::{
-    action::{Command, SettingChange},
-    base::{Probability, SimDuration},
-    lab::Snapshot,
-    net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
-    scenario::units,
+use laggard_lab::{
+    Snapshot,
     sentences::{Setting, short_duration},
+};
+use laggard_preset::units;
+use laggard_sim::{
+    Probability, SimDuration,
+    action::{Command, SettingChange},
+    net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
 };
 
 use super::{SettingParser, SettingResult, SettingState, dial::parse_duration};

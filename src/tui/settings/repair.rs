@@ -2,15 +2,17 @@
 
 use std::cmp::Reverse;
 
-use crate::{
+use laggard_lab::{
+    Snapshot,
+    sentences::{
+        ANTI_ENTROPY_OFF, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting,
+    },
+};
+use laggard_sim::{
+    SimDuration,
     action::{
         AntiEntropy, AntiEntropyMode, Command, DigestKind, EnumOption, HintHolder, HintRules,
         PrimaryPolicy, SettingChange, WritePropagation,
-    },
-    base::SimDuration,
-    lab::Snapshot,
-    sentences::{
-        ANTI_ENTROPY_OFF, HINTS_OFF, NO_LEADER, NO_PRIMARY, NOT_IN_SYSTEM, SET_BY_REGION, Setting,
     },
 };
 

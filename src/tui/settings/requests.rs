@@ -1,20 +1,22 @@
 //! What a request waits for: the levels, the copies of a key, and the timeout.
 
-use crate::{
+use laggard_lab::{
+    Snapshot,
+    sentences::{Setting, level_error_text, level_names, overlap_text},
+};
+use laggard_sim::{
+    NodeId, SimDuration, ZoneId,
     action::{
         ClusterSettings, Command, ConsistencyLevel, OperationKind, ReadConsistency,
         ReplicationFactor, RequiredResponses, SettingChange,
     },
-    base::{NodeId, SimDuration, ZoneId},
-    lab::Snapshot,
-    sentences::{Setting, level_error_text, level_names, overlap_text},
-    tui::scale::format_per_mille,
 };
 
 use super::{
     SettingParser, SettingResult, SettingState,
     dial::{leaderless, parse_duration},
 };
+use crate::tui::scale::format_per_mille;
 
 const LEVEL_USAGE: &str =
     "one, two, three, quorum, all, a number of replicas; local_quorum, each_quorum";

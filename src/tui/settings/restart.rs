@@ -6,16 +6,15 @@
 
 use std::{mem::discriminant, sync::Arc};
 
-use serde_yaml::Value;
-
-use crate::{
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    Simulation,
     action::{Command, ReplicationFactor, SettingChange},
     data::{ConflictResolution, ValueKind},
-    lab::Snapshot,
     net::LinkSelector,
     scenario::Scenario,
-    sim::Simulation,
 };
+use serde_yaml::Value;
 
 /// The largest cluster that the settings make.
 pub(crate) const MAX_REPLICAS: usize = 1_000;
@@ -119,7 +118,7 @@ impl Restart {
         }
         let text = serde_yaml::to_string(&preset).map_err(|error| refuse(&error.to_string()))?;
         let mut scenario =
-            Scenario::from_text("the preset", text.as_bytes()).map_err(|errors| {
+            laggard_preset::parse("the preset", text.as_bytes()).map_err(|errors| {
                 let errors = errors.to_string();
                 let first = errors.lines().next().unwrap_or_default();
                 refuse(first.trim_start_matches("error: "))

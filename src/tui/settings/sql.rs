@@ -1,13 +1,15 @@
 //! The settings of PostgreSQL and MariaDB that can change during a run.
 
-use crate::{
+use laggard_lab::{
+    Snapshot, distinct,
+    sentences::{NOT_IN_SYSTEM, Setting},
+};
+use laggard_preset::problem::quoted;
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{Command, EnumOption, ReadPreference, SettingChange, SqlPolicy, StandbyNames},
-    base::{NodeId, SimDuration},
-    lab::{Snapshot, distinct},
     net::LatencyDistribution,
     protocol::sql::policy::StandbySelection,
-    scenario::problem::quoted,
-    sentences::{NOT_IN_SYSTEM, Setting},
 };
 
 use super::{

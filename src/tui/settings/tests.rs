@@ -1,17 +1,19 @@
 //! The table of settings is honest: nothing that can be set is left out, and a setting turns only itself.
 
-use crate::{
+use laggard_sim::{
     action::{Command, HintRules, ProtocolOption, ReplicationFactor, SettingChange},
     net::LinkChange,
-    tui::tests::{
+};
+
+use super::{SettingId, TurnDirection};
+use crate::tui::{
+    tests::{
         pictures::monitored,
         regions::stage as of_preset,
         stage::{Stage, favourite_colour},
     },
-    tui::ui::SettingRow,
+    ui::SettingRow,
 };
-
-use super::{SettingId, TurnDirection};
 
 /// The settings that a command turns; a new setting or change of a link cannot be forgotten here.
 fn turned_by(command: &Command) -> &'static [SettingId] {
@@ -183,7 +185,7 @@ fn what_is_typed_is_what_the_setting_shows() {
     stage.keys("⏎3s⏎");
     assert_eq!(
         stage.snapshot().view.links.delay,
-        Some(crate::base::SimDuration::secs(3)),
+        Some(laggard_sim::SimDuration::secs(3)),
         "the factor is allowed for"
     );
 }
@@ -229,9 +231,9 @@ fn n_of_each_zone_is_turned_together_and_typed_apart() {
         };
         let command = reading.command_for(turn).cloned();
         let typed = |command| {
-            crate::lab::LaboratoryRequest::Execute(
+            laggard_lab::LaboratoryRequest::Execute(
                 vec![command],
-                crate::lab::CommandSource::Program,
+                laggard_run::CommandSource::Program,
             )
         };
         command

@@ -2,24 +2,24 @@
 
 use std::collections::BTreeSet;
 
-use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    action::NodeStatus,
-    base::{NodeId, SimDuration},
-    check::{AnomalyKind, run_history::RunOperation},
-    lab::Snapshot,
-    scenario::{Scenario, builtin_presets},
+use laggard_lab::{
+    Snapshot,
     sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, WriteWords},
-    tui::{
-        caption::Caption,
-        key_line::{KeyLine, MAX_KEYS},
-    },
 };
+use laggard_run::check::{AnomalyKind, run_history::RunOperation};
+use laggard_sim::{NodeId, SimDuration, action::NodeStatus, scenario::Scenario};
+use unicode_width::UnicodeWidthStr;
 
 use super::{
     every,
     stage::{Stage, favourite_colour},
+};
+use crate::{
+    presets::builtin_presets,
+    tui::{
+        caption::Caption,
+        key_line::{KeyLine, MAX_KEYS},
+    },
 };
 
 /// The columns of a caption on a screen of 80.
@@ -35,7 +35,7 @@ fn caption(stage: &Stage) -> String {
 }
 
 fn favorite_color() -> Stage {
-    Stage::new(Scenario::find("favorite-color").expect("built in"))
+    Stage::new(crate::presets::find("favorite-color").expect("built in"))
 }
 
 #[test]
@@ -109,7 +109,7 @@ network: {latency: 200ms}
 data: {x: 0}
 workload: {rate: 50/s, reads: 50%}
 ";
-    let mut stage = Stage::new(Scenario::from_text("busy", preset.as_bytes()).expect("valid"));
+    let mut stage = Stage::new(laggard_preset::parse("busy", preset.as_bytes()).expect("valid"));
     let mut captions = BTreeSet::new();
     for _ in 0..100 {
         stage.wait(50);
@@ -122,7 +122,7 @@ workload: {rate: 50/s, reads: 50%}
 
 #[test]
 fn a_standby_that_has_received_a_write_is_told_from_one_that_has_applied_it() {
-    let mut stage = Stage::new(Scenario::find("postgres-saved-profile").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("postgres-saved-profile").expect("built in"));
     stage.keys("1w");
     stage.wait(30);
     stage.frame();
@@ -227,7 +227,7 @@ impl Judge<'_> {
         self.write(words)
             .answer
             .as_ref()
-            .is_some_and(crate::sim::OperationOutcome::is_ok)
+            .is_some_and(laggard_sim::OperationOutcome::is_ok)
     }
 
     fn holds(&self, node: NodeId, words: &WriteWords) -> bool {
@@ -437,7 +437,7 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
     let rounds = if every(2) == 1 { 10 } else { 1 };
     for (index, (name, _)) in (0_u64..).zip(builtin_presets()) {
         for round in 0..rounds {
-            let mut stage = Stage::new(Scenario::find(name).expect("built in"));
+            let mut stage = Stage::new(crate::presets::find(name).expect("built in"));
             let mut random = index * 1_000 + round;
             let mut pressed = String::new();
             for _ in 0..60 {
@@ -477,14 +477,14 @@ fn every_caption_is_true_and_fits_two_rows_under_random_keys() {
 #[test]
 fn every_caption_is_true_and_fits_two_rows_along_the_script_of_each_preset() {
     for (name, _) in builtin_presets() {
-        let mut stage = Stage::new(Scenario::find(name).expect("built in"));
+        let mut stage = Stage::new(crate::presets::find(name).expect("built in"));
         for press in 0..200 {
             let script = stage.snapshot().script.clone();
             if script.next == script.steps {
                 break;
             }
             stage.obey(vec![crate::tui::ui::Effect::Request(
-                crate::lab::LaboratoryRequest::NextStep,
+                laggard_lab::LaboratoryRequest::NextStep,
             )]);
             stage.wait(500);
             check(

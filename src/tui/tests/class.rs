@@ -2,17 +2,24 @@
 
 use std::{env, fs, path::Path, sync::Arc};
 
+use laggard_lab::{
+    AccessCodes, ClockMode, LaboratoryRequest, ServerInfo,
+    class::participants::{AnswerState, ClassQuestion, ParticipantStatus},
+};
+use laggard_run::CommandSource;
+use laggard_sim::{
+    ClientId, KeyId, NodeId,
+    action::{ClientOperation, ClientSpec, Command, KeyOperation},
+    scenario::Scenario,
+};
 use ratatui::{
     buffer::{Buffer, Cell},
     style::{Color, Modifier},
 };
 
+use super::{State, every, pictures::TIERS, stage::Stage, stages};
 use crate::{
-    action::{ClientOperation, ClientSpec, Command, KeyOperation},
-    base::{ClientId, KeyId, NodeId},
-    classroom::participants::{AnswerState, ClassQuestion, ParticipantStatus},
-    lab::{AccessCodes, ClockMode, CommandSource, LaboratoryRequest, ServerInfo},
-    scenario::{Scenario, builtin_presets, builtin_text},
+    presets::{builtin_presets, builtin_text},
     terminal::{
         svg::svg,
         theme::{ASCII, ColourDepth, ThemeKind, UNICODE},
@@ -20,11 +27,9 @@ use crate::{
     tui::ui::{Effect, Overlay},
 };
 
-use super::{State, every, pictures::TIERS, stage::Stage, stages};
-
 /// The favourite colour, at its question to the class; two have joined.
 fn asked() -> Stage {
-    let mut stage = Stage::new(Scenario::find("favorite-color").expect("a preset"));
+    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("a preset"));
     for name in ["ada", "ben"] {
         stage.ui.class.join(None, name, name).expect("a place");
     }
@@ -104,7 +109,7 @@ fn phones_hear_what_came_out_of_every_question_or_that_no_story_says_it() {
     for (name, _) in builtin_presets()
         .filter(|(name, _)| builtin_text(name).is_some_and(|text| text.contains("predict")))
     {
-        let mut stage = Stage::new(Scenario::find(name).expect("a preset"));
+        let mut stage = Stage::new(crate::presets::find(name).expect("a preset"));
         let mut is_over = false;
         while !is_over {
             let before = question(&stage);

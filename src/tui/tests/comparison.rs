@@ -1,15 +1,13 @@
 //! Two runs side by side, as people press for them.
 
-use crate::{
-    base::{SimDuration, SimTime},
-    lab::ComparisonKind,
-    tui::{
-        registry::{Action, KeymapLayer},
-        ui::{ListKind, Overlay, View},
-    },
-};
+use laggard_lab::ComparisonKind;
+use laggard_sim::{SimDuration, SimTime};
 
 use super::stage::Stage;
+use crate::tui::{
+    registry::{Action, KeymapLayer},
+    ui::{ListKind, Overlay, View},
+};
 
 /// Three replicas, read level ALL beside ONE.
 fn comparison(keys: &str) -> Stage {

@@ -1,16 +1,19 @@
 //! The course, walked by key presses alone.
 
-use crate::{
+use goals::REACHED;
+use laggard_lab::{GoalProgress, StatusMessage, sentences::Refusal};
+use laggard_run::script::LessonPrompt;
+use laggard_sim::{
+    ClientId, NodeId,
     action::Condition,
-    base::{ClientId, NodeId},
-    lab::{GoalProgress, LessonPrompt, StatusMessage},
-    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, lesson_names},
-    sentences::Refusal,
-    tui::{registry::KeymapLayer, ui::SummaryPage},
+    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
 
 use super::stage::Stage;
-use goals::REACHED;
+use crate::{
+    presets::lesson_names,
+    tui::{registry::KeymapLayer, ui::SummaryPage},
+};
 
 #[path = "../../../tests/keys/goals.rs"]
 mod goals;
@@ -23,7 +26,7 @@ const MINUTES: u32 = 70;
 const LONGEST_WAIT_MS: u64 = 5_000;
 
 fn lesson(name: &str) -> Scenario {
-    Scenario::find(name).expect("built in")
+    crate::presets::find(name).expect("built in")
 }
 
 /// Presses `n`, or `answer` and Enter at a question, and lets the story come to its next sentence; says what it said.
@@ -401,7 +404,7 @@ fn votes_stand_beside_the_answer_until_the_next_press_and_on_the_last_page() {
     assert_eq!(stage.refusal(), Some(&Refusal::VoteOver("crash")));
     assert_eq!(
         stage.snapshot().view.replicas[0].status,
-        crate::sim::NodeStatus::Up
+        laggard_sim::NodeStatus::Up
     );
     stage.keys("n|");
     assert!(!stage.text(80, 24).contains("were right"));

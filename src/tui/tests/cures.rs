@@ -2,16 +2,15 @@
 
 use std::sync::Arc;
 
+use laggard_lab::statistics::{CureEffect, CureRanking, Figure};
+use laggard_sim::scenario::Scenario;
+
 use super::stage::Stage;
-use crate::{
-    scenario::Scenario,
-    statistics::{CureEffect, CureRanking, Figure},
-    terminal::theme::ASCII,
-};
+use crate::terminal::theme::ASCII;
 
 /// Green is written, and read too early at the second replica. Waits for the figures of at least `seeds` seeds.
 fn cures_of_a_stale_read(seeds: u64) -> (Stage, Arc<CureRanking>) {
-    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
     stage.keys("w|2re▼▼▼▼⏎");
     for _ in 0..10_000 {
         if let Some(ranking) = stage

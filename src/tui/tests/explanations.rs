@@ -1,20 +1,23 @@
 //! `e` explains the latest anomaly, or the read that was just judged, and its panel fits the screen.
 
-use crate::{
+use laggard_lab::{StatusMessage, diagnosis::DiagnosisSubject};
+use laggard_run::{check::AnomalyKind, script::LessonPrompt};
+use laggard_sim::{
+    NodeId, Seed,
     action::{Command, KeyOperation},
-    base::{NodeId, Seed},
-    check::AnomalyKind,
-    lab::{LessonPrompt, StatusMessage, diagnosis::DiagnosisSubject},
-    scenario::{Scenario, StepAction, lesson_names},
-    tui::{registry::KeymapLayer, ui::SummaryPage},
+    scenario::{Scenario, StepAction},
 };
 
 use super::{course::go_on, stage::Stage};
+use crate::{
+    presets::lesson_names,
+    tui::{registry::KeymapLayer, ui::SummaryPage},
+};
 
 /// At the last sentence of a story whose stale read was at db2.
 fn after_the_stale_read(seed: u64) -> Stage {
     let preset = include_bytes!("../../../tests/cases/the-read-just-judged.yaml");
-    let scenario = Scenario::from_text("case", preset).expect("a preset");
+    let scenario = laggard_preset::parse("case", preset).expect("a preset");
     let mut stage = Stage::new(Scenario {
         seed: Seed(seed),
         ..scenario
@@ -58,7 +61,7 @@ fn a_replica_that_the_user_picks_while_the_panel_is_open_is_explained_instead() 
 fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
     let mut answers = 0;
     for name in lesson_names() {
-        let mut stage = Stage::new(Scenario::find(&name).expect("built in"));
+        let mut stage = Stage::new(crate::presets::find(&name).expect("built in"));
         while stage.ui.summary_page == SummaryPage::Hidden {
             let (was_asked, from) = (
                 stage.ui.layer() == KeymapLayer::Question,
@@ -124,7 +127,7 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
 }
 
 fn favorite_color(keys: &str) -> Stage {
-    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
     stage.keys(keys);
     stage
 }

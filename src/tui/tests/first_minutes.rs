@@ -1,21 +1,21 @@
 //! The first minutes of somebody who is slow, or presses keys in another order than the advice says.
 
-use crate::{
-    base::{Seed, SimDuration},
-    lab::{EventCategory, StatusMessage},
+use laggard_lab::{EventCategory, StatusMessage};
+use laggard_sim::{
+    Seed, SimDuration,
     net::{LatencyDistribution, LinkProfile, Network},
-    scenario::{Scenario, lesson_names},
-    tui::coach,
+    scenario::Scenario,
 };
 
 use super::stage::Stage;
+use crate::{presets::lesson_names, tui::coach};
 
 const SEEDS: std::ops::Range<u64> = 0..20;
 
 fn preset(name: &str, seed: u64) -> Scenario {
     Scenario {
         seed: Seed(seed),
-        ..Scenario::find(name).expect("built in")
+        ..crate::presets::find(name).expect("built in")
     }
 }
 
@@ -85,7 +85,7 @@ script:
   - read: {{by: bob, key: x, level: {level}}}
 {then}"
     );
-    Stage::new(Scenario::from_text("stale", text.as_bytes()).expect("valid"))
+    Stage::new(laggard_preset::parse("stale", text.as_bytes()).expect("valid"))
 }
 
 #[test]

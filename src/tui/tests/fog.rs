@@ -1,6 +1,6 @@
 //! Fog of war on the screen.
 
-use crate::sentences::Refusal;
+use laggard_lab::sentences::Refusal;
 
 use super::{
     pictures::monitored,

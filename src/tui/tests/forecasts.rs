@@ -1,12 +1,12 @@
 //! Staleness measured against predicted, and running until a replica holds a chosen value.
 
-use crate::{
+use laggard_sim::{
     action::{PrimaryPolicy, Protocol},
     data::ConflictResolution,
-    tui::ui::{Overlay, PromptKind},
 };
 
 use super::stage::{Stage, favourite_colour};
+use crate::tui::ui::{Overlay, PromptKind};
 
 #[test]
 fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
@@ -28,7 +28,7 @@ fn the_metrics_show_what_was_measured_beside_what_was_to_be_expected() {
 #[test]
 fn turning_a_level_turns_the_prediction() {
     let missed = |stage: &Stage| match &*stage.snapshot().forecast() {
-        Ok(forecast) => forecast.stale_at(crate::base::SimDuration::ZERO),
+        Ok(forecast) => forecast.stale_at(laggard_sim::SimDuration::ZERO),
         Err(why) => panic!("{why}"),
     };
     let mut stage = Stage::after(3, "");

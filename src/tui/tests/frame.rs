@@ -1,20 +1,17 @@
 //! The frame around the picture: the header, the tab bar, panels and the big mode.
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use laggard_sim::scenario::Scenario;
 use strum::VariantArray;
-
-use crate::{
-    scenario::{Scenario, builtin_presets},
-    tui::ui::View,
-};
 
 use super::{
     pictures::{TIERS, lesson},
     stage::{Stage, rows},
 };
+use crate::{presets::builtin_presets, tui::ui::View};
 
 fn preset(name: &str) -> Stage {
-    Stage::new(Scenario::find(name).expect("built in"))
+    Stage::new(crate::presets::find(name).expect("built in"))
 }
 
 /// Returns a row of the screen with single blanks between its words.

@@ -3,22 +3,22 @@
 
 use std::{env, fmt::Write, fs, path::Path, time::Duration};
 
+use laggard_sim::scenario::Scenario;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
     style::{Modifier, Style},
 };
 
+use super::stage::Stage;
 use crate::{
-    scenario::{Scenario, builtin_text},
+    presets::builtin_text,
     terminal::{
         svg::{AnimatedSvg, svg},
         theme::{ColourDepth, ThemeKind},
     },
     tui::picture::render_for_export,
 };
-
-use super::stage::Stage;
 
 /// One screen of the gallery.
 struct Plate {
@@ -238,7 +238,7 @@ fn gallery() -> String {
 
 fn stage(preset: &str) -> Stage {
     let text = builtin_text(preset).expect("built in");
-    let scenario = Scenario::from_text(preset, text.as_bytes()).expect("valid");
+    let scenario = laggard_preset::parse(preset, text.as_bytes()).expect("valid");
     let mut stage = Stage::for_newcomer(scenario);
     stage.theme(ThemeKind::Dark, ColourDepth::True);
     stage

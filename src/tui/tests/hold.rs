@@ -1,14 +1,15 @@
 //! A message that a hand holds: it stays where it is, everybody says so, and it comes when it is let go.
 
-use crate::{
+use laggard_lab::LaboratoryRequest;
+use laggard_run::CommandSource;
+use laggard_sim::{
+    MessageId,
     action::{Command, MessageFault},
-    base::MessageId,
-    lab::{CommandSource, LaboratoryRequest},
     scenario::Scenario,
-    tui::ui::Effect,
 };
 
 use super::stage::{Stage, favourite_colour};
+use crate::tui::ui::Effect;
 
 /// Green is written at the first replica; the copy for the second is held, and nothing repairs.
 fn held() -> Stage {

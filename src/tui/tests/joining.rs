@@ -1,17 +1,18 @@
 //! Who joins a run is on the screen like everybody else.
 
-use crate::{
+use laggard_lab::LaboratoryRequest;
+use laggard_run::CommandSource;
+use laggard_sim::{
+    NodeId, SimTime,
     action::{ClientSpec, Command},
-    base::{NodeId, SimTime},
-    lab::{CommandSource, LaboratoryRequest},
-    tui::{
-        registry::{Action, KeymapLayer},
-        ui::Effect,
-        views::View,
-    },
 };
 
 use super::stage::Stage;
+use crate::tui::{
+    registry::{Action, KeymapLayer},
+    ui::Effect,
+    views::View,
+};
 
 /// Returns true if the Replicas tab shows Ann above a card.
 fn shows_ann(stage: &mut Stage) -> bool {

@@ -6,30 +6,30 @@ mod table;
 use std::mem;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use ratatui::{buffer::Buffer, layout::Rect};
-
-use crate::{
+use laggard_lab::sentences::Refusal;
+use laggard_sim::{
+    NodeId,
     action::{NodeStatus, SessionGuarantee},
-    base::NodeId,
     scenario::Scenario,
-    sentences::Refusal,
-    tui::{
-        draw::present,
-        registry::{self, Action, KeyChord, KeymapLayer, TABLE, lookup},
-        ui::{Effect as Asked, ListKind, Overlay, Toggle},
-    },
 };
+use ratatui::{buffer::Buffer, layout::Rect};
+use table::{Effect, Opens, Row, Scene, endings::ENDINGS, has_line, keys_of, strokes};
 
 use super::{
     pictures::{crowded, monitored},
     stage::{Stage, favourite_colour},
 };
-use table::{Effect, Opens, Row, Scene, endings::ENDINGS, has_line, keys_of, strokes};
+use crate::tui::{
+    draw::present,
+    registry,
+    registry::{Action, KeyChord, KeymapLayer, TABLE, lookup},
+    ui::{Effect as Asked, ListKind, Overlay, Toggle},
+};
 
 fn open(opens: Opens) -> Stage {
     let preset = |text: &str| {
         let mut stage =
-            Stage::new(Scenario::from_text("a preset", text.as_bytes()).expect("a preset"));
+            Stage::new(laggard_preset::parse("a preset", text.as_bytes()).expect("a preset"));
         stage.ui.preset = Some("preset.yaml".into());
         stage
     };
@@ -40,7 +40,7 @@ fn open(opens: Opens) -> Stage {
             stage.ui.options.remote = Toggle::On;
             stage
         }
-        Opens::BuiltIn(name) => Stage::new(Scenario::find(name).expect("built in")),
+        Opens::BuiltIn(name) => Stage::new(crate::presets::find(name).expect("built in")),
     }
 }
 

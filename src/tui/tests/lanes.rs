@@ -1,11 +1,10 @@
 //! The luck curve under the ribbons, by its keys.
 
+use laggard_lab::sentences::{LuckFinding, Refusal};
+use laggard_sim::scenario::Scenario;
+
 use super::stage::Stage;
-use crate::{
-    scenario::Scenario,
-    sentences::{LuckFinding, Refusal},
-    terminal::theme::ASCII,
-};
+use crate::terminal::theme::ASCII;
 
 fn with_curve(mut stage: Stage) -> Stage {
     while matches!(
@@ -24,7 +23,7 @@ fn with_curve(mut stage: Stage) -> Stage {
 
 #[test]
 fn the_curve_stays_while_the_playhead_goes_to_its_turning_point_and_ends_with_its_line() {
-    let mut stage = Stage::new(Scenario::find("lossy-network").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("lossy-network").expect("built in"));
     stage.keys(":turning-point⏎");
     assert_eq!(stage.refusal(), Some(&Refusal::NoLuckCurve));
     stage.keys(":next-anomaly⏎|:next-anomaly⏎|:luck-curve⏎");

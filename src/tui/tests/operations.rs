@@ -2,15 +2,14 @@
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
+use super::{
+    pictures::hinting,
+    stage::{Stage, favourite_colour},
+};
 use crate::tui::{
     operations::RunRows,
     registry::{Action, KeymapLayer},
     ui::{SidePanel, View},
-};
-
-use super::{
-    pictures::hinting,
-    stage::{Stage, favourite_colour},
 };
 
 /// Rows of the table: those with a verdict at their end.
@@ -72,7 +71,7 @@ fn a_lost_write_is_marked_on_the_write_and_a_refused_one_says_why() {
 #[test]
 fn what_still_waits_and_what_nobody_knows_are_told_apart() {
     let mut scenario = hinting();
-    scenario.settings.timeout = crate::base::SimDuration::secs(2);
+    scenario.settings.timeout = laggard_sim::SimDuration::secs(2);
     let mut stage = Stage::new(scenario);
     stage.keys(":write-level⏎:write-level⏎1pw⇥⇥⇥");
     assert!(

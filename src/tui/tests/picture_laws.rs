@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_sim::{NodeId, RunPosition, SimTime, data::Value, scenario::Scenario};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},
@@ -10,18 +12,14 @@ use ratatui::{
 };
 use regex_lite::Regex;
 
-use crate::{
-    base::{NodeId, RunPosition, SimTime},
-    data::Value,
-    lab::{self, Snapshot, paused_snapshot},
-    scenario::{Scenario, builtin_presets},
-    terminal::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE},
-    tui::{cluster::ClusterPicture, ui::Ui},
-};
-
 use super::{
     every,
     stage::{Stage, rows},
+};
+use crate::{
+    presets::builtin_presets,
+    terminal::theme::{ColourDepth, ColourRole, Theme, ThemeKind, UNICODE},
+    tui::{cluster::ClusterPicture, ui::Ui},
 };
 
 /// The picture's share of screens of 80x24, 40x28, 60x18, 120x36 and 200x55, and of other tabs.
@@ -163,8 +161,8 @@ impl<'a> Picture<'a> {
 
 /// Calls `check` at each sentence of a preset, and at a moment between each two.
 fn for_each_moment(name: &str, mut check: impl FnMut(&Snapshot)) {
-    let scenario = Arc::new(Scenario::find(name).expect("built in"));
-    let report = lab::run(&scenario, scenario.seed, |_, _| {});
+    let scenario = Arc::new(crate::presets::find(name).expect("built in"));
+    let report = laggard_lab::run(&scenario, scenario.seed, |_, _| {});
     let mut playback = report.timeline.restarted();
     for (position, said) in &report.said {
         let now = playback.position().at;
@@ -317,7 +315,7 @@ fn a_reply_that_overtakes_its_post_shows_both_keys() {
 #[test]
 fn the_cards_of_a_busy_cluster_change_twice_a_second_and_at_once_after_a_key() {
     let preset = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/busy-screen.yaml");
-    let mut stage = Stage::new(Scenario::find(preset).expect("a preset"));
+    let mut stage = Stage::new(crate::presets::find(preset).expect("a preset"));
     stage.wait(1_000);
     let mut pictures = Vec::new();
     for _ in 0..30 {

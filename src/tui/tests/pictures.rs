@@ -1,14 +1,14 @@
 //! Pictures of the screen with their styles, in states worth seeing, and what holds for all of them.
 
-use crate::{
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{
-        FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
+        ClientSpec, FailoverMode, FailureDetectorRules, HintRules, MonitorRules, NonPrimaryWrites,
         PrimaryPolicy, Protocol, TombstoneRules,
     },
-    base::{NodeId, SimDuration},
     data::ConflictResolution,
     net::{LatencyDistribution, LinkProfile, Network},
-    scenario::{ClientSpec, PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
+    scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };
 
 use super::{

@@ -1,19 +1,20 @@
 //! A presenter's remote, and how much moves: both are switched in the palette.
 
 use crossterm::event::KeyCode;
+use laggard_run::script::LessonPrompt;
+use laggard_sim::scenario::Scenario;
 use strum::VariantArray;
 
+use super::{pictures::lesson, stage::Stage};
 use crate::{
-    lab::LessonPrompt,
-    scenario::{Scenario, lesson_names},
+    presets::lesson_names,
     terminal::guard::MouseCapture,
     tui::{
-        registry::{self, Action, KeymapLayer},
+        registry,
+        registry::{Action, KeymapLayer},
         ui::{Effect, Motion, Toggle},
     },
 };
-
-use super::{pictures::lesson, stage::Stage};
 
 /// Chosen from the palette.
 fn chosen(stage: &mut Stage, words: &str) {
@@ -101,7 +102,7 @@ fn back_goes_an_event_back_and_forward_returns() {
 #[test]
 fn in_every_lesson_forward_returns_to_each_sentence_that_back_has_left() {
     for name in lesson_names() {
-        let mut stage = with_remote(Stage::new(Scenario::find(&name).expect("built in")));
+        let mut stage = with_remote(Stage::new(crate::presets::find(&name).expect("built in")));
         let place = |stage: &Stage| {
             let snapshot = stage.snapshot();
             (snapshot.script.said.clone(), snapshot.view.position)

@@ -1,18 +1,15 @@
 //! Typed lines, lists, the mouse, the question.
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-
-use crate::{
-    sentences::Refusal,
-    tui::{
-        registry::{Action, KeymapLayer},
-        ui::{ListKind, Overlay, View},
-    },
-};
+use laggard_lab::sentences::Refusal;
 
 use super::{
     pictures::{crowded, lesson},
     stage::{Stage, favourite_colour},
+};
+use crate::tui::{
+    registry::{Action, KeymapLayer},
+    ui::{ListKind, Overlay, View},
 };
 
 fn typed(stage: &Stage) -> String {
@@ -159,7 +156,7 @@ fn help_is_searched_by_typing_and_runs_what_is_chosen() {
     assert_eq!(stage.ui.layer(), KeymapLayer::Main);
     assert_eq!(
         stage.snapshot().view.replicas[0].status,
-        crate::sim::NodeStatus::Frozen
+        laggard_sim::NodeStatus::Frozen
     );
     stage.keys("?no such thing⏎");
     assert_eq!(
@@ -197,7 +194,7 @@ fn a_list_of_more_than_nine_replicas_takes_numbers_of_two_digits() {
     let partition = stage.snapshot().view.partitions[0].shape.clone();
     assert_eq!(
         partition,
-        crate::net::PartitionShape::Link(crate::base::NodeId(0), crate::base::NodeId(11))
+        laggard_sim::net::PartitionShape::Link(laggard_sim::NodeId(0), laggard_sim::NodeId(11))
     );
 }
 

@@ -3,13 +3,12 @@
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use proptest::prelude::*;
 
-use crate::tui::registry::{Action, KeymapLayer, TABLE};
-
 use super::{
     pictures::{crowded, hinting, lesson, monitored, opinionated},
     regions::stage as of_preset,
     stage::{Stage, favourite_colour, key_event},
 };
+use crate::tui::registry::{Action, KeymapLayer, TABLE};
 
 #[derive(Debug, Clone)]
 enum Doing {
@@ -87,7 +86,7 @@ fn perform(stage: &mut Stage, doing: &Doing) {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: crate::runs::runs(8, 24),
+        cases: laggard_testkit::runs(8, 24),
         rng_seed: proptest::test_runner::RngSeed::Fixed(24),
         failure_persistence: None,
         ..ProptestConfig::default()

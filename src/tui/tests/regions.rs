@@ -1,16 +1,14 @@
 //! Several regions on the screen: each has its leader, which is no split brain, and what is said of them is so.
 
-use crate::{
-    scenario::{Scenario, builtin_text},
-    tui::coach,
-};
+use laggard_sim::scenario::Scenario;
 
 use super::stage::Stage;
+use crate::{presets::builtin_text, tui::coach};
 
 /// A built-in preset without its script.
 pub(crate) fn stage(preset: &str) -> Stage {
     let text = builtin_text(preset).expect("a built-in preset");
-    let mut scenario = Scenario::from_text(preset, text.as_bytes()).expect("valid");
+    let mut scenario = laggard_preset::parse(preset, text.as_bytes()).expect("valid");
     scenario.script.clear();
     Stage::new(scenario)
 }
@@ -97,13 +95,15 @@ fn behind_a_partition_the_far_region_of_one_log_cannot_write_and_the_other_may_u
         "5",
         "Press w to write here; us takes all writes",
     );
-    let partition = crate::action::Command::Partition {
+    let partition = laggard_sim::action::Command::Partition {
         name: None,
-        shape: crate::net::PartitionShape::Groups(vec![(0..4).map(crate::base::NodeId).collect()]),
+        shape: laggard_sim::net::PartitionShape::Groups(vec![
+            (0..4).map(laggard_sim::NodeId).collect(),
+        ]),
     };
-    let cause = crate::lab::CommandSource::Key("G".into());
+    let cause = laggard_run::CommandSource::Key("G".into());
     stage.obey(vec![crate::tui::ui::Effect::Request(
-        crate::lab::LaboratoryRequest::Execute(vec![partition], cause),
+        laggard_lab::LaboratoryRequest::Execute(vec![partition], cause),
     )]);
     advises(
         &mut stage,

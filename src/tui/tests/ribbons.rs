@@ -3,6 +3,9 @@
 use std::sync::Arc;
 
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_run::Timeline;
+use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus, scenario::Scenario};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,
@@ -12,10 +15,6 @@ use ratatui::{
 
 use super::stage::{Stage, rows};
 use crate::{
-    action::NodeStatus,
-    base::{KeyId, RunPosition, Seed, SimTime},
-    lab::{self, Snapshot, Timeline, paused_snapshot},
-    scenario::Scenario,
     terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
     tui::{
         ribbons::{Ribbons, RibbonsLayout},
@@ -105,9 +104,9 @@ fn assert_true_colours(name: &str, line: &Timeline) -> usize {
 #[test]
 fn in_every_preset_each_column_has_the_colour_of_the_value_held_then() {
     let mut compared = 0;
-    for (name, _) in crate::scenario::builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
-        let report = lab::run(&scenario, scenario.seed, |_, _| {});
+    for (name, _) in crate::presets::builtin_presets() {
+        let scenario = Arc::new(crate::presets::find(name).expect("built in"));
+        let report = laggard_lab::run(&scenario, scenario.seed, |_, _| {});
         compared += assert_true_colours(name, &report.timeline);
     }
     assert!(compared > 5_000, "{compared}");
@@ -278,7 +277,7 @@ fn arrows_go_from_event_to_event_and_enter_fades_what_is_no_cause() {
 #[test]
 fn an_open_question_hides_its_replica_and_the_verdicts() {
     let mut questions = 0;
-    let mut stage = Stage::new(Scenario::find("lesson-lag").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("lesson-lag").expect("built in"));
     for _ in 0..30 {
         stage.keys("n");
         stage.wait_for_script();
@@ -308,10 +307,10 @@ fn an_open_question_hides_its_replica_and_the_verdicts() {
 #[test]
 fn under_load_a_frame_changes_only_the_newest_columns() {
     let preset = "{title: Busy, cluster: {replicas: 5}, network: {latency: 400ms}, workload: {rate: 200/s, reads: 50%, keys: 3}}";
-    let scenario = Scenario::from_text("busy.yaml", preset.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("busy.yaml", preset.as_bytes()).expect("a preset");
     let mut line = Timeline::new(Arc::new(scenario), Seed(1));
     let mut ui = Ui::new(Theme::new(ThemeKind::Dark, ColourDepth::True), &UNICODE);
-    let mut series = lab::SnapshotSeries::default();
+    let mut series = laggard_lab::SnapshotSeries::default();
     let mut last: Option<Buffer> = None;
     let mut changed = 0;
     for frame in 0..100 {

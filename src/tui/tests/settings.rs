@@ -1,10 +1,12 @@
 //! The settings panel: its rows, its sentences, and the changes that begin a new run.
 
+use laggard_sim::{
+    SimDuration, action::ConsistencyLevel, data::ConflictResolution, scenario::Scenario,
+};
+
+use super::stage::Stage;
 use crate::{
-    action::ConsistencyLevel,
-    base::SimDuration,
-    data::ConflictResolution,
-    scenario::{Scenario, builtin_presets},
+    presets::builtin_presets,
     tui::{
         registry::KeymapLayer,
         settings::{Restart, SettingId},
@@ -12,10 +14,8 @@ use crate::{
     },
 };
 
-use super::stage::Stage;
-
 fn opened(preset: &str, keys: &str) -> Stage {
-    let mut stage = Stage::new(Scenario::find(preset).expect("a built-in preset"));
+    let mut stage = Stage::new(crate::presets::find(preset).expect("a built-in preset"));
     stage.keys(keys);
     stage
 }

@@ -1,12 +1,13 @@
 //! PostgreSQL and MariaDB on the screen: what a card says of a standby is so, and the keys can repair a failover by hand.
 
-use crate::{
-    scenario::{Scenario, builtin_presets},
-    sentences::Refusal,
-    tui::{cluster::logs::ReplicaLogs, coach, linear::Repl, settings::SettingId},
-};
+use laggard_lab::sentences::Refusal;
+use laggard_sim::scenario::Scenario;
 
 use super::{regions::stage, stage::Stage, truth::text_of};
+use crate::{
+    presets::builtin_presets,
+    tui::{cluster::logs::ReplicaLogs, coach, linear::Repl, settings::SettingId},
+};
 
 /// Returns the card of a server, by its number, with the log below it.
 fn card(stage: &mut Stage, number: usize, (width, height): (u16, u16)) -> String {
@@ -216,7 +217,7 @@ fn each_database_has_only_its_own_settings() {
 
 #[test]
 fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
-    let scenario = Scenario::find("postgres-saved-profile").expect("built in");
+    let scenario = crate::presets::find("postgres-saved-profile").expect("built in");
     let (seed, mut said) = (scenario.seed, String::new());
     let mut repl = Repl::new(scenario.into(), seed);
     for line in [
@@ -239,8 +240,9 @@ fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
 
 #[test]
 fn no_screen_of_a_sql_database_has_the_words_of_redis() {
-    let is_sql =
-        |name: &&str| Scenario::find(name).is_ok_and(|scenario| scenario.settings.sql().is_some());
+    let is_sql = |name: &&str| {
+        crate::presets::find(name).is_ok_and(|scenario| scenario.settings.sql().is_some())
+    };
     for preset in builtin_presets().map(|(name, _)| name).filter(is_sql) {
         let mut stage = stage(preset);
         for keys in [

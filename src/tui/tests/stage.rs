@@ -3,6 +3,17 @@
 use std::{sync::Arc, time::Duration};
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use laggard_lab::{
+    ActorHandle, ClockState, LaboratoryOptions, Snapshot, StaleReadAction, sentences::Refusal,
+    spawn,
+};
+use laggard_sim::{
+    KeyId, SimDuration,
+    action::{AntiEntropy, AntiEntropyMode as Exchange},
+    data::Value,
+    net::{LatencyDistribution, LinkProfile, Network},
+    scenario::Scenario,
+};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -10,23 +21,16 @@ use ratatui::{
 };
 
 use crate::{
-    action::{AntiEntropy, AntiEntropyMode as Exchange},
-    base::{KeyId, SimDuration},
-    data::Value,
-    lab::{ActorHandle, ClockState, LaboratoryOptions, Snapshot, StaleReadAction, spawn},
-    net::{LatencyDistribution, LinkProfile, Network},
-    scenario::Scenario,
-    sentences::Refusal,
     terminal::{
         screen::Screen,
         theme::{ColourDepth, Glyphs, Theme, ThemeKind, UNICODE},
     },
-    tui::ui::Votes,
     tui::{
         app::on_key,
         draw::present,
-        registry::{self, Action, KeymapLayer},
-        ui::{Effect, StatusLine, Ui},
+        registry,
+        registry::{Action, KeymapLayer},
+        ui::{Effect, StatusLine, Ui, Votes},
     },
 };
 
@@ -57,7 +61,7 @@ pub(crate) fn favourite_colour(replicas: usize) -> Scenario {
         every: SimDuration::secs(3),
         style: Exchange::PushPull,
         fan_out: 1,
-        digest: crate::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     scenario
 }
@@ -140,7 +144,7 @@ impl Stage {
         let _ = self
             .handle
             .requests
-            .send(crate::lab::LaboratoryRequest::Frame);
+            .send(laggard_lab::LaboratoryRequest::Frame);
         self.settle();
     }
 

@@ -2,9 +2,8 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::tui::coach;
-
 use super::stage::{Stage, favourite_colour};
+use crate::tui::coach;
 
 /// The columns of a caption on a screen of 80.
 const MAX_WIDTH: usize = 78;
@@ -152,16 +151,16 @@ fn what_a_key_did_is_said_only_once_the_actor_has_done_it() {
 #[test]
 fn a_story_begun_is_gone_on_with() {
     let mut scenario = favourite_colour(3);
-    let say = |text: &str| crate::scenario::StepAction::Say(text.into());
+    let say = |text: &str| laggard_sim::scenario::StepAction::Say(text.into());
     let deeds = [
         say("All hold blue."),
-        crate::scenario::StepAction::Pause(crate::base::SimDuration::secs(1)),
+        laggard_sim::scenario::StepAction::Pause(laggard_sim::SimDuration::secs(1)),
         say("Still."),
     ];
     scenario.script = deeds
         .into_iter()
-        .map(|deed| crate::scenario::ScriptStep {
-            timing: crate::scenario::StepTiming::Next,
+        .map(|deed| laggard_sim::scenario::ScriptStep {
+            timing: laggard_sim::scenario::StepTiming::Next,
             action: deed,
             claim: None,
             note: None,
@@ -241,7 +240,7 @@ fn the_advice_follows_a_failover() {
     let member = view.replicas[0].member.as_ref().expect("a member");
     assert_ne!(
         member.role,
-        crate::protocol::primary::MemberRole::Primary,
+        laggard_sim::protocol::primary::MemberRole::Primary,
         "the old primary follows"
     );
 }

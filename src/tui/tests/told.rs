@@ -2,17 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::{
-    lab::{LessonPrompt, Snapshot},
-    scenario::Scenario,
-    tui::registry::Action,
-};
+use laggard_lab::Snapshot;
+use laggard_run::script::LessonPrompt;
+use laggard_sim::scenario::Scenario;
 
 use super::{stage::Stage, truth::text_of};
+use crate::tui::registry::Action;
 
 /// A preset on the stage.
 fn preset(name: &str) -> Stage {
-    Stage::new(Scenario::find(name).expect("built in"))
+    Stage::new(crate::presets::find(name).expect("built in"))
 }
 
 /// The next step of the script, to its end.
@@ -179,7 +178,7 @@ fn both_sides_that_wrote_are_in_conflict_on_the_cards_and_in_the_events() {
     for name in ["ams", "lon", "nyc"] {
         assert_card(&mut stage, name, &["conflict"]);
     }
-    let logged = |event: &crate::lab::EventLine| event.text.ends_with("IN CONFLICT with v2");
+    let logged = |event: &laggard_lab::EventLine| event.text.ends_with("IN CONFLICT with v2");
     assert!(stage.snapshot().events.iter().any(logged));
     while stage.snapshot().script.next < stage.snapshot().script.steps {
         tell(&mut stage);

@@ -1,11 +1,12 @@
 //! Every preset that is shipped, played through on the screen.
 
-use crate::{
-    scenario::{Scenario, builtin_presets, builtin_text},
-    tui::{caption::Caption, registry::KeymapLayer},
-};
+use laggard_sim::scenario::Scenario;
 
 use super::stage::Stage;
+use crate::{
+    presets::{builtin_presets, builtin_text},
+    tui::{caption::Caption, registry::KeymapLayer},
+};
 
 const SIZES: [(u16, u16); 5] = [(40, 28), (60, 18), (80, 24), (120, 36), (200, 55)];
 /// More presses without getting on, and something waits in vain.
@@ -43,7 +44,7 @@ fn look(name: &str, stage: &mut Stage) {
 fn every_preset_can_be_played_through_and_looked_at_at_every_size() {
     for (name, _) in builtin_presets() {
         let text = builtin_text(name).expect("built in");
-        let mut stage = Stage::new(Scenario::from_text(name, text.as_bytes()).expect("valid"));
+        let mut stage = Stage::new(laggard_preset::parse(name, text.as_bytes()).expect("valid"));
         let steps = stage.snapshot().script.steps;
         let mut stuck = 0;
         look(name, &mut stage);

@@ -2,18 +2,15 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{KeyId, Probability, SimDuration, SimTime},
-    lab::{AwaitedEvent, LaboratoryRequest},
-    scenario::WorkloadSpec,
-    sentences::Refusal,
-    tui::{
-        registry::{Action, KeymapLayer},
-        ui::Effect,
-    },
-};
+use laggard_lab::{LaboratoryRequest, sentences::Refusal};
+use laggard_run::script::AwaitedEvent;
+use laggard_sim::{KeyId, Probability, SimDuration, SimTime, scenario::WorkloadSpec};
 
 use super::stage::{Stage, favourite_colour};
+use crate::tui::{
+    registry::{Action, KeymapLayer},
+    ui::Effect,
+};
 
 #[test]
 fn a_mark_on_another_line_is_gone_to_by_its_time_and_never_beyond_the_head() {

@@ -1,8 +1,8 @@
 //! What the screen says of the cluster is what is so: by laws over all states, without a picture to compare with.
 
+use laggard_lab::ReplicaFreshness;
+use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{buffer::Buffer, layout::Rect};
-
-use crate::{base::NodeId, lab::ReplicaFreshness, sim::NodeStatus};
 
 use super::{
     pictures::monitored,

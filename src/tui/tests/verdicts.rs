@@ -1,16 +1,16 @@
 //! What went wrong, on the screen: marks, badges, the list, and stopping where it happens.
 
+use laggard_lab::EventCategory;
+use laggard_sim::scenario::Scenario;
+
+use super::stage::Stage;
 use crate::{
-    lab::EventCategory,
-    scenario::Scenario,
     terminal::theme::ASCII,
     tui::{
         registry::{Action, KeymapLayer},
         ui::{ListKind, Overlay},
     },
 };
-
-use super::stage::Stage;
 
 /// Green is written at ams as alice, who then reads blue at lon: stale, and not her own write.
 fn not_her_own() -> Stage {
@@ -52,7 +52,7 @@ fn a_read_that_breaks_a_promise_says_so_in_words() {
 
 #[test]
 fn what_would_have_prevented_it_is_tried() {
-    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
     stage.keys("w|2r");
     stage.act(KeymapLayer::Main, Action::ToStart);
     stage.act(KeymapLayer::Main, Action::NextAnomaly);
@@ -77,7 +77,7 @@ fn what_would_have_prevented_it_is_tried() {
 
 #[test]
 fn enter_on_what_would_have_prevented_it_shows_both_runs() {
-    let mut stage = Stage::new(Scenario::find("favorite-color").expect("built in"));
+    let mut stage = Stage::new(crate::presets::find("favorite-color").expect("built in"));
     stage.keys("w|2r");
     stage.keys("e⏎");
     let text = stage.text(120, 36);

@@ -1,14 +1,14 @@
 //! The tasks that an administrator can perform on the selected SQL server now.
 
-use crate::{
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{AdminOrder, AdminTask as Task, Command},
-    base::{NodeId, SimDuration},
-    lab::Snapshot,
     protocol::sql::{ApplyState, ReceiverState, SqlRole},
-    tui::sql_status::SqlStatus,
 };
 
 use super::{ListChoice, ListEntry};
+use crate::tui::sql_status::SqlStatus;
 
 /// Longer than the default `max_standby_streaming_delay`.
 const LONG_QUERY: SimDuration = SimDuration::secs(40);

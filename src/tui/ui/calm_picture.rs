@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use crate::lab::Snapshot;
+use laggard_lab::Snapshot;
 
 /// The wall time for which the picture shows one instant.
 const HOLD: Duration = Duration::from_millis(500);

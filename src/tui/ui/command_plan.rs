@@ -1,23 +1,26 @@
 //! What a key does to the cluster: commands, and a sentence that confirms them once the actor has executed them.
 
-use crate::{
+use laggard_lab::{
+    Snapshot, next_value,
+    sentences::{Refusal, overlap_text, ratio},
+};
+use laggard_sim::{
+    NodeId,
     action::{
         Command, HealTarget, KeyOperation, NodeFault, NodeStatus, PromotionMethod, SettingChange,
     },
-    base::NodeId,
     data::{CrdtUpdate, Value, ValueKind},
-    lab::{Snapshot, next_value},
     net::PartitionShape,
     protocol::{primary::MemberRole, sql::SqlRole},
-    sentences::{Refusal, overlap_text, ratio},
-    tui::{
-        registry::{self, Action},
-        settings::{LatencyRange, SettingId, TurnDirection},
-        sql_status::SqlStatus,
-    },
 };
 
 use super::Selection;
+use crate::tui::{
+    registry,
+    registry::Action,
+    settings::{LatencyRange, SettingId, TurnDirection},
+    sql_status::SqlStatus,
+};
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct CommandPlan {

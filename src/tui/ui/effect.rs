@@ -1,11 +1,12 @@
 //! What a key leads to outside the screen.
 
+use laggard_lab::{LaboratoryRequest, sentences::Refusal};
+use laggard_run::CommandSource;
+use laggard_sim::action::Command;
+
 use crate::{
-    action::Command,
-    lab::{CommandSource, LaboratoryRequest},
-    sentences::Refusal,
     terminal::guard::MouseCapture,
-    tui::registry::{self, Action},
+    tui::{registry, registry::Action},
 };
 
 #[derive(Debug)]

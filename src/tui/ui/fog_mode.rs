@@ -1,12 +1,9 @@
 //! Fog of war: the screen shows only the knowledge of one replica or client.
 
-use crate::{
-    lab::{Observer, Snapshot},
-    sentences::Refusal,
-    tui::registry::{self, Action},
-};
+use laggard_lab::{Observer, Snapshot, sentences::Refusal};
 
 use super::Selection;
+use crate::tui::{registry, registry::Action};
 
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FogMode {

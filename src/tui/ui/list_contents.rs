@@ -1,25 +1,21 @@
 //! The entries of the lists that need nothing but data: presets, branches, replicas, help and the palette.
 
+use laggard_lab::{Snapshot, class::course::lesson_name};
+use laggard_preset::terms::{GlossaryTerm, TERMS};
+use laggard_run::{Branch, check::pluralize};
+use laggard_sim::NodeId;
 use strum::VariantArray;
 
+use super::{ListChoice, ListEntry, Motion, UiOptions};
 use crate::{
-    base::NodeId,
-    check::pluralize,
-    classroom::course::lesson_name,
-    lab::{Branch, Snapshot},
-    latencies::find_preset,
-    scenario::{
-        builtin_presets,
-        terms::{GlossaryTerm, TERMS},
-    },
+    presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
-        registry::{self, Action, ActionEntry, ActionGroup},
+        registry,
+        registry::{Action, ActionEntry, ActionGroup},
         views::View,
     },
 };
-
-use super::{ListChoice, ListEntry, Motion, UiOptions};
 
 /// Every action, under the headings of their groups.
 pub(crate) fn action_entries() -> Vec<ListEntry> {

@@ -1,22 +1,24 @@
 //! A line of a list, and what choosing it means.
 
-use crate::{
+use laggard_lab::{CompareWith, sentences::Refusal};
+use laggard_preset::terms::GlossaryTerm;
+use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
+use laggard_sim::{
+    MessageId, NodeId, RunPosition,
     action::{AdminOrder, ClientChange, Condition, PromotionMethod},
-    base::{MessageId, NodeId, RunPosition},
-    check::AnomalyKind,
-    lab::{AwaitedEvent, CompareWith},
-    scenario::terms::GlossaryTerm,
-    sentences::Refusal,
+};
+
+use super::{CommandPlan, Motion, Toggle};
+use crate::{
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{
         find::{MatchRank, PRESETS, match_rank},
-        registry::{self, Action},
+        registry,
+        registry::Action,
         settings::SettingId,
         views::View,
     },
 };
-
-use super::{CommandPlan, Motion, Toggle};
 
 #[derive(Debug, Clone)]
 pub(crate) struct ListEntry {

@@ -1,14 +1,13 @@
 //! The list of messages on their way, and what the user can do to one of them.
 
-use crate::{
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    BlockedBy, MessageId, MessageView, SimDuration,
     action::{Command, MessageFault},
-    base::{MessageId, SimDuration},
-    lab::Snapshot,
-    sim::{BlockedBy, MessageView},
-    tui::registry::Action,
 };
 
 use super::{CommandPlan, ListChoice, ListEntry};
+use crate::tui::registry::Action;
 
 /// The next to arrive first.
 pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {

@@ -2,12 +2,10 @@
 
 use std::{sync::Arc, time::Duration};
 
+use laggard_lab::ServerInfo;
 use strum::{IntoStaticStr, VariantArray};
 
-use crate::{
-    lab::ServerInfo,
-    terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture},
-};
+use crate::terminal::{cast::AsciicastVersion, event_loop::FRAME_INTERVAL, guard::MouseCapture};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct UiOptions {

@@ -1,15 +1,17 @@
 //! The list in which one puts the two sides of a partition together, or heals one partition of several.
 
-use crate::{
-    action::{Command, HealTarget},
-    base::NodeId,
-    lab::Snapshot,
-    net::PartitionShape,
+use laggard_lab::{
+    Snapshot,
     sentences::{Refusal, partition_name, partition_side},
-    tui::registry::Action,
+};
+use laggard_sim::{
+    NodeId,
+    action::{Command, HealTarget},
+    net::PartitionShape,
 };
 
 use super::{CommandPlan, ListChoice, ListEntry};
+use crate::tui::registry::Action;
 
 /// A partition of links is a command for each link: above this number it is not offered.
 const MAX_ONE_WAY_LINKS: usize = 16;

@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use laggard_lab::Snapshot;
 use tui_input::{Input, InputRequest};
 
-use crate::{
-    lab::Snapshot,
-    tui::{registry::Action, settings::SettingId},
-};
+use crate::tui::{registry::Action, settings::SettingId};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PromptKind {

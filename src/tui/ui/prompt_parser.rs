@@ -10,20 +10,20 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_preset::units;
+use laggard_sim::{
+    ClientId, KeyId, NodeId,
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
-    base::{ClientId, KeyId, NodeId},
     data::Value,
-    lab::{LaboratoryRequest, Snapshot},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
-    scenario::units,
-    tui::{
-        registry::Action,
-        settings::{parse_duration, parse_level, parse_probability},
-    },
 };
 
 use super::{Effect, Prompt, PromptKind, Selection, request_from_key};
+use crate::tui::{
+    registry::Action,
+    settings::{parse_duration, parse_level, parse_probability},
+};
 
 impl Prompt {
     /// # Errors

@@ -3,14 +3,17 @@
 
 use std::{array, mem, sync::Arc};
 
+use laggard_lab::{
+    Snapshot,
+    class::participants::{AnswerState, ClassQuestion, ClassState},
+    sentences::Refusal,
+};
+use laggard_sim::scenario::PredictionChoice;
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    classroom::participants::{AnswerState, ClassQuestion, ClassState},
-    lab::Snapshot,
-    scenario::PredictionChoice,
-    sentences::Refusal,
-    tui::registry::{self, Action, ActionGroup},
+use crate::tui::{
+    registry,
+    registry::{Action, ActionGroup},
 };
 
 /// By answer.

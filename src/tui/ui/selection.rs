@@ -1,9 +1,9 @@
 //! The replica, the client and the key that keys act on.
 
-use crate::{
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    ClientId, KeyId, NodeId,
     action::{ClientOperation, KeyOperation},
-    base::{ClientId, KeyId, NodeId},
-    lab::Snapshot,
 };
 
 #[derive(Debug, Default)]

@@ -1,15 +1,17 @@
 //! The session of the selected client: which guarantees it has, by which mechanism, and how its requests find a replica.
 
-use crate::{
-    action::{ClientChange, GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
-    base::ClientId,
-    check::GuaranteeTally,
-    lab::Snapshot,
+use laggard_lab::{
+    Snapshot,
     sentences::{Refusal, guarantee_abbreviation, guarantee_text},
-    terminal::theme::Glyphs,
+};
+use laggard_run::check::GuaranteeTally;
+use laggard_sim::{
+    ClientId,
+    action::{ClientChange, GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
 };
 
 use super::{ListChoice, ListEntry, Selection};
+use crate::terminal::theme::Glyphs;
 
 /// Each entry goes on to the next value of its setting. Only the last changes no client, but where the keys send requests.
 #[expect(clippy::too_many_lines, reason = "one entry for each setting")]

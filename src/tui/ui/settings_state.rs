@@ -1,9 +1,8 @@
 //! The rows of the settings panel, and which of them is chosen.
 
-use crate::{
-    lab::Snapshot,
-    tui::settings::{Restart, SettingId, conflict_rule},
-};
+use laggard_lab::Snapshot;
+
+use crate::tui::settings::{Restart, SettingId, conflict_rule};
 
 /// A row of the settings panel.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

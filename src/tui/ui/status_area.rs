@@ -2,11 +2,8 @@
 
 use std::{fmt, time::Duration};
 
-use crate::{
-    base::RunPosition,
-    lab::{Notification, Snapshot},
-    sentences::Refusal,
-};
+use laggard_lab::{Notification, Snapshot, sentences::Refusal};
+use laggard_sim::RunPosition;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum StatusLine {

@@ -1,10 +1,8 @@
 //! What the clock may run until.
 
-use crate::{
-    action::Condition,
-    check::AnomalyKind,
-    lab::{AwaitedEvent, LaboratoryRequest, Snapshot},
-};
+use laggard_lab::{LaboratoryRequest, Snapshot};
+use laggard_run::{check::AnomalyKind, script::AwaitedEvent};
+use laggard_sim::action::Condition;
 
 use super::{
     ListChoice, ListEntry, Selection,

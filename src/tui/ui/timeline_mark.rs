@@ -2,7 +2,8 @@
 
 use std::cmp::Ordering;
 
-use crate::{base::RunPosition, lab::Snapshot};
+use laggard_lab::Snapshot;
+use laggard_sim::RunPosition;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct TimelineMark {

@@ -1,13 +1,14 @@
 //! Chooses the values that need colours of their own: those that a frame shows.
 
-use crate::{
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    KeyId,
     action::{ClientOperation, Command, KeyOperation},
-    base::KeyId,
     data::{KeyState, Value},
-    lab::Snapshot,
     scenario::{Scenario, StepAction},
-    terminal::theme::ValueColours,
 };
+
+use crate::terminal::theme::ValueColours;
 
 /// The number of recent writes of a key whose values keep their colours if they can.
 const RECENT_WRITES: usize = 8;

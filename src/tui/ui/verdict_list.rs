@@ -1,13 +1,10 @@
 //! Every verdict on the run, the anomalies that show it, and the anomalies that the clock may stop at.
 
-use crate::{
-    check::{PropertyVerdict, Verdict},
-    lab::Snapshot,
-    sentences::Refusal,
-    terminal::{paint::join, theme::Glyphs},
-};
+use laggard_lab::{Snapshot, sentences::Refusal, text::join};
+use laggard_run::check::{PropertyVerdict, Verdict};
 
 use super::{ListChoice, ListEntry, anomaly_stop_entries};
+use crate::terminal::theme::Glyphs;
 
 const MAX_ANOMALIES: usize = 40;
 

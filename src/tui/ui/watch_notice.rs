@@ -1,6 +1,6 @@
 //! What the screen says about the last save of a watched preset.
 
-use crate::lab::ReloadReport;
+use laggard_lab::ReloadReport;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WatchNotice {

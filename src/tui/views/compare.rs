@@ -3,24 +3,22 @@
 mod picture;
 mod state;
 
-use crate::{
+use laggard_lab::{CompareWith, LaboratoryRequest, Snapshot, sentences::setting_text};
+use laggard_sim::{
+    ClusterView, LazyValue,
     action::{Command, SettingChange},
-    base::LazyValue,
-    lab::{CompareWith, LaboratoryRequest, Snapshot},
     scenario::{PresetChange, Scenario},
-    sentences::setting_text,
-    sim::ClusterView,
-    tui::{
-        settings::SettingId,
-        ui::{
-            Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui, View, branch_entries,
-            with_heading,
-        },
-    },
 };
-
 pub(crate) use picture::ComparisonPicture;
 pub(crate) use state::CompareViewState;
+
+use crate::tui::{
+    settings::SettingId,
+    ui::{
+        Effect, ListChoice, ListEntry, ListKind, Overlay, SidePanel, Ui, View, branch_entries,
+        with_heading,
+    },
+};
 
 impl Ui {
     /// Lists runs to compare with. If there is a comparison already, opens its view, or ends it from there.

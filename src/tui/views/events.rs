@@ -1,14 +1,12 @@
 //! The keys of the Events tab. Up and Down choose an event, and Enter goes to its moment.
 
+use laggard_lab::{EventLine, LaboratoryRequest, Snapshot};
 use ratatui::layout::Position;
 
-use crate::{
-    lab::{EventLine, LaboratoryRequest, Snapshot},
-    tui::{
-        event_list::{place_of, shown_events},
-        registry::Action,
-        ui::{Effect, Ui},
-    },
+use crate::tui::{
+    event_list::{place_of, shown_events},
+    registry::Action,
+    ui::{Effect, Ui},
 };
 
 /// Returns the line of the chosen event, after a name for it.

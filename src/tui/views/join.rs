@@ -3,6 +3,15 @@
 
 mod state;
 
+use laggard_lab::{
+    ServerInfo, Snapshot,
+    class::participants::{
+        ClassState, FEW_PLACES, NameVisibility, PlaceKind, client_named, count_by_address,
+    },
+    sentences::Refusal,
+};
+use laggard_run::check::pluralize;
+use laggard_sim::{action::Command, scenario::limits::MAX_CLIENTS};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -12,17 +21,10 @@ use ratatui::{
     text::{Line, Text},
     widgets::{HighlightSpacing, List, ListState, StatefulWidget, Widget},
 };
+pub(crate) use state::JoinViewState;
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    action::Command,
-    check::pluralize,
-    classroom::participants::{
-        ClassState, FEW_PLACES, NameVisibility, PlaceKind, client_named, count_by_address,
-    },
-    lab::{ServerInfo, Snapshot},
-    scenario::limits::MAX_CLIENTS,
-    sentences::Refusal,
     system::IS_WEB_PAGE,
     terminal::{
         paint::{cells, wrap},
@@ -34,8 +36,6 @@ use crate::{
         ui::{Effect, Ui, request_from_key},
     },
 };
-
-pub(crate) use state::JoinViewState;
 
 /// Returns the address that the page shows, after a name for it.
 pub(super) fn copied_text(ui: &Ui) -> Option<(String, String)> {

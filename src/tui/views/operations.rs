@@ -1,18 +1,14 @@
 //! The keys and the state of the Operations tab.
 
+use laggard_lab::{LaboratoryRequest, Snapshot, text::join};
 use ratatui::layout::Position;
 
-use crate::{
-    lab::{LaboratoryRequest, Snapshot},
-    terminal::paint::join,
-    tui::{
-        operations::RunRows,
-        registry::Action,
-        ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
-    },
-};
-
 use super::states::OperationsViewState;
+use crate::tui::{
+    operations::RunRows,
+    registry::Action,
+    ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
+};
 
 /// Returns the description of the chosen operation, after a name for it.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {

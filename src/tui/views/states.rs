@@ -1,8 +1,9 @@
 //! The state of each view and page.
 
-use crate::{lab::EventLine, tui::operations::TableState};
+use laggard_lab::EventLine;
 
 use super::{compare::CompareViewState, join::JoinViewState};
+use crate::tui::operations::TableState;
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {

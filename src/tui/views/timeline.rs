@@ -1,14 +1,12 @@
 //! The keys of the Timeline tab, and travel in time by a click on the ribbons.
 
+use laggard_lab::{LaboratoryRequest, Snapshot, chart::ChartEvent};
+use laggard_sim::{RunPosition, SimTime};
 use ratatui::layout::Position;
 
-use crate::{
-    base::{RunPosition, SimTime},
-    lab::{LaboratoryRequest, Snapshot, chart::ChartEvent},
-    tui::{
-        registry::Action,
-        ui::{Effect, Ui},
-    },
+use crate::tui::{
+    registry::Action,
+    ui::{Effect, Ui},
 };
 
 impl Ui {

@@ -2,13 +2,11 @@
 
 use std::path::PathBuf;
 
+use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
 use ratatui::{buffer::Buffer, layout::Rect};
 
 use super::*;
-use crate::{
-    lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction},
-    tui::{draw::present, registry::Action, ui::Toggle},
-};
+use crate::tui::{draw::present, registry::Action, ui::Toggle};
 
 const STORY: &str = "title: T\nscript:\n  - say: One.\n  - say: Two.\n  - predict: Three?\n    choices: {a: OK, b: refused}\n  \
                      - {write: {key: x, value: 1}, answer: a}\n";

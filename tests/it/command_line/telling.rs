@@ -2,9 +2,10 @@
 
 use std::{fs, path::Path};
 
-use laggard::{
+use laggard::presets::builtin_presets;
+use laggard_sim::{
     action::Command,
-    scenario::{Scenario, StepAction, builtin_presets},
+    scenario::{Scenario, StepAction},
 };
 use serde_json::Value;
 
@@ -33,7 +34,7 @@ fn list_finds_presets_by_what_they_do_and_by_every_word() {
             .collect()
     };
     let partitions = |name: &str| {
-        let script = Scenario::find(name).expect("a preset").script;
+        let script = laggard::presets::find(name).expect("a preset").script;
         script
             .iter()
             .any(|step| matches!(step.action, StepAction::Do(Command::Partition { .. })))

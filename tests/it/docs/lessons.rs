@@ -2,18 +2,17 @@
 
 use std::{fmt::Write as _, fs, sync::Arc};
 
-use laggard::{
-    check::Verdict,
-    lab::run,
-    scenario::{Scenario, problem::RenderStyle},
-};
+use laggard_lab::run;
+use laggard_preset::problem::RenderStyle;
+use laggard_run::check::Verdict;
+use laggard_sim::scenario::Scenario;
 
 use super::{check_part, root};
 
 const PAGE: &str = "docs/writing-lessons.md";
 
-fn judged(name: &str, text: &str) -> laggard::lab::RunReport {
-    let scenario = Scenario::from_text(name, text.as_bytes());
+fn judged(name: &str, text: &str) -> laggard_run::RunReport {
+    let scenario = laggard_preset::parse(name, text.as_bytes());
     let scenario =
         scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
     let seed = scenario.seed;
@@ -92,7 +91,7 @@ fn the_mistakes_of_the_page_are_told_as_it_says() {
 
 /// What is wrong with a preset as it stands; else what its run shows.
 fn told(text: &str) -> String {
-    if let Err(problems) = Scenario::from_text("mistake", text.as_bytes()) {
+    if let Err(problems) = laggard_preset::parse("mistake", text.as_bytes()) {
         let problem = &problems.list()[0];
         let help = problem
             .help

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use laggard::scenario::{Scenario, limits, problem::RenderStyle, schema::schema};
+use laggard_preset::{problem::RenderStyle, schema::schema};
+use laggard_sim::scenario::{Scenario, limits};
 use serde_json::Value;
 
 use super::{check_part, root};
@@ -286,11 +287,11 @@ fn the_preset_that_is_explained_can_be_run() {
     let mut examples = 0;
     for block in text.split("```yaml\n").skip(1) {
         let yaml = block.split("```").next().unwrap_or_default();
-        let scenario = Scenario::from_text("docs/presets.md", yaml.as_bytes());
+        let scenario = laggard_preset::parse("docs/presets.md", yaml.as_bytes());
         let scenario =
             scenario.unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
         let seed = scenario.seed;
-        let report = laggard::lab::run(&std::sync::Arc::new(scenario), seed, |_, _| {});
+        let report = laggard_lab::run(&std::sync::Arc::new(scenario), seed, |_, _| {});
         assert_eq!(report.exit_code(), 0, "{:?}", report.findings);
         examples += 1;
     }

@@ -2,14 +2,15 @@
 
 use std::{collections::BTreeSet, fs};
 
-use laggard::{classroom::course::sentences, scenario::Scenario};
+use laggard_lab::class::course::sentences;
+use laggard_sim::scenario::Scenario;
 
 use super::root;
 
 /// All that a lesson tells.
 fn told(lesson: &str) -> String {
-    let scenario =
-        Scenario::find(&format!("lesson-{lesson}")).unwrap_or_else(|why| panic!("{lesson}: {why}"));
+    let scenario = laggard::presets::find(&format!("lesson-{lesson}"))
+        .unwrap_or_else(|why| panic!("{lesson}: {why}"));
     sentences(&scenario).join("\n")
 }
 
@@ -35,7 +36,7 @@ fn each_question_is_answered_by_a_sentence_of_the_course() {
         .count();
     assert_eq!(
         (quotes.len(), lessons.len()),
-        (asked, laggard::scenario::lesson_names().count()),
+        (asked, laggard::presets::lesson_names().count()),
         "one sentence each, from every lesson"
     );
 }

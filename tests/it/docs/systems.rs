@@ -2,13 +2,9 @@
 
 use std::fmt::Write as _;
 
-use laggard::{
-    action::ConsistencyLevel,
-    scenario::{
-        Scenario, builtin_text,
-        systems::{PROFILES, SystemProfile, all_settings},
-    },
-};
+use laggard::presets::builtin_text;
+use laggard_preset::systems::{PROFILES, SystemProfile, all_settings};
+use laggard_sim::{action::ConsistencyLevel, scenario::Scenario};
 
 use super::{check_part, root};
 
@@ -107,7 +103,7 @@ fn the_preset_that_overrides_a_default_can_be_run() {
         .split("```")
         .next()
         .unwrap_or_default();
-    let scenario = Scenario::from_text("docs/systems.md", yaml.as_bytes());
+    let scenario = laggard_preset::parse("docs/systems.md", yaml.as_bytes());
     let settings = scenario
         .unwrap_or_else(|problems| panic!("{problems}"))
         .settings;

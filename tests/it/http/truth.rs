@@ -6,7 +6,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-use laggard::base::{RandomPurpose, RandomStream, Seed};
+use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use serde_json::Value;
 
 use crate::Server;

@@ -104,8 +104,8 @@ fn no_initial_value_excuses_a_real_violation_and_none_is_suggested() {
 #[test]
 fn a_transaction_is_refused_whatever_its_name_and_format() {
     let mut histories = vec![
-        include_str!("../cases/transactions-called-read.edn").to_owned(),
-        include_str!("../cases/transactions-without-f.edn").to_owned(),
+        include_str!("../../cases/transactions-called-read.edn").to_owned(),
+        include_str!("../../cases/transactions-without-f.edn").to_owned(),
         log("0 txn nil"),
         log("0 write [7 [[:w 1 2]]]"),
         r#"{"process": 0, "type": "invoke", "value": [["r", 1, null]]}"#.to_owned(),
@@ -193,7 +193,7 @@ fn a_long_history_of_a_counter_with_many_timeouts_is_decided() {
 
 #[test]
 fn the_model_that_a_refusal_names_reads_the_history() {
-    let counter = include_str!("../cases/counter.edn").to_owned();
+    let counter = include_str!("../../cases/counter.edn").to_owned();
     let fitting = [
         "0 add 1; 0 read #{1}",
         "0 add :a; 0 read nil",

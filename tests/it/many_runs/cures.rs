@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    scenario::{Scenario, builtin_presets, systems::PROFILES},
-    statistics::{CureEffect, cure_candidates, own_settings},
-};
+use laggard::presets::builtin_presets;
+use laggard_lab::statistics::{CureEffect, cure_candidates, own_settings};
+use laggard_preset::systems::PROFILES;
+use laggard_sim::scenario::Scenario;
 
 use crate::{failure, output, printed};
 
@@ -130,7 +130,7 @@ fn a_gain_that_costs_the_story_or_another_anomaly_is_no_cure() {
 #[test]
 fn a_system_is_offered_only_what_it_has_in_its_own_words() {
     let offered = |preset: &str| {
-        let scenario = Scenario::find(preset).expect("built in");
+        let scenario = laggard::presets::find(preset).expect("built in");
         let changes = cure_candidates(&scenario).into_iter();
         let lines = changes.map(|it| {
             format!(
@@ -156,7 +156,7 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
     assert!(offered("clock-skew").contains("hlc"));
     for profile in PROFILES.iter() {
         let text = format!("title: x\nsystem: {}\n", profile.name);
-        let scenario = Scenario::from_text("x", text.as_bytes()).expect("a preset");
+        let scenario = laggard_preset::parse("x", text.as_bytes()).expect("a preset");
         for change in cure_candidates(&scenario) {
             scenario
                 .with_changes(&change.set)
@@ -168,7 +168,7 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
 #[test]
 fn every_built_in_preset_can_be_played_with_each_of_its_cures() {
     for (name, _) in builtin_presets().filter(|(name, _)| *name != "sixty-four") {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
+        let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
         if !scenario.script.is_empty() {
             assert!(!cure_lines(name, "1..1").is_empty(), "{name}");
         }

@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-use laggard::base::{RandomPurpose, Seed};
+use laggard_sim::{RandomPurpose, Seed};
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::{SWEEP, command, empty_folder, failure, output, printed};

@@ -303,7 +303,7 @@ fn the_code_in_the_gallery_can_be_scanned() {
     let Some(mut browser) = Browser::phone(&folder("picture").join("profile")) else {
         return skip("no Chromium on the PATH: can the picture of the code be scanned?");
     };
-    let picture = json!(include_str!("../../assets/pictures/join.svg"));
+    let picture = json!(include_str!("../../../assets/pictures/join.svg"));
     let drawn = browser.run(&format!("var svg = {picture}; {PIXELS}"));
     let width = usize::try_from(drawn[0].as_u64().expect("a width")).expect("a small picture");
     let pixels = drawn[1].as_str().expect("pixels").as_bytes();

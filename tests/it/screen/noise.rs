@@ -2,7 +2,7 @@
 
 use std::{env, fs, time::Instant};
 
-use laggard::scenario::builtin_presets;
+use laggard::presets::builtin_presets;
 
 use crate::{Pty, answered, folder, laggard, shows, start, support::runs::runs, with};
 

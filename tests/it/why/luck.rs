@@ -2,17 +2,19 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    action::{ClientOperation, Command, KeyOperation, MessageFault},
-    base::{ClientId, KeyId, RunPosition, Seed, SimDuration},
-    check::{Anomaly, AnomalyKind},
-    lab::{
-        self, CommandSource, Timeline,
-        diagnosis::{LuckCurve, LuckSurvey},
-    },
-    scenario::{Scenario, builtin_presets},
+use laggard::presets::builtin_presets;
+use laggard_lab::{
+    diagnosis::{LuckCurve, LuckSurvey},
     sentences::LuckFinding,
-    sim::EventKind,
+};
+use laggard_run::{
+    CommandSource, Timeline,
+    check::{Anomaly, AnomalyKind},
+};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, RunPosition, Seed, SimDuration,
+    action::{ClientOperation, Command, KeyOperation, MessageFault},
+    scenario::Scenario,
 };
 
 use crate::support::{runs, scenario};
@@ -220,8 +222,8 @@ script:
 fn an_anomaly_of_each_preset_returns_with_its_own_luck_and_always_from_its_own_moment() {
     let mut count = 0;
     for (name, _) in builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
-        let line = lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
+        let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
+        let line = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
         let anomalies = line.ledger().anomalies();
         let firsts = AnomalyKind::ALL
             .into_iter()

@@ -7,12 +7,8 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
-    base::{KeyId, NodeId, WriteId},
-    lab,
-    scenario::{Scenario, builtin_presets},
-    sim::EventKind,
-};
+use laggard::presets::builtin_presets;
+use laggard_sim::{EventKind, KeyId, NodeId, WriteId, scenario::Scenario};
 use regex_lite::Regex;
 
 use crate::support::scenario;
@@ -20,10 +16,10 @@ use crate::support::scenario;
 #[test]
 fn versions_count_the_writes_of_their_key_in_the_order_of_acceptance() {
     for (name, _) in builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
+        let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
         let initial = scenario.initial.iter().map(|(key, _)| (*key, 1));
         let mut counts: BTreeMap<KeyId, u32> = initial.collect();
-        lab::run(&scenario, scenario.seed, |timeline, fact| {
+        laggard_lab::run(&scenario, scenario.seed, |timeline, fact| {
             let EventKind::Accepted { version, .. } = &fact.kind else {
                 return;
             };
@@ -58,7 +54,7 @@ script:
   - pause: 15s
 ",
     );
-    let timeline = lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
+    let timeline = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
     let ledger = timeline.ledger();
     let simulation = timeline.simulation();
     let x = KeyId(0);

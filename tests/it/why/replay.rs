@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{Seed, SimDuration},
-    check::run_history::RunHistory,
-    lab::{
-        ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
-    },
+use laggard_lab::{
+    ClockState, CompareWith, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
+};
+use laggard_run::check::run_history::RunHistory;
+use laggard_sim::{
+    Seed, SimDuration,
     scenario::{PresetChange, Scenario},
 };
 
@@ -78,10 +78,10 @@ script:
 fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_times() {
     // An `until` that ends sooner than on the line is the one thing that the two ways do differently.
     let github =
-        include_str!("../cases/github-2018.yaml").replace("until: converged", "pause: 20s");
+        include_str!("../../cases/github-2018.yaml").replace("until: converged", "pause: 20s");
     let cases = [
         (
-            include_str!("../cases/replica-cure.yaml"),
+            include_str!("../../cases/replica-cure.yaml"),
             "cluster.replication.primary.acks=majority",
         ),
         (&github, "cluster.replication.primary.failover.after=10s"),
@@ -113,7 +113,7 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
 fn a_command_that_still_waits_beside_the_line_is_counted() {
     let change = PresetChange::new("cluster.replication.primary.acks=majority", "a majority");
     let mut laboratory = played(
-        &scenario(include_str!("../cases/replica-cure.yaml")),
+        &scenario(include_str!("../../cases/replica-cure.yaml")),
         Seed(1),
         &change,
     );

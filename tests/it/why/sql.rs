@@ -1,18 +1,20 @@
 //! Explanations under PostgreSQL and MariaDB: the cures in the words of the database, their prices, and the orders that repair.
 
-use laggard::{
-    action::{AdminTask, Command},
-    base::{KeyId, NodeId, SimDuration, WriteId},
-    check::{AnomalyKind, LossReason, explain},
-    lab::{
-        Timeline,
-        diagnosis::{
-            ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan,
-            WriteHistory,
-        },
+use laggard_lab::{
+    diagnosis::{
+        ChangeCost, ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan,
+        WriteHistory,
     },
-    scenario::Scenario,
     sentences::WriteFinding,
+};
+use laggard_run::{
+    Timeline,
+    check::{AnomalyKind, LossReason, explain},
+};
+use laggard_sim::{
+    KeyId, NodeId, SimDuration, WriteId,
+    action::{AdminTask, Command},
+    scenario::Scenario,
 };
 
 use crate::support::{preventions, result_of, run_with, runs, scenario};
@@ -123,7 +125,7 @@ script:
   - read: {by: ann, key: price}
 ";
     let mut line = runs(preset).next().expect("a run");
-    let kind = AnomalyKind::Broken(laggard::action::SessionGuarantee::MonotonicReads);
+    let kind = AnomalyKind::Broken(laggard_sim::action::SessionGuarantee::MonotonicReads);
     assert_eq!(
         cost_of(&about_last_anomaly(kind, &mut line), "route=sticky"),
         ChangeCost::default()
@@ -186,7 +188,7 @@ fn mysql_gets_the_figures_of_mariadb_and_a_word_about_it() {
 fn a_setting_of_the_system_at_the_top_is_sent_to_its_section() {
     for setting in ["apply: 400ms", "failover: patroni"] {
         let text = format!("title: T\nsystem: postgresql\n{setting}\n");
-        let problem = Scenario::from_text("case.yaml", text.as_bytes())
+        let problem = laggard_preset::parse("case.yaml", text.as_bytes())
             .expect_err("misplaced")
             .to_string();
         assert!(

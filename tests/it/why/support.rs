@@ -2,17 +2,15 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::Seed,
-    lab::{
-        self, Timeline,
-        diagnosis::{ChangeResult, DiagnosisResult},
-    },
+use laggard_lab::diagnosis::{ChangeResult, DiagnosisResult};
+use laggard_run::Timeline;
+use laggard_sim::{
+    Seed,
     scenario::{PresetChange, Scenario},
 };
 
 pub(crate) fn scenario(preset: &str) -> Arc<Scenario> {
-    let scenario = Scenario::from_text("case.yaml", preset.as_bytes());
+    let scenario = laggard_preset::parse("case.yaml", preset.as_bytes());
     Arc::new(scenario.unwrap_or_else(|problems| panic!("{problems}")))
 }
 
@@ -22,7 +20,7 @@ pub(crate) fn seeds() -> impl Iterator<Item = Seed> {
 
 pub(crate) fn runs(preset: &str) -> impl Iterator<Item = Timeline> {
     let scenario = scenario(preset);
-    seeds().map(move |seed| lab::run(&scenario, seed, |_, _| {}).timeline)
+    seeds().map(move |seed| laggard_lab::run(&scenario, seed, |_, _| {}).timeline)
 }
 
 /// As `laggard run --set` plays it.
@@ -32,7 +30,7 @@ pub(crate) fn run_with(line: &Timeline, change: &PresetChange) -> Timeline {
         .scenario()
         .with_changes(&change.set)
         .expect("a change that fits");
-    lab::run(&Arc::new(changed), line.seed(), |_, _| {}).timeline
+    laggard_lab::run(&Arc::new(changed), line.seed(), |_, _| {}).timeline
 }
 
 pub(crate) fn preventions(findings: &DiagnosisResult) -> impl Iterator<Item = &PresetChange> {

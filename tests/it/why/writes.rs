@@ -2,16 +2,13 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{NodeId, WriteId},
-    lab::{
-        self, Timeline,
-        diagnosis::{Diagnosis, DiagnosisSubject, WriteHistory},
-    },
-    scenario::{Scenario, builtin_presets},
+use laggard::presets::builtin_presets;
+use laggard_lab::{
+    diagnosis::{Diagnosis, DiagnosisSubject, WriteHistory},
     sentences::{WriteEnding, WriteFinding},
-    sim::OperationOutcome,
 };
+use laggard_run::Timeline;
+use laggard_sim::{NodeId, OperationOutcome, WriteId, scenario::Scenario};
 
 use crate::support::{preventions, run_with, runs};
 
@@ -61,12 +58,12 @@ fn a_write_is_followed_to_whatever_end_it_has() {
     let unconfirmed = "cluster: {replication: {primary: {acks: 2, durability: {snapshot: 1h}}}}";
     let cases = [
         (
-            include_str!("../cases/cancelled-wait.yaml").to_owned(),
+            include_str!("../../cases/cancelled-wait.yaml").to_owned(),
             0,
             "written unconfirmed stored read:2 Discarded(Resynced) gone",
         ),
         (
-            include_str!("../cases/dynamodb-2025.yaml").to_owned(),
+            include_str!("../../cases/dynamodb-2025.yaml").to_owned(),
             3,
             "written ok stored replaced:w4 overtook:true gone",
         ),
@@ -107,7 +104,7 @@ fn a_write_is_followed_to_whatever_end_it_has() {
 
 #[test]
 fn a_condition_refuses_the_older_write_that_came_later() {
-    for line in runs(include_str!("../cases/dynamodb-2025.yaml")) {
+    for line in runs(include_str!("../../cases/dynamodb-2025.yaml")) {
         let subject = history(&line, 3).subject.expect("an overwrite");
         let findings = Diagnosis::new(&line, &subject).finish();
         let change = preventions(&findings).next().expect("a prevention");
@@ -138,11 +135,11 @@ fn a_replica_that_still_misses_the_write_is_explained_after_it() {
 #[test]
 fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
     for (name, _) in builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
+        let scenario = Arc::new(laggard::presets::find(name).expect("built in"));
         if scenario.workload.is_some() {
             continue;
         }
-        let line = lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
+        let line = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
         for history in (0..6).filter_map(|write| WriteHistory::of(&line, WriteId(write))) {
             let (mut reached, mut ended) = (Vec::new(), Vec::new());
             for finding in &history.findings {

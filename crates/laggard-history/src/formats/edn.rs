@@ -4,14 +4,15 @@
 
 mod reader;
 
+pub(super) use reader::EdnReader;
+
 use super::{
     HistoryFormat, RecordedHistory,
     pair::{EventPairing, HistoryEvent, parse_phase},
     place::{Cursor, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
-use crate::check::history::HistoryValue;
-pub(super) use reader::EdnReader;
+use crate::history::HistoryValue;
 
 const FORMAT_HELP: &str = "an event is {:process 0, :type :invoke, :f :read, :value nil}";
 

@@ -17,6 +17,9 @@ use std::{
     ops::Bound,
 };
 
+use report::{
+    EtcdCall, EtcdRequest, EtcdTransaction, KeyEntry, KeyRange, StepResult, TransactionStep,
+};
 use serde::Deserialize as _;
 use serde_json::Value;
 
@@ -25,12 +28,7 @@ use super::{
     json::JsonReader,
     place::{LineColumn, ParseResult},
 };
-use crate::check::history::{
-    HistoryOutcome, HistoryValue, RecordedOperation, SourceLines, shortened,
-};
-use report::{
-    EtcdCall, EtcdRequest, EtcdTransaction, KeyEntry, KeyRange, StepResult, TransactionStep,
-};
+use crate::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines, shortened};
 
 const FORMAT_HELP: &str = r#"each program has its own "Input" and "Output", and only etcd's are known here; write others as {"process": 0, "f": "write", "value": 3, "start": 0, "end": 10}"#;
 

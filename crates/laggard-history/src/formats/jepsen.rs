@@ -17,8 +17,7 @@ use super::{
     place::{Cursor, LineColumn, ParseResult},
     transaction::refuse_transaction,
 };
-use crate::check::history::HistoryValue;
-use crate::check::run_history::Phase;
+use crate::history::{HistoryValue, Phase};
 
 const FORMAT_HELP: &str = "the line ends with `0 :invoke :write 3`; is it cut?";
 

@@ -12,8 +12,7 @@ use super::{
     place::{Cursor, HistoryParseError, LineColumn, ParseResult, quoted},
     transaction::refuse_transaction,
 };
-use crate::check::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines};
-use crate::check::run_history::Phase;
+use crate::history::{HistoryOutcome, HistoryValue, Phase, RecordedOperation, SourceLines};
 
 const FORMAT_HELP: &str = r#"an event is {"process": 0, "type": "invoke", "f": "read", "value": null}, an operation {"process": 0, "f": "write", "value": 3, "start": 0, "end": 10}"#;
 

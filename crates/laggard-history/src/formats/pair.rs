@@ -7,8 +7,7 @@ use super::{
     place::{LineColumn, ParseResult, quoted},
     recording::MAX_EVENTS,
 };
-use crate::check::history::{HistoryOutcome, HistoryValue, RecordedOperation, SourceLines};
-use crate::check::run_history::Phase;
+use crate::history::{HistoryOutcome, HistoryValue, Phase, RecordedOperation, SourceLines};
 
 /// One line of a history.
 #[derive(Debug, Clone, PartialEq, Eq)]

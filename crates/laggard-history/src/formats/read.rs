@@ -1,11 +1,10 @@
 //! Reads a file as a history, in the given format or in the one that its text suggests.
 
-use crate::check::history::{History, InitialState, ObjectModel};
-
 use super::{
     place::{LineColumn, ParseResult},
     recording::{HistoryFormat, MAX_BYTES, RecordedHistory},
 };
+use crate::history::{History, InitialState, ObjectModel};
 
 /// The first bytes of every gzip file.
 pub(super) const GZIP: &[u8] = b"\x1f\x8b";

@@ -2,7 +2,7 @@
 
 use strum::IntoStaticStr;
 
-use crate::check::history::RecordedOperation;
+use crate::history::RecordedOperation;
 
 /// The size limit for a file, in bytes.
 pub const MAX_BYTES: usize = 256 << 20;

@@ -1,14 +1,12 @@
 //! Readers: good files in every format, hostile ones too.
 
-use crate::{
-    check::{
-        history::{HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation},
-        linear::{Budget, ObjectVerdict, OverallVerdict, ThreadCount, judge},
-    },
-    runs::runs,
-};
+use laggard_testkit::runs;
 
 use super::*;
+use crate::{
+    history::{HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation},
+    linear::{Budget, ObjectVerdict, OverallVerdict, ThreadCount, judge},
+};
 
 fn recorded(text: &str) -> Vec<RecordedOperation> {
     read(text.as_bytes(), None)
@@ -91,14 +89,14 @@ fn every_format_tells_the_same_history() {
     let lines_of = |text: &str| recorded(text)[1].lines;
     assert_eq!(
         lines_of(log),
-        crate::check::history::SourceLines {
+        crate::history::SourceLines {
             invoked: 3,
             returned: Some(6)
         }
     );
     assert_eq!(
         lines_of(json),
-        crate::check::history::SourceLines {
+        crate::history::SourceLines {
             invoked: 2,
             returned: Some(5)
         }

@@ -2,7 +2,7 @@
 //! transaction for a value, and accuse a correct history.
 
 use super::place::{LineColumn, ParseResult};
-use crate::check::history::HistoryValue;
+use crate::history::HistoryValue;
 
 /// The names of the steps of a transaction, in Jepsen and Elle.
 const STEP_NAMES: [&str; 5] = ["r", "w", "append", "read", "write"];

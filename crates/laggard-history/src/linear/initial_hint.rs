@@ -6,7 +6,7 @@ use super::{
     problem::{EncodedHistory, known_by},
     search::LinearizationResult,
 };
-use crate::check::history::{History, HistoryValue, InitialState, ObjectHistory, Operation};
+use crate::history::{History, HistoryValue, InitialState, ObjectHistory, Operation};
 
 /// The steps of one attempt, and more for each operation.
 const TRY_STEPS: u64 = 300_000;

@@ -21,7 +21,7 @@ use super::{
     search::LinearizationResult,
     witness::{self, Witness, shrink},
 };
-use crate::check::history::{History, ObjectHistory};
+use crate::history::{History, ObjectHistory};
 
 /// The steps of the first round (more for a long history), and the factor from one round to the next.
 const FIRST_STEPS: u64 = 50_000;

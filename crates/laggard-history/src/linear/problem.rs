@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::history::{
+use crate::history::{
     HistoryValue, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
 };
 

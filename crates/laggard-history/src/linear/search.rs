@@ -16,7 +16,7 @@ use super::{
     problem::{Budget, EncodedAction},
     visited_states::{UsedOperationSets, VisitedStates},
 };
-use crate::check::backtracking::ExhaustedResource;
+use crate::backtracking::ExhaustedResource;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LinearizationResult {

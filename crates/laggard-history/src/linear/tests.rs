@@ -6,13 +6,12 @@ mod together;
 
 use std::collections::BTreeSet;
 
-use crate::check::dice::Dice;
-
 use super::{
     decide::{CheckMethod, decide},
     problem::{Budget, EncodedAction, EncodedOperation, ObjectEncoding},
     search::LinearizationResult,
 };
+use crate::dice::Dice;
 
 const PLENTY: Budget = Budget {
     steps: 10_000_000,

@@ -15,7 +15,7 @@ use super::{
     problem::{EncodedHistory, ObjectEncoding},
     search::LinearizationResult,
 };
-use crate::check::history::{
+use crate::history::{
     History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, shortened,
 };
 

@@ -8,7 +8,7 @@ use std::{
 };
 
 use super::register_history::{RegisterAction, RegisterOperation};
-use crate::check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
+use crate::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
 /// Writes are known by their index in `calls`, and the value at the beginning by the index after the last.
 struct AtomicityPrefix<'a> {

@@ -8,7 +8,7 @@ use strum::{IntoStaticStr, VariantArray};
 use super::register_history::{
     Cycle, PartialOrder, RegisterAction, RegisterOperation, session_order, set_bits,
 };
-use crate::check::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
+use crate::backtracking::{ExhaustedResource, OrderPrefix, OrderSearchResult, search_order};
 
 /// What an order of operations must keep, the weakest first: what breaks one breaks those after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]

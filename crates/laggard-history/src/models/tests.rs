@@ -4,9 +4,8 @@ mod atomic;
 mod hand_made;
 mod laws;
 
-use crate::check::{backtracking::OrderSearchResult, dice::Dice};
-
 use super::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide};
+use crate::{backtracking::OrderSearchResult, dice::Dice};
 
 const PLENTY: u64 = 1_000_000;
 

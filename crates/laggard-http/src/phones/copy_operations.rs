@@ -5,7 +5,9 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-use crate::{base::SimTime, check::run_history::RunOperation, classroom::participants::ClassState};
+use laggard_lab::class::participants::ClassState;
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::SimTime;
 
 /// A phone lists this many operations.
 pub(super) const MAX_OPERATIONS: usize = 5;

@@ -12,6 +12,8 @@ use axum::{
         sse::{Event, KeepAlive, Sse},
     },
 };
+use laggard_lab::{class::speaker_notes::speaker_notes, format_typed, text::escape_xml};
+use laggard_sim::{action::KeyOperation, data::ValueKind, scenario::PhoneAccess};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Map, Value as Json, json};
 use tokio_stream::{Stream, StreamExt as _, wrappers::WatchStream};
@@ -22,23 +24,15 @@ use super::{
     phone_state::{listed_json, phone_state},
 };
 use crate::{
-    action::KeyOperation,
-    classroom::speaker_notes::speaker_notes,
-    data::ValueKind,
-    lab::format_typed,
-    scenario::file::PhoneAccess,
-    serve::{
-        access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
-        admission,
-        problem::{HttpError, HttpResult},
-        resource::{json_error_text, json_response},
-        service::ServiceState,
-    },
-    terminal::svg::escape_xml,
+    access::{StudentAddress, TOKEN_COOKIE, cookie, random_token},
+    admission,
+    problem::{HttpError, HttpResult},
+    resource::{json_error_text, json_response},
+    service::ServiceState,
 };
 
 /// One file that fetches nothing else.
-const PAGE: &str = include_str!("../../../assets/phone.html");
+const PAGE: &str = include_str!("phone.html");
 
 /// The notes run no script; they reload themselves.
 const NOTES_HEAD: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\

@@ -1,13 +1,11 @@
 //! Finds the participant who sent a request. A cookie with a secret token identifies a phone, also after a lost connection.
 
 use axum::http::{HeaderMap, StatusCode};
+use laggard_lab::class::participants::{Classroom, Participant, ParticipantStatus};
 
 use crate::{
-    classroom::participants::{Classroom, Participant, ParticipantStatus},
-    serve::{
-        access::{TOKEN_COOKIE, cookie},
-        problem::{HttpError, HttpResult},
-    },
+    access::{TOKEN_COOKIE, cookie},
+    problem::{HttpError, HttpResult},
 };
 
 /// The participant with the request's cookie, if it has one. An error if the speaker has removed this participant.

@@ -2,22 +2,24 @@
 
 use std::cmp::Reverse;
 
+use laggard_lab::{
+    Snapshot,
+    class::participants::{
+        AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus,
+    },
+    offers,
+    text::compact_value,
+};
+use laggard_run::check::run_history::{RunOperation, Standing};
+use laggard_sim::{
+    OperationOutcome, SimTime,
+    data::{Value, ValueKind},
+    scenario::PhoneAccess,
+};
 use serde_json::{Value as Json, json};
 
 use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};
-use crate::{
-    base::SimTime,
-    check::run_history::{RunOperation, Standing},
-    classroom::participants::{
-        AnswerState, ClassState, NameVisibility, Participant, ParticipantStatus,
-    },
-    data::{Value, ValueKind},
-    lab::{Snapshot, offers},
-    scenario::file::PhoneAccess,
-    serve::{answer, service::ClusterService},
-    sim::OperationOutcome,
-    terminal::theme::compact_value,
-};
+use crate::{answer, service::ClusterService};
 
 const MAX_SUGGESTIONS: usize = 6;
 const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "lilac"];
@@ -215,16 +217,17 @@ fn operation_json(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{
+    use laggard_lab::{
+        ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, StaleReadAction,
+    };
+    use laggard_run::CommandSource;
+    use laggard_sim::{
+        ClientId, KeyId, Seed,
         action::{ClientOperation, Command, ConsistencyLevel, KeyOperation},
-        base::{ClientId, KeyId, Seed},
-        lab::{
-            ClockState, CommandSource, Laboratory, LaboratoryOptions, LaboratoryRequest,
-            StaleReadAction,
-        },
         scenario::Scenario,
     };
+
+    use super::*;
 
     #[test]
     fn what_nobody_has_read_yet_is_not_nothing() {

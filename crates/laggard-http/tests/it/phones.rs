@@ -7,15 +7,16 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
-    base::{RunPosition, Seed, SimDuration},
-    classroom::participants::{AnswerState, Classroom, ScreenSummary},
-    lab::{
-        AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
-        Snapshot, StaleReadAction, outcome, spawn,
-    },
-    scenario::{PredictionChoice, Scenario, StepAction, builtin_presets, file::PhoneAccess},
-    serve,
+use laggard::presets::builtin_presets;
+use laggard_lab::{
+    AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
+    Snapshot, StaleReadAction,
+    class::participants::{AnswerState, Classroom, ScreenSummary},
+    outcome, spawn,
+};
+use laggard_sim::{
+    RunPosition, Seed, SimDuration,
+    scenario::{PhoneAccess, PredictionChoice, Scenario, StepAction},
 };
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
@@ -40,7 +41,7 @@ impl Class {
             .build()
             .expect("a runtime");
         let (listener, server) =
-            serve::listen(SocketAddr::from(([127, 0, 0, 1], 0)), None, &[]).expect("a port");
+            laggard_http::listen(SocketAddr::from(([127, 0, 0, 1], 0)), None, &[]).expect("a port");
         let address = listener.local_addr().expect("an address");
         let codes = Some(AccessCodes {
             join: "CLASS".into(),
@@ -54,7 +55,7 @@ impl Class {
         let handle = runtime.block_on(async { spawn(Arc::new(scenario.clone()), start).0 });
         let server = Arc::new(ServerInfo { codes, ..server });
         let classroom = Arc::new(Classroom::default());
-        runtime.spawn(serve::run(
+        runtime.spawn(laggard_http::run(
             (listener, server),
             handle.clone(),
             Arc::clone(&classroom),
@@ -308,7 +309,7 @@ fn story(phones: &str) -> Scenario {
          data: {{color: blue}}, script: [{{write: {{key: color, value: green}}}}, {{pause: 2s}}, {{crash: lima}}, \
          {{say: End.}}]}}"
     );
-    Scenario::from_text("story", text.as_bytes()).expect("a preset")
+    laggard_preset::parse("story", text.as_bytes()).expect("a preset")
 }
 
 fn ok(body: &str) -> Answer {
@@ -412,7 +413,7 @@ fn phones_write_the_key_on_the_screen_before_and_after_a_story_and_where_the_pre
 fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
     let text = "{title: T, cluster: {replicas: [oslo, lima]}, network: {latency: 1s}, data: {color: blue, size: big}}";
     let class = Class::open(
-        &Scenario::from_text("keys", text.as_bytes()).expect("a preset"),
+        &laggard_preset::parse("keys", text.as_bytes()).expect("a preset"),
         Seed(1),
         &["ada"],
     );

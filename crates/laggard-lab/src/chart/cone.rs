@@ -3,11 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{
-    base::{ClientId, NodeId, OperationId, RunPosition},
-    lab::Timeline,
-    sim::EventKind,
-};
+use laggard_run::Timeline;
+use laggard_sim::{ClientId, EventKind, NodeId, OperationId, RunPosition};
 
 /// Everything that may have caused an event, as far back as the journal reaches.
 #[derive(Debug, Clone, PartialEq, Eq)]

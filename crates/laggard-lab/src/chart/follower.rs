@@ -3,15 +3,16 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd};
-use crate::{
+use laggard_run::{LoggedCommand, Timeline};
+use laggard_sim::{
+    ClientId, DropReason, EventKind, Fact, KeyId, MessageId, NodeId, OperationId, OperationOutcome,
+    RunPosition, Seed, SimTime, Simulation, WriteId,
     action::{NodeStatus, OperationKind},
-    base::{ClientId, KeyId, MessageId, NodeId, OperationId, RunPosition, Seed, SimTime, WriteId},
     data::Version,
-    lab::{LoggedCommand, Timeline},
     protocol::MessageKind,
-    sim::{DropReason, EventKind, Fact, OperationOutcome, Simulation},
 };
+
+use super::key_chart::{Cut, Holding, KeyChart, MarkKind, OperationMark, Wire, WireEnd};
 
 /// A follower that is further behind than this skips the older steps.
 const MAX_STEPS: u64 = 300_000;
@@ -24,7 +25,7 @@ const MAX_VERSIONS: usize = 1_024;
 
 /// How closely the chart follows the run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::lab) enum Detail {
+pub(crate) enum Detail {
     EveryStep,
     /// One state for each frame, because the machine has no time to run everything twice.
     Samples,
@@ -32,16 +33,11 @@ pub(in crate::lab) enum Detail {
 
 /// The chart that was asked for last, with the means to extend it.
 #[derive(Debug, Default)]
-pub(in crate::lab) struct ChartCache(Option<(Follower, Arc<KeyChart>)>);
+pub(crate) struct ChartCache(Option<(Follower, Arc<KeyChart>)>);
 
 impl ChartCache {
     /// Returns the chart of `key` up to the end of the timeline's branch.
-    pub(in crate::lab) fn of(
-        &mut self,
-        line: &Timeline,
-        key: KeyId,
-        detail: Detail,
-    ) -> Arc<KeyChart> {
+    pub(crate) fn of(&mut self, line: &Timeline, key: KeyId, detail: Detail) -> Arc<KeyChart> {
         self.0.take_if(|(follower, _)| !follower.is_on(line, key));
         let (follower, chart) = self.0.get_or_insert_with(|| {
             let follower = Follower::new(&line.restarted(), line, key);

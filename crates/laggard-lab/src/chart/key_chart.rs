@@ -2,12 +2,11 @@
 
 use std::{collections::VecDeque, ops::Range, sync::Arc};
 
-use crate::{
+use laggard_sim::{
+    ClientId, DropReason, NodeId, OperationId, PartitionId, RunPosition, SimTime,
     action::{NodeStatus, OperationKind},
-    base::{ClientId, NodeId, OperationId, PartitionId, RunPosition, SimTime},
     data::{KeyState, Value, Version},
     net::PartitionShape,
-    sim::DropReason,
 };
 
 /// The limit for wires, marks, cuts, disagreements and busy periods.

@@ -3,16 +3,16 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use super::*;
-use crate::{
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, DropReason, EventKind, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
     action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault, NodeStatus},
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
-    lab::{CommandSource, Timeline},
     net::PartitionShape,
     scenario::Scenario,
-    sim::{DropReason, EventKind},
 };
+
+use super::*;
 
 const KEY: KeyId = KeyId(0);
 
@@ -21,13 +21,14 @@ fn timeline() -> Timeline {
     let mut scenario = Scenario::with_replicas(3);
     scenario.keys = vec!["colour".into()];
     scenario.initial = vec![(KEY, Value::text("blue"))];
-    let delay = crate::net::LatencyDistribution::Fixed(SimDuration::millis(500));
-    scenario.network = crate::net::Network::new(3, crate::net::LinkProfile::plain(delay));
-    scenario.settings.anti_entropy = Some(crate::action::AntiEntropy {
+    let delay = laggard_sim::net::LatencyDistribution::Fixed(SimDuration::millis(500));
+    scenario.network =
+        laggard_sim::net::Network::new(3, laggard_sim::net::LinkProfile::plain(delay));
+    scenario.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
         every: SimDuration::secs(1),
-        style: crate::action::AntiEntropyMode::PushPull,
+        style: laggard_sim::action::AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: crate::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(7));
     let mut give = |seconds: u64, command: Command| {
@@ -58,7 +59,7 @@ fn timeline() -> Timeline {
     give(3, write(2, "red"));
     give(4, Command::Submit(ask(1, KeyOperation::Read)));
     give(5, Command::Fault(NodeFault::Crash, NodeId(1)));
-    give(6, Command::Heal(crate::action::HealTarget::All));
+    give(6, Command::Heal(laggard_sim::action::HealTarget::All));
     give(7, Command::Fault(NodeFault::Restart, NodeId(1)));
     give(9, Command::Submit(ask(2, KeyOperation::Read)));
     timeline.advance_to(SimTime(12_000_000_000));
@@ -179,7 +180,7 @@ fn a_replica_that_crashes_while_it_is_frozen_is_frozen_no_longer() {
 fn the_chart_of_a_long_busy_run_stays_small_and_ends_in_the_present_values() {
     let preset =
         "{title: Busy, network: {latency: 5ms}, workload: {rate: 1000/s, reads: 0%, keys: [x]}}";
-    let scenario = Scenario::from_text("busy.yaml", preset.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("busy.yaml", preset.as_bytes()).expect("a preset");
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let mut cache = ChartCache::default();
     // The last jumps are too long to follow step by step.

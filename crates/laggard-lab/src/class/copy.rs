@@ -10,17 +10,18 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    ClientId, CommandError, KeyId, NodeId, SimDuration, SimTime,
     action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, RoutingPolicy},
-    base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
-    check::run_history::RunOperation,
-    classroom::participants::{ClassState, Participant},
     data::Value,
     scenario::{Scenario, limits::MAX_CLIENTS},
-    sim::CommandError,
 };
 
-use super::{CallError, CommandSource, Timeline};
+use crate::{
+    CallError,
+    class::participants::{ClassState, Participant},
+};
 
 /// An operation that leaves no trace in the run. The ids in its answer are those of a copy.
 #[derive(Debug, Clone)]
@@ -44,7 +45,7 @@ pub enum CopyOperation {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct ClassCopy {
+pub(crate) struct ClassCopy {
     /// Counts the reads of the run's keys: each goes to the next replica.
     reads: usize,
     cluster: Option<OwnKeyCluster>,
@@ -71,7 +72,7 @@ const READER: &str = "@class.reader";
 
 impl ClassCopy {
     /// `run` stands at its end.
-    pub(super) fn answer(
+    pub(crate) fn answer(
         &mut self,
         run: &Timeline,
         call: CopyCall,

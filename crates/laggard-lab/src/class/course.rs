@@ -3,10 +3,11 @@
 
 use std::{path::Path, sync::Arc};
 
-use crate::{
-    latencies::find_preset,
-    scenario::{LESSON_PREFIX, Scenario, ScriptStep, terms::TERMS},
-};
+use laggard::presets::find_preset;
+use laggard_preset::terms::TERMS;
+use laggard_sim::scenario::{Scenario, ScriptStep};
+
+use crate::class::course::LESSON_PREFIX;
 
 /// The name of a lesson for people: `quorum` for the preset `lesson-quorum`, `seat` for the file `class/seat.yaml`.
 pub fn lesson_name(preset: &str) -> &str {

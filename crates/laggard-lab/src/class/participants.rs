@@ -17,17 +17,15 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use serde::{Deserialize, Serialize};
-use tokio::sync::watch;
-
-use crate::{
-    base::{ClientId, SimTime},
-    scenario::{PredictionChoice, file::PhoneAccess, limits::MAX_CLIENTS},
-    sim::ClusterView,
+use laggard_sim::{
+    ClientId, ClusterView, SimTime,
+    scenario::{PhoneAccess, PredictionChoice, limits::MAX_CLIENTS},
 };
 pub use names::{NAME_PREFIX, is_name_char};
 use names::{TakenNames, normalize_name};
 pub use places::{ClassPlace, FEW_PLACES, HttpSession, PlaceKind, count_by_address};
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
 
 /// The class, shared between the screen and the server. Followers get every change.
 #[derive(Debug, Default)]

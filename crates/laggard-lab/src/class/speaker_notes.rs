@@ -1,7 +1,7 @@
 //! What the speaker of a lesson sees at each step: a note for the sentence on the screen, the next sentence, and the right
 //! answer to a question before the class sees it. All of it comes from the preset and the position in its script.
 
-use crate::scenario::{PredictionChoice, Scenario, ScriptStep, StepAction};
+use laggard_sim::scenario::{PredictionChoice, Scenario, ScriptStep, StepAction};
 
 /// A text with its label.
 pub type NotesRow = (&'static str, String);
@@ -79,7 +79,7 @@ mod tests {
         - {say: Three., claim: diverged}\n";
 
     fn rows(next: usize) -> String {
-        let scenario = Scenario::from_text("lesson", LESSON.as_bytes()).expect("a lesson");
+        let scenario = laggard_preset::parse("lesson", LESSON.as_bytes()).expect("a lesson");
         let rows = speaker_notes(&scenario, next);
         rows.iter()
             .map(|(head, text)| format!("{head}: {text}"))

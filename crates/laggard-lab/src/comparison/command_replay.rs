@@ -1,25 +1,21 @@
 //! Another run receives the commands of the line, in their order. Comparisons and experiments both replay this way, so
 //! the run beside the line shows what the experiment found.
 
-use super::{
-    LoggedCommand, Timeline,
-    command_timing::{ScriptWait, TimedCommand},
-};
-use crate::{
-    action::Command,
-    base::{OperationId, RunPosition, SimTime},
-    scenario::ScriptStep,
-    sim::MessageView,
+use laggard_run::{LoggedCommand, Timeline};
+use laggard_sim::{
+    MessageView, OperationId, RunPosition, SimTime, action::Command, scenario::ScriptStep,
 };
 
+use super::command_timing::{ScriptWait, TimedCommand};
+
 #[derive(Debug)]
-pub(super) struct CommandReplay {
-    pub(super) run: Timeline,
+pub(crate) struct CommandReplay {
+    pub(crate) run: Timeline,
     /// The commands that the run had before it received the first one of the line.
     own_commands: usize,
     /// The waits of its first command from the line begin here.
     beginning: RunPosition,
-    pub(super) repeated: Vec<RepeatedCommand>,
+    pub(crate) repeated: Vec<RepeatedCommand>,
     progress: WaitProgress,
 }
 
@@ -35,16 +31,16 @@ struct WaitProgress {
 }
 
 #[derive(Debug)]
-pub(super) struct RepeatedCommand {
-    pub(super) timed: TimedCommand,
+pub(crate) struct RepeatedCommand {
+    pub(crate) timed: TimedCommand,
     /// The positions of the other run before and after it.
     at: RunPosition,
-    pub(super) done: RunPosition,
-    pub(super) result: RepeatResult,
+    pub(crate) done: RunPosition,
+    pub(crate) result: RepeatResult,
 }
 
 #[derive(Debug)]
-pub(super) enum RepeatResult {
+pub(crate) enum RepeatResult {
     /// With the id of its operation, if it submitted one.
     Applied(OperationId),
     /// It would have undone the difference.
@@ -54,14 +50,14 @@ pub(super) enum RepeatResult {
 
 /// Why the other run has not received a command yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ReplayDelay {
+pub(crate) enum ReplayDelay {
     /// The command waits until this time at the latest.
     Until(SimTime),
     OutOfSteps,
 }
 
 impl CommandReplay {
-    pub(super) fn new(run: Timeline) -> Self {
+    pub(crate) fn new(run: Timeline) -> Self {
         let own_commands = run.log().len();
         let beginning = RunPosition {
             step: own_commands as u64,
@@ -78,7 +74,7 @@ impl CommandReplay {
 
     /// For a fork of the line between the command that ended at `previous` and `next`, with the [`Self::wait_ends`] of
     /// `next`.
-    pub(super) fn resume(
+    pub(crate) fn resume(
         fork: Timeline,
         previous: RunPosition,
         next: Option<&TimedCommand>,
@@ -103,7 +99,7 @@ impl CommandReplay {
     }
 
     /// Where the waits of a command ended, if the run is a copy of the line. `None` if the steps ran out.
-    pub(super) fn wait_ends(
+    pub(crate) fn wait_ends(
         &mut self,
         timed: &TimedCommand,
         previous: RunPosition,
@@ -115,7 +111,7 @@ impl CommandReplay {
 
     /// The id that an operation of the line has in this run; `None` if the run refused its command. The run must have
     /// received every command before that operation.
-    pub(super) fn own_operation(&self, op: OperationId) -> Option<OperationId> {
+    pub(crate) fn own_operation(&self, op: OperationId) -> Option<OperationId> {
         let submits = |logged: &&LoggedCommand| matches!(logged.command, Command::Submit(_));
         let submitted = || {
             self.repeated
@@ -143,7 +139,7 @@ impl CommandReplay {
     }
 
     /// Takes back the commands that are not in `log`, and those that the other run received after `now`.
-    pub(super) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
+    pub(crate) fn retain(&mut self, log: &[LoggedCommand], now: SimTime) {
         let pairs = self.repeated.iter().zip(log);
         let same = pairs
             .take_while(|(it, logged)| it.timed.original == **logged && it.at.at <= now)
@@ -161,7 +157,7 @@ impl CommandReplay {
     }
 
     /// Gives `command` in place of the next command of the line, if its moment comes by `limit`.
-    pub(super) fn repeat(
+    pub(crate) fn repeat(
         &mut self,
         (timed, command): (&TimedCommand, Option<Command>),
         limit: SimTime,
@@ -302,7 +298,7 @@ impl CommandReplay {
     /// Goes to the time of a position that the line reached after `count` commands. Returns true once it is there. If
     /// both runs have made the same steps before this instant, the other run stops at the same step within it; else it
     /// performs everything that is due.
-    pub(super) fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
+    pub(crate) fn advance_to(&mut self, to: RunPosition, count: usize, steps: &mut usize) -> bool {
         let given = self.run.log().len();
         // Skipped and refused commands are no steps of the other run.
         let same_step = (to.step + given as u64).saturating_sub(count as u64);

@@ -6,34 +6,33 @@
 //! other    write ───────────────────── OK  read ───── crash              keys keep their times, if they can
 //! ```
 
-use super::{
+use laggard_run::{
     LoggedCommand, Timeline,
-    step_parts::{has_given, waits_for_time},
+    script::{has_given, waits_for_time},
 };
-use crate::{
+use laggard_sim::{
+    ClientId, MessageView, SimDuration, SimTime,
     action::{Command, Condition},
-    base::{ClientId, SimDuration, SimTime},
     scenario::{ScriptStep, StepAction, StepTiming},
-    sim::MessageView,
 };
 
 #[derive(Debug, Clone)]
-pub(super) struct TimedCommand {
-    pub(super) original: LoggedCommand,
+pub(crate) struct TimedCommand {
+    pub(crate) original: LoggedCommand,
     /// What the script waited for since the command before this one, in order.
-    pub(super) waits: Vec<ScriptWait>,
+    pub(crate) waits: Vec<ScriptWait>,
     /// The least time after the command before it, or after the answer if the first wait is for one. It includes the
     /// time that the user let pass between two sentences.
-    pub(super) gap: SimDuration,
-    pub(super) not_before: SimTime,
+    pub(crate) gap: SimDuration,
+    pub(crate) not_before: SimTime,
     /// The first step of the script that no command up to this one came from.
-    pub(super) next_step: usize,
+    pub(crate) next_step: usize,
     /// The message that the command names, if known. With other luck the same message has another id.
-    pub(super) message: Option<MessageView>,
+    pub(crate) message: Option<MessageView>,
 }
 
 #[derive(Debug, Clone)]
-pub(super) enum ScriptWait {
+pub(crate) enum ScriptWait {
     /// The answer to this client.
     Answer(ClientId),
     Pause(SimDuration),
@@ -43,7 +42,7 @@ pub(super) enum ScriptWait {
 
 impl TimedCommand {
     /// The timing of a command that comes after `previous` on `line`.
-    pub(super) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
+    pub(crate) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
         let (original, not_before, gap) = (logged.clone(), logged.at.at, SimDuration::ZERO);
         let fixed = Self {
@@ -102,7 +101,7 @@ impl TimedCommand {
     }
 
     /// The commands of `line` before this step.
-    pub(super) fn all_before(line: &Timeline, step: u64) -> Vec<Self> {
+    pub(crate) fn all_before(line: &Timeline, step: u64) -> Vec<Self> {
         let mut commands = Vec::new();
         for logged in line.log().iter().take_while(|logged| logged.at.step < step) {
             commands.push(Self::new(line, logged, commands.last()));
@@ -111,7 +110,7 @@ impl TimedCommand {
     }
 
     /// The client that must have its answer first. An operation that overlapped another on the line may do so again.
-    pub(super) fn awaited_client(&self) -> Option<ClientId> {
+    pub(crate) fn awaited_client(&self) -> Option<ClientId> {
         let Command::Submit(operation) = &self.original.command else {
             return None;
         };

@@ -3,19 +3,19 @@
 
 use std::sync::Arc;
 
-use super::{LoggedCommand, Timeline};
-use crate::{
+use laggard_run::{LoggedCommand, Timeline};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, PartitionId, Simulation,
     action::{CausalContext, Command, HealTarget, KeyOperation, SettingChange, WritePrecondition},
-    base::{ClientId, KeyId, NodeId, PartitionId},
     net::{LinkSelector, PartitionShape},
     scenario::ReplicaSpec,
-    sentences::SkipReason,
-    sim::Simulation,
 };
+
+use crate::sentences::SkipReason;
 
 /// The names of the old run, by their numbers.
 #[derive(Debug, Default)]
-pub(super) struct CommandTranslator {
+pub(crate) struct CommandTranslator {
     replicas: Vec<ReplicaSpec>,
     clients: Vec<Arc<str>>,
     keys: Vec<Arc<str>>,
@@ -23,7 +23,7 @@ pub(super) struct CommandTranslator {
 }
 
 impl CommandTranslator {
-    pub(super) fn of(old: &Timeline) -> Self {
+    pub(crate) fn of(old: &Timeline) -> Self {
         let scenario = old.simulation().scenario();
         let mut clients: Vec<_> = scenario
             .clients
@@ -50,7 +50,7 @@ impl CommandTranslator {
     }
 
     /// The command that means the same at the present moment of `new`.
-    pub(super) fn translate(
+    pub(crate) fn translate(
         &self,
         logged: &LoggedCommand,
         new: &Simulation,

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use crate::{
-    base::RunPosition, check::run_history::RunOperation, lab::Timeline, sentences::capitalize,
-    sim::OperationOutcome,
-};
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{OperationOutcome, RunPosition};
+
+use crate::sentences::capitalize;
 
 /// Follows the answers of two runs. Operations are paired in the order of their invocation.
 #[derive(Debug, Default)]

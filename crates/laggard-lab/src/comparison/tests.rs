@@ -1,17 +1,17 @@
 //! The other run: the same as the line where nothing differs, and the same whatever way the playhead came.
 
-use proptest::prelude::*;
-
-use super::*;
-use crate::{
+use laggard_run::CommandSource;
+use laggard_sim::{
+    ClientId, NodeId, Seed, SimDuration,
     action::{
         CausalContext, ClientOperation, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
     },
-    base::{ClientId, NodeId, Seed, SimDuration},
     data::Value,
-    lab::CommandSource,
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
 };
+use proptest::prelude::*;
+
+use super::*;
 
 /// Every delay is the same, so that much happens in one instant.
 fn scenario() -> Arc<Scenario> {
@@ -161,7 +161,7 @@ proptest! {
     #[test]
     fn where_nothing_differs_both_are_one_run(deeds in prop::collection::vec(deed(), 1..40), as_change in any::<bool>()) {
         let text = "title: Plain\ncluster: {replicas: [a, b, c]}\nnetwork: {latency: 500ms}\ndata: {x: 0}\n";
-        let scenario = Arc::new(Scenario::from_text("plain", text.as_bytes()).expect("a preset"));
+        let scenario = Arc::new(laggard_preset::parse("plain", text.as_bytes()).expect("a preset"));
         let mut line = Timeline::new(Arc::clone(&scenario), Seed(7));
         let (with, own) = if as_change {
             (CompareWith::Change(PresetChange { set: vec!["title=Other".into()], description: "another title".into() }), 0)

@@ -1,10 +1,9 @@
 //! The orders of an administrator that may repair a SQL standby.
 
-use crate::{
+use laggard_sim::{
+    NodeId, NodeStatus, Simulation,
     action::{AdminOrder, AdminTask, Command, PromotionMethod},
-    base::NodeId,
     protocol::sql::{ApplyState, ReceiverState, SqlRole},
-    sim::{NodeStatus, Simulation},
 };
 
 /// Sets of orders for `node`, then for all servers; the mildest first. Empty under another protocol.

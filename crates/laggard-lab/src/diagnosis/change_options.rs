@@ -3,16 +3,18 @@
 
 use std::collections::VecDeque;
 
-use super::target::{PreventionTarget, TargetKind};
-use crate::{
+use laggard_run::{Timeline, check::AnomalyKind};
+use laggard_sim::{
+    EventKind, Fact, NodeId,
     action::{ClientChange, Command, NodeFault, SessionGuarantee},
-    base::NodeId,
-    check::AnomalyKind,
-    lab::{Timeline, distinct::distinct},
     protocol::primary::{PromotionCause, ReplicationEvent},
     scenario::PresetChange,
+};
+
+use super::target::{PreventionTarget, TargetKind};
+use crate::{
+    distinct::distinct,
     sentences::guarantee_text,
-    sim::{EventKind, Fact},
     statistics::{is_spread, right_clocks},
 };
 

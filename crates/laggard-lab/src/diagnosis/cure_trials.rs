@@ -2,12 +2,16 @@
 
 use std::sync::Arc;
 
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    Seed, SimTime,
+    action::{Command, WorkloadSwitch},
+    scenario::{PresetChange, Scenario},
+};
+
 use super::target::{PreventionTarget, TIME_LIMIT};
 use crate::{
-    action::{Command, WorkloadSwitch},
-    base::{Seed, SimTime},
-    lab::{CommandSource, Timeline, command_replay::CommandReplay},
-    scenario::{PresetChange, Scenario},
+    comparison::command_replay::CommandReplay,
     statistics::{CureRanking, LatencyRecorder, PooledFigures, RunFigures},
 };
 

@@ -4,11 +4,10 @@
 
 use std::cmp::Reverse;
 
-use crate::{
-    base::RunPosition,
-    check::AnomalyKind,
-    sentences::{LuckFinding, luck_heading, luck_text},
-};
+use laggard_run::check::AnomalyKind;
+use laggard_sim::RunPosition;
+
+use crate::sentences::{LuckFinding, luck_heading, luck_text};
 
 /// The number of moments that are spread evenly over the steps.
 const EVEN_MOMENTS: usize = 24;
@@ -173,8 +172,9 @@ impl LuckCurve {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::SimTime;
+
     use super::*;
-    use crate::base::SimTime;
 
     fn turning_step(moments: &[(u64, u128)]) -> Option<u64> {
         let at = |step| RunPosition {

@@ -10,16 +10,14 @@
 
 use std::task::Poll;
 
+use laggard_run::{CannotTravel, Timeline, check::Anomaly};
+use laggard_sim::{RandomPurpose, RunPosition, Seed, SimTime, action::Command};
+
 use super::{
     luck_curve::{LuckCurve, LuckMoment, SurveyState},
     luck_trial::{AnomalyPattern, LuckTrial},
 };
-use crate::{
-    action::Command,
-    base::{RandomPurpose, RunPosition, Seed, SimTime},
-    check::Anomaly,
-    lab::{CannotTravel, Timeline, command_replay::CommandReplay, command_timing::TimedCommand},
-};
+use crate::comparison::{command_replay::CommandReplay, command_timing::TimedCommand};
 
 /// The first moment lies at most this many steps before the anomaly.
 const MAX_WINDOW: u64 = 10_000;

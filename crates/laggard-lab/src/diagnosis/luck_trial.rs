@@ -2,14 +2,16 @@
 
 use std::task::Poll;
 
+use laggard_run::{
+    Timeline,
+    check::{Anomaly, AnomalyKind, run_history::RunOperation},
+};
+use laggard_sim::{OperationId, SimTime};
+
 use super::target::{TIME_LIMIT, writing_operation};
 use crate::{
-    base::{OperationId, SimTime},
-    check::{Anomaly, AnomalyKind, run_history::RunOperation},
-    lab::{
-        Timeline, command_replay::CommandReplay, command_timing::TimedCommand,
-        events::shows_in_answer,
-    },
+    comparison::{command_replay::CommandReplay, command_timing::TimedCommand},
+    snapshot::events::shows_in_answer,
 };
 
 /// Recognizes an anomaly of the line in another run: by its kind, and by its operation or else by the operation of its write.

@@ -1,13 +1,12 @@
 //! The price of a change: how long operations take, and how many reads a SQL primary answers.
 
-use crate::{
-    base::{NodeId, SimDuration},
-    check::run_history::RunOperation,
-    lab::Timeline,
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    EventKind, Fact, NodeId, OperationOutcome, SimDuration,
     protocol::{primary::ReplicationEvent, sql::SqlEvent},
-    sentences::ChangeCost,
-    sim::{EventKind, Fact, OperationOutcome},
 };
+
+use crate::sentences::ChangeCost;
 
 /// The successful operations of a run up to its playhead.
 #[derive(Debug, Clone, Copy)]

@@ -3,18 +3,22 @@
 
 use std::{sync::Arc, task::Poll};
 
+use laggard_run::{
+    Timeline,
+    check::{Anomaly, AnomalyKind, run_history::RunOperation},
+};
+use laggard_sim::{
+    OperationId, OperationOutcome, SimTime, data::CausalOrder, scenario::PresetChange,
+};
+
 use super::{
     operation_costs::{OperationCosts, SlowestOperations},
     target::{PreventionTarget, TIME_LIMIT, TargetKind},
 };
 use crate::{
-    base::{OperationId, SimTime},
-    check::{Anomaly, AnomalyKind, run_history::RunOperation},
-    data::CausalOrder,
-    lab::{Timeline, command_replay::CommandReplay, freshness::find_conflicts},
-    scenario::PresetChange,
+    comparison::command_replay::CommandReplay,
     sentences::{ChangeCost, ChangeResult, LongerWaits},
-    sim::OperationOutcome,
+    snapshot::freshness::find_conflicts,
 };
 
 /// The steps of one replay.

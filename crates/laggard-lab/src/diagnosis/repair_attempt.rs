@@ -3,15 +3,19 @@
 
 use std::{sync::Arc, task::Poll};
 
-use crate::{
-    action::{Command, WorkloadSwitch},
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime, WriteId},
+use laggard_run::{
+    Timeline,
     check::{Anomaly, AnomalyKind, Ledger},
-    lab::{Timeline, freshness::conflicts_in},
+};
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, RunPosition, SimDuration, SimTime,
+    Simulation, WriteId,
+    action::{Command, WorkloadSwitch},
     net::LatencyDistribution,
     protocol::sql::ProcessState,
-    sim::{EventKind, Fact, Simulation},
 };
+
+use crate::snapshot::freshness::conflicts_in;
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum DiagnosisSubject {

@@ -2,17 +2,20 @@
 
 use std::collections::VecDeque;
 
+use laggard_run::Timeline;
+use laggard_sim::{
+    BlockedBy, DropReason, EventKind, Fact, MessageId, NodeId, Probability, Simulation,
+    action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
+    net::{LinkChange, LinkSelector},
+};
+
 use super::{
     admin_options::admin_candidates,
     repair_attempt::{RepairGoal, SimulationFork},
 };
 use crate::{
-    action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
-    base::{MessageId, NodeId, Probability},
-    lab::{Timeline, distinct::distinct},
-    net::{LinkChange, LinkSelector},
+    distinct::distinct,
     sentences::{DeliveryEffect, values_text},
-    sim::{BlockedBy, DropReason, EventKind, Fact, Simulation},
 };
 
 /// The number of messages, and of replicas, that are tried one by one.
@@ -222,12 +225,9 @@ fn observed_effects(
 mod tests {
     use std::sync::Arc;
 
+    use laggard_sim::{KeyId, SimTime, scenario::Scenario};
+
     use super::*;
-    use crate::{
-        base::{KeyId, SimTime},
-        lab,
-        scenario::Scenario,
-    };
 
     /// What each message on its way at 10 ms would do.
     fn effects(replication: &str, script: &str) -> Vec<Vec<DeliveryEffect>> {
@@ -243,9 +243,9 @@ script:
   - write: {{by: ann, key: x, value: 1}}
   - pause: 100ms"
         );
-        let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
+        let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
         let seed = scenario.seed;
-        let mut timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let mut timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         timeline.seek_time(SimTime(10_000_000));
         let messages: Vec<MessageId> = timeline
             .simulation()

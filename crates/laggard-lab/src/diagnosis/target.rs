@@ -2,22 +2,24 @@
 
 use std::sync::Arc;
 
+use laggard_run::{
+    CommandSource, LoggedCommand, Timeline,
+    check::{Anomaly, AnomalyKind},
+};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, Seed, SimDuration,
+    SimTime, WriteId,
+    action::{ClientOperation, Command, KeyOperation},
+    scenario::Scenario,
+};
+
 use super::{
     operation_costs::{OperationCosts, SlowestOperations},
     repair_attempt::{BlindOverwrite, DiagnosisSubject, SimulationFork},
 };
 use crate::{
-    action::{ClientOperation, Command, KeyOperation},
-    base::{
-        ClientId, KeyId, NodeId, OperationId, RunPosition, Seed, SimDuration, SimTime, WriteId,
-    },
-    check::{Anomaly, AnomalyKind},
-    lab::{
-        CommandSource, LoggedCommand, Timeline, command_replay::CommandReplay,
-        command_timing::TimedCommand, freshness::find_conflicts,
-    },
-    scenario::Scenario,
-    sim::OperationOutcome,
+    comparison::{command_replay::CommandReplay, command_timing::TimedCommand},
+    snapshot::freshness::find_conflicts,
 };
 
 /// The time after the anomaly in which an answer must come, or a loss must show.

@@ -3,14 +3,15 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
-use crate::{
-    base::{ClientId, KeyId, NodeId, OperationId, RunPosition, SimTime, WriteId},
+use laggard_run::Timeline;
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimTime,
+    Simulation, WriteId,
     data::{Version, VersionName},
-    lab::Timeline,
-    sentences::{WriteEnding, WriteFinding},
-    sim::{EventKind, Fact, OperationOutcome, Simulation},
 };
+
+use super::repair_attempt::{BlindOverwrite, DiagnosisSubject};
+use crate::sentences::{WriteEnding, WriteFinding};
 
 #[derive(Debug)]
 pub struct WriteHistory {

@@ -1,24 +1,23 @@
 //! Finds the plain cause of what an explanation is about. `sentences::CauseStep` has the words.
 
-use crate::{
+use laggard_run::check::{
+    Anomaly, AnomalyKind,
+    run_history::{FaultKind, RunOperation},
+};
+use laggard_sim::{
+    KeyId, NodeId, OperationOutcome, SimDuration, SimTime,
     action::NodeFault,
-    base::{KeyId, NodeId, SimDuration, SimTime},
-    check::{
-        Anomaly, AnomalyKind,
-        run_history::{FaultKind, RunOperation},
-    },
     data::{CausalOrder, ClockKind, KeyState, Timestamp},
+};
+
+use super::write_facts::{short_value, written_version};
+use crate::{
+    ReplicaFreshness, Snapshot,
+    diagnosis::DiagnosisSubject,
     sentences::{
         Cause, CauseStep, Confirmation, ConflictRule, CopyState, LossCause, Question, ReadSource,
         StepKind, StepPart, WriteWords,
     },
-    sim::OperationOutcome,
-};
-
-use super::{
-    ReplicaFreshness, Snapshot,
-    diagnosis::DiagnosisSubject,
-    write_facts::{short_value, written_version},
 };
 
 const MAX_STEPS: usize = 3;

@@ -2,29 +2,28 @@
 
 use std::sync::Arc;
 
-use crate::{
-    action::Command,
-    base::{KeyId, NodeId, OperationId},
+use laggard_run::{
+    Timeline,
     check::{StalenessExplanation, explain},
-    scenario::PresetChange,
-    sentences::{
-        FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
-        missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
-    },
-    sim::{EventKind, Fact},
-    statistics::CureRanking,
+};
+use laggard_sim::{
+    EventKind, Fact, KeyId, NodeId, OperationId, action::Command, scenario::PresetChange,
 };
 
-use super::{
-    Timeline,
+use super::narrate::{EventCategory, Narrator};
+use crate::{
     diagnosis::{
         ChangeResult, DeliveryPreviews, DiagnosisResult, DiagnosisSubject, RepairPlan,
         TestedChange, effect,
     },
-    freshness::{VersionConflict, find_conflicts},
-    narrate::{EventCategory, Narrator},
-    notification::StatusMessage,
+    laboratory::notification::StatusMessage,
     saved::as_step,
+    sentences::{
+        FRESH_READ, ReplicaFinding, commands_text, delivery_text, endless_wait_text,
+        missing_write_text, prevention_lines, read_text, repair_text, standby_lines, stranded_text,
+    },
+    snapshot::freshness::{VersionConflict, find_conflicts},
+    statistics::CureRanking,
 };
 
 /// Messages whose delivery is tried for a preview.
@@ -63,7 +62,7 @@ impl Explanation {
 }
 
 /// Tries each of the first messages on their way: what would it do if it arrived now?
-pub(super) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
+pub(crate) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
     let (names, mut messages) = (
         timeline.simulation().names(),
         timeline.simulation().view().messages,
@@ -232,7 +231,7 @@ impl Narrator<'_> {
     }
 
     /// That replicas will differ for ever, and what would change that; `None` if they come to agree by themselves.
-    pub(super) fn never_converges(self, findings: &DiagnosisResult) -> Option<StatusMessage> {
+    pub(crate) fn never_converges(self, findings: &DiagnosisResult) -> Option<StatusMessage> {
         let (helps, words) = match findings.repair.as_ref() {
             None => (Vec::new(), String::new()),
             Some(RepairPlan::ByItself(_)) => return None,
@@ -252,7 +251,7 @@ impl Narrator<'_> {
     }
 
     /// Why a script that waits until replicas agree would wait for ever, and which steps before that would help.
-    pub(super) fn endless_wait_text(self, helps: &[Command]) -> String {
+    pub(crate) fn endless_wait_text(self, helps: &[Command]) -> String {
         let (simulation, ledger) = (self.timeline.simulation(), self.timeline.ledger());
         let (names, now) = (simulation.names(), self.timeline.position().at);
         let copies = simulation
@@ -278,11 +277,10 @@ impl Narrator<'_> {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::scenario::Scenario;
+
     use super::*;
-    use crate::{
-        lab::{self, diagnosis::Diagnosis},
-        scenario::Scenario,
-    };
+    use crate::diagnosis::Diagnosis;
 
     /// The story of a replica of x after a script, in a cluster of two that gossips.
     fn told(node: u16, script: &str) -> String {
@@ -298,10 +296,10 @@ data: {{x: 0}}
 script:
 {script}"
         );
-        let scenario = Scenario::from_text("test.yaml", yaml.as_bytes())
+        let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes())
             .unwrap_or_else(|problems| panic!("{problems:?}"));
         let seed = scenario.seed;
-        let timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let subject = DiagnosisSubject::Replica(NodeId(node), KeyId(0));
         let findings = Diagnosis::new(&timeline, &subject).finish();
         Narrator {
@@ -331,9 +329,9 @@ script:
     fn who_keeps_no_copy_is_neither_stale_nor_fresh() {
         let yaml = "title: Few\ncluster: {replicas: [a, b, c], replication: {leaderless: {n: 1}}}\ndata: {x: 0}\n\
                     script:\n  - write: {by: you, key: x, value: 1}\n";
-        let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
+        let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
         let seed = scenario.seed;
-        let timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let timeline = crate::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let told = |node| {
             let subject = DiagnosisSubject::Replica(node, KeyId(0));
             let findings = Diagnosis::new(&timeline, &subject).finish();

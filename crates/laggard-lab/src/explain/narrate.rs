@@ -3,26 +3,23 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
-
-use super::{CommandSource, Timeline};
-use crate::{
+use laggard_run::{CommandSource, Timeline, check::LossReason};
+use laggard_sim::{
+    EventKind,
+    EventKind::{
+        Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
+        Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
+        PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
+        SessionMoved, Stored,
+    },
+    Fact, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{Command, NodeStatus},
-    base::{NodeId, OperationId, PartitionId, RunPosition, WriteId},
-    check::LossReason,
     data::{CausalOrder, Value},
     protocol::{Liveness, primary::ReplicationEvent},
-    sentences::{EventContext, OverwriteReason, event_text, partition_name, partition_text},
-    sim::{
-        EventKind::{
-            self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered,
-            Discarded, Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
-            PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication,
-            Sent, SessionMoved, Stored,
-        },
-        Fact, OperationOutcome,
-    },
 };
+use serde::Serialize;
+
+use crate::sentences::{EventContext, OverwriteReason, event_text, partition_name, partition_text};
 
 /// One line of the event list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -84,7 +81,7 @@ impl Narrator<'_> {
         })
     }
 
-    pub(super) fn line_without_text(self, fact: &Fact) -> Option<EventLine> {
+    pub(crate) fn line_without_text(self, fact: &Fact) -> Option<EventLine> {
         let category = self.category(fact)?;
         let (cause, value) = (
             self.cause(fact, operation_of(&fact.kind)),
@@ -101,7 +98,7 @@ impl Narrator<'_> {
         })
     }
 
-    pub(super) fn text(self, fact: &Fact) -> String {
+    pub(crate) fn text(self, fact: &Fact) -> String {
         let simulation = self.timeline.simulation();
         let ledger = self.timeline.ledger();
         let op = operation_of(&fact.kind);
@@ -244,7 +241,7 @@ impl Narrator<'_> {
     }
 
     /// The value of a write as text, while the run remembers it.
-    pub(in crate::lab) fn value(self, write: WriteId) -> Option<String> {
+    pub(crate) fn value(self, write: WriteId) -> Option<String> {
         self.written(write).map(|value| value.to_string())
     }
 
@@ -306,7 +303,7 @@ impl Narrator<'_> {
     }
 
     /// A partition with its sides, also once it is healed.
-    pub(in crate::lab) fn partition(self, id: PartitionId) -> String {
+    pub(crate) fn partition(self, id: PartitionId) -> String {
         let simulation = self.timeline.simulation();
         let active = simulation
             .partitions()

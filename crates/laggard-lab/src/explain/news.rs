@@ -5,23 +5,20 @@
 
 use std::sync::{Arc, PoisonError};
 
-use crate::{
-    action::NodeStatus,
-    base::{NodeId, RunPosition, SimDuration, SimTime},
-    check::{
-        Anomaly, AnomalyKind,
-        run_history::{Fault, FaultKind, RunOperation},
-    },
-    net::PartitionShape,
-    protocol::sql::ProcessState,
-    sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, Totals, outcome_text},
-    sim::OperationOutcome,
+use laggard_run::check::{
+    Anomaly, AnomalyKind,
+    run_history::{Fault, FaultKind, RunOperation},
+};
+use laggard_sim::{
+    NodeId, OperationOutcome, RunPosition, SimDuration, SimTime, action::NodeStatus,
+    net::PartitionShape, protocol::sql::ProcessState,
 };
 
-use super::{
+use super::write_facts::{Promotion, written_version};
+use crate::{
     Snapshot,
-    snapshot_cache::BusyNews,
-    write_facts::{Promotion, written_version},
+    sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, Totals, outcome_text},
+    snapshot::cache::BusyNews,
 };
 
 /// A run is busy if so many operations began within the last [`BUSY_WINDOW`].

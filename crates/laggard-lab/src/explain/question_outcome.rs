@@ -1,12 +1,11 @@
 //! The right answer to a question for the class, taken from how its read or write really ended, or from a `judge` step.
 
-use crate::{
-    classroom::participants::AnswerState,
+use laggard_sim::{
     data::Value,
     scenario::{PredictionChoice, StepAction},
 };
 
-use super::{Snapshot, step_focus::answering_step};
+use crate::{Snapshot, class::participants::AnswerState, snapshot::step_focus::answering_step};
 
 /// `after` is the step after the question. The result is worded like a choice if it equals one, and `None` until the
 /// operation is done.

@@ -1,19 +1,20 @@
 //! Tells whether anything will still happen by itself, and whether an awaited condition can still come.
 
-use crate::action::Condition;
+use laggard_run::{Timeline, script::waits_for_time};
+use laggard_sim::action::Condition;
 
-use super::{Narrator, StatusMessage, Timeline, diagnosis::Diagnosis, step_parts::waits_for_time};
+use crate::{Narrator, StatusMessage, diagnosis::Diagnosis};
 
 /// People wait for this diagnosis, so it is short.
 const MAX_DIAGNOSIS_STEPS: u64 = 10_000;
 
-pub(super) fn quiescence_message(timeline: &Timeline) -> Option<StatusMessage> {
+pub(crate) fn quiescence_message(timeline: &Timeline) -> Option<StatusMessage> {
     is_quiescent(timeline).then_some(StatusMessage::Quiescent)
 }
 
 /// True if no visible event will happen by itself. Gossip between replicas that differ is visible, even if every
 /// message is lost at a partition.
-pub(super) fn is_quiescent(timeline: &Timeline) -> bool {
+pub(crate) fn is_quiescent(timeline: &Timeline) -> bool {
     let simulation = timeline.simulation();
     let gossip_shows = simulation.settings().anti_entropy.is_some() && !simulation.converged();
     timeline.applied_commands() == timeline.log().len()

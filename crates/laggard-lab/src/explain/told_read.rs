@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{CommandSource, Timeline, diagnosis::DiagnosisSubject, freshness::find_conflicts};
-use crate::{
-    action::KeyOperation,
-    base::{KeyId, NodeId, OperationId},
+use laggard_run::{
+    CommandSource, Timeline,
     check::{Anomaly, AnomalyKind},
 };
+use laggard_sim::{KeyId, NodeId, OperationId, action::KeyOperation};
+
+use crate::{diagnosis::DiagnosisSubject, snapshot::freshness::find_conflicts};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ToldRead {
@@ -34,7 +35,7 @@ impl ToldRead {
 
     /// The newest command if it is a read that ended at this instant. A stale read of the script counts until the next
     /// command, because the script does not stop for it.
-    pub(super) fn newest(timeline: &Timeline) -> Option<Self> {
+    pub(crate) fn newest(timeline: &Timeline) -> Option<Self> {
         let logged = timeline.log()[..timeline.applied_commands()].last()?;
         timeline
             .logged_op(logged.op)
@@ -76,7 +77,7 @@ impl ToldRead {
 
 /// Returns the anomaly that a question without a subject is about: that of the told read, or else
 /// the latest one. Returns `None` if a conflict or a read that the script judged is newer.
-pub(super) fn anomaly_to_explain(
+pub(crate) fn anomaly_to_explain(
     timeline: &Timeline,
     told: Option<ToldRead>,
 ) -> Option<Arc<Anomaly>> {

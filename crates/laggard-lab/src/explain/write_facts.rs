@@ -1,25 +1,26 @@
 //! The facts about one write or one read that captions and explanations share.
 
-use crate::{
+use laggard_run::check::{
+    Anomaly, AnomalyKind, DeliveryObstacle, LossReason, MissingWriteTrace, explain,
+    run_history::RunOperation,
+};
+use laggard_sim::{
+    DropReason, EventKind, KeyId, NodeId, OperationOutcome, RunPosition, SimDuration, WriteId,
     action::{KeyOperation, NodeStatus, SessionGuarantee},
-    base::{KeyId, NodeId, RunPosition, SimDuration, WriteId},
-    check::{
-        Anomaly, AnomalyKind, DeliveryObstacle, LossReason, MissingWriteTrace, explain,
-        run_history::RunOperation,
-    },
     data::{CausalOrder, ClockKind, KeyState, Version},
     protocol::{
         primary::{PromotionCause, ReplicationEvent},
         sql::SqlEvent,
     },
+};
+
+use crate::{
+    ReplicaFreshness, Snapshot,
     sentences::{
         ConflictRule, CopyState, LossCause, MissedWrite, WriteKind, WriteWords, values_text,
     },
-    sim::{DropReason, EventKind, OperationOutcome},
-    terminal::paint::clip,
+    text::clip,
 };
-
-use super::{ReplicaFreshness, Snapshot};
 
 /// The columns that a sentence spends on a value at most.
 const VALUE_WIDTH: usize = 16;
@@ -29,24 +30,24 @@ const NAME_WIDTH: usize = 12;
 const MAX_COMPARED_STATES: usize = 8;
 
 /// A read that missed a write.
-pub(super) struct StaleRead<'a> {
-    pub(super) read: &'a RunOperation,
-    pub(super) found: &'a KeyState,
+pub(crate) struct StaleRead<'a> {
+    pub(crate) read: &'a RunOperation,
+    pub(crate) found: &'a KeyState,
     /// The replica that answered, or the coordinator if several did.
-    pub(super) replica: NodeId,
+    pub(crate) replica: NodeId,
     /// `None` for the initial value, and once the run has forgotten the write.
-    pub(super) missed: Option<(&'a RunOperation, MissedWrite)>,
+    pub(crate) missed: Option<(&'a RunOperation, MissedWrite)>,
 }
 
 /// A replica that became the leader.
 #[derive(Clone, Copy)]
-pub(super) struct Promotion {
-    pub(super) at: RunPosition,
-    pub(super) node: NodeId,
-    pub(super) cause: Option<PromotionCause>,
+pub(crate) struct Promotion {
+    pub(crate) at: RunPosition,
+    pub(crate) node: NodeId,
+    pub(crate) cause: Option<PromotionCause>,
 }
 
-pub(super) fn short_value(value: &str) -> String {
+pub(crate) fn short_value(value: &str) -> String {
     clip(value, VALUE_WIDTH, "…")
 }
 
@@ -55,28 +56,28 @@ fn short_name(name: &str) -> String {
 }
 
 /// Returns the version that an operation wrote.
-pub(super) fn written_version(operation: &RunOperation) -> Option<&Version> {
+pub(crate) fn written_version(operation: &RunOperation) -> Option<&Version> {
     Some(&operation.accepted.as_ref()?.version)
 }
 
 impl Snapshot {
-    pub(super) fn short_replica_name(&self, node: NodeId) -> String {
+    pub(crate) fn short_replica_name(&self, node: NodeId) -> String {
         short_name(self.replica_name(node))
     }
 
-    pub(super) fn short_replica_names(&self, nodes: &[NodeId]) -> Vec<String> {
+    pub(crate) fn short_replica_names(&self, nodes: &[NodeId]) -> Vec<String> {
         nodes
             .iter()
             .map(|node| self.short_replica_name(*node))
             .collect()
     }
 
-    pub(super) fn short_client_name(&self, operation: &RunOperation) -> String {
+    pub(crate) fn short_client_name(&self, operation: &RunOperation) -> String {
         short_name(&self.client_name(operation.client))
     }
 
     /// Returns the name of the replica that the client of an operation contacted last.
-    pub(super) fn contact_name(&self, operation: &RunOperation) -> String {
+    pub(crate) fn contact_name(&self, operation: &RunOperation) -> String {
         let contact = operation.contacts.last();
         contact.map_or_else(|| "?".into(), |node| self.short_replica_name(*node))
     }
@@ -90,7 +91,7 @@ impl Snapshot {
         }
     }
 
-    pub(super) fn held_text(&self, key: KeyId, held: &KeyState) -> String {
+    pub(crate) fn held_text(&self, key: KeyId, held: &KeyState) -> String {
         if held
             .versions()
             .iter()
@@ -101,13 +102,13 @@ impl Snapshot {
         self.keyed_value(key, &values_text(held))
     }
 
-    pub(super) fn writing_operation(&self, write: WriteId) -> Option<&RunOperation> {
+    pub(crate) fn writing_operation(&self, write: WriteId) -> Option<&RunOperation> {
         let mut operations = self.operations.operations.iter().rev();
         operations.find(|operation| operation.write() == Some(write))
     }
 
     /// Returns `None` for a read, and for a write that no replica has accepted.
-    pub(super) fn write_words(&self, operation: &RunOperation) -> Option<WriteWords> {
+    pub(crate) fn write_words(&self, operation: &RunOperation) -> Option<WriteWords> {
         let version = written_version(operation)?;
         let value = version.value.to_string();
         let (kind, text) = match &*operation.act {
@@ -132,7 +133,7 @@ impl Snapshot {
     }
 
     /// Returns where the copy of a write for a replica is now.
-    pub(super) fn copy_state(&self, version: &Version, node: NodeId) -> CopyState {
+    pub(crate) fn copy_state(&self, version: &Version, node: NodeId) -> CopyState {
         let simulation = self.run.simulation();
         let ledger = self.run.ledger();
         let story = explain(node, version.key, simulation, ledger);
@@ -186,7 +187,7 @@ impl Snapshot {
     }
 
     /// Returns the read of an anomaly, if that read missed a write.
-    pub(super) fn stale_read(&self, anomaly: &Anomaly) -> Option<StaleRead<'_>> {
+    pub(crate) fn stale_read(&self, anomaly: &Anomaly) -> Option<StaleRead<'_>> {
         let read = self.operations.operation(anomaly.op?)?;
         let Some(OperationOutcome::Found(found)) = &read.answer else {
             return None;
@@ -223,7 +224,7 @@ impl Snapshot {
 
     /// Returns the replicas whose answers an operation waited for. Only coordinators of leaderless
     /// replicas report them.
-    pub(super) fn quorum_of<'a>(&self, operation: &'a RunOperation) -> &'a [NodeId] {
+    pub(crate) fn quorum_of<'a>(&self, operation: &'a RunOperation) -> &'a [NodeId] {
         if self.view.settings.leaderless().is_some() {
             &operation.answered
         } else {
@@ -231,7 +232,7 @@ impl Snapshot {
         }
     }
 
-    pub(super) fn conflict_rule(&self, key: KeyId) -> ConflictRule {
+    pub(crate) fn conflict_rule(&self, key: KeyId) -> ConflictRule {
         let resolution = self.view.settings.conflict_resolution(key);
         if resolution.uses_timestamps() {
             ConflictRule::LastWriteWins
@@ -246,7 +247,7 @@ impl Snapshot {
 
     /// Returns two concurrent writes of the focused key that different replicas hold, the earlier
     /// one first.
-    pub(super) fn conflicting_writes(&self) -> Option<[&RunOperation; 2]> {
+    pub(crate) fn conflicting_writes(&self) -> Option<[&RunOperation; 2]> {
         let in_conflict =
             |node: &NodeId| matches!(self.freshness(*node), ReplicaFreshness::InConflict);
         let groups = self
@@ -283,12 +284,12 @@ impl Snapshot {
     }
 
     /// Returns the write for which the replicas dropped a lost one.
-    pub(super) fn winner_over(&self, lost: &Version) -> Option<&RunOperation> {
+    pub(crate) fn winner_over(&self, lost: &Version) -> Option<&RunOperation> {
         let (winner, ..) = self.run.ledger().record(lost.key, lost.id)?.dropped_for?;
         self.writing_operation(winner)
     }
 
-    pub(super) fn loss_cause(&self, lost: &Version) -> LossCause {
+    pub(crate) fn loss_cause(&self, lost: &Version) -> LossCause {
         let Some(record) = self.run.ledger().record(lost.key, lost.id) else {
             return LossCause::Unknown;
         };
@@ -327,7 +328,7 @@ impl Snapshot {
         }
     }
 
-    pub(super) fn leader_role(&self) -> &'static str {
+    pub(crate) fn leader_role(&self) -> &'static str {
         self.view
             .settings
             .protocol
@@ -336,7 +337,7 @@ impl Snapshot {
     }
 
     /// Returns the promotions among the `max_facts` newest facts, the newest first.
-    pub(super) fn promotions(&self, max_facts: usize) -> impl Iterator<Item = Promotion> {
+    pub(crate) fn promotions(&self, max_facts: usize) -> impl Iterator<Item = Promotion> {
         let max_facts = if self.view.settings.protocol.has_no_leader() {
             0
         } else {

@@ -1,12 +1,10 @@
 //! CSV by RFC 4180: a header, then a line for each operation, ended by CR LF; a field with a comma, a quote or a line
 //! break stands in quotes. Blanks separate the items of a list, and an unknown value is empty. Times are nanoseconds.
 
+use laggard_run::check::run_history::{RunHistory, RunOperation};
+use laggard_sim::{DisplayNames, KeyId, OperationOutcome};
+
 use super::words;
-use crate::{
-    base::KeyId,
-    check::run_history::{RunHistory, RunOperation},
-    sim::{DisplayNames, OperationOutcome},
-};
 
 /// The name of a column, and the function that fills it.
 type CsvColumn = (&'static str, fn(&RunOperation, &DisplayNames) -> String);

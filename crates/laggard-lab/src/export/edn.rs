@@ -4,16 +4,11 @@
 
 use std::fmt::Write as _;
 
+use laggard_history::{HistoryOutcome, HistoryValue, Phase};
+use laggard_run::check::run_history::{Event, Fault, FaultKind, RunHistory, Unmodelled};
+use laggard_sim::{DisplayNames, KeyId, Simulation, action::Command};
+
 use super::words;
-use crate::{
-    action::Command,
-    base::KeyId,
-    check::{
-        history::{HistoryOutcome, HistoryValue},
-        run_history::{Event, Fault, FaultKind, Phase, RunHistory, Unmodelled},
-    },
-    sim::{DisplayNames, Simulation},
-};
 
 pub(super) fn text(
     history: &RunHistory,

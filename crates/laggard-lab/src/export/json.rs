@@ -2,15 +2,13 @@
 //! `docs/export.md` describes each field. Keys are sorted and times are whole nanoseconds. Messages between replicas are
 //! not in it: `laggard run --json` has them.
 
+use laggard_run::check::run_history::{Fault, FaultKind, Point, RunHistory, RunOperation};
+use laggard_sim::{
+    ClientId, DisplayNames, KeyId, OperationOutcome, Seed, Simulation, WriteId, data, data::Version,
+};
 use serde_json::{Value, json};
 
 use super::words;
-use crate::{
-    base::{ClientId, KeyId, Seed, WriteId},
-    check::run_history::{Fault, FaultKind, Point, RunHistory, RunOperation},
-    data::{self, Version},
-    sim::{DisplayNames, OperationOutcome, Simulation},
-};
 
 /// Raised whenever a field changes its meaning or goes.
 const SCHEMA: &str = "laggard-history/2";

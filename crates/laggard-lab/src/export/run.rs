@@ -2,17 +2,15 @@
 
 use std::sync::Arc;
 
+use laggard_run::{
+    CannotTravel, Timeline,
+    check::run_history::{Recorder, RunHistory, Unmodelled},
+};
+use laggard_sim::{Fact, KeyId, Seed, Simulation, scenario::Scenario};
 use serde::Deserialize;
 
-use crate::{
-    base::{KeyId, Seed},
-    check::run_history::{Recorder, RunHistory, Unmodelled},
-    lab::{self, CannotTravel, Snapshot, Timeline},
-    scenario::Scenario,
-    sim::{Fact, Simulation},
-};
-
 use super::{csv, edn, json, shiviz};
+use crate::Snapshot;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -55,7 +53,7 @@ impl ExportedRun {
     /// Plays `scenario` as `laggard run` does. Messages are recorded only for ShiViz.
     pub fn from_scenario(scenario: &Arc<Scenario>, seed: Seed, format: ExportFormat) -> Self {
         Self::record(scenario, format, |each| {
-            lab::run(scenario, seed, each).timeline
+            crate::run(scenario, seed, each).timeline
         })
     }
 
@@ -71,7 +69,7 @@ impl ExportedRun {
             snapshot.view.position,
         );
         Ok(Self::record(scenario, format, |each| {
-            lab::replay(timeline, (&log, end), each)
+            laggard_run::replay(timeline, (&log, end), each)
         }))
     }
 

@@ -10,17 +10,18 @@
 //! Each host counts its own events from 1; a receiver merges the sender's clock into its own. A message that never arrived
 //! is a send event that says why. Faults of links and clocks have no host, so they are left out.
 
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::{collections::BTreeMap, fmt::Write as _};
+
+use laggard_run::Timeline;
+use laggard_sim::{
+    ClientId, DropReason, EventKind, Fact, MessageId, NodeId, OperationId, OperationOutcome,
+    action::Command, scenario::Scenario,
+};
 
 use super::words::one_line;
 use crate::{
-    action::Command,
-    base::{ClientId, MessageId, NodeId, OperationId},
-    lab::{Narrator, Timeline, comes_from_replica, node_of},
-    scenario::Scenario,
+    Narrator, comes_from_replica, node_of,
     sentences::{outcome_name, partition_name},
-    sim::{DropReason, EventKind, Fact, OperationOutcome},
 };
 
 /// Anchored, for an event's text might look like a host with its clock. No part may be empty, so that a pasted file parses

@@ -2,22 +2,19 @@
 
 use std::{collections::BTreeMap, num::NonZeroUsize, sync::Arc};
 
-use crate::{
-    base::Seed,
-    check::{
-        history::{History, HistoryValue, ObjectModel},
-        linear::{Budget, ObjectVerdict, judge},
-        run_history::{RunOperation, Unmodelled},
-    },
-    histories,
-    scenario::{Scenario, builtin_presets, builtin_text},
+use laggard::presets::{builtin_presets, builtin_text};
+use laggard_history::{
+    History, HistoryValue, ObjectModel,
+    linear::{Budget, ObjectVerdict, judge},
 };
+use laggard_run::check::run_history::{RunOperation, Unmodelled};
+use laggard_sim::{Seed, scenario::Scenario};
 
 use super::*;
 
 fn scenario(text: &str) -> Arc<Scenario> {
     Arc::new(
-        Scenario::from_text("test.yaml", text.as_bytes())
+        laggard_preset::parse("test.yaml", text.as_bytes())
             .unwrap_or_else(|problems| panic!("{problems:?}")),
     )
 }
@@ -174,7 +171,7 @@ fn names_with_blanks_and_names_given_twice_are_hosts_of_their_own() {
 
 fn verdicts(
     model: ObjectModel,
-    recorded: Vec<crate::check::history::RecordedOperation>,
+    recorded: Vec<laggard_history::RecordedOperation>,
 ) -> Vec<(Option<HistoryValue>, &'static str)> {
     let history = History::new(model, model.initial(), recorded).expect("known operations");
     let judged = judge(&history, Budget::default(), NonZeroUsize::MIN);
@@ -209,7 +206,7 @@ fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
                 .modelled(id, run.timeline.simulation())
                 .expect("it was written");
             let itself = verdicts(modelled.model, modelled.recorded());
-            let read = histories::read(text.as_bytes(), None)
+            let read = laggard_history::formats::read(text.as_bytes(), None)
                 .unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
             assert_eq!(verdicts(modelled.model, read.operations), itself, "{name}");
             judged += 1;
@@ -311,7 +308,7 @@ fn a_history_knows_who_was_asked_and_who_answered() {
 }
 
 fn who(operation: &RunOperation) -> String {
-    let list = |nodes: &[crate::base::NodeId]| {
+    let list = |nodes: &[laggard_sim::NodeId]| {
         nodes
             .iter()
             .map(|node| node.0.to_string())
@@ -414,8 +411,7 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
     for (name, scenario) in presets() {
         let history =
             ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Json).history;
-        let failed =
-            |one: &&RunOperation| one.outcome() == crate::check::history::HistoryOutcome::Fail;
+        let failed = |one: &&RunOperation| one.outcome() == laggard_history::HistoryOutcome::Fail;
         assert!(
             history
                 .operations

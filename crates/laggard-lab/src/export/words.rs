@@ -2,19 +2,14 @@
 
 use std::fmt::Write as _;
 
+use laggard_history::HistoryOutcome;
+use laggard_run::check::run_history::{FaultKind, RunHistory, RunOperation};
+use laggard_sim::{
+    ClientId, DisplayNames, KeyId, OperationOutcome, action::Command, data, data::VersionVector,
+};
 use serde_json::{Value, json};
 
-use crate::{
-    action::Command,
-    base::{ClientId, KeyId},
-    check::{
-        history::HistoryOutcome,
-        run_history::{FaultKind, RunHistory, RunOperation},
-    },
-    data::{self, VersionVector},
-    sentences::{config_text, partition_name, partition_text},
-    sim::{DisplayNames, OperationOutcome},
-};
+use crate::sentences::{config_text, partition_name, partition_text};
 
 /// `ann#2` is the second client of that name.
 pub(super) fn client_name(client: ClientId, names: &DisplayNames) -> String {

@@ -5,26 +5,28 @@
 
 use std::sync::Arc;
 
+use laggard_run::{
+    Timeline,
+    check::{Loss, LossReason, run_history::RunOperation},
+};
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationOutcome, RunPosition, SimTime, WriteId,
+    action::{
+        Condition, ExpectedOutcome, NodeFault, OperationCondition, OperationKind, ReplicaCondition,
+    },
+    data::{Value, Version},
+    protocol::{
+        primary::{DiscardReason, ReplicationEvent},
+        sql::SqlEvent,
+    },
+};
+
 use super::{
     log::{LogKind, run_log},
     run::GameRun,
     words::{client_name, time_text, write_value},
 };
-use crate::{
-    action::{
-        Condition, ExpectedOutcome, NodeFault, OperationCondition, OperationKind, ReplicaCondition,
-    },
-    base::{ClientId, KeyId, NodeId, RunPosition, SimTime, WriteId},
-    check::{Loss, LossReason, run_history::RunOperation},
-    data::{Value, Version},
-    lab::Timeline,
-    protocol::{
-        primary::{DiscardReason, ReplicationEvent},
-        sql::SqlEvent,
-    },
-    sentences::{fault_text, short_duration},
-    sim::{EventKind, Fact, OperationOutcome},
-};
+use crate::sentences::{fault_text, short_duration};
 
 /// Returns why the won `run` reached its goal, without a capital letter or a full stop.
 pub(super) fn breach_text(run: &GameRun) -> Option<String> {

@@ -2,6 +2,13 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
+use laggard_preset::problem::quoted;
+use laggard_run::{
+    ExpectationResult,
+    check::{Verdict, pluralize},
+};
+use laggard_sim::{RunPosition, scenario::Scenario};
+
 use super::{
     breach::breach_text,
     defence::{calm_prices, repeat_attack, with_cure},
@@ -9,12 +16,6 @@ use super::{
     run::{GameRun, PlayedMove},
     search::{CHECK_BUDGET, LevelSearch},
     words::attack_text,
-};
-use crate::{
-    base::RunPosition,
-    check::{Verdict, pluralize},
-    lab::ExpectationResult,
-    scenario::{Scenario, problem::quoted},
 };
 
 /// `--solve` lists this many ways to win.

@@ -2,17 +2,20 @@
 
 use std::sync::Arc;
 
+use laggard_run::check::{pluralize, run_history::RunOperation};
+use laggard_sim::{
+    OperationOutcome, SimDuration,
+    action::{
+        OperationKind,
+        OperationKind::{Read, Write},
+    },
+    scenario::{CureConfig, Scenario},
+};
+
 use super::{
     position::GamePosition,
     run::{GameRun, PlayedMove},
     turn::{TurnSubject, UpcomingEvent},
-};
-use crate::{
-    action::OperationKind::{self, Read, Write},
-    base::SimDuration,
-    check::{pluralize, run_history::RunOperation},
-    scenario::{Scenario, file::CureConfig},
-    sim::OperationOutcome,
 };
 
 /// The beginning of the level with a cure.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::scenario::Scenario;
+use laggard_sim::scenario::Scenario;
 
 /// A level, and the name under which its progress is kept.
 #[derive(Debug, Clone)]
@@ -14,7 +14,7 @@ pub struct NamedLevel {
 macro_rules! levels {
     ($($name:literal)*) => {
         const LEVELS: &[(&str, &str)] =
-            &[$(($name, include_str!(concat!("../../../presets/levels/", $name, ".yaml")))),*];
+            &[$(($name, include_str!(concat!("../../../../presets/levels/", $name, ".yaml")))),*];
     };
 }
 
@@ -31,7 +31,7 @@ pub fn builtin_level_names() -> impl Iterator<Item = &'static str> + Clone {
 
 pub fn builtin_level(name: &str) -> Option<NamedLevel> {
     let (name, text) = LEVELS.iter().find(|(known, _)| *known == name)?;
-    let scenario = Scenario::from_text(name, text.as_bytes()).ok()?;
+    let scenario = laggard_preset::parse(name, text.as_bytes()).ok()?;
     Some(NamedLevel {
         name: (*name).to_owned(),
         scenario: Arc::new(scenario),

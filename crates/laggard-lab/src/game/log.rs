@@ -1,5 +1,14 @@
 //! The log of a game: the laboratory's event lines without terms, offsets and background work, with the story and the moves.
 
+use laggard_run::Timeline;
+use laggard_sim::{
+    DropReason, EventKind, Fact, OperationOutcome, RunPosition,
+    protocol::{
+        MessageKind,
+        primary::{DiscardReason, ReplicationEvent, Resync},
+    },
+};
+
 use super::{
     position::OpenTurn,
     run::{GameRun, PLAYER},
@@ -7,14 +16,7 @@ use super::{
     words::{message_text, move_text, subject_text, time_text, with_full_stop, write_value},
 };
 use crate::{
-    base::RunPosition,
-    lab::{EventCategory, Narrator, Timeline, events::anomaly_lines},
-    protocol::{
-        MessageKind,
-        primary::{DiscardReason, ReplicationEvent, Resync},
-    },
-    sentences::split_version_name,
-    sim::{DropReason, EventKind, Fact, OperationOutcome},
+    EventCategory, Narrator, sentences::split_version_name, snapshot::events::anomaly_lines,
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]

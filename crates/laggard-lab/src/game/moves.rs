@@ -1,11 +1,10 @@
 //! The moves of a level, and the commands that make them.
 
-use crate::{
+use laggard_sim::{
+    MessageId, MessageView, NodeId, SimDuration, Simulation,
     action::{Command, HealTarget, MessageFault, NodeFault, PromotionMethod},
-    base::{MessageId, NodeId, SimDuration},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
-    scenario::{GameLevel, MoveRule, file::MoveKind},
-    sim::{MessageView, Simulation},
+    scenario::{GameLevel, MoveKind, MoveRule},
 };
 
 /// A rule of the level, applied to its replicas.

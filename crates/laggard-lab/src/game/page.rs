@@ -1,5 +1,8 @@
 //! Each stage of a session as a page: some text, perhaps a run, a question and its choices.
 
+use laggard_run::{Timeline, check::pluralize};
+use laggard_sim::{MessageId, RunPosition, scenario::CureConfig};
+
 use super::{
     breach::breach_text,
     levels::NamedLevel,
@@ -9,12 +12,6 @@ use super::{
     run::GameRun,
     session::{CureTrial, GameChoice, GameSession, GameStage},
     words::{attack_text, message_note, move_text, obstacle_text, with_full_stop},
-};
-use crate::{
-    base::{MessageId, RunPosition},
-    check::pluralize,
-    lab::Timeline,
-    scenario::file::CureConfig,
 };
 
 #[derive(Debug, Default)]

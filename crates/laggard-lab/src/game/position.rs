@@ -1,6 +1,7 @@
 //! A position of the game: a run at a turn, or at its end. The screen and the search play the same positions.
 
-use crate::{base::SimTime, lab::Timeline};
+use laggard_run::Timeline;
+use laggard_sim::SimTime;
 
 use super::{
     moves::GameMove,

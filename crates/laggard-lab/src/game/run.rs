@@ -2,18 +2,19 @@
 
 use std::sync::Arc;
 
+use laggard_run::{
+    CommandSource, Timeline,
+    script::{CHECK_INTERVAL, LessonPrompt, RunTarget, RunnerPoll, ScriptRunner},
+};
+use laggard_sim::{
+    RunPosition, SimTime,
+    action::{Command, MessageFault},
+    scenario::{GameLevel, Scenario},
+};
+
 use super::{
     moves::GameMove,
     turn::{TurnSubject, UpcomingEvent},
-};
-use crate::{
-    action::{Command, MessageFault},
-    base::{RunPosition, SimTime},
-    lab::{
-        CommandSource, LessonPrompt, Timeline,
-        script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner},
-    },
-    scenario::{GameLevel, Scenario},
 };
 
 /// The cause of a move's commands in the log.

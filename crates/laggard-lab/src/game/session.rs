@@ -5,6 +5,9 @@
 //!                          └─────► lost ─► "it cannot be done" ─► Debrief, if the search agrees
 //! ```
 
+use laggard_run::{Timeline, check::pluralize};
+use laggard_sim::SimTime;
+
 use super::{
     defence::{calm_prices, prices, repeat_attack, with_cure},
     levels::NamedLevel,
@@ -15,7 +18,6 @@ use super::{
     search::{LevelSearch, SCREEN_BUDGET},
     words::attack_text,
 };
-use crate::{base::SimTime, check::pluralize, lab::Timeline};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GameChoice {

@@ -1,11 +1,9 @@
 //! A turn is the moment before something happens: a step of the story, an arrival, a timer.
 
-use crate::{
-    base::{MessageId, NodeId, OperationId, WriteId},
-    check::run_history::RunHistory,
-    protocol::MessageKind,
-    scenario::file::TurnKind,
-    sim::{EventKind, Fact},
+use laggard_run::check::run_history::RunHistory;
+use laggard_sim::{
+    EventKind, Fact, MessageId, NodeId, OperationId, WriteId, protocol::MessageKind,
+    scenario::TurnKind,
 };
 
 /// What happens next if the player lets it.

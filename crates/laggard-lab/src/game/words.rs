@@ -1,22 +1,23 @@
 //! Messages, turns and moves in words, for people who have not met the field.
 
+use laggard_run::{Timeline, check::Verdict, script::step_command};
+use laggard_sim::{
+    ClientId, NodeId, SimDuration, SimTime, WriteId,
+    action::{
+        ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
+        OperationCondition, OperationKind, ReadCondition,
+    },
+    describe_skew,
+    protocol::MessageKind,
+    scenario::{MoveKind, MoveRule},
+};
+
 use super::{
     moves::GameMove,
     run::{GameRun, PlayedMove},
     turn::TurnSubject,
 };
-use crate::{
-    action::{
-        ClientOperation, Command, Condition, ExpectedOutcome, KeyOperation, NodeFault,
-        OperationCondition, OperationKind, ReadCondition,
-    },
-    base::{ClientId, NodeId, SimDuration, SimTime, WriteId, describe_skew},
-    check::Verdict,
-    lab::{Timeline, step_parts::step_command},
-    protocol::MessageKind,
-    scenario::{MoveRule, file::MoveKind},
-    sentences::{capitalize, commands_text, short_duration},
-};
+use crate::sentences::{capitalize, commands_text, short_duration};
 
 /// Returns a time of the story as the screen shows it: `2.2 s`.
 pub fn time_text(time: SimTime) -> String {

@@ -2,21 +2,20 @@
 
 use std::sync::Arc;
 
+use laggard_run::{
+    Timeline,
+    check::{Verdict, pluralize},
+    script::step_command,
+};
+use laggard_sim::{
+    RandomPurpose, Seed, SimDuration,
+    scenario::{Goal, Scenario, ScriptStep, StepAction},
+};
 use strum::{IntoStaticStr, VariantArray};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::{
-    base::{RandomPurpose, Seed, SimDuration},
-    check::{Verdict, pluralize},
-    lab::{
-        Timeline,
-        goal_attempt::{MissedGoal, check_goal, play_to_goal},
-        step_parts::step_command,
-    },
-    scenario::{Goal, Scenario, ScriptStep, StepAction},
-};
-
 use super::submission::{SubmissionProblem, SubmissionReader};
+use crate::grading::goal_attempt::{MissedGoal, check_goal, play_to_goal};
 
 /// Students type their seed, so it has six digits.
 const FIRST_SEED: u64 = 100_000;

@@ -2,19 +2,23 @@
 
 use std::sync::Arc;
 
-use crate::{
-    action::{Command, Condition},
-    base::{RunPosition, Seed},
+use laggard_run::{
+    Timeline,
     check::{Verdict, pluralize},
+    script::{
+        CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, StepResult,
+        step_command,
+    },
+};
+use laggard_sim::{
+    RunPosition, Seed,
+    action::{Command, Condition},
     scenario::{Goal, Scenario},
-    sentences::{ForbiddenCommand, StatusMessage},
 };
 
-use super::{
-    Timeline,
-    challenge_rules::check_command,
-    script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, StepResult},
-    step_parts::step_command,
+use crate::{
+    laboratory::challenge_rules::check_command,
+    sentences::{ForbiddenCommand, StatusMessage},
 };
 
 #[derive(Debug, Clone)]
@@ -43,7 +47,7 @@ pub enum GoalProgress {
 }
 
 impl GoalAttempt {
-    pub(super) fn new(goal: Arc<Goal>) -> Self {
+    pub(crate) fn new(goal: Arc<Goal>) -> Self {
         Self {
             goal,
             commands_given: 0,
@@ -66,7 +70,7 @@ impl GoalAttempt {
     }
 
     /// The rules of a challenge also hold after its goal, because `laggard grade` looks at all commands of a saved session.
-    pub(super) fn check_commands(
+    pub(crate) fn check_commands(
         &self,
         commands: &[Command],
         timeline: &Timeline,
@@ -98,12 +102,12 @@ impl GoalAttempt {
     }
 
     /// False if the user has used all actions without reaching the goal. After the goal of a lesson the run is free.
-    pub(super) fn allows_command(&self, timeline: &Timeline) -> bool {
+    pub(crate) fn allows_command(&self, timeline: &Timeline) -> bool {
         self.reached.is_some() || timeline.applied_commands() < self.goal.actions
     }
 
     /// Returns true if the last step has reached the goal.
-    pub(super) fn check(&mut self, timeline: &Timeline) -> bool {
+    pub(crate) fn check(&mut self, timeline: &Timeline) -> bool {
         let is_reached = self.reached.is_none() && timeline.meets(&self.goal.reached);
         if is_reached {
             self.reached = Some((timeline.position(), timeline.applied_commands()));
@@ -112,7 +116,7 @@ impl GoalAttempt {
     }
 
     /// The attempt up to the playhead. After an undo of the last command, the goal is not reached any more.
-    pub(super) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
+    pub(crate) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
         let (here, given, line) = (
             timeline.position(),
             timeline.applied_commands(),
@@ -190,14 +194,14 @@ fn play_solution(goal: &Goal, solved: &Scenario, timeline: &mut Timeline) -> Res
 
 /// Why a script does not reach a goal. `step` is an index into the script.
 #[derive(Debug)]
-pub(super) enum MissedGoal {
+pub(crate) enum MissedGoal {
     TooLong { step: usize },
     StepFailed { step: usize, why: String },
     NotReached,
 }
 
 /// Plays the script of `scenario`, then waits. Stops as soon as the goal is reached, as an attempt does.
-pub(super) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> {
+pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), MissedGoal> {
     /// In steps of the simulation. A script that is longer cannot be played by hand.
     const MAX_COST: u64 = 1_000_000;
     /// The same for the checks of the goal. Their cost is the teacher's choice, so it may be higher.

@@ -2,20 +2,20 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use crate::{
-    base::Seed,
-    lab::{challenge_rules::check_command, step_parts::step_command},
-    scenario::{
-        Scenario, ScriptStep, StepAction, StepTiming,
-        file::to_inline_yaml,
-        locate::DocumentTree,
-        path::{DocumentPath, PathSegment},
-        problem::{DocumentError, DocumentErrors, quoted},
-    },
-    sentences::ForbiddenCommand,
+use laggard_preset::{
+    file::to_inline_yaml,
+    locate::DocumentTree,
+    path::{DocumentPath, PathSegment},
+    problem::{DocumentError, DocumentErrors, quoted},
+};
+use laggard_run::script::step_command;
+use laggard_sim::{
+    Seed,
+    scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
 
 use super::yaml_values::{ValueShape, append_value, first_difference, shape};
+use crate::{laboratory::challenge_rules::check_command, sentences::ForbiddenCommand};
 
 /// Sections that cannot change a run or its grade.
 const HARMLESS_SECTIONS: [&str; 3] = ["title", "about", "expect"];
@@ -146,7 +146,7 @@ impl SubmissionReader {
         self.check_sections(&file)?;
         let preset = self.join(&file)?;
         self.check_keys(&file)?;
-        let mut steps = Scenario::from_text("the submission", preset.as_bytes())
+        let mut steps = laggard_preset::parse("the submission", preset.as_bytes())
             .map_err(|errors| file.locate(&errors))?
             .script;
         self.check_seed(&file, &steps, seed)?;

@@ -1,6 +1,6 @@
 //! Compares and copies the values of YAML documents. Layout, comments, quotes and aliases make no difference.
 
-use crate::scenario::{
+use laggard_preset::{
     file::to_inline_yaml,
     locate::{DocumentTree, MAX_BYTES},
     path::DocumentPath,

@@ -8,7 +8,7 @@ use std::{
 };
 
 use super::record::{JournalReadError, SavedRun, read_header};
-use crate::system::{create_private, state_folder};
+use crate::files::{create_private, state_folder};
 
 pub const JOURNAL_ENDING: &str = "journal";
 /// A new journal removes the ended ones beyond this number, the oldest first.

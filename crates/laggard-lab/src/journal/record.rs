@@ -5,17 +5,18 @@ use std::{
     sync::Arc,
 };
 
+use laggard_preset::file::to_inline_yaml;
+use laggard_run::LoggedCommand;
+use laggard_sim::{
+    RunPosition, Seed, SimDuration,
+    scenario::{Scenario, ScriptStep, StepAction, StepTiming},
+};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::Value as Json;
 use strum::IntoStaticStr;
 use thiserror::Error;
 
 use super::json_patch::{self, JsonChange};
-use crate::{
-    base::{RunPosition, Seed, SimDuration},
-    scenario::{Scenario, ScriptStep, StepAction, StepTiming, file::to_inline_yaml},
-    timeline::LoggedCommand,
-};
 
 /// The same seed and commands give the same run only in the same version.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -69,8 +70,8 @@ impl StatePart {
 pub struct SavedRun {
     /// With the seed of the run.
     pub scenario: Arc<Scenario>,
-    pub(in crate::lab) commands: Vec<LoggedCommand>,
-    pub(in crate::lab) end: RunPosition,
+    pub(crate) commands: Vec<LoggedCommand>,
+    pub(crate) end: RunPosition,
     /// An object with a field for each [`StatePart`].
     pub(super) state: Json,
     /// The number of bytes in the valid lines.
@@ -167,7 +168,7 @@ impl SavedRun {
     /// Reads a journal up to its end, or up to its first damaged line.
     pub fn read(mut reader: impl BufRead) -> Result<Self, JournalReadError> {
         let (header, length) = read_header(&mut reader)?;
-        let scenario = Scenario::from_text("the journal", header.preset.as_bytes())
+        let scenario = laggard_preset::parse("the journal", header.preset.as_bytes())
             .map_err(|problems| JournalReadError::InvalidPreset(problems.to_string()))?;
         let mut run = Self {
             scenario: Arc::new(Scenario {

@@ -6,6 +6,9 @@ use std::{
     sync::Arc,
 };
 
+use laggard_preset::files::describe_io_error;
+use laggard_run::Timeline;
+use laggard_sim::{OperationId, RunPosition, SimDuration, action::Command};
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -15,11 +18,9 @@ use super::{
     record::{JournalRecord, SavedRun, StatePart},
 };
 use crate::{
-    action::Command,
-    base::{OperationId, RunPosition, SimDuration},
-    classroom::participants::{ClassState, Classroom},
-    lab::{Laboratory, Timeline, laboratory::StoryProgress},
-    system::describe_io_error,
+    Laboratory,
+    class::participants::{ClassState, Classroom},
+    laboratory::StoryProgress,
 };
 
 /// More bytes than the records of one request need.
@@ -31,7 +32,7 @@ const END_INTERVAL: SimDuration = SimDuration::secs(1);
 pub struct JournalWriter {
     /// `None`: nothing is kept.
     folder: Option<JournalFolder>,
-    pub(in crate::lab) class: Arc<Classroom>,
+    pub(crate) class: Arc<Classroom>,
     /// The state of the screen and of the server.
     parts: BTreeMap<StatePart, Json>,
     /// The number of the laboratory's run.
@@ -44,7 +45,7 @@ pub struct JournalWriter {
     /// The journal that the laboratory is replaying.
     resuming: Option<(Arc<SavedRun>, JournalFile)>,
     /// Why the journal lacks the last records: a warning for the user while a kill would lose something.
-    pub(in crate::lab) failure: Option<Arc<str>>,
+    pub(crate) failure: Option<Arc<str>>,
 }
 
 /// What the journal of the present run says, with the records that wait for the disk.
@@ -74,7 +75,7 @@ impl JournalWriter {
         }
     }
 
-    pub(in crate::lab) fn set_state(&mut self, part: StatePart, state: Json) {
+    pub(crate) fn set_state(&mut self, part: StatePart, state: Json) {
         if let Some(journal) = &mut self.journal {
             journal.set_state(part, &state);
         }
@@ -82,12 +83,12 @@ impl JournalWriter {
     }
 
     /// Continues this file as soon as the laboratory has replayed it.
-    pub(in crate::lab) fn resume(&mut self, run: Arc<SavedRun>, file: JournalFile) {
+    pub(crate) fn resume(&mut self, run: Arc<SavedRun>, file: JournalFile) {
         self.resuming = Some((run, file));
     }
 
     /// Makes room on the disk for one more request. An error has the reason why there is none.
-    pub(in crate::lab) fn reserve(&mut self, laboratory: &mut Laboratory) -> Result<(), String> {
+    pub(crate) fn reserve(&mut self, laboratory: &mut Laboratory) -> Result<(), String> {
         self.follow_run(laboratory);
         self.begin(laboratory);
         self.record(laboratory);
@@ -98,7 +99,7 @@ impl JournalWriter {
     }
 
     /// Appends everything that has changed.
-    pub(in crate::lab) fn append(&mut self, laboratory: &mut Laboratory) {
+    pub(crate) fn append(&mut self, laboratory: &mut Laboratory) {
         self.follow_run(laboratory);
         let has_story = || !laboratory.story_progress().performed.is_empty();
         let has_class = || self.class.state().present().next().is_some();
@@ -126,7 +127,7 @@ impl JournalWriter {
     }
 
     /// False if the disk has refused the command at this position.
-    pub(in crate::lab) fn has_kept(&self, command: RunPosition) -> bool {
+    pub(crate) fn has_kept(&self, command: RunPosition) -> bool {
         self.journal
             .as_ref()
             .is_none_or(|journal| command.step < journal.written_steps)

@@ -1,16 +1,17 @@
 //! Which commands a challenge allows. The rules look at commands, not at their YAML, so they serve the screen and the grader.
 
-use crate::{
+use laggard_sim::{
     action::{
         CausalContext, ClientOperation, ClientPolicy, Command, KeyOperation, WritePrecondition,
     },
     net::PartitionShape,
     scenario::Scenario,
-    sentences::ForbiddenCommand,
 };
 
+use crate::sentences::ForbiddenCommand;
+
 /// Any command passes if the scenario is no challenge.
-pub(super) fn check_command(
+pub(crate) fn check_command(
     scenario: &Scenario,
     command: &Command,
 ) -> Result<(), ForbiddenCommand> {

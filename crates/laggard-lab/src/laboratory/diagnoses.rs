@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
+use laggard_run::{Timeline, check::Anomaly};
+use laggard_sim::{KeyId, NodeId, RunPosition};
+
 use crate::{
-    base::{KeyId, NodeId, RunPosition},
-    check::Anomaly,
-    lab::{
-        ClockState, Explanation, Narrator, Timeline, ToldRead,
-        diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
-        told_read::anomaly_to_explain,
-    },
+    ClockState, Explanation, Narrator, ToldRead,
+    diagnosis::{Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan},
+    explain::told_read::anomaly_to_explain,
 };
 
 /// The steps that a diagnosis may try before requests are handled again.

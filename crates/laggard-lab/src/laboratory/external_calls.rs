@@ -7,18 +7,18 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_run::{CommandSource, LoggedCommand, check::run_history::RunOperation};
+use laggard_sim::{
+    ClientId, CommandError, KeyId, NodeId, RunPosition, SimTime,
     action::{ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, OperationKind},
-    base::{ClientId, KeyId, NodeId, RunPosition, SimTime},
-    check::run_history::RunOperation,
-    classroom::participants::ParticipantClients,
-    lab::{ClockState, CommandSource, CopyCall, LoggedCommand, StatusMessage, saved::check_texts},
-    scenario::file::PhoneAccess,
-    sentences::CallError,
-    sim::CommandError,
+    scenario::PhoneAccess,
 };
 
 use super::state::Laboratory;
+use crate::{
+    ClockState, CopyCall, StatusMessage, class::participants::ParticipantClients,
+    saved::check_texts, sentences::CallError,
+};
 
 #[derive(Debug, Clone)]
 pub struct ExternalCall {
@@ -59,34 +59,31 @@ pub enum PausedClockPolicy {
 
 /// A call without an answer yet, by its command in the log.
 #[derive(Debug)]
-pub(in crate::lab) struct PendingCall {
+pub(crate) struct PendingCall {
     logged: LoggedCommand,
     when_paused: PausedClockPolicy,
 }
 
 impl PendingCall {
-    pub(in crate::lab) fn advances_clock(&self) -> bool {
+    pub(crate) fn advances_clock(&self) -> bool {
         self.when_paused == PausedClockPolicy::Advance
     }
 
     /// The position of its command, unless that is a read.
-    pub(in crate::lab) fn write_position(&self) -> Option<RunPosition> {
+    pub(crate) fn write_position(&self) -> Option<RunPosition> {
         let is_read =
             matches!(&self.logged.command, Command::Submit(it) if it.action == KeyOperation::Read);
         (!is_read).then_some(self.logged.at)
     }
 
     /// Nothing will ever happen again, so the call must not wait.
-    pub(in crate::lab) fn give_up(&mut self) {
+    pub(crate) fn give_up(&mut self) {
         self.when_paused = PausedClockPolicy::Reject;
     }
 }
 
 impl Laboratory {
-    pub(in crate::lab) fn submit_call(
-        &mut self,
-        call: ExternalCall,
-    ) -> Result<PendingCall, CallError> {
+    pub(crate) fn submit_call(&mut self, call: ExternalCall) -> Result<PendingCall, CallError> {
         let ExternalCall {
             client,
             participant,
@@ -158,17 +155,14 @@ impl Laboratory {
     }
 
     /// Answers at once, and changes nothing in the run.
-    pub(in crate::lab) fn answer_from_copy(
-        &mut self,
-        call: CopyCall,
-    ) -> Result<RunOperation, CallError> {
+    pub(crate) fn answer_from_copy(&mut self, call: CopyCall) -> Result<RunOperation, CallError> {
         if self.timeline.is_in_past() {
             return Err(CallError::InPast);
         }
         self.class_copy.answer(&self.timeline, call)
     }
 
-    pub(in crate::lab) fn submit_commands(
+    pub(crate) fn submit_commands(
         &mut self,
         commands: Vec<Command>,
         cause: &CommandSource,
@@ -182,7 +176,7 @@ impl Laboratory {
     }
 
     /// Performs the next event, also while the clock stands. Returns false if there is none.
-    pub(in crate::lab) fn run_next_event(&mut self) -> bool {
+    pub(crate) fn run_next_event(&mut self) -> bool {
         let at = if self.replay.is_some() {
             Some(SimTime::ZERO)
         } else {
@@ -195,7 +189,7 @@ impl Laboratory {
     }
 
     /// `None` while the answer can still come.
-    pub(in crate::lab) fn call_result(
+    pub(crate) fn call_result(
         &self,
         call: &PendingCall,
     ) -> Option<Result<RunOperation, CallError>> {

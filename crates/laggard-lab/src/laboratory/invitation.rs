@@ -1,13 +1,11 @@
 //! A replica is stale for a moment only, and a newcomer needs longer to find the keys. So after the first write the clock
 //! waits, shortly before the write reaches another replica.
 
-use crate::{
-    action::Command,
-    base::{KeyId, SimDuration, SimTime},
-    lab::{CommandSource, Speed, StatusMessage, freshness::staleness},
-};
+use laggard_run::CommandSource;
+use laggard_sim::{KeyId, SimDuration, SimTime, action::Command};
 
 use super::state::{Laboratory, StaleReadAction};
+use crate::{Speed, StatusMessage, snapshot::freshness::staleness};
 
 impl Laboratory {
     /// Call it after a command. If that sent a write, the clock will wait when the first copy has come three quarters of its way.

@@ -1,8 +1,7 @@
 //! The luck curve of an anomaly, which advances in slices.
 
-use crate::lab::{StatusMessage, diagnosis::LuckSurvey};
-
 use super::state::Laboratory;
+use crate::{StatusMessage, diagnosis::LuckSurvey};
 
 const SURVEY_SLICE: usize = 10_000;
 

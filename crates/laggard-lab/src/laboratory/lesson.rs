@@ -3,21 +3,23 @@
 
 use std::{sync::Arc, time::Duration};
 
-use crate::{
-    action::{Command, KeyOperation},
-    base::{RunPosition, SimDuration, SimTime},
-    classroom::participants::NAME_PREFIX,
-    lab::{
-        ClockState, CommandSource, CompareWith, LessonPrompt, LoggedCommand, ScriptView,
-        StatusMessage, StepResult, Timeline,
-        script::{DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptPosition},
-        step_parts::is_prompt,
+use laggard_run::{
+    CommandSource, LoggedCommand, Timeline,
+    script::{
+        DEFAULT_LIMIT, LessonPrompt, RunTarget, RunnerPoll, ScriptPosition, StepResult, is_prompt,
     },
-    scenario::{ScriptStep, StepAction, StepTiming, file::PhoneAccess},
-    sentences::step_text,
+};
+use laggard_sim::{
+    RunPosition, SimDuration, SimTime,
+    action::{Command, KeyOperation},
+    scenario::{PhoneAccess, ScriptStep, StepAction, StepTiming},
 };
 
 use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction};
+use crate::{
+    ClockState, CompareWith, ScriptView, StatusMessage, class::participants::NAME_PREFIX,
+    sentences::step_text,
+};
 
 /// If the script awaits a time further away than this on the wall clock, the run goes there at once.
 const LONG_WAIT: Duration = Duration::from_secs(20);

@@ -3,28 +3,26 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use crate::{
-    action::Command,
-    base::RunPosition,
+use laggard_run::{
+    CommandSource, LoggedCommand,
     check::Verdict,
-    lab::{
-        ClockState, CommandSource, LoggedCommand, ReloadReport, ScriptView, StatusMessage,
-        StepResult,
-        challenge_rules::check_command,
-        command_translation::CommandTranslator,
-        comparison::ComparisonRun,
-        reload_plan::{ReloadPlan, Waypoint, WaypointAction},
-        script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner},
-        script_alignment::align_scripts,
-        step_parts::step_command,
-    },
-    scenario::Scenario,
-    sentences::{ReloadProblem, SkipReason},
+    script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult, step_command},
 };
+use laggard_sim::{RunPosition, action::Command, scenario::Scenario};
 
 use super::{
     lesson::is_by_user,
     state::{Breakpoint, Laboratory, PerformedStep, ScriptAdvance},
+};
+use crate::{
+    ClockState, ReloadReport, ScriptView, StatusMessage,
+    comparison::{ComparisonRun, command_translation::CommandTranslator},
+    laboratory::{
+        challenge_rules::check_command,
+        reload_plan::{ReloadPlan, Waypoint, WaypointAction},
+        script_alignment::align_scripts,
+    },
+    sentences::{ReloadProblem, SkipReason},
 };
 
 impl Laboratory {
@@ -305,7 +303,7 @@ impl Laboratory {
     }
 
     /// The run that this one has played again without a loss.
-    pub(in crate::lab) fn superseded_run(&self) -> Option<u64> {
+    pub(crate) fn superseded_run(&self) -> Option<u64> {
         self.reload_report.as_ref()?.superseded_run
     }
 }

@@ -6,8 +6,10 @@
 //! new    write ─────────── OK  say  your read ── 2 s ── playhead        with a higher latency
 //! ```
 
-use super::{LoggedCommand, command_translation::CommandTranslator};
-use crate::{base::RunPosition, sentences::ReloadProblem};
+use laggard_run::LoggedCommand;
+use laggard_sim::RunPosition;
+
+use crate::{comparison::command_translation::CommandTranslator, sentences::ReloadProblem};
 
 /// What became of the old run.
 #[derive(Debug, Default)]
@@ -15,18 +17,18 @@ pub struct ReloadReport {
     /// Empty if all claims hold and the new run has all commands of the user.
     pub problems: Vec<ReloadProblem>,
     /// The number of the old run, if its journal has no command of the user that the new one lacks.
-    pub(super) superseded_run: Option<u64>,
+    pub(crate) superseded_run: Option<u64>,
 }
 
 /// A moment of the old run.
 #[derive(Debug, Clone)]
-pub(super) struct Waypoint {
-    pub(super) at: RunPosition,
-    pub(super) action: WaypointAction,
+pub(crate) struct Waypoint {
+    pub(crate) at: RunPosition,
+    pub(crate) action: WaypointAction,
 }
 
 #[derive(Debug, Clone)]
-pub(super) enum WaypointAction {
+pub(crate) enum WaypointAction {
     /// The script may go on until this step of the new script comes next. 0 for a deleted step.
     BeginStep(usize),
     /// The run waits for the script, however long that takes now.
@@ -40,25 +42,25 @@ pub(super) enum WaypointAction {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct ReloadPlan {
+pub(crate) struct ReloadPlan {
     /// In the order of their times.
-    pub(super) waypoints: Vec<Waypoint>,
-    pub(super) translator: CommandTranslator,
+    pub(crate) waypoints: Vec<Waypoint>,
+    pub(crate) translator: CommandTranslator,
     /// The number of waypoints that the new run has passed.
-    pub(super) passed: usize,
+    pub(crate) passed: usize,
     /// The script may go on until this step comes next.
-    pub(super) script_end: usize,
+    pub(crate) script_end: usize,
     /// The end of the last step in the old run, and in the new one.
-    pub(super) anchor: (RunPosition, RunPosition),
+    pub(crate) anchor: (RunPosition, RunPosition),
     /// The playhead in the new run, and the number of performed steps before it.
-    pub(super) playhead: (RunPosition, usize),
-    pub(super) story_problems: Vec<ReloadProblem>,
-    pub(super) skipped: Vec<ReloadProblem>,
+    pub(crate) playhead: (RunPosition, usize),
+    pub(crate) story_problems: Vec<ReloadProblem>,
+    pub(crate) skipped: Vec<ReloadProblem>,
 }
 
 impl ReloadPlan {
     /// The moment of the new run that stands for one of the old run.
-    pub(super) fn shifted(&self, moment: RunPosition) -> RunPosition {
+    pub(crate) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let (old, new) = self.anchor;
         let (steps, time) = (
             moment.step.saturating_sub(old.step),

@@ -3,22 +3,18 @@
 
 use std::sync::Arc;
 
-use crate::{
-    action::Command,
-    base::{RunPosition, Seed, SimTime},
-    lab::{
-        CannotTravel, ClockState, GoalAttempt, RewriteKind, SavedRun, StatePart, StatusMessage,
-        TimelineRewrite,
-        script::{RunnerPoll, ScriptRunner, StepResult},
-    },
-    scenario::Scenario,
-    system::IS_WEB_PAGE,
+use laggard::system::IS_WEB_PAGE;
+use laggard_run::{
+    CannotTravel, RewriteKind, TimelineRewrite,
+    script::{RunnerPoll, ScriptRunner, StepResult},
 };
+use laggard_sim::{RunPosition, Seed, SimTime, action::Command, scenario::Scenario};
 
 use super::state::{
     JournalReplay, Laboratory, LaboratoryOptions, PendingReplay, ReplaySource, StaleReadAction,
     StoryProgress,
 };
+use crate::{ClockState, GoalAttempt, SavedRun, StatePart, StatusMessage};
 
 impl Laboratory {
     pub(super) fn start_rewrite(&mut self, rewrite: Result<TimelineRewrite, CannotTravel>) {
@@ -304,16 +300,16 @@ impl Laboratory {
         }
     }
 
-    pub(in crate::lab) fn is_replaying(&self) -> bool {
+    pub(crate) fn is_replaying(&self) -> bool {
         self.replay.is_some()
     }
 
-    /// See [`Timeline::take_first_change`](crate::lab::Timeline::take_first_change).
-    pub(in crate::lab) fn take_first_change(&mut self) -> Option<usize> {
+    /// See [`Timeline::take_first_change`](laggard_run::Timeline::take_first_change).
+    pub(crate) fn take_first_change(&mut self) -> Option<usize> {
         self.timeline.take_first_change()
     }
 
-    pub(in crate::lab) fn story_progress(&self) -> StoryProgress {
+    pub(crate) fn story_progress(&self) -> StoryProgress {
         StoryProgress {
             performed: self
                 .performed_steps
@@ -326,7 +322,7 @@ impl Laboratory {
     }
 
     /// Replays the run of a journal to its end, and stops the clock there. The story goes on where it was.
-    pub(in crate::lab) fn resume(&mut self, run: Arc<SavedRun>) {
+    pub(crate) fn resume(&mut self, run: Arc<SavedRun>) {
         let story: StoryProgress = run.state(StatePart::Story).unwrap_or_default();
         let mut fresh = Self::for_replay(Arc::clone(&run.scenario), run.scenario.seed);
         fresh.goal_attempt = run

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_run::{CommandSource, check::AnomalyKind, script::AwaitedEvent};
+use laggard_sim::{
+    KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime,
     action::{Command, Condition},
-    base::{KeyId, NodeId, RunPosition, Seed, SimDuration, SimTime},
-    check::AnomalyKind,
     scenario::Scenario,
 };
 
-use super::{AwaitedEvent, CommandSource, CompareWith, Speed};
+use crate::{CompareWith, Speed};
 
 #[derive(Debug, Clone)]
 pub enum LaboratoryRequest {
@@ -77,7 +77,7 @@ pub enum LaboratoryRequest {
 
 impl LaboratoryRequest {
     /// False if it changes only the contents of snapshots.
-    pub(super) fn changes_the_run(&self) -> bool {
+    pub(crate) fn changes_the_run(&self) -> bool {
         use LaboratoryRequest::{
             CancelReplay, Explain, ExplainLatest, Frame, ToggleLuckCurve, TryCures,
         };

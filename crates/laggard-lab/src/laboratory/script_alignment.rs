@@ -1,12 +1,12 @@
 //! Finds the steps of a script again after its author has edited it.
 
-use crate::scenario::ScriptStep;
+use laggard_sim::scenario::ScriptStep;
 
 /// If the changed parts have more pairs of steps than this, their steps pair in order.
 const MAX_PAIRS: usize = 250_000;
 
 /// For each step of `old`, its index in `new`; `None` if the author has deleted it. The indices keep their order.
-pub(super) fn align_scripts(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
+pub(crate) fn align_scripts(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
     let is_same = |(a, b): &(&ScriptStep, &ScriptStep)| words(a) == words(b);
     let head = old.iter().zip(new).take_while(is_same).count();
     let tail = old[head..]

@@ -2,7 +2,7 @@
 
 use std::{fmt, time::Duration};
 
-use crate::base::SimDuration;
+use laggard_sim::SimDuration;
 
 /// Virtual time per wall time, from ×1/1000 to ×1000: an index into [`FACTORS`], negative for slow motion.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

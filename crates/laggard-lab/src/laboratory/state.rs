@@ -2,25 +2,23 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
-    base::{KeyId, RunPosition, Seed, SimTime},
+use laggard_run::{
+    Timeline, TimelineRewrite,
     check::{AnomalyKind, ConsistencyChecker},
-    lab::{
-        ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport, SavedRun,
-        ScriptView, Speed, StatusMessage, Timeline, TimelineRewrite,
-        class_copy::ClassCopy,
-        comparison::ComparisonRun,
-        diagnosis::LuckSurvey,
-        reload_plan::ReloadPlan,
-        script::{RunTarget, ScriptPosition, ScriptRunner, StepResult},
-        snapshot_cache::SnapshotCache,
-    },
+    script::{RunTarget, ScriptPosition, ScriptRunner, StepResult},
+};
+use laggard_sim::{
+    KeyId, RunPosition, Seed, SimTime,
     scenario::{PresetChange, Scenario},
 };
+use serde::{Deserialize, Serialize};
 
 use super::diagnoses::ActiveDiagnoses;
+use crate::{
+    ClockState, GoalAttempt, LaboratoryRequest, Notification, ReloadReport, SavedRun, ScriptView,
+    Speed, StatusMessage, class::copy::ClassCopy, comparison::ComparisonRun, diagnosis::LuckSurvey,
+    laboratory::reload_plan::ReloadPlan, snapshot::cache::SnapshotCache,
+};
 
 /// What the first stale read does to the clock. Unless it is ignored, a lost write stops the clock too.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -105,9 +103,9 @@ pub(super) struct JournalReplay {
 
 /// How far the script has come, for a journal.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::lab) struct StoryProgress {
+pub(crate) struct StoryProgress {
     /// Each performed step, with the playhead after it.
-    pub(in crate::lab) performed: Vec<(usize, RunPosition)>,
+    pub(crate) performed: Vec<(usize, RunPosition)>,
     pub(super) position: ScriptPosition,
     /// The user tries to reach the goal of the lesson.
     pub(super) is_attempt: bool,
@@ -118,7 +116,7 @@ pub struct Laboratory {
     pub(super) scenario: Arc<Scenario>,
     pub(super) timeline: Timeline,
     /// Counts the presets that were opened, and the attempts at a goal.
-    pub(in crate::lab) run_number: u64,
+    pub(crate) run_number: u64,
     pub(super) clock: ClockState,
     /// The last choice of the user. A stale read or the script can stop the clock without changing it.
     pub(super) chosen_clock: ClockState,
@@ -224,7 +222,7 @@ impl Laboratory {
     }
 
     /// As [`Self::opened`], but long replays are done in slices.
-    pub(in crate::lab) fn in_slices(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
+    pub(crate) fn in_slices(scenario: Arc<Scenario>, start: LaboratoryOptions) -> Self {
         Self::open(scenario, start, Some(REPLAY_SLICE))
     }
 

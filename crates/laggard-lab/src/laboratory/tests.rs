@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use super::*;
-use crate::{
+use laggard_run::CommandSource;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration,
     action::{CausalContext, ClientOperation, ConsistencyLevel, KeyOperation, SettingChange},
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration},
     data::Value,
-    lab::{CallError, CommandSource, encode_session},
     scenario::Scenario,
 };
+
+use super::*;
+use crate::{CallError, encode_session};
 
 fn start() -> LaboratoryOptions {
     LaboratoryOptions {
@@ -21,7 +23,7 @@ fn start() -> LaboratoryOptions {
 
 fn scenario() -> Arc<Scenario> {
     let text = b"title: a test\ncluster: {replicas: 3}\nworkload: {rate: 100/s}\n";
-    Arc::new(Scenario::from_text("a test", text).expect("a preset"))
+    Arc::new(laggard_preset::parse("a test", text).expect("a preset"))
 }
 
 fn write(value: &str) -> LaboratoryRequest {
@@ -149,7 +151,7 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
     let played = busy(Laboratory::new(scenario(), start()));
     let (log, end) = (played.timeline().log(), played.timeline().position());
     let text = encode_session(&scenario(), Seed(1), log, end).expect("it has words");
-    let session = Arc::new(Scenario::from_text("a session", text.as_bytes()).expect("a preset"));
+    let session = Arc::new(laggard_preset::parse("a session", text.as_bytes()).expect("a preset"));
     let mut laboratory = sliced();
     for stopped in [true, false] {
         drop(laboratory.handle(LaboratoryRequest::Load(Arc::clone(&session), Seed(1))));

@@ -1,14 +1,16 @@
 //! Finds the read that the present sentence of the script is about.
 
-use super::state::{Laboratory, PerformedStep};
-use crate::{
+use laggard_run::{
+    CommandSource,
+    script::{LessonPrompt, is_prompt, simple_conditions, submitted},
+};
+use laggard_sim::{
     action::{Condition, KeyOperation},
-    lab::{
-        CommandSource, LessonPrompt, ToldRead,
-        step_parts::{is_prompt, simple_conditions, submitted},
-    },
     scenario::StepAction,
 };
+
+use super::state::{Laboratory, PerformedStep};
+use crate::ToldRead;
 
 impl Laboratory {
     /// The read that the script just judged, else the one that just ended. A question is about a read to come.

@@ -2,19 +2,17 @@
 
 use std::{mem, sync::Arc};
 
-use crate::{
-    action::Condition,
-    base::{KeyId, RunPosition, SimTime},
+use laggard_run::{
+    CannotTravel, Timeline,
     check::{Anomaly, AnomalyKind},
-    lab::{
-        ANOMALY_SEARCH_LIMIT, AwaitedEvent, CannotTravel, ClockState, StatusMessage, Timeline,
-        quiescence,
-        script::{DEFAULT_LIMIT, RunTarget},
-    },
-    sentences::condition_text,
+    script::{AwaitedEvent, DEFAULT_LIMIT, RunTarget},
 };
+use laggard_sim::{KeyId, RunPosition, SimTime, action::Condition};
 
 use super::state::{Breakpoint, Laboratory, RunUntil, ScriptAdvance, StaleReadAction};
+use crate::{
+    ANOMALY_SEARCH_LIMIT, ClockState, StatusMessage, explain::quiescence, sentences::condition_text,
+};
 
 /// A step to the next visible event gives up after this many steps.
 const MAX_STEPS_TO_VISIBLE: u64 = 20_000;

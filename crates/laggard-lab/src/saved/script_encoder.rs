@@ -2,23 +2,23 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_preset::{
+    file,
+    file::{
+        Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig, WriteStep,
+    },
+};
+use laggard_sim::{
+    ClientId, NodeId,
     action::{
         AdminOrder, AntiEntropy, CausalContext, ClientChange, ClientOperation, ClientPolicy,
         ClientSpec, Command, ConsistencyLevel, HealTarget, KeyOperation, MessageFault,
         PromotionMethod, ReplicaWait, ReplicationFactor, RoutingPolicy, SettingChange,
         WritePrecondition,
     },
-    base::{ClientId, NodeId},
     data::{CrdtUpdate, Value},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
-    scenario::{
-        Scenario,
-        file::{
-            self, Literal, OffKeyword, PartitionConfig, SettingsStep, SignedDuration, StepConfig,
-            WriteStep,
-        },
-    },
+    scenario::Scenario,
 };
 
 /// Knows the names of keys and clients, and the clocks, as they are after the steps so far.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use laggard_preset::file::to_inline_yaml;
+use laggard_sim::scenario::Scenario;
 use serde_yaml::{Mapping, Value as Yaml};
-
-use crate::scenario::{Scenario, file::to_inline_yaml};
 
 /// In the order in which a found preset has them.
 const KEPT_SECTIONS: [&str; 5] = ["system", "cluster", "network", "clients", "data"];
@@ -26,7 +26,7 @@ pub fn without_script(scenario: &Scenario) -> Result<Scenario, String> {
 
 /// Reads a preset that the search wrote. The error is its first problem, with the help.
 pub(super) fn parse(text: &str) -> Result<Scenario, String> {
-    Scenario::from_text("the preset", text.as_bytes()).map_err(|problems| match problems.list() {
+    laggard_preset::parse("the preset", text.as_bytes()).map_err(|problems| match problems.list() {
         [] => problems.to_string(),
         [first, ..] => match &first.help {
             Some(help) => format!("{}\nhelp: {help}", first.message),

@@ -1,8 +1,7 @@
 //! The faults that a search may use.
 
+use laggard_sim::action::{Command, NodeFault};
 use strum::{IntoStaticStr, VariantArray};
-
-use crate::action::{Command, NodeFault};
 
 /// A fault, together with the command that ends it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]

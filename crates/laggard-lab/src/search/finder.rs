@@ -10,14 +10,14 @@ use std::{
     thread,
 };
 
-use strum::VariantArray;
-
-use crate::{
+use laggard_preset::problem::quoted;
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    NodeId, RandomPurpose, Seed,
     action::{Command, PromotionMethod},
-    base::{NodeId, RandomPurpose, Seed},
-    scenario::{Scenario, problem::quoted},
-    timeline::{CommandSource, Timeline},
+    scenario::Scenario,
 };
+use strum::VariantArray;
 
 use super::{
     cluster::{PresetSections, at_least_two_keys, parse},

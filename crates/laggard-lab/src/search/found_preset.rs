@@ -2,17 +2,15 @@
 
 use std::sync::Arc;
 
-use crate::{
-    action::Command,
-    lab::{headless, saved::as_step},
-    scenario::file::to_inline_yaml,
-};
+use laggard_preset::file::to_inline_yaml;
+use laggard_sim::action::Command;
 
 use super::{
     cluster::{PresetSections, parse},
     finder::{FoundPreset, ScriptSearch},
     schedule::{PlayResult, Schedule, ScheduleStep},
 };
+use crate::saved::as_step;
 
 impl ScriptSearch {
     /// Leaves out the added client and the unused keys, if the run shows the same without them.
@@ -109,7 +107,7 @@ impl ScriptSearch {
         let Ok(scenario) = parse(text).map(Arc::new) else {
             return false;
         };
-        let mut report = headless::run(&scenario, scenario.seed, |_, _| ());
+        let mut report = laggard_run::run(&scenario, scenario.seed, |_, _| ());
         let Some(end) = report
             .step_positions
             .last()

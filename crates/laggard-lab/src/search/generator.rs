@@ -3,17 +3,15 @@
 
 use std::{ops::RangeInclusive, sync::Arc};
 
-use crate::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId, RandomStream, SimDuration, Simulation,
     action::{
         ClientOperation, Command, HealTarget, KeyOperation, NodeFault, PromotionMethod,
         RoutingPolicy,
     },
-    base::{ClientId, KeyId, NodeId, RandomStream, SimDuration},
     data::{CrdtUpdate, Value, ValueKind},
-    lab::distinct::distinct,
     net::{LatencyDistribution, PartitionShape},
     scenario::Scenario,
-    sim::Simulation,
 };
 
 use super::{
@@ -24,6 +22,7 @@ use super::{
         stamped_key,
     },
 };
+use crate::distinct::distinct;
 
 /// No schedule has more commands.
 pub(super) const MAX_COMMANDS: usize = 10;

@@ -2,18 +2,20 @@
 
 use std::sync::Arc;
 
-use crate::{
-    action::{Condition, HistoryModel, ReadCondition, ReplicaCondition},
-    base::{ClientId, KeyId},
+use laggard_preset::{
+    file::to_inline_yaml,
+    problem::{nearest, quoted},
+};
+use laggard_run::{
+    Timeline,
     check::{Anomaly, AnomalyKind},
+    script::simple_conditions,
+};
+use laggard_sim::{
+    ClientId, KeyId,
+    action::{Condition, HistoryModel, ReadCondition, ReplicaCondition},
     data::Value,
-    lab::step_parts::simple_conditions,
-    scenario::{
-        Scenario,
-        file::to_inline_yaml,
-        problem::{nearest, quoted},
-    },
-    timeline::Timeline,
+    scenario::Scenario,
 };
 
 use super::cluster::parse;

@@ -2,12 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_run::{CommandSource, Timeline, script::RunTarget};
+use laggard_sim::{
+    KeyId, Seed, SimDuration,
     action::{ClientOperation, Command, KeyOperation},
-    base::{KeyId, Seed, SimDuration},
-    lab::script::RunTarget,
     scenario::Scenario,
-    timeline::{CommandSource, Timeline},
 };
 
 use super::{fault_kind::FaultSeverity, goal::SearchGoal};

@@ -1,8 +1,8 @@
 //! Makes a schedule simpler, one change at a time, as long as it reaches the goal.
 
-use crate::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Seed, SimDuration,
     action::{ClientOperation, Command, KeyOperation},
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::Value,
     net::PartitionShape,
 };

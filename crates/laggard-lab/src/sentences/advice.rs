@@ -1,12 +1,6 @@
 //! What to try next: one sentence that begins with the keys to press. Its caller clips names and
 //! values, so that it fits a row of 78 columns.
 
-use crate::{
-    action::{NodeFault, ReadConsistency},
-    base::SimDuration,
-    check::pluralize,
-};
-
 use Tip::{
     AdministerDatabase, AwaitFailover, AwaitPatroni, BeginLesson, CancelCommit, ChangeClient,
     ContinueScript, DeliverHeldMessage, ExplainStaleRead, FindLoss, FirstWrite, Follow, Heal,
@@ -16,6 +10,11 @@ use Tip::{
     StopLoss, SwitchBranch, TryFaults, WriteAcross, WriteAgain, WriteAlone, WriteAs,
     WriteAtIsolated, WriteAtPrimary, WriteBeforeHeal, WriteBehindPartition, WriteForwarded,
     WriteInPast, WriteOnThisSide, WriteThenRead, WriteToBound, WriteWithMajority,
+};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    SimDuration,
+    action::{NodeFault, ReadConsistency},
 };
 
 /// The next thing to try.

@@ -1,15 +1,9 @@
 //! The plain cause of an anomaly in at most three dated steps, and the names and prices of the
 //! changes that would have prevented it.
 
+use laggard_run::check::{AnomalyKind, pluralize};
+use laggard_sim::{SimDuration, SimTime, action::NodeFault, scenario::PresetChange};
 use unicode_width::UnicodeWidthStr;
-
-use crate::{
-    action::NodeFault,
-    base::{SimDuration, SimTime},
-    check::{AnomalyKind, pluralize},
-    scenario::PresetChange,
-    terminal::paint::clip,
-};
 
 use super::{
     explanations::ChangeCost,
@@ -19,6 +13,7 @@ use super::{
         possessive,
     },
 };
+use crate::text::clip;
 
 /// The answer to "why?".
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -1,8 +1,7 @@
 //! Why a challenge forbids a command, and what the user may do in it.
 
+use laggard_run::check::pluralize;
 use thiserror::Error;
-
-use crate::check::pluralize;
 
 /// The screen and `laggard grade` give the same reasons.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]

@@ -1,18 +1,18 @@
 //! What a script or a person waits for, and a step of a script in a few words.
 
-use crate::{
+use laggard_sim::{
+    ClientId, DisplayNames, KeyId, RunPosition,
     action::{
+        Condition,
         Condition::{
-            self, All, Any, Available, Converged, Diverged, Elapsed, History, InFlight,
-            LastOperation, LastRead, LostWrites, Not, Primary, Refused, Replica, Settled,
-            StaleReads, TimeToConsistency, TimedOut, Upholds, Violated,
+            All, Any, Available, Converged, Diverged, Elapsed, History, InFlight, LastOperation,
+            LastRead, LostWrites, Not, Primary, Refused, Replica, Settled, StaleReads,
+            TimeToConsistency, TimedOut, Upholds, Violated,
         },
         CountRange, OperationCondition, OperationKind, ReadCondition, ReplicaCondition,
     },
-    base::{ClientId, KeyId, RunPosition},
     data::Value,
     scenario::{ScriptStep, StepAction, StepTiming},
-    sim::DisplayNames,
 };
 
 use super::text::{guarantee_text, join_or_nothing};

@@ -1,18 +1,18 @@
 //! What a user changed while a run went on: a setting, a link, a clock, a client.
 
-use crate::{
+use laggard_sim::{
+    DisplayNames, NodeId,
     action::{
         ClientChange, ClientSpec, Command, ReplicationFactor, RoutingPolicy, SettingChange,
         WorkloadSwitch,
     },
-    base::{NodeId, describe_skew},
+    describe_skew,
     net::{
         DeliveryOrder,
         LinkChange::{Delay, Duplicate, Loss, Order},
         LinkSelector,
     },
     scenario::Scenario,
-    sim::DisplayNames,
 };
 
 use super::text::guarantee_text;

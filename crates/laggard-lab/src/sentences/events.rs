@@ -1,33 +1,29 @@
 //! A fact of a run as one line of the event list: who did what, and why.
 
-use crate::{
+use laggard_run::check::{FinishedOperation, pluralize};
+use laggard_sim::{
+    ClientId, DisplayNames, DropReason, EventKind,
+    EventKind::{
+        Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded, Dropped,
+        HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged, PartitionHealed,
+        PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent, SessionMoved,
+        Stored,
+    },
+    FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, WriteId,
     action::{MessageFault, OperationKind},
-    base::{ClientId, KeyId, NodeId, WriteId},
-    check::{FinishedOperation, pluralize},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
         CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
         Liveness, MessageKind,
         primary::{
-            DiscardReason, PromotionCause,
+            DiscardReason, PromotionCause, ReplicationEvent,
             ReplicationEvent::{
-                self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate,
-                RegionResynced, Resynced, Saved, StartedElection, StartedFullResync, Suspected,
-                Trusted,
+                AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate, RegionResynced,
+                Resynced, Saved, StartedElection, StartedFullResync, Suspected, Trusted,
             },
             Resync::{Full, Partial},
         },
         sql::SqlError,
-    },
-    sim::{
-        DisplayNames, DropReason,
-        EventKind::{
-            self, Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
-            Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
-            PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication,
-            Sent, SessionMoved, Stored,
-        },
-        FORGOTTEN_VERSION, OperationOutcome,
     },
 };
 

@@ -3,12 +3,11 @@
 
 use std::mem::discriminant;
 
-use crate::{
+use laggard_run::check::{DeliveryObstacle, MissingWriteTrace, pluralize};
+use laggard_sim::{
+    DisplayNames, DropReason, KeyId, NodeId, SimDuration, SimTime,
     action::{Command, MessageFault, NodeStatus},
-    base::{KeyId, NodeId, SimDuration, SimTime},
-    check::{DeliveryObstacle, MissingWriteTrace, pluralize},
     data::Version,
-    sim::{DisplayNames, DropReason},
 };
 
 use super::{partitions::partition_name, sql::order_text};

@@ -1,9 +1,7 @@
 //! When an anomaly was decided: what runs with other luck have shown.
 
-use crate::{
-    base::{RunPosition, SimTime},
-    check::AnomalyKind,
-};
+use laggard_run::check::AnomalyKind;
+use laggard_sim::{RunPosition, SimTime};
 
 pub const LUCK_OFFER: &str = ":luck-curve tries other seeds: when was it decided?";
 

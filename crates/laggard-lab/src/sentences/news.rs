@@ -1,10 +1,10 @@
 //! The latest notable event of a run, as the two sentences of a caption: who did what, and what
 //! follows from it. With ordinary names, each of the two fits a row of 78 columns.
 
-use crate::{
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    SimDuration, SimTime,
     action::{NodeFault, SessionGuarantee},
-    base::{SimDuration, SimTime},
-    check::pluralize,
     protocol::primary::PromotionCause,
 };
 

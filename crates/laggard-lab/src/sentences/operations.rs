@@ -1,14 +1,10 @@
 //! One operation of a run: who asked for what, who answered, and whether the answer was stale.
 
-use crate::{
-    action::KeyOperation,
-    base::WriteId,
-    check::{
-        Anomaly, pluralize,
-        run_history::{RunOperation, Standing},
-    },
-    sim::DisplayNames,
+use laggard_run::check::{
+    Anomaly, pluralize,
+    run_history::{RunOperation, Standing},
 };
+use laggard_sim::{DisplayNames, WriteId, action::KeyOperation};
 
 use super::{
     outcomes::outcome_text,

@@ -1,24 +1,22 @@
 //! How an operation ended, and what became of an acknowledged write. The event list, the table of operations, HTTP errors and
 //! exports take their words from here.
 
-use crate::{
+use laggard_run::check::WriteOutcome;
+use laggard_sim::{
+    DisplayNames, OperationOutcome,
+    OperationOutcome::{
+        ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected, Found,
+        NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable, ReadOnly,
+        Throttled, TimedOut, Unavailable, Waited, Written,
+    },
     action::{
-        OperationKind::{self, Read, Write},
-        SessionGuarantee::{
-            self, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,
-        },
+        OperationKind,
+        OperationKind::{Read, Write},
+        SessionGuarantee,
+        SessionGuarantee::{MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads},
         SqlDialect,
     },
-    check::WriteOutcome,
     protocol::sql::SqlError,
-    sim::{
-        DisplayNames,
-        OperationOutcome::{
-            self, ClientLeft, ConditionFailed, CoordinatorCrashed, CoordinatorDown, Disconnected,
-            Found, NoCommitPoint, NoReplicas, NotFound, NotFresh, NotPrimary, PrimaryUnreachable,
-            ReadOnly, Throttled, TimedOut, Unavailable, Waited, Written,
-        },
-    },
 };
 
 use super::{

@@ -2,12 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{NodeId, PartitionId},
-    net::PartitionShape,
-    scenario::Scenario,
-    sim::DisplayNames,
-};
+use laggard_sim::{DisplayNames, NodeId, PartitionId, net::PartitionShape, scenario::Scenario};
 
 pub fn partition_name(id: PartitionId) -> String {
     format!("partition {}", id.0 + 1)

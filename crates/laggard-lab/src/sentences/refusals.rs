@@ -1,8 +1,7 @@
 //! Why a key does nothing.
 
+use laggard_sim::action::NodeStatus;
 use thiserror::Error;
-
-use crate::action::NodeStatus;
 
 /// Strings are names as the screen shows them.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]

@@ -1,8 +1,7 @@
 //! What went wrong when the run was played again with a changed preset.
 
+use laggard_sim::SimTime;
 use thiserror::Error;
-
-use crate::base::SimTime;
 
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum ReloadProblem {

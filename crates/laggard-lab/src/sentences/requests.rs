@@ -1,15 +1,16 @@
 //! Why a request over HTTP has no answer, and what its sender can do.
 
+use laggard_sim::{
+    CommandError,
+    CommandError::{
+        NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined, TooManyKeys,
+        UnsupportedUpdate,
+    },
+    action::OperationKind,
+};
 use thiserror::Error;
 
 use super::outcomes::unknown_outcome_advice;
-use crate::{
-    action::OperationKind,
-    sim::CommandError::{
-        self, NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined,
-        TooManyKeys, UnsupportedUpdate,
-    },
-};
 
 /// Why a call from outside has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]

@@ -1,23 +1,22 @@
 //! Each setting of a running cluster: its value in a word, and what that value means.
 
-use crate::{
-    action::{
-        AntiEntropyMode, ClusterSettings, ConsistencyLevel, CountedReplicas, DigestKind,
-        Durability, HintHolder, LevelError, NonPrimaryWrites, ReadConsistency, ReadTargets,
-        SpeculationDelay, WritePropagation,
-    },
-    base::{Probability, SimDuration, ZoneId},
-    net::DeliveryOrder,
-    terminal::paint::join,
-};
-
 use Setting::{
     AntiEntropy, Apply, Copies, CopiesByZone, Detector, Digest, Disk, Duplication, FanOut,
     Freshness, Gossip, Hints, HintsAt, Latency, Level, Loss, MaxLag, MinReplicas, Order,
     OtherWrites, ReadsAsk, Retransmission, Rule, SloppyQuorum, StandbyNames, Timeout, Tombstones,
 };
+use laggard_sim::{
+    Probability, SimDuration, ZoneId,
+    action::{
+        AntiEntropyMode, ClusterSettings, ConsistencyLevel, CountedReplicas, DigestKind,
+        Durability, HintHolder, LevelError, NonPrimaryWrites, ReadConsistency, ReadTargets,
+        SpeculationDelay, WritePropagation,
+    },
+    net::DeliveryOrder,
+};
 
 use super::config::ratio;
+use crate::text::join;
 
 /// Why a cluster lacks a setting.
 pub const HAS_LEADER: &str = "one replica leads, and the others follow its log";

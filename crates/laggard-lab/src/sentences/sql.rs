@@ -1,14 +1,13 @@
 //! The events and faults of PostgreSQL, Patroni and MariaDB.
 
-use crate::{
-    base::{NodeId, WriteId},
-    check::pluralize,
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    DisplayNames, MonitoredLag, NodeId, SqlServerView, WriteId,
     protocol::sql::{
         ApplyState, DemotionCause, ProcessState, ReceiverState, ReplicationFault, ServerPool,
         SqlEvent, SqlRole,
         policy::{AdminOrder, AdminTask as Task, SqlDialect},
     },
-    sim::{DisplayNames, MonitoredLag, SqlServerView},
 };
 
 /// The database of this run; `None` under another protocol.

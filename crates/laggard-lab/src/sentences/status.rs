@@ -1,14 +1,8 @@
 //! What the laboratory answers to a request on its screen: what it did, or why it could not.
 
+use laggard_run::{CannotTravel, check::AnomalyKind};
+use laggard_sim::{CommandError, KeyId, NodeId, SimDuration, SimTime, action::Command};
 use thiserror::Error;
-
-use crate::{
-    action::Command,
-    base::{KeyId, NodeId, SimDuration, SimTime},
-    check::AnomalyKind,
-    sim::CommandError,
-    timeline::CannotTravel,
-};
 
 use super::challenges::ForbiddenCommand;
 

@@ -6,12 +6,13 @@ mod explanations;
 
 use std::{fmt::Write as _, sync::Arc};
 
-use self::events::{config_commands, fault_events, replication_events, write_events};
-use self::explanations::{
-    deliveries, findings, luck_findings, missing_writes, repairs, write_findings,
+use laggard_run::{
+    CannotTravel, Timeline,
+    check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
 };
-use super::*;
-use crate::{
+use laggard_sim::{
+    ClientId, CommandError, DisplayNames, DropReason, EventKind, KeyId, NodeId, OperationId,
+    OperationOutcome, PartitionId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
         AntiEntropyMode, CausalContext, ClientChange, ClientSpec, Command, ConsistencyLevel,
         DigestKind, Durability, GuaranteeFallback, HealTarget, HintHolder, HintRules, KeyOperation,
@@ -19,11 +20,6 @@ use crate::{
         ReadConsistency, ReadTargets, ReplicationFactor, SessionGuarantee, SessionMechanism,
         SettingChange, SpeculationDelay, WorkloadSwitch,
     },
-    base::{
-        ClientId, KeyId, NodeId, OperationId, PartitionId, Probability, Seed, SimDuration, SimTime,
-        WriteId,
-    },
-    check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
     data::{
         CausalOrder, CrdtUpdate, Dot, KeyState, RevisionPath, Timestamp, Value, Version,
         VersionName, VersionVector,
@@ -34,9 +30,13 @@ use crate::{
         primary::{DiscardReason, PromotionCause, ReplicationEvent, ReplicationId, Resync},
     },
     scenario::Scenario,
-    sim::{CommandError, DisplayNames, DropReason, EventKind, OperationOutcome},
-    timeline::{CannotTravel, Timeline},
 };
+
+use self::{
+    events::{config_commands, fault_events, replication_events, write_events},
+    explanations::{deliveries, findings, luck_findings, missing_writes, repairs, write_findings},
+};
+use super::*;
 
 const AMS: NodeId = NodeId(0);
 const LON: NodeId = NodeId(1);
@@ -67,7 +67,7 @@ script:
 ";
 
 fn scenario() -> Arc<Scenario> {
-    Arc::new(Scenario::from_text("cities.yaml", PRESET.as_bytes()).expect("a preset"))
+    Arc::new(laggard_preset::parse("cities.yaml", PRESET.as_bytes()).expect("a preset"))
 }
 
 fn names() -> DisplayNames {
@@ -368,7 +368,7 @@ fn status_messages() -> Vec<StatusMessage> {
         S::ReplayCancelled,
         S::Reloaded(SimTime::ZERO),
         S::BreakpointSet(None),
-        S::BreakpointSet(Some(crate::check::AnomalyKind::StaleRead)),
+        S::BreakpointSet(Some(laggard_run::check::AnomalyKind::StaleRead)),
         S::BreakpointCleared,
         S::Already("converged".into()),
         S::AlreadyHappened(AwaitedEvent::Acknowledged),

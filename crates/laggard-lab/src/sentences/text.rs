@@ -2,13 +2,13 @@
 
 use std::fmt::Display;
 
-use crate::{
+use laggard_sim::{
+    DisplayNames, SimDuration,
     action::SessionGuarantee,
-    base::SimDuration,
     data::{KeyState, Version},
-    sim::DisplayNames,
-    terminal::paint::{clip, join},
 };
+
+use crate::text::{clip, join};
 
 /// `read your writes`.
 pub fn guarantee_text(guarantee: SessionGuarantee) -> String {

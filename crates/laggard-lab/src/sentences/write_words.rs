@@ -1,10 +1,7 @@
 //! Words about one write that captions and explanations share: what it wrote, where its copy is,
 //! and why it is lost.
 
-use crate::{
-    base::{SimDuration, SimTime},
-    sim::DropReason,
-};
+use laggard_sim::{DropReason, SimDuration, SimTime};
 
 use super::text::{capitalize, short_duration};
 

@@ -2,17 +2,15 @@
 
 use std::sync::Arc;
 
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    ClientId, DisplayNames, NodeId, OperationOutcome, SimTime, action::OperationKind,
+    data::Version, protocol::primary::DiscardReason,
+};
+
 use super::{
     outcomes::outcome_text,
     text::{brief, list_text, version_text},
-};
-use crate::{
-    action::OperationKind,
-    base::{ClientId, NodeId, SimTime},
-    check::pluralize,
-    data::Version,
-    protocol::primary::DiscardReason,
-    sim::{DisplayNames, OperationOutcome},
 };
 
 /// A longer list of replicas ends in a number.

@@ -2,37 +2,36 @@
 
 use std::sync::{Arc, Mutex};
 
-use super::{Timeline, chart::ChartCache, events::EventLineCache, freshness::ForecastCache};
-use crate::{
-    base::{KeyId, RunPosition, SimTime},
-    sentences::News,
-    timeline::KnowledgeReplay,
-};
+use laggard_run::{KnowledgeReplay, Timeline};
+use laggard_sim::{KeyId, RunPosition, SimTime};
+
+use super::{events::EventLineCache, freshness::ForecastCache};
+use crate::{chart::ChartCache, sentences::News};
 
 #[derive(Debug, Default)]
-pub(super) struct SnapshotCache {
-    pub(super) events: EventLineCache,
-    pub(super) answers: Arc<Mutex<AnswerCache>>,
+pub(crate) struct SnapshotCache {
+    pub(crate) events: EventLineCache,
+    pub(crate) answers: Arc<Mutex<AnswerCache>>,
     /// The last published copies, oldest first.
     copies: Vec<Arc<Timeline>>,
 }
 
 /// Answers that stay valid for many snapshots. Readers of snapshots compute them; the laboratory never takes the lock.
 #[derive(Debug, Default)]
-pub(super) struct AnswerCache {
-    pub(super) forecasts: ForecastCache,
-    pub(super) chart: ChartCache,
-    pub(super) knowledge: KnowledgeReplay,
-    pub(super) busy_news: Option<BusyNews>,
+pub(crate) struct AnswerCache {
+    pub(crate) forecasts: ForecastCache,
+    pub(crate) chart: ChartCache,
+    pub(crate) knowledge: KnowledgeReplay,
+    pub(crate) busy_news: Option<BusyNews>,
 }
 
 /// The caption of a busy run, which stays for a while so that people can read it.
 #[derive(Debug)]
-pub(super) struct BusyNews {
+pub(crate) struct BusyNews {
     /// The generation of the timeline, the focused key and the last fault.
-    pub(super) key: (u64, KeyId, Option<RunPosition>),
-    pub(super) at: SimTime,
-    pub(super) news: News,
+    pub(crate) key: (u64, KeyId, Option<RunPosition>),
+    pub(crate) at: SimTime,
+    pub(crate) news: News,
 }
 
 /// One copy is published, a reader still has the one before it, and the third is free.
@@ -40,12 +39,12 @@ const MAX_COPIES: usize = 3;
 
 impl SnapshotCache {
     /// Must be called unless time only went forward: event lines assume an unchanged past.
-    pub(super) fn forget_past(&mut self) {
+    pub(crate) fn forget_past(&mut self) {
         self.events = EventLineCache::default();
     }
 
     /// Copies the timeline, if possible into a copy that no snapshot has any more.
-    pub(super) fn copy_of(&mut self, timeline: &Timeline) -> Arc<Timeline> {
+    pub(crate) fn copy_of(&mut self, timeline: &Timeline) -> Arc<Timeline> {
         let free = self
             .copies
             .iter()
@@ -60,14 +59,16 @@ impl SnapshotCache {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{
+    use laggard_run::CommandSource;
+    use laggard_sim::{
+        ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
         action::{CausalContext, ClientOperation, Command, KeyOperation},
-        base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
         data::Value,
-        lab::{CommandSource, Snapshot},
         scenario::Scenario,
     };
+
+    use super::*;
+    use crate::Snapshot;
 
     fn write(timeline: &mut Timeline, value: &str) {
         let ask = ClientOperation {

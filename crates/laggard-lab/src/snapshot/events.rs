@@ -2,22 +2,25 @@
 
 use std::sync::Arc;
 
-use super::{EventCategory, EventLine, Narrator, Timeline, freshness::conflicting_write};
-use crate::{
+use laggard_run::{
+    Timeline,
     check::{Anomaly, AnomalyKind},
-    sim::{EventKind, Fact},
 };
+use laggard_sim::{EventKind, Fact};
+
+use super::freshness::conflicting_write;
+use crate::{EventCategory, EventLine, Narrator};
 
 /// The largest number of event lines in a snapshot.
 pub const MAX_EVENTS: usize = 200;
 
 /// The newest lines, and the step up to which they are complete.
 #[derive(Debug, Default)]
-pub(super) struct EventLineCache(Option<(u64, Arc<[EventLine]>)>);
+pub(crate) struct EventLineCache(Option<(u64, Arc<[EventLine]>)>);
 
 impl EventLineCache {
     /// Newest first.
-    pub(super) fn of(&mut self, timeline: &Timeline) -> Arc<[EventLine]> {
+    pub(crate) fn of(&mut self, timeline: &Timeline) -> Arc<[EventLine]> {
         let before = self.0.take();
         let new = events_since(timeline, before.as_ref().map_or(0, |(step, _)| *step));
         let lines = match before {
@@ -36,7 +39,7 @@ impl EventLineCache {
 }
 
 /// The newest lines after a step, newest first.
-pub(super) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLine]> {
+pub(crate) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLine]> {
     let facts = timeline
         .journal()
         .facts()
@@ -56,7 +59,7 @@ pub(super) fn events_since(timeline: &Timeline, after_step: u64) -> Arc<[EventLi
 }
 
 /// True if the answer to an operation shows an anomaly of this kind.
-pub(super) fn shows_in_answer(kind: AnomalyKind) -> bool {
+pub(crate) fn shows_in_answer(kind: AnomalyKind) -> bool {
     match kind {
         AnomalyKind::StaleRead | AnomalyKind::Unavailable => true,
         AnomalyKind::Broken(guarantee) => guarantee.is_read_guarantee(),
@@ -65,7 +68,7 @@ pub(super) fn shows_in_answer(kind: AnomalyKind) -> bool {
 }
 
 /// The anomalies of a step, except those that the line of an answer mentions.
-pub(super) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
+pub(crate) fn anomaly_lines(timeline: &Timeline, step: u64) -> Vec<EventLine> {
     let has_own_line = |anomaly: &&Arc<Anomaly>| !shows_in_answer(anomaly.kind);
     let line = |anomaly: &Arc<Anomaly>| {
         let text = anomaly

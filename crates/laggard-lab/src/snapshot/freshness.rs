@@ -4,17 +4,18 @@
 
 use std::sync::Arc;
 
-use super::Timeline;
-use crate::{
-    action::ClusterSettings,
-    base::{KeyId, NodeId, WriteId},
+use laggard_run::{
+    Timeline,
     check::{
         ForecastResult, Ledger, Staleness, StalenessForecast, WriteRecord,
         run_history::RunOperation,
     },
+};
+use laggard_sim::{
+    KeyId, NodeId, Simulation, WriteId,
+    action::ClusterSettings,
     data::{CausalOrder, Version},
     net::Network,
-    sim::Simulation,
 };
 
 /// How the value of a replica compares with the acknowledged writes.
@@ -29,7 +30,7 @@ pub enum ReplicaFreshness<'a> {
 }
 
 /// By replica of a key: how far it is behind.
-pub(super) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness>> {
+pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness>> {
     let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
     let mut behind = vec![None; simulation.scenario().replicas.len()];
     for node in simulation.owners(key) {
@@ -39,7 +40,7 @@ pub(super) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness
 }
 
 /// The writes that some replica took although their clients received an error.
-pub(super) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
+pub(crate) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
     let failed = |operation: &&RunOperation| {
         operation.key == key
             && operation
@@ -58,20 +59,20 @@ pub(super) fn unconfirmed(timeline: &Timeline, key: KeyId) -> Vec<WriteId> {
 
 /// A replica holds the write `here`, another replica the concurrent write `there`.
 #[derive(Debug, Clone)]
-pub(super) struct VersionConflict {
-    pub(super) here: Arc<Version>,
-    pub(super) with: NodeId,
-    pub(super) there: Arc<Version>,
+pub(crate) struct VersionConflict {
+    pub(crate) here: Arc<Version>,
+    pub(crate) with: NodeId,
+    pub(crate) there: Arc<Version>,
 }
 
 /// By replica: a conflict with another replica about a key. Counters and sets are merged, so they are never in
 /// conflict.
-pub(super) fn find_conflicts(timeline: &Timeline, key: KeyId) -> Vec<Option<VersionConflict>> {
+pub(crate) fn find_conflicts(timeline: &Timeline, key: KeyId) -> Vec<Option<VersionConflict>> {
     conflicts_in(timeline.simulation(), timeline.ledger(), key)
 }
 
 /// The same for a copy of a run.
-pub(super) fn conflicts_in(
+pub(crate) fn conflicts_in(
     simulation: &Simulation,
     ledger: &Ledger,
     key: KeyId,
@@ -136,7 +137,7 @@ fn pairs(nodes: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
 }
 
 /// The latest write that was accepted before `version`, if the two are in conflict.
-pub(super) fn conflicting_write(timeline: &Timeline, version: &Version) -> Option<WriteId> {
+pub(crate) fn conflicting_write(timeline: &Timeline, version: &Version) -> Option<WriteId> {
     if timeline.simulation().settings().is_crdt(version.key) {
         return None;
     }
@@ -161,10 +162,10 @@ fn are_in_conflict(ledger: &Ledger, a: &Version, b: &Version) -> bool {
 
 /// The last forecast, with the settings, the network and the key that it was made for.
 #[derive(Debug, Default)]
-pub(super) struct ForecastCache(Option<(ClusterSettings, Network, KeyId, Arc<ForecastResult>)>);
+pub(crate) struct ForecastCache(Option<(ClusterSettings, Network, KeyId, Arc<ForecastResult>)>);
 
 impl ForecastCache {
-    pub(super) fn of(&mut self, timeline: &Timeline, key: KeyId) -> Arc<ForecastResult> {
+    pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId) -> Arc<ForecastResult> {
         let simulation = timeline.simulation();
         let (settings, network) = (simulation.settings(), simulation.network());
         self.0.take_if(|(known, links, of, _)| {

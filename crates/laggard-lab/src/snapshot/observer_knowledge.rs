@@ -1,15 +1,10 @@
 //! Fog of war: what one replica or one client can know at the playhead.
 
-use crate::{
-    base::{ClientId, KeyId, NodeId, SimTime},
-    check::run_history::RunOperation,
-    data::KeyState,
+use laggard_run::{KnowledgeReplay, Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationOutcome, SimTime, Simulation, data::KeyState,
     protocol::sql::SqlError,
-    sim::{OperationOutcome, Simulation},
-    timeline::KnowledgeReplay,
 };
-
-use super::Timeline;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Observer {
@@ -61,7 +56,7 @@ impl Observer {
         }
     }
 
-    pub(super) fn knowledge(
+    pub(crate) fn knowledge(
         self,
         timeline: &Timeline,
         focus: KeyId,
@@ -162,15 +157,16 @@ pub fn comes_from_replica(answer: &OperationOutcome) -> bool {
 mod tests {
     use std::sync::Arc;
 
-    use super::*;
-    use crate::{
+    use laggard_run::CommandSource;
+    use laggard_sim::{
+        ClientId, Seed, SimDuration,
         action::{ClientOperation, Command, HealTarget, KeyOperation, NodeFault},
-        base::{ClientId, Seed, SimDuration},
         data::Value,
-        lab::CommandSource,
         net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
         scenario::Scenario,
     };
+
+    use super::*;
 
     const KEY: KeyId = KeyId(0);
 

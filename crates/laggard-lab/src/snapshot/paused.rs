@@ -1,10 +1,12 @@
 //! Snapshots of one instant with the clock stopped, for pictures and handouts.
 
-use super::{
-    ClockState, CompareWith, Comparison, LessonPrompt, Snapshot, Timeline,
-    comparison::ComparisonRun, snapshot_cache::SnapshotCache,
+use laggard_run::{Timeline, script::LessonPrompt};
+use laggard_sim::{KeyId, scenario::PresetChange};
+
+use crate::{
+    ClockState, CompareWith, Comparison, Snapshot, comparison::ComparisonRun,
+    snapshot::cache::SnapshotCache,
 };
-use crate::{base::KeyId, scenario::PresetChange};
 
 /// Makes many snapshots of one line, more cheaply than [`paused_snapshot`].
 #[derive(Debug, Default)]

@@ -1,8 +1,7 @@
 //! Finds the second key of a story, such as the post that a reply answers.
 
-use crate::{base::KeyId, check::run_history::RunOperation, sim::OperationOutcome};
-
-use super::Timeline;
+use laggard_run::{Timeline, check::run_history::RunOperation};
+use laggard_sim::{KeyId, OperationOutcome};
 
 /// The number of recent operations in which a write relates two keys.
 const RECENT_OPERATIONS: usize = 8;
@@ -11,7 +10,7 @@ const RECENT_OPERATIONS: usize = 8;
 ///
 /// Two keys are related while a recent write of one followed its client's operation on the other,
 /// and that operation's version had not reached all replicas. The write may then overtake it.
-pub(super) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
+pub(crate) fn related_key(timeline: &Timeline, key: KeyId) -> Option<KeyId> {
     let simulation = timeline.simulation();
     if simulation.scenario().workload.is_some() || !simulation.settings().protocol.has_no_leader() {
         return None;

@@ -1,14 +1,13 @@
 //! The replicas of a snapshot, by their ids.
 
-use crate::{
+use laggard_run::check::run_history::RunOperation;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, NodeStatus, OperationOutcome, ReplicaView, WriteId,
     action::{SessionGuarantee, SessionMechanism},
-    base::{ClientId, KeyId, NodeId, WriteId},
-    check::run_history::RunOperation,
-    sentences::capitalize,
-    sim::{NodeStatus, OperationOutcome, ReplicaView},
 };
 
-use super::{Snapshot, related_keys::related_key};
+use super::related_keys::related_key;
+use crate::{Snapshot, sentences::capitalize};
 
 impl Snapshot {
     /// Returns the keys that get a row of cards each.
@@ -21,7 +20,7 @@ impl Snapshot {
 
     /// Returns the place of a write among the versions of its key. The initial value is version 1.
     ///
-    /// Code that has the version itself reads [`Version::number`](crate::data::Version::number).
+    /// Code that has the version itself reads [`Version::number`](laggard_sim::data::Version::number).
     pub fn version_number(&self, write: WriteId) -> Option<u32> {
         let name = self
             .run

@@ -1,9 +1,9 @@
 //! The key, client and replica that the screen shows with a step of the script.
 
-use super::step_parts::{is_prompt, simple_conditions, submitted};
-use crate::{
+use laggard_run::script::{is_prompt, simple_conditions, submitted};
+use laggard_sim::{
+    ClientId, KeyId, NodeId,
     action::{ClientOperation, Condition},
-    base::{ClientId, KeyId, NodeId},
     data::Value,
     scenario::{PresetChange, Scenario, ScriptStep, StepAction},
 };
@@ -126,7 +126,7 @@ fn request(scenario: &Scenario, step: &ScriptStep) -> Option<(KeyId, (ClientId, 
 
 /// The step that answers the question before the step `after`: its index, its operation and the values that it expects.
 /// It is the first operation with an expected answer, else one that follows the question at once.
-pub(super) fn answering_step(
+pub(crate) fn answering_step(
     script: &[ScriptStep],
     after: usize,
 ) -> Option<(usize, &ClientOperation, Option<&[Value]>)> {

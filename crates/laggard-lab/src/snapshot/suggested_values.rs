@@ -1,17 +1,16 @@
 //! Suggests values to write: first those of the preset's own script, then more of the same kind. If a key holds JSON
 //! objects, the new word goes into such an object: nobody types `{"favorite_color":"green"}` on a phone.
 
-use serde_json::{Map, Value as Json};
-
-use crate::{
+use laggard_run::script::submitted;
+use laggard_sim::{
+    KeyId,
     action::KeyOperation,
-    base::KeyId,
     data::{CrdtUpdate, KeyState, Value},
     scenario::Scenario,
-    terminal::theme::compact_value,
 };
+use serde_json::{Map, Value as Json};
 
-use super::{Snapshot, distinct::distinct, step_parts::submitted};
+use crate::{Snapshot, distinct::distinct, text::compact_value};
 
 /// The names of colours in the palette. Yellow and orange would look like faults.
 const COLOURS: [&str; 5] = ["green", "red", "lilac", "plum", "blue"];

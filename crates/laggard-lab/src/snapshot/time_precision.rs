@@ -1,6 +1,6 @@
 //! Times have two decimals. A list whose events are less than 10 ms apart shows milliseconds, or they would seem simultaneous.
 
-use crate::base::{SimDuration, SimTime};
+use laggard_sim::{SimDuration, SimTime};
 
 const HUNDREDTH: SimDuration = SimDuration::millis(10);
 const MILLISECOND: SimDuration = SimDuration::millis(1);

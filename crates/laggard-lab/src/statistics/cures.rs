@@ -1,12 +1,12 @@
 //! The changes that are worth a try for a whole preset, and their order once they have been played.
 
+use laggard_sim::{
+    action::{ClientSpec, Command, RoutingPolicy, SessionGuarantee},
+    scenario::{DatabaseSystem, PresetChange, Scenario, StepAction},
+};
 use strum::IntoStaticStr;
 
 use super::{figure::Figure, pooled_figures::FigureEstimates};
-use crate::{
-    action::{Command, RoutingPolicy, SessionGuarantee},
-    scenario::{ClientSpec, PresetChange, Scenario, StepAction, systems::DatabaseSystem},
-};
 
 /// The figures of a preset as it is, and with each change, the best first.
 #[derive(Debug, Clone, PartialEq)]

@@ -1,11 +1,12 @@
 //! The columns of a table over many runs: how each is computed, named and printed.
 
+use FigureFormula::{Latency, Ratio, Share, ShareOfRuns};
+use laggard_sim::{SimDuration, action::OperationKind};
+
 use super::run_figures::RunCount::{
     self, BrokenGuarantees, CutOff, Diverged, FailedSteps, LostWrites, Messages, PrimaryReads,
     Reads, Refused, SplitBrain, StaleReads, StrandedWrites, TimedOut, Writes,
 };
-use crate::{action::OperationKind, base::SimDuration};
-use FigureFormula::{Latency, Ratio, Share, ShareOfRuns};
 
 /// A value with its 95 % confidence interval. Shares are fractions of 1; times are in nanoseconds.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]

@@ -1,9 +1,7 @@
 //! The distributions that Bailis et al. fitted to latencies in production (VLDB 2012, §5.5).
 
-use crate::{
-    base::SimDuration,
-    check::{DelayTable, WarsModel},
-};
+use laggard_run::check::{DelayTable, WarsModel};
+use laggard_sim::SimDuration;
 
 /// The one-way delays of a store.
 #[derive(Debug)]

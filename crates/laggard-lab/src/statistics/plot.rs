@@ -8,7 +8,7 @@ use super::{
     figure::{Figure, IntervalEstimate},
     pooled_figures::FigureEstimates,
 };
-use crate::terminal::svg::escape_xml;
+use crate::text::escape_xml;
 
 #[derive(Debug)]
 pub struct BarPlot<'a> {

@@ -7,13 +7,11 @@
 
 use std::collections::BTreeMap;
 
+use laggard_sim::{Seed, SimDuration, action::OperationKind};
+
 use super::{
     figure::{Figure, FigureFormula, IntervalEstimate},
     run_figures::{RunCount, RunFigures},
-};
-use crate::{
-    action::OperationKind,
-    base::{Seed, SimDuration},
 };
 
 const BATCHES: usize = 16;
@@ -223,8 +221,9 @@ fn real(count: impl Into<u128>) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::{Probability, RandomPurpose};
+
     use super::*;
-    use crate::base::{Probability, RandomPurpose};
 
     fn named(name: &str) -> Figure {
         Figure::all()

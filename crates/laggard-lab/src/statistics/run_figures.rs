@@ -2,12 +2,10 @@
 
 use std::ops::{Index, IndexMut};
 
-use crate::{
+use laggard_run::{Timeline, check::AnomalyKind};
+use laggard_sim::{
+    EventKind, Fact, OperationId, SimDuration, SimTime,
     action::{OperationKind, SessionGuarantee},
-    base::{OperationId, SimDuration, SimTime},
-    check::AnomalyKind,
-    sim::{EventKind, Fact},
-    timeline::Timeline,
 };
 
 macro_rules! run_counts {

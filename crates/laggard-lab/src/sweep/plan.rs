@@ -9,8 +9,9 @@ use std::{
     thread,
 };
 
+use laggard_sim::{Seed, scenario::Scenario};
+
 use super::row::{SweepRow, VariantSettings};
-use crate::{base::Seed, lab, scenario::Scenario};
 
 /// Spreadsheets and pandas round larger numbers.
 const MAX_SEED: u64 = 999_999_999_999_999;
@@ -197,7 +198,7 @@ impl SweepPlan {
 
     fn play_one(&self, number: u64) -> (SweepRow, u64) {
         let (seed, variant) = self.run_at(number);
-        let (figures, steps) = lab::measure(&self.variants[variant].scenario, seed);
+        let (figures, steps) = crate::measure(&self.variants[variant].scenario, seed);
         (
             SweepRow {
                 seed,
@@ -216,7 +217,7 @@ impl SweepPlan {
             // The commands of a journal are no part of its text.
             if is_worthwhile
                 && !scenario.is_saved_session()
-                && let Ok(parsed) = Scenario::from_text("", scenario.text.as_bytes())
+                && let Ok(parsed) = laggard_preset::parse("", scenario.text.as_bytes())
             {
                 *scenario = Arc::new(parsed);
             }

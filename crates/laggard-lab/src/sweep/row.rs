@@ -3,8 +3,9 @@
 
 use std::fmt::Write as _;
 
+use laggard_sim::{Seed, SimDuration};
+
 use crate::{
-    base::{Seed, SimDuration},
     export::csv_field,
     statistics::{LatencyHistogram, RunCount, RunFigures},
 };

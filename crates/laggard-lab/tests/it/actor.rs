@@ -6,7 +6,7 @@ macro_rules! assert_says {
     ($snapshot:expr, $remark:pat $(, $clock:ident)?) => {{
         let said = (&$snapshot.notification.message, $snapshot.clock);
         assert!(matches!(said, (Some($remark), _)), "{said:?}");
-        $(assert_eq!(said.1, laggard::lab::ClockState::$clock);)?
+        $(assert_eq!(said.1, laggard_lab::ClockState::$clock);)?
     }};
 }
 

@@ -7,14 +7,14 @@ mod w1;
 use std::sync::Arc;
 
 use allocation_counter::{AllocationInfo, measure};
-use laggard::{
+use laggard_lab::{
+    ClockState, ExternalCall, LaboratoryOptions, PausedClockPolicy, StaleReadAction, spawn,
+};
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
     action::{CausalContext, ClientOperation, ClientSpec, Command, KeyOperation},
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
     data::Value,
-    lab::{
-        ClockState, CommandSource, ExternalCall, LaboratoryOptions, PausedClockPolicy,
-        StaleReadAction, Timeline, spawn,
-    },
     scenario::Scenario,
 };
 
@@ -42,7 +42,7 @@ fn a_message_allocates_no_more_than_it_did() {
 /// Replication takes seconds, so quick operations leave anomalies.
 fn slow_cluster(rest: &str) -> Arc<Scenario> {
     let text = format!("title: Costs\ncluster: {{replicas: 3}}\nnetwork: {{latency: 4s}}\n{rest}");
-    Arc::new(Scenario::from_text("costs", text.as_bytes()).expect("a preset"))
+    Arc::new(laggard_preset::parse("costs", text.as_bytes()).expect("a preset"))
 }
 
 fn write() -> KeyOperation {
@@ -114,7 +114,7 @@ fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
                 at: Some(NodeId::at(key % 3)),
                 key: format!("key{key}").into(),
                 action: write(),
-                caller: laggard::lab::CallerKind::Presenter,
+                caller: laggard_lab::CallerKind::Presenter,
                 level: None,
                 when_paused: PausedClockPolicy::Advance,
                 cause: CommandSource::Program,

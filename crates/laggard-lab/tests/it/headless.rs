@@ -2,18 +2,17 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_lab::{Narrator, run};
+use laggard_run::{CommandSource, RunReport, Timeline, check::Verdict, script::LessonPrompt};
+use laggard_sim::{
+    ClientId, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, Condition,
         ConsistencyLevel, CountRange, KeyOperation, NodeFault, WorkloadSwitch,
     },
-    base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
-    check::Verdict,
     data::Value,
-    lab::{CommandSource, LessonPrompt, Narrator, RunReport, Timeline, run},
     net::PartitionShape,
     scenario::{Expectation, Scenario, ScriptStep, StepAction, StepTiming, WorkloadSpec},
-    sim::Fact,
 };
 
 const CONVERGED: Condition = Condition::Converged { within: None };
@@ -166,7 +165,7 @@ fn what_does_not_hold_exits_with_1_and_names_its_step() {
 
 #[test]
 fn what_cannot_be_told_exits_with_3_and_a_violation_outweighs_it() {
-    let unknown = Condition::LastRead(laggard::action::ReadCondition::Stale(CountRange::ZERO));
+    let unknown = Condition::LastRead(laggard_sim::action::ReadCondition::Stale(CountRange::ZERO));
     let (report, _) = run_all(scenario([], std::slice::from_ref(&unknown)));
     assert_eq!(findings(&report), [(50, Came::Unknown)]);
     assert_eq!(report.exit_code(), 3);
@@ -215,7 +214,7 @@ script:
   - read: {by: ann, key: x}
 ";
     let (report, _) =
-        run_all(Scenario::from_text("waits.yaml", text.as_bytes()).expect("a preset"));
+        run_all(laggard_preset::parse("waits.yaml", text.as_bytes()).expect("a preset"));
     assert_eq!(
         findings(&report),
         [(9, Came::Violated)],
@@ -284,7 +283,7 @@ fn a_workload_with_an_end_runs_to_it() {
     let stop = SimTime(30_000_000_000);
     let (report, facts) = run_all(with_workload(3, SimDuration::millis(50), Some(stop)));
     assert!(report.timeline.log().is_empty(), "nobody had to stop it");
-    let asked = |fact: &&Fact| matches!(fact.kind, laggard::sim::EventKind::Asked { .. });
+    let asked = |fact: &&Fact| matches!(fact.kind, laggard_sim::EventKind::Asked { .. });
     let last = facts.iter().rfind(asked).expect("operations");
     assert!(last.at.at <= stop && last.at.at.0 > 29_000_000_000);
 }
@@ -352,7 +351,7 @@ fn every_fact_is_handed_over_once_and_in_order() {
             StepAction::Do(write(0, "jam")),
             StepAction::Do(write(2, "fig")),
             StepAction::Pause(SimDuration::secs(3)),
-            StepAction::Do(Command::Heal(laggard::action::HealTarget::All)),
+            StepAction::Do(Command::Heal(laggard_sim::action::HealTarget::All)),
             StepAction::Until(CONVERGED, SimDuration::secs(9)),
         ],
         &[],
@@ -361,7 +360,7 @@ fn every_fact_is_handed_over_once_and_in_order() {
         every: SimDuration::millis(200),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     assert!(facts_are_those_of_a_timeline(split) > 50);
     assert!(facts_are_those_of_a_timeline(with_workload(5, SimDuration::millis(5), None)) > 20_000);
@@ -389,7 +388,7 @@ fn no_fact_is_missed_while_the_last_answer_is_awaited() {
         every: SimDuration::millis(100),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     let facts = facts_are_those_of_a_timeline(slow);
     assert!(facts > 100_000, "{facts}");

@@ -2,18 +2,19 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_lab::{EventCategory, Narrator, sentences::ratio};
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         HealTarget, KeyOperation, NodeFault, NodeStatus, SessionGuarantee, SettingChange,
         WorkloadSwitch,
     },
-    base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, describe_skew},
     data::{Timestamp, Value},
-    lab::{CommandSource, EventCategory, Narrator, Timeline},
+    describe_skew,
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::{Scenario, WorkloadSpec},
-    sentences::ratio,
 };
 
 const A: NodeId = NodeId(0);
@@ -73,7 +74,7 @@ fn gossiping() -> Scenario {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 2,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     scenario
 }
@@ -450,7 +451,7 @@ fn knobs() {
         every: SimDuration::millis(250),
         style: AntiEntropyMode::Push,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     };
     let knobs = [
         (

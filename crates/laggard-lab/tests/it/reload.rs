@@ -2,19 +2,21 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard::presets::{builtin_presets, builtin_text};
+use laggard_lab::{
+    ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest as Request,
+    Snapshot, Speed, StaleReadAction, encode_session,
+    sentences::{ReloadProblem, SkipReason},
+};
+use laggard_run::CommandSource;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, PartitionId, RunPosition, SimDuration, SimTime,
     action::{
         CausalContext, ClientOperation, Command, HealTarget, KeyOperation, MessageFault, NodeFault,
     },
-    base::{ClientId, KeyId, NodeId, PartitionId, RunPosition, SimDuration, SimTime},
     data::Value,
-    lab::{
-        ClockState, CommandSource, GoalProgress, Laboratory, LaboratoryOptions,
-        LaboratoryRequest as Request, Snapshot, Speed, StaleReadAction, encode_session,
-    },
     net::PartitionShape,
-    scenario::{Scenario, builtin_presets, builtin_text},
-    sentences::{ReloadProblem, SkipReason},
+    scenario::Scenario,
 };
 
 const WORLD: &str = "title: T
@@ -36,7 +38,7 @@ const STORY: &str = "script:
 ";
 
 fn preset(text: &str) -> Arc<Scenario> {
-    Arc::new(Scenario::from_text("a test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}")))
+    Arc::new(laggard_preset::parse("a test", text.as_bytes()).unwrap_or_else(|why| panic!("{why}")))
 }
 
 fn open(text: &str) -> Laboratory {

@@ -20,12 +20,12 @@ mod verdicts;
 #[test]
 fn every_scenario_is_found_by_its_number() {
     let sources = [
-        include_str!("background.rs"),
-        include_str!("conflicts.rs"),
-        include_str!("coordination.rs"),
-        include_str!("primary.rs"),
-        include_str!("regions.rs"),
-        include_str!("sessions.rs"),
+        include_str!("scenarios/background.rs"),
+        include_str!("scenarios/conflicts.rs"),
+        include_str!("scenarios/coordination.rs"),
+        include_str!("scenarios/primary.rs"),
+        include_str!("scenarios/regions.rs"),
+        include_str!("scenarios/sessions.rs"),
     ];
     for number in 1..=18 {
         let name = format!("#[test]\nfn scenario_{number:02}_");

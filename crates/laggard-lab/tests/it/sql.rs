@@ -23,7 +23,7 @@ fn simplified_rules(system: &str) -> Vec<u32> {
         let (first, last) = rules.split_once(" to ").unwrap_or((rules, rules));
         Some(first.parse::<u32>().ok()?..=last.parse().ok()?)
     };
-    include_str!("../../docs/systems.md")
+    include_str!("../../../../docs/systems.md")
         .lines()
         .filter_map(numbers)
         .flatten()
@@ -33,11 +33,11 @@ fn simplified_rules(system: &str) -> Vec<u32> {
 #[test]
 fn every_rule_has_a_test_or_is_listed_as_simplified() {
     let sources = [
-        include_str!("mariadb.rs"),
-        include_str!("mariadb_writes.rs"),
-        include_str!("patroni.rs"),
-        include_str!("postgres.rs"),
-        include_str!("postgres_failover.rs"),
+        include_str!("sql/mariadb.rs"),
+        include_str!("sql/mariadb_writes.rs"),
+        include_str!("sql/patroni.rs"),
+        include_str!("sql/postgres.rs"),
+        include_str!("sql/postgres_failover.rs"),
     ];
     let mut incomplete = Vec::new();
     for (prefix, system, last, last_modelled) in SYSTEMS {

@@ -1,16 +1,17 @@
 //! `clients` and `workload`.
 
+use laggard_sim::{
+    Probability, SimDuration,
+    action::{GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
+};
 use serde::{Deserialize, Serialize};
 
-use crate::action::{GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism};
-use crate::base::{Probability, SimDuration};
-use crate::scenario::units::Rate;
-
 use super::{either::either, settings::ConsistencyLevelConfig};
+use crate::units::Rate;
 
 /// Someone who reads and writes.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClientConfig {
     /// The client's name, unlike every other client's and replica's.
     pub name: String,
@@ -34,7 +35,7 @@ pub struct ClientConfig {
 
 /// Operations that go on by themselves, at random moments.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WorkloadConfig {
     /// How many operations start per time, on average. Default: 10/s.
     pub rate: Option<Rate>,

@@ -1,22 +1,18 @@
 //! `cluster`: the replicas and how they replicate.
 
+use laggard_sim::{SimDuration, data, data::ConflictResolution};
 use serde::Deserialize;
-
-use crate::{
-    base::SimDuration,
-    data::{self, ConflictResolution},
-    scenario::protocol::ReplicationConfig,
-};
 
 use super::{
     either::either,
     quantity::{ClockDrift, SignedDuration},
     settings::VersionVectorConfig,
 };
+use crate::protocol::ReplicationConfig;
 
 /// The replicas and how they replicate.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClusterConfig {
     /// How many replicas, or their names, or a map for each. Default: 3, named `a`, `b`, `c`.
     ///
@@ -56,7 +52,7 @@ either! {
 
 /// One replica.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicaConfig {
     /// Its name, unlike every other replica's and client's.
     pub name: String,
@@ -68,7 +64,7 @@ pub struct ReplicaConfig {
 
 /// How a replica's clock differs from true time.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ClockSkew {
     /// How far ahead it is at the start; negative if behind. Default: 0.
     pub skew: Option<SignedDuration>,
@@ -89,7 +85,7 @@ either! {
 
 /// Clocks that do not believe every stamp.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BoundedClockConfig {
     /// Hybrid logical clocks that refuse stamps too far ahead.
     pub hlc: HybridClockConfig,
@@ -97,7 +93,7 @@ pub struct BoundedClockConfig {
 
 /// Hybrid logical clocks that refuse stamps too far ahead. The replicas must be leaderless.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct HybridClockConfig {
     /// A replica drops a value that arrives with a stamp further ahead of its own clock than this, silently. A
     /// replica whose clock was once further ahead stays isolated when the clock is corrected: its stamps never go back, so

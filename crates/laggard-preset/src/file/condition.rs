@@ -1,12 +1,15 @@
 //! Conditions: what `when`, `until`, `claim` and `expect` ask.
 
+use laggard_sim::{
+    Probability, SimDuration,
+    action::{ExpectedOutcome, HistoryModel, SessionGuarantee},
+};
 use serde::{Deserialize, Serialize};
 
-use crate::action::{ExpectedOutcome, HistoryModel, SessionGuarantee};
-use crate::base::{Probability, SimDuration};
-
-use super::either::{ValueByKind, either};
-use super::value::{ExpectedValues, Literal, present};
+use super::{
+    either::{ValueByKind, either},
+    value::{ExpectedValues, Literal, present},
+};
 
 either! {
     /// A condition: settled, converged or diverged, or a map with one test, such as {stale_reads: 0}.
@@ -22,7 +25,7 @@ either! {
 
 /// A state of the whole cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ConvergenceState {
     /// No later event can change the data of any replica.
@@ -35,7 +38,7 @@ pub enum ConvergenceState {
 
 /// One test, with its companions.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConditionFields {
     /// All replicas of every key hold the same.
     pub converged: Option<ConvergenceDeadline>,
@@ -108,7 +111,7 @@ pub struct ConditionFields {
 
 /// All replicas hold the same, soon enough.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConvergenceDeadline {
     /// How long after the last write, heal, restart or thaw, whichever came last. Default: any time.
     pub within: Option<SimDuration>,
@@ -128,7 +131,7 @@ either! {
 
 /// The word `last`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum LastKeyword {
     /// The latest one.
@@ -149,7 +152,7 @@ either! {
 
 /// How far behind a read was.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct VersionLag {
     /// How many acknowledged versions newer than the one returned there were.
     pub versions: ExactOrBounds<u64>,
@@ -158,8 +161,8 @@ pub struct VersionLag {
 /// How long writes take until every replica of their key reflects them; at least one of these. A bare duration is the
 /// most that will do.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[cfg_attr(test, schemars(extend("minProperties" = 1)))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(extend("minProperties" = 1)))]
 pub struct TimeToConsistency {
     /// Half of the writes take at most this long.
     pub p50: Option<ExactOrBounds<SimDuration>>,
@@ -185,8 +188,8 @@ pub enum ExactOrBounds<T> {
 
 /// A number within bounds, themselves included: at least one of the two.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[cfg_attr(test, schemars(rename = "BoundsOf{T}", extend("minProperties" = 1)))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "BoundsOf{T}", extend("minProperties" = 1)))]
 pub struct Bounds<T> {
     /// Not less than this.
     pub at_least: Option<T>,

@@ -27,14 +27,14 @@ macro_rules! either {
 
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                use crate::scenario::file::either::ValueByKind;
+                use crate::file::either::ValueByKind;
                 ValueByKind::deserialize(deserializer).map(|value| match value {
                     $($(ValueByKind::$kind(value))|+ => Self::$variant(value),)+
                 })
             }
         }
 
-        crate::scenario::file::either::schema!($name, stringify!($name), generator => {
+        crate::file::either::schema!($name, stringify!($name), generator => {
             "description": concat!($($doc),+).trim(),
             "anyOf": [$(generator.subschema_for::<$form>()),+],
         });
@@ -57,4 +57,5 @@ macro_rules! schema {
     };
 }
 
-pub(crate) use {either, schema};
+pub(crate) use either;
+pub(crate) use schema;

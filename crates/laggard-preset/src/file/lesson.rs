@@ -6,7 +6,7 @@ use super::{condition::ConditionConfig, step::StepConfig};
 
 /// What makes a preset a lesson of the course.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lesson {
     /// How many minutes it takes in a class.
     pub minutes: u32,
@@ -25,7 +25,7 @@ pub struct Lesson {
 
 /// What the phones of a class may change.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PhoneAccess {
     /// Each phone writes only a key of its own, and its reads leave no trace. The story runs as it does without phones.
@@ -37,7 +37,7 @@ pub enum PhoneAccess {
 
 /// What to bring about by oneself.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GoalConfig {
     /// What, in a sentence.
     pub say: String,

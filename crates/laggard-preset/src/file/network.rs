@@ -1,14 +1,13 @@
 //! `network`: how messages travel.
 
+use laggard_sim::{Probability, SimDuration};
 use serde::{Deserialize, Serialize};
-
-use crate::base::{Probability, SimDuration};
 
 use super::either::either;
 
 /// How messages travel between any two replicas, and on single links.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct NetworkConfig {
     /// How long a message takes, one way: a duration or a distribution. Default: 80ms.
     pub latency: Option<LatencyConfig>,
@@ -25,7 +24,7 @@ pub struct NetworkConfig {
 
 /// A link that differs from the rest: either both ways (`between`) or one way (`from`, `to`).
 #[derive(Debug, Clone, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkConfig {
     /// The two replicas or zones at its ends, for both ways.
     pub between: Option<[String; 2]>,
@@ -57,7 +56,7 @@ either! {
 
 /// A distribution of delays: exactly one of these.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DistributionConfig {
     /// Always this long.
     pub fixed: Option<SimDuration>,
@@ -81,7 +80,7 @@ pub struct DistributionConfig {
 
 /// Anything between two durations.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Uniform {
     /// The shortest delay.
     pub min: SimDuration,
@@ -91,7 +90,7 @@ pub struct Uniform {
 
 /// Exponentially distributed delays.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Exponential {
     /// The average delay.
     pub mean: SimDuration,
@@ -99,7 +98,7 @@ pub struct Exponential {
 
 /// Normally distributed delays; below zero counts as zero.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Normal {
     /// The average delay.
     pub mean: SimDuration,
@@ -109,7 +108,7 @@ pub struct Normal {
 
 /// Lognormally distributed delays.
 #[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lognormal {
     /// Half of the messages take less.
     pub median: SimDuration,
@@ -119,7 +118,7 @@ pub struct Lognormal {
 
 /// Pareto-distributed delays.
 #[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Pareto {
     /// The shortest delay.
     pub scale: SimDuration,
@@ -129,7 +128,7 @@ pub struct Pareto {
 
 /// One distribution of a mixture.
 #[derive(Debug, Clone, PartialEq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MixtureComponent {
     /// The share of messages it decides; the weights of a mixture sum up to 100%.
     pub weight: Probability,
@@ -139,7 +138,7 @@ pub struct MixtureComponent {
 
 /// Measured delays: exactly one of these.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EmpiricalDistribution {
     /// Delays as measured; each is as likely.
     pub samples: Option<Vec<SimDuration>>,
@@ -149,7 +148,7 @@ pub struct EmpiricalDistribution {
 
 /// A point of a measured distribution.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Quantile {
     /// This share of messages …
     pub at: Probability,
@@ -159,7 +158,7 @@ pub struct Quantile {
 
 /// A file of latencies. The command line replaces it by its quantiles; a link and the web page open no file.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MeasuredLatency {
     /// The path of the file, from the folder of the preset.
     pub file: String,
@@ -173,7 +172,7 @@ pub struct MeasuredLatency {
 
 /// The unit of the numbers in a file of latencies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum LatencyUnit {
     /// Nanoseconds.

@@ -1,16 +1,16 @@
 //! `play`: what makes a preset a level of `laggard play`, or a challenge for `laggard grade`.
 
+use laggard_sim::SimDuration;
 use serde::Deserialize;
 
 use super::{
     condition::ConditionConfig, either::either, quantity::SignedDuration, step::StepConfig,
 };
-use crate::base::SimDuration;
 
 /// A goal and the means to reach it. With `allow` it is a level: the player disturbs the `script`. With `actions` it is a
 /// challenge: students hand in scripts of their own.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PlayConfig {
     /// The task, in a sentence or two.
     pub goal: String,
@@ -53,7 +53,7 @@ either! {
 
 /// A move with its details.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MoveFields {
     /// The move.
     #[serde(rename = "do")]
@@ -71,7 +71,7 @@ pub struct MoveFields {
 
 /// A move of the player.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MoveKind {
     /// Loses the message that is about to arrive.
@@ -129,7 +129,7 @@ impl MoveKind {
 
 /// A kind of moment at which the player may move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum TurnKind {
     /// Before a step of the script gives a command.
@@ -153,7 +153,7 @@ either! {
 
 /// No moves win.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NeverKeyword {
     /// The level cannot be won with its moves.
@@ -162,7 +162,7 @@ pub enum NeverKeyword {
 
 /// A setting that might stop the attack.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CureConfig {
     /// The change in words, as a choice in a menu.
     pub say: String,

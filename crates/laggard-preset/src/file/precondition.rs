@@ -1,9 +1,9 @@
 //! `if_version`: the version that a conditional write expects.
 
+use laggard_sim::{WriteId, action::WritePrecondition};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 
 use super::either::schema;
-use crate::{action::WritePrecondition, base::WriteId};
 
 /// Which version a key must still have: any precondition but [`WritePrecondition::Absent`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

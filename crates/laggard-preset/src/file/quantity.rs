@@ -1,18 +1,20 @@
-//! Quantities with a unit, which [`units`](crate::scenario::units) reads and writes.
+//! Quantities with a unit, which [`units`](crate::units) reads and writes.
 
 use std::fmt;
 
+use laggard_sim::{Probability, SimDuration, action::SpeculationDelay};
 use serde::{
     Deserialize, Deserializer, Serialize, Serializer,
     de::{self, Error as _, Visitor},
 };
 
-use crate::action::SpeculationDelay;
-use crate::base::{Probability, SimDuration};
-use crate::scenario::file::either::schema;
-use crate::scenario::units::{
-    Rate, UnitError, parse_drift, parse_duration, parse_duration_or_off, parse_rate, parse_share,
-    parse_signed_duration, parse_size, write_duration, write_share, write_signed_duration,
+use crate::{
+    file::either::schema,
+    units::{
+        Rate, UnitError, parse_drift, parse_duration, parse_duration_or_off, parse_rate,
+        parse_share, parse_signed_duration, parse_size, write_duration, write_share,
+        write_signed_duration,
+    },
 };
 
 /// A span of time that may be negative, in nanoseconds.

@@ -2,22 +2,21 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
+use laggard_sim::{
+    Probability, SimDuration, action,
     action::{
-        self, AntiEntropyMode, DigestKind, GuaranteeFallback, HintRules, ProtocolOptions,
-        RoutingPolicy, SessionGuarantee, SessionMechanism,
+        AntiEntropyMode, DigestKind, GuaranteeFallback, HintRules, ProtocolOptions, RoutingPolicy,
+        SessionGuarantee, SessionMechanism,
     },
-    base::{Probability, SimDuration},
 };
+use serde::{Deserialize, Serialize};
 
 use super::{either::either, network::LatencyConfig};
 
 /// Settings that can change while everything runs; the others stay.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[cfg_attr(test, schemars(extend("minProperties" = 1)))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(extend("minProperties" = 1)))]
 pub struct SettingsStep {
     /// The link on which latency, loss, duplicate and reorder change. Default: all links.
     pub link: Option<LinkEndpoints>,
@@ -73,7 +72,7 @@ pub struct SettingsStep {
 
 /// A link by its ends: both ways (`between`) or one way (`from`, `to`).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkEndpoints {
     /// The two replicas or zones at its ends, for both ways.
     pub between: Option<[String; 2]>,
@@ -127,7 +126,7 @@ pub(crate) use or_off;
 
 /// The word `all`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum EveryReplicaKeyword {
     /// Every replica.
@@ -136,7 +135,7 @@ pub enum EveryReplicaKeyword {
 
 /// The word `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum OffKeyword {
     /// Not at all.
@@ -150,7 +149,7 @@ or_off!(
 
 /// How replicas compare and exchange what they hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GossipConfig {
     /// How long a replica waits between two exchanges: 1ms or more. Default: 1s.
     pub every: Option<SimDuration>,
@@ -169,7 +168,7 @@ or_off!(
 
 /// How the replicas distinguish the versions of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct VersionVectorConfig {
     /// The versions of siblings: a dot and a context for each, or one vector for all. Default: `dotted`.
     pub kind: Option<VersionVectorKind>,
@@ -180,7 +179,7 @@ pub struct VersionVectorConfig {
 
 /// The versions of siblings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum VersionVectorKind {
     /// One vector of the server's for the whole set of siblings, as in Riak before 2.0: a write that has not seen the
@@ -216,7 +215,7 @@ impl ElectionConfig {
 
 /// The word `members`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MembersKeyword {
     /// The members themselves.
@@ -225,7 +224,7 @@ pub enum MembersKeyword {
 
 /// The members elect their primary by majority themselves.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ElectionTimeout {
     /// After this long without a primary a member stands for election, and a primary without a majority steps down: 1ms or
     /// more. Default: 10s.
@@ -248,7 +247,7 @@ either! {
 
 /// The word `journal`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum JournalKeyword {
     /// Everything that was written outlives a crash.
@@ -257,7 +256,7 @@ pub enum JournalKeyword {
 
 /// Snapshots from time to time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SnapshotInterval {
     /// How long after a snapshot the next one is written: 1ms or more.
     pub snapshot: SimDuration,
@@ -265,7 +264,7 @@ pub struct SnapshotInterval {
 
 /// Waiting for replicas once the primary has a write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReplicaWaitConfig {
     /// For how many replicas, the primary not counted. Default: 1.
     pub replicas: Option<u64>,

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
+use laggard_sim::{
+    SimDuration,
     action::{AdminTask, CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
-    base::SimDuration,
 };
+use serde::{Deserialize, Serialize};
 
 use super::{
     client::ClientConfig,
@@ -21,7 +20,7 @@ use super::{
 
 /// One step of a script: exactly one action, and when it happens.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct StepConfig {
     /// When: this long after the start. Default: as soon as the previous step is done.
     pub at: Option<SimDuration>,
@@ -176,7 +175,7 @@ either! {
 
 /// A client writes a value.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WriteStep {
     /// The client. Default: the first.
     pub by: Option<String>,
@@ -204,7 +203,7 @@ pub struct WriteStep {
 
 /// A client reads a key.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReadStep {
     /// The client. Default: the first.
     pub by: Option<String>,
@@ -218,7 +217,7 @@ pub struct ReadStep {
 
 /// A client deletes a key.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DeleteStep {
     /// The client. Default: the first.
     pub by: Option<String>,
@@ -239,7 +238,7 @@ pub struct DeleteStep {
 
 /// A client counts up or down.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CounterStep {
     /// The client. Default: the first.
     pub by: Option<String>,
@@ -255,7 +254,7 @@ pub struct CounterStep {
 
 /// A client adds an element to a set, or removes one.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SetElementStep {
     /// The client. Default: the first.
     pub by: Option<String>,
@@ -271,7 +270,7 @@ pub struct SetElementStep {
 
 /// One message on its way, and what becomes of it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MessageStep {
     /// Its number: messages are counted from 0 in the order of sending. Another seed or another step before it makes it
     /// another message.
@@ -285,7 +284,7 @@ pub struct MessageStep {
 
 /// The same seed and the same steps with something else.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CompareStep {
     /// The changes, each as `PATH=VALUE`, as for `laggard run PRESET --set`: `levels=quorum`.
     pub set: Vec<String>,
@@ -295,7 +294,7 @@ pub struct CompareStep {
 
 /// A fault of one message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MessageFaultKind {
     /// It arrives now, if no partition stands in its way.
@@ -323,7 +322,7 @@ either! {
 /// A partition with a name, or of less than groups: one link both ways (`between`) or one way (`from`, `to`), or all
 /// links of one replica (`around`).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PartitionConfig {
     /// Groups of replicas, or of zones, between which no message passes.
     pub groups: Option<Vec<Vec<String>>>,
@@ -341,7 +340,7 @@ pub struct PartitionConfig {
 
 /// An administrator acts on a server of PostgreSQL or MariaDB.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AdminStep {
     /// The server.
     pub at: String,
@@ -357,7 +356,7 @@ pub struct AdminStep {
 
 /// Moves a replica's clock.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SkewStep {
     /// The replica.
     pub replica: String,
@@ -379,7 +378,7 @@ either! {
 
 /// Whom to make the primary, and how.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PromotionConfig {
     /// The replica.
     pub replica: String,

@@ -1,8 +1,7 @@
 //! Values of keys: text, whole numbers, and the absence of both; what keys hold at the start; a length that may be absent.
 
+use laggard_sim::{SimDuration, data::ConflictResolution};
 use serde::{Deserialize, Deserializer, Serialize};
-
-use crate::{base::SimDuration, data::ConflictResolution};
 
 use super::{
     either::{ValueByKind, either, schema},
@@ -77,7 +76,7 @@ either! {
 
 /// What a key holds at the start, and for good its kind: exactly one of these.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TypedInitialValue {
     /// A counter that can be incremented and decremented on any replica and merges by itself (a PN-counter); it starts at
     /// this.

@@ -5,9 +5,8 @@ use std::collections::BTreeMap;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use miniz_oxide::inflate::decompress_to_vec_zlib_with_limit;
 
-use crate::scenario::file::LatencyUnit;
-
 use super::series::{LatencyBucket, LatencySeries, ReadResult, data_lines, parse_amount};
+use crate::file::LatencyUnit;
 
 /// How a compressed histogram of encoding 2 begins in Base64.
 pub(super) const LOG_MARK: &str = "HISTFAAA";

@@ -2,16 +2,17 @@
 
 use std::path::Path;
 
-use crate::{
-    base::SimDuration,
-    scenario::{file::LatencyUnit, problem::quoted},
-    system::{describe_io_error, read_limited},
-};
+use laggard_sim::SimDuration;
 
 use super::{
     formats::{FORMATS, FormatSupport},
     series::{BucketPosition, LatencyRange, LatencySeries},
     tool_output::WITHOUT_QUEUE,
+};
+use crate::{
+    file::LatencyUnit,
+    files::{describe_io_error, read_limited},
+    problem::quoted,
 };
 
 const MAX_FILE_MIB: usize = 32;

@@ -2,11 +2,10 @@
 
 use serde_json::Value;
 
-use crate::scenario::file::LatencyUnit;
-
 use super::series::{
     LatencyBucket, LatencySeries, ReadResult, json_items, json_number, labelled_name,
 };
+use crate::file::LatencyUnit;
 
 pub(super) fn read_export(text: &str) -> ReadResult {
     let export: Value =

@@ -3,20 +3,18 @@
 
 use std::{collections::BTreeMap, path::Path};
 
-use crate::{
-    base::{Probability, SimDuration},
-    scenario::{
-        locate::{DocumentTree, MAX_BYTES},
-        path::DocumentPath,
-        problem::{DocumentError, DocumentErrors, quoted},
-        read::read_text,
-        units::{parse_share, write_duration, write_share},
-    },
-};
+use laggard_sim::{Probability, SimDuration};
 
 use super::{
     measurement::{LatencyError, Measurement, OptionSyntax, parse_unit},
     series::{BucketPosition, LatencySeries},
+};
+use crate::{
+    locate::{DocumentTree, MAX_BYTES},
+    path::DocumentPath,
+    problem::{DocumentError, DocumentErrors, quoted},
+    read::read_text,
+    units::{parse_share, write_duration, write_share},
 };
 
 /// The keys whose value is a latency.

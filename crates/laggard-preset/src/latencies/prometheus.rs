@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::scenario::{file::LatencyUnit, problem::quoted};
-
 use super::series::{
     LatencyBucket, LatencySeries, ReadResult, data_lines, json_items, json_number, labelled_name,
 };
+use crate::{file::LatencyUnit, problem::quoted};
 
 /// For each series its upper edges, each with the count of all values up to it.
 type ClassicHistograms = BTreeMap<String, Vec<(f64, f64)>>;

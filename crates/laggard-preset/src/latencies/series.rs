@@ -1,6 +1,6 @@
 //! One distribution of a file, as buckets. It keeps apart what the file says and what it leaves open.
 
-use crate::scenario::file::LatencyUnit;
+use crate::file::LatencyUnit;
 
 /// A bucket is wide if its upper edge is more than this many times its lower edge.
 const WIDE_RATIO: f64 = 1.25;

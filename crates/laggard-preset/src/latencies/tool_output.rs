@@ -1,10 +1,9 @@
 //! Reads what tools print for people: `ping`, `fping`, `pgbench`, `sysbench`, `redis-benchmark`, `nodetool`, and bare numbers.
 
-use crate::scenario::file::LatencyUnit::{Ms, Us};
-
 use super::series::{
     LatencyBucket, LatencySeries, ReadResult, buckets_of_values, data_lines, parse_amount,
 };
+use crate::file::LatencyUnit::{Ms, Us};
 
 /// The series of `pgbench --rate` that is read if the user names none.
 pub(super) const WITHOUT_QUEUE: &str = "without-queue";

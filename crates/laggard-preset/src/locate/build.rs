@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, BTreeSet, btree_map::Entry};
 use saphyr_parser::{Event, Parser, ScalarStyle, ScanError, Span, Tag};
 use serde_yaml::Value;
 
-use super::super::problem::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, quoted};
 use super::{
     ByteRange, DocumentNode, DocumentTree, LocatedValue, MAX_BYTES, MAX_NESTING, MAX_VALUES,
     NodeContent, SyntaxMistake, find_mistake,
 };
+use crate::problem::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, quoted};
 
 /// A list or map that has begun and not ended.
 struct OpenCollection {

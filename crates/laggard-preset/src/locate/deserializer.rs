@@ -22,7 +22,7 @@ const BY_KIND: &str = "ValueByKind";
 
 impl DocumentTree {
     /// The document as a `T`. Errors name no place: check the document against the schema first.
-    pub(in crate::scenario) fn read<T: for<'de> Deserialize<'de>>(&self) -> Result<T, Error> {
+    pub(crate) fn read<T: for<'de> Deserialize<'de>>(&self) -> Result<T, Error> {
         T::deserialize(ValueDeserializer {
             document: self,
             value: self.root,
@@ -32,7 +32,7 @@ impl DocumentTree {
 
     /// The value under the top-level `key`. Its maps take each key that they lack from the same map of `defaults`, unless
     /// they have an alternative to it.
-    pub(in crate::scenario) fn read_with_defaults<T: Default + for<'de> Deserialize<'de>>(
+    pub(crate) fn read_with_defaults<T: Default + for<'de> Deserialize<'de>>(
         &self,
         key: &str,
         defaults: &Self,

@@ -1,8 +1,8 @@
 //! Explains common YAML mistakes. The parser names the broken rule; this file says what to write instead. Other mistakes
 //! keep the message of the parser.
 
-use super::super::problem::quoted;
 use super::ByteRange;
+use crate::problem::quoted;
 
 /// A message that replaces that of the parser.
 pub(super) struct SyntaxMistake {

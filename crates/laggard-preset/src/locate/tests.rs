@@ -5,11 +5,10 @@ use std::{collections::BTreeMap, fmt::Write as _};
 use proptest::prelude::*;
 use serde_yaml::Value;
 
-use crate::scenario::{path::DocumentPath, problem::SourceRange};
-
-use super::{
-    super::problem::{MAX_PROBLEMS, RenderStyle},
-    *,
+use super::*;
+use crate::{
+    path::DocumentPath,
+    problem::{MAX_PROBLEMS, RenderStyle, SourceRange},
 };
 
 /// The text found at each path of `yaml`, one line each: path, key, value.

@@ -4,8 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_yaml::Value;
 
-use super::super::path::{DocumentPath, PathSegment};
-use super::super::problem::{SourceFile, SourceRange};
+use crate::{
+    path::{DocumentPath, PathSegment},
+    problem::{SourceFile, SourceRange},
+};
 
 /// The longest text that is read, in bytes: 1 MiB.
 pub const MAX_BYTES: usize = 1 << 20;
@@ -22,7 +24,7 @@ pub struct DocumentTree {
     pub(super) source: SourceFile,
     pub(super) nodes: Vec<DocumentNode>,
     /// The document itself.
-    pub(in crate::scenario) root: LocatedValue,
+    pub(crate) root: LocatedValue,
     /// Where each line begins, in bytes.
     pub(super) lines: Vec<usize>,
     /// Paths that this text brings in without writing them, and the range of the value that does.
@@ -41,7 +43,7 @@ pub(super) struct DocumentNode {
 }
 
 #[derive(Debug)]
-pub(in crate::scenario) enum NodeContent {
+pub(crate) enum NodeContent {
     /// As `serde_yaml` reads it.
     Scalar(Value),
     List(Vec<LocatedValue>),
@@ -53,7 +55,7 @@ pub(super) type ByteRange = (usize, usize);
 
 /// A value in its place, to be looked into with [`DocumentTree::content`].
 #[derive(Debug, Clone, Copy)]
-pub(in crate::scenario) struct LocatedValue {
+pub(crate) struct LocatedValue {
     pub(super) node: usize,
     /// For an alias the place of the alias itself.
     pub(super) range: ByteRange,
@@ -185,24 +187,24 @@ impl DocumentTree {
     }
 
     /// Reports problems at any of `paths` that this text leaves out at the value of the top-level `key`.
-    pub(in crate::scenario) fn set_implied(&mut self, key: &str, paths: BTreeSet<DocumentPath>) {
+    pub(crate) fn set_implied(&mut self, key: &str, paths: BTreeSet<DocumentPath>) {
         self.implied_by = self.find_nearest(&DocumentPath::root().key(key)).range;
         self.implied = paths;
     }
 
     /// True if the value at `path` is a default that this text brings in without writing it.
-    pub(in crate::scenario) fn is_implied(&self, path: &DocumentPath) -> bool {
+    pub(crate) fn is_implied(&self, path: &DocumentPath) -> bool {
         self.implied.contains(path) && self.find_exact(path).is_none()
     }
 
     /// A value's text as it stands in the file, quotes and all.
-    pub(in crate::scenario) fn source_text_of(&self, value: LocatedValue) -> &str {
+    pub(crate) fn source_text_of(&self, value: LocatedValue) -> &str {
         let (start, end) = value.range;
         self.source.text.get(start..end).unwrap_or_default()
     }
 
     /// The source of a scalar, without its anchor; for an alias the source of the anchored scalar.
-    pub(in crate::scenario) fn scalar_source(&self, value: LocatedValue) -> &str {
+    pub(crate) fn scalar_source(&self, value: LocatedValue) -> &str {
         let (start, end) = self.nodes[value.node].range;
         let text = self.source.text.get(start..end).unwrap_or_default();
         let anchored = text
@@ -212,7 +214,7 @@ impl DocumentTree {
     }
 
     /// The content of a value; for an alias that of the anchored value.
-    pub(in crate::scenario) fn content(&self, value: LocatedValue) -> &NodeContent {
+    pub(crate) fn content(&self, value: LocatedValue) -> &NodeContent {
         &self.nodes[value.node].content
     }
 

@@ -2,7 +2,8 @@
 
 use strsim::damerau_levenshtein;
 
-use super::{super::path::DocumentPath, correction::Corrections};
+use super::correction::Corrections;
+use crate::path::DocumentPath;
 
 /// After this many problems a file is not looked at any further.
 pub const MAX_PROBLEMS: usize = 100;
@@ -132,7 +133,7 @@ impl DocumentError {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DocumentErrors {
     pub(super) source: SourceFile,
-    pub(in crate::scenario) list: Vec<DocumentError>,
+    pub(crate) list: Vec<DocumentError>,
 }
 
 impl DocumentErrors {
@@ -179,7 +180,7 @@ const MAX_NAMES: usize = 24;
 const MAX_QUOTED_LENGTH: usize = 40;
 
 /// A name in the spelling of settings: `Read Repair` is `read_repair`.
-pub(in crate::scenario) fn normalized(name: &str) -> String {
+pub(crate) fn normalized(name: &str) -> String {
     name.to_lowercase().replace([' ', '-'], "_")
 }
 
@@ -210,7 +211,7 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
 }
 
 /// "did you mean `latency`?", or the whole list if no name is near and the list is short.
-pub(in crate::scenario) fn suggestion<'a>(
+pub(crate) fn suggestion<'a>(
     written: &str,
     valid: impl IntoIterator<Item = &'a str> + Clone,
 ) -> Option<String> {

@@ -1,8 +1,7 @@
 //! Collects problems while a file is checked.
 
-use crate::scenario::{locate::DocumentTree, path::DocumentPath};
-
 use super::document_error::{DocumentError, DocumentErrors, MAX_PROBLEMS, SourceRange};
+use crate::{locate::DocumentTree, path::DocumentPath};
 
 type LocateFn = fn(&DocumentTree, &DocumentPath) -> SourceRange;
 
@@ -10,7 +9,7 @@ type LocateFn = fn(&DocumentTree, &DocumentPath) -> SourceRange;
 #[derive(Debug)]
 pub struct ErrorCollector<'a> {
     pub(crate) document: &'a DocumentTree,
-    pub(in crate::scenario) problems: Vec<DocumentError>,
+    pub(crate) problems: Vec<DocumentError>,
 }
 
 impl<'a> ErrorCollector<'a> {

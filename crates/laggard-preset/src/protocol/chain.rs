@@ -1,12 +1,11 @@
 //! The section `chain` of a preset: it is the policy itself.
 
-pub use crate::action::ChainPolicy;
+pub use laggard_sim::action::ChainPolicy;
+use laggard_sim::action::{ErrorText, Protocol};
+
 use crate::{
-    action::{ErrorText, Protocol},
-    scenario::{
-        path::PathRef,
-        resolve::{PresetResolver, ProtocolConfig},
-    },
+    path::PathRef,
+    resolve::{PresetResolver, ProtocolConfig},
 };
 
 impl ProtocolConfig for ChainPolicy {

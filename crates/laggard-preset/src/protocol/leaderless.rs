@@ -1,30 +1,29 @@
 //! The section `leaderless` of a preset.
 
-use serde::{Deserialize, Serialize};
-
-use crate::{
+use laggard_sim::{
+    SimDuration,
     action::{
         ClusterSettings, ConsistencyLevel, CoordinatorRule, ErrorText, FailureDetectorRules,
         HintHolder, HintRules, LateRequests, LeaderlessPolicy, LevelUsage, Protocol, Quorum,
         ReadRepair, ReadTargets, SpeculationDelay, TombstoneRules, WritePropagation,
     },
-    base::SimDuration,
     data::ClockKind,
-    scenario::{
-        PresetChange,
-        file::{
-            AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, DurationOrOff,
-            HintsConfig, OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either,
-            settings::or_off,
-        },
-        path::PathRef,
-        resolve::{PresetResolver, ProtocolConfig},
+    scenario::PresetChange,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    file::{
+        AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, DurationOrOff, HintsConfig,
+        OffKeyword, ReplicationFactorConfig, SpeculativeRetry, either::either, settings::or_off,
     },
+    path::PathRef,
+    resolve::{PresetResolver, ProtocolConfig},
 };
 
 /// Leaderless replication.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct LeaderlessConfig {
     /// How many replicas hold each key: a number, `all`, or a number for each zone. Default: 3, or all if

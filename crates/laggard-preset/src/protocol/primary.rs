@@ -2,22 +2,22 @@
 
 use std::collections::BTreeMap;
 
+use laggard_sim::{
+    NodeId, SimDuration, action,
+    action::{
+        ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, ErrorText, FailoverMode,
+        MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol, ReadConcern,
+        ReadPreference,
+    },
+    scenario::PresetChange,
+};
 use serde::Deserialize;
 
 use crate::{
-    action::{
-        self, ClusterSettings, ConsistencyLevel, DisconnectedReads, Durability, ErrorText,
-        FailoverMode, MonitorRules, NonPrimaryWrites, PrimaryAccess, PrimaryPolicy, Protocol,
-        ReadConcern, ReadPreference,
-    },
-    base::{NodeId, SimDuration},
-    scenario::{
-        PresetChange,
-        file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, either::either},
-        path::PathRef,
-        problem::quoted,
-        resolve::{PresetResolver, ProtocolConfig},
-    },
+    file::{ByteSize, DurabilityConfig, ElectionConfig, OffKeyword, either::either},
+    path::PathRef,
+    problem::quoted,
+    resolve::{PresetResolver, ProtocolConfig},
 };
 
 pub mod multi_region;
@@ -29,7 +29,7 @@ const DOWN_AFTER: SimDuration = SimDuration::secs(30);
 
 /// A primary and its replicas.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PrimaryConfig {
     /// The primary at the start. Default: the first replica.
@@ -89,7 +89,7 @@ either! {
 
 /// The word `majority`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NamedWriteConcern {
     /// More than half of all members, the primary counted.
@@ -109,7 +109,7 @@ either! {
 
 /// Monitors that promote another replica if the primary is down.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MonitorConfig {
     /// A monitor believes a replica down after this time without an answer: 1ms or more. Default: 30s.

@@ -2,23 +2,23 @@
 
 use std::collections::BTreeMap;
 
+use laggard_sim::{
+    NodeId, Probability, SimDuration,
+    action::{ClusterSettings, ErrorText, Protocol, ReadPreference, ReplicaSet},
+    net::LatencyDistribution,
+    protocol::sql::policy::{
+        AwaitedPosition, BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode,
+        RoutingRules, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
+    },
+    scenario::PresetChange,
+};
 use serde::Deserialize;
 
-use super::policy::{
-    AwaitedPosition, BinlogFormat, MariadbRules, PatroniRules, PostgresRules, RejoinMode,
-    RoutingRules, SemiSyncMode, SqlDialect, SqlPolicy, SynchronousCommit,
-};
 use crate::{
-    action::{ClusterSettings, ErrorText, Protocol, ReadPreference, ReplicaSet},
-    base::{NodeId, Probability, SimDuration},
-    net::LatencyDistribution,
-    scenario::{
-        PresetChange,
-        file::{ByteSize, LatencyConfig},
-        path::{BorrowedPath, PathRef},
-        resolve::{PresetResolver, ProtocolConfig},
-        systems::find_profile,
-    },
+    file::{ByteSize, LatencyConfig},
+    path::{BorrowedPath, PathRef},
+    resolve::{PresetResolver, ProtocolConfig},
+    systems::find_profile,
 };
 
 mod cures;
@@ -45,7 +45,7 @@ macro_rules! sql_section {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$doc])*
         #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
-        #[cfg_attr(test, derive(schemars::JsonSchema))]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
             /// The primary at the start. Default: the first replica.

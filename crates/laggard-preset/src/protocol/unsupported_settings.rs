@@ -1,16 +1,15 @@
 //! Refuses settings of clients, steps and conditions that the protocol of the preset does not support.
 
+use laggard_sim::action::{
+    CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
+    ProtocolOption, SettingChange, WritePrecondition,
+};
+
 use crate::{
-    action::{
-        CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
-        ProtocolOption, SettingChange, WritePrecondition,
-    },
-    scenario::{
-        changed_commands::step_key,
-        file::{PromoteStep, PromotionConfig},
-        path::PathRef,
-        resolve::PresetResolver,
-    },
+    changed_commands::step_key,
+    file::{PromoteStep, PromotionConfig},
+    path::PathRef,
+    resolve::PresetResolver,
 };
 
 impl PresetResolver<'_> {

@@ -1,12 +1,15 @@
 //! Presets in, mirrors or drawn problems out.
 
-use super::super::file::{
-    ConditionConfig, ConvergenceState, ExpectedValues, InitialValue, LatencyConfig, Literal,
-    ReplicaItem, ReplicasConfig,
-};
-use super::super::problem::RenderStyle;
-use super::*;
 use std::fmt::Write as _;
+
+use super::*;
+use crate::{
+    file::{
+        ConditionConfig, ConvergenceState, ExpectedValues, InitialValue, LatencyConfig, Literal,
+        ReplicaItem, ReplicasConfig,
+    },
+    problem::RenderStyle,
+};
 
 const SPLIT_BRAIN: &str = include_str!("tests/split-brain.yaml");
 
@@ -30,7 +33,7 @@ fn a_preset_is_read_as_it_was_written() {
         matches!(&preset.cluster.replicas, Some(ReplicasConfig::Listed(names)) if names.len() == 3)
     );
     assert!(
-        matches!(&preset.network.latency, Some(LatencyConfig::Fixed(latency)) if *latency == crate::base::SimDuration::millis(80))
+        matches!(&preset.network.latency, Some(LatencyConfig::Fixed(latency)) if *latency == laggard_sim::SimDuration::millis(80))
     );
     assert_eq!(
         preset.data["cart"],
@@ -404,7 +407,7 @@ error: a second document begins here
 fn a_text_has_one_reader_however_close_it_is_written() {
     let text = "title: T\u{e9}\u{1f600}\nscript: [{predict: P, choices: {a: 1, b:}}]\n";
     assert_eq!(check(text), "fine\n");
-    let scenario = crate::scenario::Scenario::from_text("test.yaml", text.as_bytes()).unwrap();
+    let scenario = laggard_sim::scenario::crate::parse("test.yaml", text.as_bytes()).unwrap();
     assert!(
         scenario
             .with_changes(&["cluster.clocks=hlc".to_owned()])

@@ -1,23 +1,24 @@
 //! `clients` and `workload`.
 
-use crate::{
+use laggard_sim::{
+    ClientId, NodeId, Probability, SimDuration, SimTime,
     action::{
-        ClientPolicy, ConsistencyLevel, LevelUsage, RoutingPolicy, SessionGuarantee,
+        ClientPolicy, ClientSpec, ConsistencyLevel, LevelUsage, RoutingPolicy, SessionGuarantee,
         SessionMechanism,
     },
-    base::{ClientId, NodeId, Probability, SimDuration, SimTime},
     scenario::{
-        ClientSpec, WorkloadSpec,
-        file::{ClientConfig, WorkloadConfig, WorkloadEnd},
+        DEFAULT_CLIENT, WorkloadSpec,
         limits::{MAX_CLIENTS, MAX_SPAN, MAX_ZIPF_EXPONENT, MIN_INTERVAL},
-        model::DEFAULT_CLIENT,
-        path::PathRef,
-        problem::quoted,
-        units::Rate,
     },
 };
 
 use super::PresetResolver;
+use crate::{
+    file::{ClientConfig, WorkloadConfig, WorkloadEnd},
+    path::PathRef,
+    problem::quoted,
+    units::Rate,
+};
 
 /// The mean time between two operations of a workload: 10 a second.
 const DEFAULT_INTERVAL: SimDuration = SimDuration::millis(100);

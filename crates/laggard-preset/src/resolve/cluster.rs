@@ -1,21 +1,19 @@
 //! `cluster`: replicas, and the settings that all of them share.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
-use crate::{
-    base::NodeId,
+use laggard_sim::{
+    NodeId,
     data::ClockKind,
-    scenario::{
-        ReplicaSpec,
-        file::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
-        limits::MAX_REPLICAS,
-        path::{DocumentPath, PathRef},
-        units::group_digits,
-    },
+    scenario::{ReplicaSpec, limits::MAX_REPLICAS},
 };
 
 use super::PresetResolver;
+use crate::{
+    file::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
+    path::{DocumentPath, PathRef},
+    units::group_digits,
+};
 
 /// The number of replicas where the preset states none.
 const DEFAULT_REPLICAS: usize = 3;

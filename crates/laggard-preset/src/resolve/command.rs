@@ -2,27 +2,27 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
+use laggard_sim::{
+    ClientId, KeyId, MessageId, NodeId, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, KeyOperation, LevelUsage, MessageFault,
         WritePrecondition,
     },
-    base::{ClientId, KeyId, MessageId, NodeId, SimDuration},
     data::{CrdtUpdate, Timestamp, Value, VersionVector},
     net::PartitionShape,
     protocol::actor,
-    scenario::{
-        file::{
-            ConsistencyLevelConfig, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
-            PartitionStep, ReadStep, StepConfig, VersionPrecondition, WriteContext, WriteStep,
-        },
-        limits::MAX_KEYS,
-        path::{DocumentPath, PathRef},
-        problem::quoted,
-    },
+    scenario::limits::MAX_KEYS,
 };
 
 use super::{PresetResolver, script::ScriptState};
+use crate::{
+    file::{
+        ConsistencyLevelConfig, DeleteStep, MessageFaultKind, MessageStep, PartitionConfig,
+        PartitionStep, ReadStep, StepConfig, VersionPrecondition, WriteContext, WriteStep,
+    },
+    path::{DocumentPath, PathRef},
+    problem::quoted,
+};
 
 /// The fields that all operations share: client, replica, key, level.
 pub(super) type OperationFields<'a> = (

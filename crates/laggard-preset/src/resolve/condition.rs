@@ -1,22 +1,22 @@
 //! Conditions of a preset as [`Condition`]s, which `check` judges.
 
-use crate::{
+use laggard_sim::{
+    ClientId, KeyId, Probability, SimDuration,
     action::{
         Condition, CountRange, ExpectedOutcome, OperationCondition, OperationKind, ReadCondition,
         ReplicaCondition,
     },
-    base::{ClientId, KeyId, Probability, SimDuration},
     data::Value,
-    scenario::{
-        file::{
-            Bounds, ConditionConfig, ConditionFields, ConvergenceState, ExactOrBounds,
-            ExpectedSiblings, ExpectedStaleness, ExpectedValues, Literal, TimeToConsistency,
-        },
-        path::PathRef,
-    },
 };
 
 use super::PresetResolver;
+use crate::{
+    file::{
+        Bounds, ConditionConfig, ConditionFields, ConvergenceState, ExactOrBounds,
+        ExpectedSiblings, ExpectedStaleness, ExpectedValues, Literal, TimeToConsistency,
+    },
+    path::PathRef,
+};
 
 impl PresetResolver<'_> {
     pub(super) fn condition(&mut self, condition: &ConditionConfig, at: PathRef) -> Condition {

@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
+use laggard_sim::{
+    KeyId,
     action::{Command, KeyOperation},
-    base::KeyId,
     data::{ConflictResolution, CrdtUpdate, Value, ValueKind},
-    scenario::{
-        file::{CounterStep, InitialValue, SetElementStep, TypedInitialValue, VersionVectorKind},
-        limits::{MAX_AMOUNT, MAX_ELEMENTS},
-        path::{BorrowedPath, PathRef},
-        problem::quoted,
-    },
+    scenario::limits::{MAX_AMOUNT, MAX_ELEMENTS},
 };
 
 use super::{PresetResolver, command::OperationFields};
+use crate::{
+    file::{CounterStep, InitialValue, SetElementStep, TypedInitialValue, VersionVectorKind},
+    path::{BorrowedPath, PathRef},
+    problem::quoted,
+};
 
 impl PresetResolver<'_> {
     /// Sorted by key, so that the order in the file does not matter.

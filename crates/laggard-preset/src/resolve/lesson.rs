@@ -1,17 +1,19 @@
 //! Rules for lessons only: sentences are short, most of them have a claim that the run judges, and every question gets an
 //! answer.
 
-use crate::base::ClientId;
-use crate::scenario::{
-    Goal, ReplicaSpec,
-    file::{self, Lesson, StepConfig},
-    limits::MAX_STEPS,
+use laggard_sim::{
+    ClientId,
+    scenario::{Goal, ReplicaSpec, limits::MAX_STEPS},
+};
+
+use super::{LineMode, PresetResolver};
+use crate::{
+    file,
+    file::{Lesson, StepConfig},
     path::{BorrowedPath, PathRef},
     problem::{quoted, suggestion},
     terms::TERMS,
 };
-
-use super::{LineMode, PresetResolver};
 
 /// Two lines of a projector.
 const MAX_LETTERS: usize = 140;

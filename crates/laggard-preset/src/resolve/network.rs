@@ -3,22 +3,22 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
-    base::{NodeId, Probability, SimDuration},
-    net::{self, DeliveryOrder, LatencyDistribution, LinkProfile},
-    scenario::{
-        file::{
-            DistributionConfig, EmpiricalDistribution, LatencyConfig, LinkEndpoints,
-            MixtureComponent, NetworkConfig, Quantile,
-        },
-        limits::{MAX_DIRECTED_LINKS, MAX_LINKS, MAX_POINTS, MAX_SIGMA, PARETO_SHAPES},
-        path::PathRef,
-        problem::{quoted, suggestion},
-        units::write_share,
-    },
+use laggard_sim::{
+    NodeId, Probability, SimDuration, net,
+    net::{DeliveryOrder, LatencyDistribution, LinkProfile},
+    scenario::limits::{MAX_DIRECTED_LINKS, MAX_LINKS, MAX_POINTS, MAX_SIGMA, PARETO_SHAPES},
 };
 
 use super::{PresetResolver, resolver::NumberedItems};
+use crate::{
+    file::{
+        DistributionConfig, EmpiricalDistribution, LatencyConfig, LinkEndpoints, MixtureComponent,
+        NetworkConfig, Quantile,
+    },
+    path::PathRef,
+    problem::{quoted, suggestion},
+    units::write_share,
+};
 
 /// The stand-in for a distribution with a problem.
 const NO_DELAY: LatencyDistribution = LatencyDistribution::Fixed(SimDuration::ZERO);

@@ -2,22 +2,18 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{ClientId, NodeId},
-    scenario::{
-        GameLevel, Goal, MoveRule, ReplicaSpec,
-        file::{
-            LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, Preset, SignedDuration,
-            TurnKind,
-        },
-        limits::MAX_STEPS,
-        path::{BorrowedPath, PathRef},
-        problem::{quoted, suggestion},
-        rules::command_actions,
-    },
+use laggard_sim::{
+    ClientId, NodeId,
+    scenario::{GameLevel, Goal, MoveKind, MoveRule, ReplicaSpec, TurnKind, limits::MAX_STEPS},
 };
 
 use super::{LineMode, PresetResolver};
+use crate::{
+    file::{LeastMoves, MoveConfig, MoveFields, PlayConfig, Preset, SignedDuration},
+    path::{BorrowedPath, PathRef},
+    problem::{quoted, suggestion},
+    rules::command_actions,
+};
 
 /// The board of the game has room for this many.
 const MAX_REPLICAS: usize = 5;

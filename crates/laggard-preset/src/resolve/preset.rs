@@ -3,26 +3,31 @@
 //! Every key that the preset names is declared before the run, in the order in which it first appears. The data, a read, a
 //! write, a delete, the workload and the preset's own `key` declare; a condition only asks.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::{path::Path as FilePath, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path as FilePath,
+    sync::Arc,
+};
 
-use crate::{
+use laggard_sim::{
+    KeyId, Seed,
     action::ClusterSettings,
-    base::{KeyId, Seed},
     scenario::{
         Expectation, Scenario,
-        correction_trial::try_corrections,
-        file::{Preset, ReadStep, StepConfig, WorkloadKeys},
         limits::{MAX_EXPECTATIONS, MAX_KEY_LENGTH, MAX_KEYS, MAX_STEPS},
-        locate::DocumentTree,
-        path::{BorrowedPath, DocumentPath, PathRef},
-        problem::{DocumentErrors, ErrorCollector, nearest, quoted},
-        read::{read_path, read_text},
-        units::group_digits,
     },
 };
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
+use crate::{
+    correction_trial::try_corrections,
+    file::{Preset, ReadStep, StepConfig, WorkloadKeys},
+    locate::DocumentTree,
+    path::{BorrowedPath, DocumentPath, PathRef},
+    problem::{DocumentErrors, ErrorCollector, nearest, quoted},
+    read::{read_path, read_text},
+    units::group_digits,
+};
 
 /// The one key of a preset that names none.
 const DEFAULT_KEY: &str = "x";

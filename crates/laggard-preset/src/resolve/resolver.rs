@@ -1,26 +1,31 @@
 //! The state of the reading: the names declared so far, the settings so far, and the problems.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
-use crate::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId, SimDuration,
     action::{ClusterSettings, ErrorText, WritePropagation},
-    base::{ClientId, KeyId, NodeId, SimDuration},
     data::Value,
     scenario::{
-        file::{Literal, SignedDuration, VersionVectorConfig},
+        PresetChange,
         limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
-        path::{DocumentPath, PathRef},
-        problem::{ErrorCollector, quoted, suggestion},
-        units::{group_digits, write_duration},
-        what_if::PresetChange,
     },
+};
+
+use crate::{
+    file::{Literal, SignedDuration, VersionVectorConfig},
+    path::{DocumentPath, PathRef},
+    problem::{ErrorCollector, quoted, suggestion},
+    units::{group_digits, write_duration},
 };
 
 /// The timeout of a client where the preset states none.
 const DEFAULT_TIMEOUT: SimDuration = SimDuration::secs(2);
 
-/// Turns a preset into a [`Scenario`](crate::scenario::Scenario), section by section.
+/// Turns a preset into a [`Scenario`](laggard_sim::scenario::Scenario), section by section.
 pub(crate) struct PresetResolver<'a> {
     pub(crate) report: ErrorCollector<'a>,
     pub(crate) replicas: NameTable,

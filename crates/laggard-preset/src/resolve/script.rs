@@ -1,25 +1,26 @@
 //! `script`: checks the order of the steps and that each name exists.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
-use crate::{
+use laggard_sim::{
+    PartitionId, RunPosition, SimDuration, SimTime,
     action::{Command, HealTarget, WorkloadSwitch},
-    base::{PartitionId, RunPosition, SimDuration, SimTime},
     data::Value,
     scenario::{
         PredictionChoice, PresetChange, ReplicaSpec, ScriptStep, StepAction, StepTiming,
-        file::{
-            CompareStep, ConditionConfig, ExpectedValues, PartitionStep, PauseDuration, SkewStep,
-            StepConfig,
-        },
         limits::{MAX_SPAN, MAX_STEPS},
-        path::{DocumentPath, PathRef},
-        problem::{quoted, suggestion},
     },
 };
 
 use super::{LineMode, PresetResolver};
+use crate::{
+    file::{
+        CompareStep, ConditionConfig, ExpectedValues, PartitionStep, PauseDuration, SkewStep,
+        StepConfig,
+    },
+    path::{DocumentPath, PathRef},
+    problem::{quoted, suggestion},
+};
 
 /// A pause without a length.
 const PAUSE: SimDuration = SimDuration::secs(1);

@@ -3,26 +3,26 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
+use laggard_sim::{
+    NodeId, Probability, SimDuration,
     action::{
         AntiEntropy, ClientChange, Command, ConsistencyLevel, Durability, FailoverMode, HintRules,
         LevelUsage, PrimaryPolicy, ReplicaWait, ReplicationFactor, SettingChange,
     },
-    base::{NodeId, Probability, SimDuration},
     net::{LinkChange, LinkSelector},
-    scenario::{
-        file::{
-            AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig,
-            GossipConfig, HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig,
-            SettingsStep, SnapshotInterval,
-        },
-        limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
-        path::{BorrowedPath, PathRef},
-        problem::{quoted, suggestion},
-    },
+    scenario::limits::{MAX_LATENCY_PERCENT, MAX_REPLICAS, MAX_SET_LINKS},
 };
 
 use super::{PresetResolver, clients::sorted_guarantees, network::delivery_order};
+use crate::{
+    file::{
+        AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, GossipConfig,
+        HintsConfig, LatencyConfig, ReplicaWaitConfig, ReplicationFactorConfig, SettingsStep,
+        SnapshotInterval,
+    },
+    path::{BorrowedPath, PathRef},
+    problem::{quoted, suggestion},
+};
 
 /// N where the preset states none.
 const DEFAULT_COPIES: usize = 3;

@@ -1,12 +1,12 @@
 //! What is printed of a profile is what is applied, and whatever a preset says comes before it.
 
+use laggard_sim::{action::ClusterSettings, scenario::Scenario};
+
 use super::*;
-use crate::action::ClusterSettings;
-use crate::scenario::problem::RenderStyle;
-use crate::scenario::{Scenario, locate::DocumentTree};
+use crate::{locate::DocumentTree, problem::RenderStyle};
 
 fn scenario(text: &str) -> Scenario {
-    Scenario::from_text("test", text.as_bytes())
+    crate::parse("test", text.as_bytes())
         .unwrap_or_else(|problems| panic!("{text}\n{}", problems.render(RenderStyle::Plain)))
 }
 
@@ -139,7 +139,7 @@ fn every_default_can_be_overridden() {
                 &setting.path,
                 another(&setting.path, setting.value),
             );
-            match Scenario::from_text("test", text.as_bytes()) {
+            match crate::parse("test", text.as_bytes()) {
                 Ok(changed) => assert!(
                     format!("{:?}", changed.settings) != usual,
                     "{text} changes nothing"
@@ -206,7 +206,7 @@ fn what_a_preset_says_stands() {
     let read =
         settings_of("{title: T, system: dynamo, cluster: {replication: {leaderless: {read: 1}}}}");
     let dynamo = settings_of("{title: T, system: dynamo}");
-    assert_eq!(read.read_level, crate::action::ConsistencyLevel::One);
+    assert_eq!(read.read_level, laggard_sim::action::ConsistencyLevel::One);
     assert_eq!(read.write_level, dynamo.write_level);
     assert_eq!(read.copies, dynamo.copies);
     let off = settings_of(
@@ -217,12 +217,12 @@ fn what_a_preset_says_stands() {
         "{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: {every: 7s}}}}}",
     );
     let (slower, usual) = (slower.anti_entropy.unwrap(), dynamo.anti_entropy.unwrap());
-    assert_eq!(slower.every, crate::base::SimDuration::secs(7));
+    assert_eq!(slower.every, laggard_sim::SimDuration::secs(7));
     assert_eq!(slower.style, usual.style);
     let lww = settings_of("{title: T, system: dynamo, cluster: {conflicts: last_write_wins}}");
     assert_eq!(
         lww.conflicts,
-        crate::data::ConflictResolution::LastWriteWins
+        laggard_sim::data::ConflictResolution::LastWriteWins
     );
 }
 
@@ -240,13 +240,13 @@ fn another_protocol_leaves_nothing_of_the_profiles() {
     };
     assert!(matches!(
         policy("{title: T, system: redis}"),
-        crate::action::FailoverMode::Monitors(_)
+        laggard_sim::action::FailoverMode::Monitors(_)
     ));
     let elected =
         "{title: T, system: redis, cluster: {replication: {primary: {election: members}}}}";
     assert!(matches!(
         policy(elected),
-        crate::action::FailoverMode::Members { .. }
+        laggard_sim::action::FailoverMode::Members { .. }
     ));
 }
 
@@ -273,7 +273,7 @@ fn a_name_like_a_number_stays_as_it_is_written_behind_an_anchor() {
         let text = format!(
             "title: T\n{system}cluster: {{replicas: [&a 1.10, b, c]}}\nclients: [{{name: x, at: *a}}]\nnetwork: {{latency: &l 0, loss: *l}}\n"
         );
-        let scenario = Scenario::from_text("test.yaml", text.as_bytes()).unwrap();
+        let scenario = crate::parse("test.yaml", text.as_bytes()).unwrap();
         assert_eq!(&*scenario.replicas[0].name, "1.10");
     }
 }
@@ -284,21 +284,21 @@ fn an_alias_is_what_it_stands_for() {
                 {write: *one, read: *one}}}}";
     assert_eq!(
         settings_of(text).write_level,
-        crate::action::ConsistencyLevel::One
+        laggard_sim::action::ConsistencyLevel::One
     );
 }
 
 #[test]
 fn a_problem_with_a_default_points_at_the_system() {
     let text = "title: T\nsystem: dynamo\ncluster:\n  replication: {leaderless: {n: 1, read: 1}}\n";
-    let problems = Scenario::from_text("test", text.as_bytes()).unwrap_err();
+    let problems = crate::parse("test", text.as_bytes()).unwrap_err();
     assert_eq!(problems.list()[0].range.unwrap().line, 2, "{problems}");
     assert_eq!(problems.list().len(), 1, "{problems}");
 }
 
 #[test]
 fn an_unknown_system_finds_the_nearest() {
-    let told = Scenario::from_text("test", b"{title: T, system: casandra}")
+    let told = crate::parse("test", b"{title: T, system: casandra}")
         .unwrap_err()
         .to_string();
     assert!(told.contains("did you mean `cassandra`?"), "{told}");

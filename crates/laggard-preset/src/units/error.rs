@@ -1,6 +1,6 @@
 //! Why a quantity was refused, in words for the person who wrote it.
 
-use crate::scenario::problem::nearest;
+use crate::problem::nearest;
 
 /// An error in a quantity.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

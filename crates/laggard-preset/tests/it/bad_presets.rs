@@ -5,11 +5,12 @@ mod corrections;
 
 use std::fmt::Write as _;
 
-use laggard::scenario::{Scenario, problem::RenderStyle};
+use laggard_preset::problem::RenderStyle;
+use laggard_sim::scenario::Scenario;
 
 /// The problems of the preset `yaml`, drawn; or `fine`.
 fn check(yaml: &[u8]) -> String {
-    match Scenario::from_text("test.yaml", yaml) {
+    match laggard_preset::parse("test.yaml", yaml) {
         Ok(_) => "fine".to_owned(),
         Err(problems) => problems.render(RenderStyle::Plain),
     }
@@ -144,12 +145,14 @@ fn missing_file_finds_its_neighbour() {
 #[test]
 fn a_key_is_declared_where_it_first_appears() {
     let yaml = b"title: T\ndata: {zebra: 1, ant: 2}\nscript: [{read: {key: cat}}, {write: {key: ant, value: 3}}]\nworkload: {keys: 2}\n";
-    let scenario = Scenario::from_text("test.yaml", yaml).unwrap();
+    let scenario = laggard_preset::parse("test.yaml", yaml).unwrap();
     let keys: Vec<&str> = scenario.keys.iter().map(|key| &**key).collect();
     assert_eq!(keys, ["zebra", "ant", "cat", "k1", "k2"]);
     assert_eq!(scenario.focus.index(), 0);
     assert_eq!(
-        &*Scenario::from_text("test.yaml", b"title: T").unwrap().keys[0],
+        &*laggard_preset::parse("test.yaml", b"title: T")
+            .unwrap()
+            .keys[0],
         "x"
     );
 }
@@ -157,7 +160,7 @@ fn a_key_is_declared_where_it_first_appears() {
 #[test]
 fn steps_and_expectations_quote_the_file() {
     let yaml = b"title: T\nscript:\n  # first\n  - say: Hello  # aside\n  - set:\n      loss: 5%\n      reorder: false\nexpect:\n  - settled\n";
-    let scenario = Scenario::from_text("test.yaml", yaml).unwrap();
+    let scenario = laggard_preset::parse("test.yaml", yaml).unwrap();
     let steps: Vec<_> = scenario
         .script
         .iter()

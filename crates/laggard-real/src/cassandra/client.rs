@@ -2,11 +2,11 @@
 
 use std::{net::SocketAddr, time::Duration};
 
-use laggard::{
+use laggard_sim::{
+    KeyId,
     action::{
         CausalContext, ClientOperation, ClusterSettings, Command, KeyOperation, OperationKind,
     },
-    base::KeyId,
     data::{Timestamp, Value},
     scenario::{PredictionChoice, Scenario, StepAction},
 };

@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use laggard::action::ConsistencyLevel;
+use laggard_sim::action::ConsistencyLevel;
 
 /// The node's own data, read from it alone; also for writes.
 pub(super) const NODE_LOCAL: u16 = 11;

@@ -2,9 +2,9 @@
 
 use std::{collections::BTreeMap, fmt::Write as _, fs, io, path::Path, time::Duration};
 
-use laggard::{
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{LeaderlessPolicy, ReadRepair, SpeculationDelay},
-    base::{NodeId, SimDuration},
     scenario::Scenario,
 };
 

@@ -2,7 +2,7 @@
 
 use std::{io::ErrorKind, net::SocketAddr, time::Duration};
 
-use laggard::{
+use laggard_sim::{
     action::{CausalContext, ClientOperation, KeyOperation, WritePrecondition},
     data::CrdtUpdate,
     scenario::{PredictionChoice, Scenario},

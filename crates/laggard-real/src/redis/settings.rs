@@ -2,9 +2,9 @@
 
 use std::{fs, io, path::Path};
 
-use laggard::{
+use laggard_sim::{
+    NodeId,
     action::Durability,
-    base::NodeId,
     protocol::primary::policy::{DisconnectedReads, PrimaryPolicy},
 };
 

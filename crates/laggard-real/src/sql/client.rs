@@ -7,9 +7,9 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
+use laggard_sim::{
+    KeyId,
     action::{CausalContext, ClientOperation, KeyOperation},
-    base::KeyId,
     data::Value,
     scenario::{PredictionChoice, Scenario},
 };

@@ -9,8 +9,8 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
-    base::{KeyId, SimDuration},
+use laggard_sim::{
+    KeyId, SimDuration,
     net::LatencyDistribution,
     protocol::sql::policy::{AdminTask, SqlPolicy},
 };

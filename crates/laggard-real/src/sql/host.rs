@@ -12,7 +12,7 @@ use std::{
     time::Duration,
 };
 
-use laggard::base::NodeId;
+use laggard_sim::NodeId;
 use rustix::process::Signal;
 
 use super::session::{SessionPool, SqlRow};

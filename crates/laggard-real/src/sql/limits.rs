@@ -1,8 +1,8 @@
 //! The parts of a preset that real SQL servers cannot be told. The tool refuses such a preset at once.
 
-use laggard::{
+use laggard_sim::{
+    SimDuration,
     action::{Command, SettingChange},
-    base::SimDuration,
     protocol::sql::policy::{AdminTask, PostgresRules, SqlPolicy},
     scenario::{Scenario, StepAction},
 };

@@ -8,8 +8,8 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
-    base::KeyId,
+use laggard_sim::{
+    KeyId,
     protocol::sql::policy::{AdminTask, BinlogFormat, RejoinMode, SemiSyncMode, SqlPolicy},
 };
 use rustix::process::Signal;

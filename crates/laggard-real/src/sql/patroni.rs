@@ -11,8 +11,8 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
-    base::{NodeId, SimDuration},
+use laggard_sim::{
+    NodeId, SimDuration,
     protocol::sql::policy::{PatroniRules, PatroniSyncMode, SqlPolicy},
 };
 

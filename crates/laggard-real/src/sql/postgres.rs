@@ -8,8 +8,8 @@ use std::{
     time::Duration,
 };
 
-use laggard::{
-    base::{KeyId, NodeId, SimDuration},
+use laggard_sim::{
+    KeyId, NodeId, SimDuration,
     protocol::sql::policy::{AdminTask, SqlPolicy, SynchronousCommit},
 };
 use rustix::process::Signal;

@@ -12,9 +12,8 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use crate::{
-    base::{ClientId, KeyId, LazyValue, NodeId, OperationId, RunPosition, WriteId},
-    sim::DisplayNames,
+use laggard_sim::{
+    ClientId, DisplayNames, KeyId, LazyValue, NodeId, OperationId, RunPosition, WriteId,
 };
 
 use super::{AnomalyKind, Evidence, anomaly_note::AnomalyNote};
@@ -284,13 +283,10 @@ impl Anomalies {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::{Seed, SimTime, Simulation, scenario::Scenario};
+
     use super::*;
-    use crate::{
-        base::{Seed, SimTime},
-        check::anomaly_note::AnomalyDetail,
-        scenario::Scenario,
-        sim::Simulation,
-    };
+    use crate::check::anomaly_note::AnomalyDetail;
 
     fn empty_log() -> Anomalies {
         Anomalies::new(Simulation::new(Arc::new(Scenario::with_replicas(3)), Seed(1)).names())

@@ -1,6 +1,6 @@
 //! The kinds of anomalies, and their names.
 
-use crate::action::SessionGuarantee;
+use laggard_sim::action::SessionGuarantee;
 
 /// What kind of thing went wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

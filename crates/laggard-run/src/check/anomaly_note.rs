@@ -3,16 +3,16 @@
 
 use std::{borrow::Cow, sync::Arc};
 
-use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
-use crate::{
+use laggard_sim::{
+    ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, Prefetch, RunPosition,
+    SimTime, WriteId,
     action::{KeyOperation, SessionGuarantee, SharedOperation},
-    base::{
-        ClientId, KeyId, NodeId, OperationId, Prefetch, RunPosition, SimTime, WriteId, sentence,
-    },
     data::{KeyState, Version},
     protocol::sql::SqlError,
-    sim::{DisplayNames, OperationOutcome},
+    sentence,
 };
+
+use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
 
 /// The fields are those of [`Anomaly`](super::Anomaly).
 #[derive(Debug, Clone)]

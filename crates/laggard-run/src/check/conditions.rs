@@ -2,19 +2,19 @@
 
 use std::{fmt, sync::Arc};
 
-use crate::{
+use laggard_history::models::ConsistencyModel;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Probability, RunPosition, SimDuration, Simulation,
     action::{
         Condition, CountRange, ExpectedOutcome, HistoryModel, OperationCondition, OperationKind,
         ReadCondition, ReplicaCondition,
     },
-    base::{ClientId, KeyId, NodeId, Probability, RunPosition, SimDuration},
     data::{KeyState, Value, Version},
-    sim::Simulation,
 };
 
 use super::{
-    ConsistencyChecker, ConsistencyModel, Evidence, Ledger, Verdict, VerdictSubject,
-    run_history::RunHistory, summary::convergence_blocker,
+    ConsistencyChecker, Evidence, Ledger, Verdict, VerdictSubject, run_history::RunHistory,
+    summary::convergence_blocker,
 };
 
 /// Judges conditions at one instant of a run.

@@ -1,6 +1,6 @@
 //! Counts durations in buckets that are at most 0.2 % wide. Histograms add up in any order, so threads cannot change a result.
 
-use crate::base::{Probability, SimDuration};
+use laggard_sim::{Probability, SimDuration};
 
 /// The low bits of an `f32` that its bucket ignores. Nine bits of the fraction remain.
 const IGNORED_BITS: u32 = 14;

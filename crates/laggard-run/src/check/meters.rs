@@ -2,11 +2,7 @@
 //! rewound with the run, so this is small and of one size however long the run: when the buckets of time are full, two
 //! become one.
 
-use crate::{
-    base::{SimDuration, SimTime},
-    protocol::MessageKind,
-    sim::{EventKind, Fact, OperationOutcome},
-};
+use laggard_sim::{EventKind, Fact, OperationOutcome, SimDuration, SimTime, protocol::MessageKind};
 
 use super::{Ledger, Tally};
 
@@ -254,8 +250,11 @@ mod tests {
     use super::*;
 
     fn ledger() -> Ledger {
-        let scenario = std::sync::Arc::new(crate::scenario::Scenario::with_replicas(3));
-        Ledger::new(&crate::sim::Simulation::new(scenario, crate::base::Seed(1)))
+        let scenario = std::sync::Arc::new(laggard_sim::scenario::Scenario::with_replicas(3));
+        Ledger::new(&laggard_sim::Simulation::new(
+            scenario,
+            laggard_sim::Seed(1),
+        ))
     }
 
     #[test]

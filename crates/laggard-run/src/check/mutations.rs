@@ -3,27 +3,26 @@
 
 use std::{collections::BTreeSet, num::NonZeroUsize, sync::Arc};
 
-use super::{
-    ConsistencyChecker, Ledger, Verdict, VerdictSubject,
-    history::History,
-    linear::{self, Budget},
-    run_history::{Recorder, Unmodelled},
-};
-use crate::{
+use ConsistencyLevel::{All, Any, One, Quorum};
+use laggard_history::{History, linear, linear::Budget};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, Command, ConsistencyLevel,
-        DigestKind, FailoverMode, GuaranteeFallback, HealTarget, HintHolder, HintRules,
-        KeyOperation, LeaderlessPolicy, NodeFault, PrimaryPolicy, PromotionMethod, Protocol,
-        ReadPreference, ReadRepair, ReplicationFactor, SessionGuarantee,
+        AntiEntropy, AntiEntropyMode, ClientOperation, ClientPolicy, ClientSpec, Command,
+        ConsistencyLevel, DigestKind, FailoverMode, GuaranteeFallback, HealTarget, HintHolder,
+        HintRules, KeyOperation, LeaderlessPolicy, NodeFault, PrimaryPolicy, PromotionMethod,
+        Protocol, ReadPreference, ReadRepair, ReplicationFactor, SessionGuarantee,
     },
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::{ConflictResolution, Value},
+    injected_bug::InjectedBug,
     net::PartitionShape,
-    scenario::{ClientSpec, Scenario},
-    sim::{Simulation, injected_bug::InjectedBug},
+    scenario::Scenario,
 };
 
-use ConsistencyLevel::{All, Any, One, Quorum};
+use super::{
+    ConsistencyChecker, Ledger, Verdict, VerdictSubject,
+    run_history::{Recorder, Unmodelled},
+};
 
 /// A command, and the milliseconds to wait after it.
 type ScheduleStep = (Command, u64);

@@ -11,11 +11,10 @@
 //! are those of the moment. The model leaves out other writes, loss, partitions, crashes, repair, hints, gossip, sessions, and
 //! the order of a link.
 
-use crate::{
+use laggard_sim::{
+    KeyId, NodeId, RandomPurpose, Seed, SimDuration, Simulation,
     action::{CountedReplicas, OperationKind, ReadTargets, RequiredResponses, WritePropagation},
-    base::{KeyId, NodeId, RandomPurpose, Seed, SimDuration},
     protocol::{Placement, is_met, minimal_quorum, needs_replica_coordinator, owners},
-    sim::Simulation,
 };
 
 /// The probability that a read is stale, by the time since the write.
@@ -320,16 +319,18 @@ fn trial_result(
 mod tests {
     use std::sync::Arc;
 
-    use super::*;
-    use crate::{
+    use laggard_sim::{
+        Probability,
         action::{
-            ConsistencyLevel::{self, All, One, Quorum, Two},
+            ConsistencyLevel,
+            ConsistencyLevel::{All, One, Quorum, Two},
             ReplicationFactor,
         },
-        base::Probability,
         net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network},
         scenario::{Scenario, WorkloadSpec},
     };
+
+    use super::*;
 
     fn predicted(
         replicas: usize,

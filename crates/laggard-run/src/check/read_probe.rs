@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::Value,
     protocol::OperationOutcome,
     scenario::Scenario,
-    sim::{EventKind, Simulation},
 };
 
 /// The most events that one operation may take, with the wait before it.

@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{NodeId, sentence},
-    sim::Simulation,
-};
+use laggard_sim::{NodeId, Simulation, sentence};
 
 /// The operations on replicas that could reach each other and no others.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! Why a replica is stale: the writes that it misses, and what happened to the copies sent to it.
 
-use super::{Ledger, Staleness};
-use crate::{
-    base::{KeyId, MessageId, NodeId, PartitionId, SimTime, WriteId},
-    data::VersionName,
-    sim::{BlockedBy, DropReason, NodeStatus, Simulation},
+use laggard_sim::{
+    BlockedBy, DropReason, KeyId, MessageId, NodeId, NodeStatus, PartitionId, SimTime, Simulation,
+    WriteId, data::VersionName,
 };
+
+use super::{Ledger, Staleness};
 
 /// Why one replica is stale on one key.
 #[derive(Debug, Clone)]

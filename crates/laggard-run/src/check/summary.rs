@@ -3,17 +3,16 @@
 
 use std::{fmt::Write as _, sync::Arc};
 
+use laggard_history::models::ConsistencyModel;
+use laggard_sim::{
+    ClientId, ConvergenceBlocker, KeyId, NodeId, RunPosition, Simulation, action::SessionGuarantee,
+    sentence,
+};
 use strum::VariantArray;
 
-use crate::{
-    action::SessionGuarantee,
-    base::{ClientId, KeyId, NodeId, RunPosition, sentence},
-    sim::{ConvergenceBlocker, Simulation},
-};
-
 use super::{
-    Anomaly, AnomalyCount, AnomalyKind, ConsistencyModel, EvidenceList, Ledger, Verdict,
-    WriteOutcome, verdict::pluralize,
+    Anomaly, AnomalyCount, AnomalyKind, EvidenceList, Ledger, Verdict, WriteOutcome,
+    verdict::pluralize,
 };
 
 /// The property that a verdict is about.

@@ -2,7 +2,7 @@
 
 use std::{fmt, ops::Deref};
 
-use crate::base::{LazyValue, RunPosition, SimTime, WriteId, sentence};
+use laggard_sim::{LazyValue, RunPosition, SimTime, WriteId, sentence};
 
 /// A verdict and its evidence.
 #[derive(Debug, Clone, PartialEq, Eq)]

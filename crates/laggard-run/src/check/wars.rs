@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::base::{RandomPurpose, RandomStream, Seed, SimDuration};
+use laggard_sim::{RandomPurpose, RandomStream, Seed, SimDuration};
 
 use super::duration_histogram::DurationHistogram;
 

@@ -1,11 +1,13 @@
 //! Events that people run to. They are no conditions of presets: they are counted from the moment of the request.
 
-use super::Timeline;
-pub use crate::sentences::{ANOMALY_SEARCH_LIMIT, AwaitedEvent};
+pub use laggard_lab::sentences::ANOMALY_SEARCH_LIMIT;
+
+pub use crate::script::AwaitedEvent;
+use crate::timeline::Timeline;
 
 impl AwaitedEvent {
     /// The number of these events so far; 0 for [`Self::Fresh`], which is a state.
-    pub(super) fn count(self, timeline: &Timeline) -> u64 {
+    pub(crate) fn count(self, timeline: &Timeline) -> u64 {
         let tally = &timeline.ledger().tally;
         match self {
             Self::Acknowledged => tally.writes,
@@ -16,7 +18,7 @@ impl AwaitedEvent {
     }
 
     /// True if the event has come after the first `count`.
-    pub(super) fn is_reached(self, count: u64, timeline: &Timeline) -> bool {
+    pub(crate) fn is_reached(self, count: u64, timeline: &Timeline) -> bool {
         let Self::Fresh(node, key) = self else {
             return self.count(timeline) > count;
         };
@@ -28,7 +30,7 @@ impl AwaitedEvent {
     }
 
     /// True if the replica holds no copy of the key.
-    pub(super) fn is_impossible(self, timeline: &Timeline) -> bool {
+    pub(crate) fn is_impossible(self, timeline: &Timeline) -> bool {
         let Self::Fresh(node, key) = self else {
             return false;
         };

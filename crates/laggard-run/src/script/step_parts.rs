@@ -1,12 +1,13 @@
 //! The commands in the steps of a script, and the simple conditions in a combined one.
 
-use super::{CommandSource, LoggedCommand};
-use crate::{
+use laggard_sim::{
     action::{ClientOperation, Command, Condition},
     scenario::{ScriptStep, StepAction},
 };
 
-pub(super) fn step_command(step: &ScriptStep) -> Option<&Command> {
+use crate::timeline::{CommandSource, LoggedCommand};
+
+pub(crate) fn step_command(step: &ScriptStep) -> Option<&Command> {
     match &step.action {
         StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
         _ => None,
@@ -14,12 +15,12 @@ pub(super) fn step_command(step: &ScriptStep) -> Option<&Command> {
 }
 
 /// True if this step gave the command.
-pub(super) fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
+pub(crate) fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
     logged.cause == CommandSource::Script(step.line) && step_command(step) == Some(&logged.command)
 }
 
 /// The conditions inside `all`, `any` and `not`, in their order.
-pub(super) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
+pub(crate) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
     match condition {
         Condition::All(parts) | Condition::Any(parts) => {
             parts.iter().flat_map(simple_conditions).collect()
@@ -30,14 +31,14 @@ pub(super) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
 }
 
 /// True if the condition can come true just because time passes.
-pub(super) fn waits_for_time(condition: &Condition) -> bool {
+pub(crate) fn waits_for_time(condition: &Condition) -> bool {
     simple_conditions(condition)
         .iter()
         .any(|it| matches!(it, Condition::Elapsed(_)))
 }
 
 /// The read or write of a step.
-pub(super) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
+pub(crate) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
     if let Command::Submit(operation) = step_command(step)? {
         Some(operation)
     } else {
@@ -46,6 +47,6 @@ pub(super) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
 }
 
 /// True if the step says a sentence or asks a question.
-pub(super) fn is_prompt(step: &ScriptStep) -> bool {
+pub(crate) fn is_prompt(step: &ScriptStep) -> bool {
     step.prompt().is_some()
 }

@@ -2,22 +2,20 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{
+    CommandError, OperationId, PartitionId, RunPosition, Seed, SimTime, Simulation, StepRecord,
+    action::{Command, Condition},
+    scenario::Scenario,
+};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
-
-use crate::{
-    action::{Command, Condition},
-    base::{OperationId, PartitionId, RunPosition, Seed, SimTime},
-    check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory},
-    scenario::Scenario,
-    sim::{CommandError, Simulation, StepRecord},
-};
 
 use super::{
     journal::FactJournal,
     keyframes::{Keyframe, Keyframes},
     run_state::{LiveState, RunState},
 };
+use crate::check::{Anomalies, ConditionJudge, Ledger, Meters, Verdict, run_history::RunHistory};
 
 /// A command and the position `at` which it was given. A journal leaves out the fields that a replay finds again.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

@@ -12,11 +12,7 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use crate::{
-    base::{Prefetch, RunPosition},
-    data::KeyState,
-    sim::{Fact, StepRecord},
-};
+use laggard_sim::{Fact, Prefetch, RunPosition, StepRecord, data::KeyState};
 
 #[derive(Debug, Clone, Default)]
 pub struct FactJournal {

@@ -4,12 +4,9 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{RunPosition, Seed, SimTime, Simulation, scenario::Scenario};
+
 use super::{journal::FactJournal, run_state::RunState};
-use crate::{
-    base::{RunPosition, Seed, SimTime},
-    scenario::Scenario,
-    sim::Simulation,
-};
 
 #[derive(Debug, Clone)]
 pub(super) struct Keyframe {
@@ -238,8 +235,9 @@ impl Keyframes {
 
 #[cfg(test)]
 mod tests {
+    use laggard_sim::{NodeId, action::Command};
+
     use super::*;
-    use crate::{action::Command, base::NodeId};
 
     #[test]
     fn gaps_stay_small_for_their_age() {

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use laggard_sim::Simulation;
+
 use super::command_log::Timeline;
-use crate::sim::Simulation;
 
 /// A replay begins at least this many steps before the playhead. Older messages are forgotten.
 const REMEMBERED_STEPS: u64 = if cfg!(test) { 3_000 } else { 100_000 };

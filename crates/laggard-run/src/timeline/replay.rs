@@ -7,8 +7,9 @@
 //!
 //! Undo, redo, branches, resumed sessions, exports, pictures and the history of a write all replay this way.
 
+use laggard_sim::RunPosition;
+
 use super::command_log::{LoggedCommand, Timeline};
-use crate::base::RunPosition;
 
 impl Timeline {
     /// Goes on towards `to` by one event, one command of `log`, or the quiet time before either. Returns false once it is

@@ -6,8 +6,9 @@
 //! rewrite             ┃──c───────▶ ─ ●      replayed up to the present, then it replaces the line
 //! ```
 
+use laggard_sim::{RunPosition, SimTime};
+
 use super::command_log::{Branch, CannotTravel, LoggedCommand, Timeline};
-use crate::base::{RunPosition, SimTime};
 
 #[derive(Debug)]
 pub struct TimelineRewrite {

@@ -5,11 +5,9 @@ use std::{
     sync::Arc,
 };
 
-use crate::{
-    check::{Ledger, Meters, run_history::Recorder},
-    protocol::MessageKind,
-    sim::{Simulation, StepRecord},
-};
+use laggard_sim::{Simulation, StepRecord, protocol::MessageKind};
+
+use crate::check::{Ledger, Meters, run_history::Recorder};
 
 /// The complete state at one position: enough to continue the run.
 #[derive(Debug, Clone)]

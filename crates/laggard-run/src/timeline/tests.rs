@@ -4,14 +4,15 @@ mod busy_runs;
 
 use std::sync::Arc;
 
-use super::*;
-use crate::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId, PartitionId, RunPosition, Seed, SimDuration, SimTime,
     action::{CausalContext, ClientOperation, Command, HealTarget, KeyOperation},
-    base::{ClientId, KeyId, NodeId, PartitionId, RunPosition, Seed, SimDuration, SimTime},
     data::{COMPARISONS, Value},
     net::PartitionShape,
     scenario::Scenario,
 };
+
+use super::*;
 
 fn at(second: usize) -> SimTime {
     SimTime(SimDuration::secs(second as u64).0)
@@ -191,7 +192,7 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
         "title: Siblings\nsystem: dynamo\ncluster:\n  replicas: 3\n  versions: {{kind: {versions}}}\n  \
          replication: {{leaderless: {{write: one, read: one}}}}\n"
     );
-    let scenario = Scenario::from_text("siblings", text.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("siblings", text.as_bytes()).expect("a preset");
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let read_everywhere = |timeline: &mut Timeline| {
         for node in (0..3).map(|node| Some(NodeId(node))) {

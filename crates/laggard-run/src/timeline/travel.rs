@@ -1,14 +1,12 @@
 //! Moves the playhead.
 
+use laggard_sim::{EventKind, RunPosition, SimTime};
+
 use super::{
     command_log::{CannotTravel, Timeline},
     journal::FactJournal,
     keyframes::{INTERVAL, MAX_INTERVAL},
     run_state::LiveState,
-};
-use crate::{
-    base::{RunPosition, SimTime},
-    sim::EventKind,
 };
 
 /// A long seek leaves a keyframe this many steps before its target: one step back is mostly followed by more.

@@ -12,9 +12,9 @@ mod runs;
 
 use std::{collections::VecDeque, ops::Range, sync::Arc};
 
-use laggard::{
+use laggard_sim::{
+    KeyId, LocalTime, NodeId, Seed, SimDuration, WriteId,
     action::{AntiEntropy, AntiEntropyMode, ClusterSettings, DigestKind},
-    base::{KeyId, LocalTime, NodeId, Seed, SimDuration, WriteId},
     data::{
         ConflictResolution, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionCounts,
         VersionVector,

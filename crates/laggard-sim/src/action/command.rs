@@ -5,15 +5,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::{
+    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind,
+    PromotionMethod, ReplicaWait, SettingChange,
+};
 use crate::{
     base::{ClientId, KeyId, MessageId, NodeId, PartitionId, SimDuration, WriteId},
     data::{CrdtUpdate, Timestamp, Value, ValueKind, VersionVector},
     net::{LinkChange, LinkSelector, PartitionShape},
-};
-
-use super::{
-    AdminOrder, ClientChange, ClientSpec, ConsistencyLevel, NodeFault, OperationKind,
-    PromotionMethod, ReplicaWait, SettingChange,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -212,7 +211,7 @@ impl KeyOperation {
 
 /// The versions that the client of a write had read before it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum CausalContext {
     /// What its latest read of the key returned.
@@ -221,11 +220,11 @@ pub enum CausalContext {
     /// Nothing.
     None,
     /// What some answer was, and everything that led to it.
-    #[cfg_attr(test, schemars(skip))]
+    #[cfg_attr(feature = "schema", schemars(skip))]
     Vector(VersionVector),
     /// As [`Self::Last`], and the write is to be done only if this holds where it is judged: a conditional
     /// write. Nothing is done otherwise.
-    #[cfg_attr(test, schemars(skip))]
+    #[cfg_attr(feature = "schema", schemars(skip))]
     Conditional(WritePrecondition),
 }
 
@@ -249,7 +248,7 @@ pub enum HealTarget {
 
 /// Starts or stops the workload.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WorkloadSwitch {
     /// Lets it run.

@@ -5,12 +5,11 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 
+use super::OperationKind;
 use crate::{
     base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::Value,
 };
-
-use super::OperationKind;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
@@ -104,7 +103,7 @@ pub enum OperationCondition {
 
 /// How an operation ended for its client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ExpectedOutcome {
     /// A write was confirmed, or a read was answered.
@@ -117,7 +116,7 @@ pub enum ExpectedOutcome {
 
 /// A consistency model: the orders of operations that must explain all reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum HistoryModel {
     /// One order for all clients, in which each operation lies between its request and its answer.
@@ -142,7 +141,7 @@ pub struct CountRange {
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
 )]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum SessionGuarantee {

@@ -12,9 +12,9 @@ use crate::base::ZoneId;
 /// A level's name.
 // As Cassandra has them (SEMANTICS §6).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, schemars(rename = "LevelName"))]
+#[cfg_attr(feature = "schema", schemars(rename = "LevelName"))]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum ConsistencyLevel {
     /// Writes only: one replica, or a hint for one that is down.
@@ -39,7 +39,7 @@ pub enum ConsistencyLevel {
     Majority,
     /// A plain W or R, which has no name.
     #[serde(untagged)]
-    #[cfg_attr(test, schemars(skip))]
+    #[cfg_attr(feature = "schema", schemars(skip))]
     Exactly(u16),
     /// Reads only, where regions hold one table: how fresh, not how many.
     #[serde(untagged)]

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// How an administrator makes a replica the primary.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PromotionMethod {
     /// The administrator makes only this replica a primary. Monitors, if there are any, make it a replica again; otherwise

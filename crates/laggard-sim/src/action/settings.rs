@@ -5,15 +5,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::{
+    AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind, Protocol,
+    ProtocolOption, RequiredResponses, StandbyNames, quorum,
+};
 use crate::{
     base::{KeyId, NodeId, SimDuration, ZoneId},
     data::{ClockKind, ConflictResolution, ValueKind},
     net::LatencyDistribution,
-};
-
-use super::{
-    AntiEntropy, ConsistencyLevel, CountedReplicas, HintRules, LevelError, OperationKind, Protocol,
-    ProtocolOption, RequiredResponses, StandbyNames, quorum,
 };
 
 /// How the cluster replicates, as things stand.
@@ -42,7 +41,7 @@ pub struct ClusterSettings {
 
 /// How a write reaches the replicas that hold its key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WritePropagation {
     /// The coordinator sends it to each of them at once.

@@ -13,15 +13,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::{LocalTime, SimDuration};
-
 use super::Timestamp;
+use crate::base::{LocalTime, SimDuration};
 
 /// The clocks that stamp writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, schemars(rename = "ClocksName"))]
+#[cfg_attr(feature = "schema", schemars(rename = "ClocksName"))]
 pub enum ClockKind {
     /// Each coordinator's own clock, right or wrong.
     #[default]

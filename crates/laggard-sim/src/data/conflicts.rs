@@ -2,13 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::WriteId;
-
 use super::version::{CausalOrder, Version};
+use crate::base::WriteId;
 
 /// What becomes of values written at the same time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ConflictResolution {
     /// The one with the latest stamp is kept, the others are lost without a word.

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::file::{CureConfig, MoveKind, TurnKind};
 use crate::{
     action::Condition,
     base::{NodeId, SimDuration},
+    scenario::{CureConfig, MoveKind, TurnKind},
 };
 
 /// The rules of a level of `laggard play`. Its story is the script of the preset.

@@ -4,12 +4,11 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        ClientPolicy, ClusterSettings, ConsistencyLevel, OperationKind, ReplicaWait,
+        ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, OperationKind, ReplicaWait,
         SessionGuarantee, SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
-    scenario::ClientSpec,
     session::{Session, SessionToken},
 };
 

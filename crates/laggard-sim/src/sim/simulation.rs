@@ -2,8 +2,20 @@
 
 use std::{mem, sync::Arc};
 
+#[cfg(test)]
+use super::injected_bug::InjectedBug;
+use super::{
+    DisplayNames, EventKind, EventQueue, Fact, StepRecord,
+    client::{ClientState, OpenOperation},
+    connections::StalledConnections,
+    forecast::ForecastCache,
+    health_check::HealthCheck,
+    message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge},
+    message_index::LazyMessageIndex,
+    workload::WorkloadGenerator,
+};
 use crate::{
-    action::{ClusterSettings, NodeStatus},
+    action::{ClientSpec, ClusterSettings, NodeStatus},
     base::{
         KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, PushWith, RandomPurpose,
         RunPosition, Seed, SimDuration, SimTime, WriteId,
@@ -17,20 +29,7 @@ use crate::{
         AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer,
         Topology, chain::ChainMaster, sql::LockStore,
     },
-    scenario::{ClientSpec, Scenario},
-};
-
-#[cfg(test)]
-use super::injected_bug::InjectedBug;
-use super::{
-    DisplayNames, EventKind, EventQueue, Fact, StepRecord,
-    client::{ClientState, OpenOperation},
-    connections::StalledConnections,
-    forecast::ForecastCache,
-    health_check::HealthCheck,
-    message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge},
-    message_index::LazyMessageIndex,
-    workload::WorkloadGenerator,
+    scenario::Scenario,
 };
 
 /// A running cluster at one instant.

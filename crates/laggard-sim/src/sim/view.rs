@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::{DisplayNames, MemberView, Simulation, SqlServerView, client::ClientState};
 use crate::{
     action::{ClientPolicy, ClusterSettings, NodeStatus},
     base::{
@@ -12,8 +13,6 @@ use crate::{
     net::{DeliveryOrder, LinkProfile, MessageSeedKey, Partition},
     protocol::{MessageKind, RoleLabel},
 };
-
-use super::{DisplayNames, MemberView, Simulation, SqlServerView, client::ClientState};
 
 /// The cluster at one instant.
 #[derive(Debug, Clone)]
@@ -334,7 +333,7 @@ impl Simulation {
     }
 }
 
-fn client_view((client, spec): (&ClientState, &crate::scenario::ClientSpec)) -> ClientView {
+fn client_view((client, spec): (&ClientState, &crate::action::ClientSpec)) -> ClientView {
     let required = client.session.required_versions();
     ClientView {
         name: Arc::clone(&spec.name),

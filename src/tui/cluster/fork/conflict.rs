@@ -1,11 +1,10 @@
 //! Finds the two writes of a fork, and says what decided between them.
 
-use crate::{
-    base::{KeyId, SimDuration, WriteId},
-    check::{AnomalyKind, LossReason, WriteRecord},
+use laggard_lab::{Snapshot, sentences::short_duration};
+use laggard_run::check::{AnomalyKind, LossReason, WriteRecord};
+use laggard_sim::{
+    KeyId, SimDuration, WriteId,
     data::{CausalOrder, ClockKind, ConflictResolution, Timestamp, Version},
-    lab::Snapshot,
-    sentences::short_duration,
 };
 
 /// Two writes of the shown key that have met at a replica.

@@ -1,22 +1,20 @@
 //! The entries of a log as a row of chips, and the discarded entries that branch off it.
 
+use laggard_lab::{Snapshot, text::clip};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    KeyId, NodeId, SimDuration,
+    data::{ConflictResolution, Version},
+    protocol::{DiscardedBranch, LogEntryView, LogView},
+};
 use ratatui::{
     style::Modifier,
     text::{Line, Span},
 };
-
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    base::{KeyId, NodeId, SimDuration},
-    check::pluralize,
-    data::{ConflictResolution, Version},
-    lab::Snapshot,
-    protocol::{DiscardedBranch, LogEntryView, LogView},
-    terminal::{
-        paint::clip,
-        theme::{ColourRole, Styles},
-    },
+    terminal::theme::{ColourRole, Styles},
     tui::cluster::labels::ValueLabels,
 };
 

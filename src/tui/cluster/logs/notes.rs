@@ -1,24 +1,20 @@
 //! The notes under a log: what it waits for, what a session needs of it, and what its monitor believes.
 
+use laggard_lab::{Snapshot, sentences::short_duration, text::clip};
+use laggard_run::check::pluralize;
+use laggard_sim::{
+    KeyId, MessageView, NodeId, NodeStatus, PatroniStatus, WriteId,
+    action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
+    protocol::{LogView, MessageKind, primary::MemberRole, sql::SqlRole},
+    scenario::DatabaseSystem,
+};
 use ratatui::text::{Line, Span};
 
+use super::entries::ShownKeys;
 use crate::{
-    action::{ConsistencyLevel, ReadConsistency, SessionGuarantee, SessionMechanism},
-    base::{KeyId, NodeId, WriteId},
-    check::pluralize,
-    lab::Snapshot,
-    protocol::{LogView, MessageKind, primary::MemberRole, sql::SqlRole},
-    scenario::systems::DatabaseSystem,
-    sentences::short_duration,
-    sim::{MessageView, NodeStatus, PatroniStatus},
-    terminal::{
-        paint::clip,
-        theme::{ColourRole, Styles},
-    },
+    terminal::theme::{ColourRole, Styles},
     tui::sql_status::SqlStatus,
 };
-
-use super::entries::ShownKeys;
 
 /// One note in several forms, the longest first. A note without forms is absent.
 pub(super) type Note = Vec<Line<'static>>;

@@ -2,16 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
-    base::{NodeId, WriteId},
-    data::KeyState,
-    sim::NodeStatus,
-    terminal::paint::clip,
-    tui::cluster::{
-        card::{Card, Face},
-        key_view::KeyView,
-        scene::Scene,
-    },
+use laggard_lab::text::clip;
+use laggard_sim::{NodeId, NodeStatus, WriteId, data::KeyState};
+
+use crate::tui::cluster::{
+    card::{Card, Face},
+    key_view::KeyView,
+    scene::Scene,
 };
 
 /// The widest value in the legend.

@@ -1,5 +1,7 @@
 //! The curve of the spread: how many replicas had the newest write at each time since it was made.
 
+use laggard_lab::{Snapshot, sentences::short_duration};
+use laggard_sim::SimDuration;
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -8,12 +10,7 @@ use ratatui::{
     widgets::{Block, BorderType, Borders, Sparkline, Widget},
 };
 
-use crate::{
-    base::SimDuration,
-    lab::Snapshot,
-    sentences::short_duration,
-    terminal::theme::{ColourRole, Styles},
-};
+use crate::terminal::theme::{ColourRole, Styles};
 
 pub(super) struct SpreadCurve<'a> {
     styles: Styles<'a>,

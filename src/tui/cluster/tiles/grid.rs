@@ -1,8 +1,9 @@
 //! Chooses the largest tiles with which all replicas fit, and gives each replica its place.
 
+use laggard_sim::NodeId;
 use ratatui::layout::{Rect, Size};
 
-use crate::{base::NodeId, terminal::paint::cells};
+use crate::terminal::paint::cells;
 
 /// The size of a tile, and the gaps to its neighbours.
 #[derive(Clone, Copy, PartialEq, Eq)]

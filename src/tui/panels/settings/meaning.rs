@@ -1,16 +1,17 @@
 //! The sentences that say what the chosen setting means.
 
-use crate::{
+use laggard_lab::Snapshot;
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{ClusterSettings, ConsistencyLevel, CountedReplicas, WritePropagation},
-    base::{NodeId, SimDuration},
     data::ConflictResolution,
-    lab::Snapshot,
-    tui::{
-        panels::parts::capitalised,
-        scale::format_per_mille,
-        settings::{LatencyRange, Restart, SettingId, conflict_rule},
-        ui::SettingRow,
-    },
+};
+
+use crate::tui::{
+    panels::parts::capitalised,
+    scale::format_per_mille,
+    settings::{LatencyRange, Restart, SettingId, conflict_rule},
+    ui::SettingRow,
 };
 
 /// Returns the sentences about a row, the most important first.

@@ -1,14 +1,11 @@
 //! The fork names what has really decided, and exists only while that is news.
 
+use laggard_lab::{ClockState, Observer};
+use laggard_sim::NodeId;
 use ratatui::buffer::Buffer;
 
-use crate::{
-    base::NodeId,
-    lab::{ClockState, Observer},
-    tui::cluster::{ClusterPicture, fork::Fork},
-};
-
 use super::moment::{Moment, assert_rows, draw, text};
+use crate::tui::cluster::{ClusterPicture, fork::Fork};
 
 const GREEN: &str = "write: {by: ann, key: color, value: green}";
 const RED: &str = "write: {by: ben, key: color, value: red}";

@@ -1,14 +1,14 @@
 //! The logs show what each replica has received, applied and discarded.
 
+use laggard_sim::SimDuration;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::Rect,
     style::Modifier,
 };
 
-use crate::{base::SimDuration, tui::cluster::logs::ReplicaLogs};
-
 use super::moment::{Moment, assert_rows, draw, text};
+use crate::tui::cluster::logs::ReplicaLogs;
 
 const REDIS: &str = "system: redis
 cluster:

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_run::script::LessonPrompt;
+use laggard_sim::{SimDuration, SimTime, scenario::Scenario};
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
 use crate::{
-    base::{SimDuration, SimTime},
-    lab::{self, LessonPrompt, Snapshot, paused_snapshot},
-    scenario::Scenario,
     terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE},
     tui::{tests::stage::rows, ui::Ui},
 };
@@ -30,9 +30,9 @@ impl Moment {
 
     fn play(preset: &str, steps: &[&str], rewind_to: Option<SimTime>) -> Self {
         let text = format!("title: A test\n{preset}\nscript: [{}]\n", steps.join(", "));
-        let scenario = Scenario::from_text("test", text.as_bytes()).expect("a valid preset");
+        let scenario = laggard_preset::parse("test", text.as_bytes()).expect("a valid preset");
         let scenario = Arc::new(scenario);
-        let report = lab::run(&scenario, scenario.seed, |_, _| ());
+        let report = laggard_lab::run(&scenario, scenario.seed, |_, _| ());
         assert_eq!(report.failed_steps, 0, "{text}");
         let mut timeline = report.timeline.restarted();
         if let Some(end) = report.step_positions.last() {

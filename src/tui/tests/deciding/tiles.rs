@@ -1,10 +1,10 @@
 //! Tiles show every replica of a large cluster, in any area.
 
+use laggard_sim::NodeId;
 use ratatui::{buffer::Buffer, layout::Rect, widgets::StatefulWidget};
 
-use crate::{base::NodeId, tui::cluster::ClusterPicture};
-
 use super::moment::{Moment, assert_rows, text};
+use crate::tui::cluster::ClusterPicture;
 
 const WRITE: &str = "write: {key: news, value: new}";
 

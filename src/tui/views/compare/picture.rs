@@ -7,6 +7,9 @@
 //! stale reads                       1  │   stale reads                       0
 //! ```
 
+use laggard_lab::{Comparison, ComparisonKind, Snapshot, sentences::short_duration, text::clip};
+use laggard_run::check::pluralize;
+use laggard_sim::{OperationOutcome, SimDuration, action::OperationKind};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -19,16 +22,7 @@ use ratatui::{
 use unicode_width::UnicodeWidthStr;
 
 use crate::{
-    action::OperationKind,
-    base::SimDuration,
-    check::pluralize,
-    lab::{Comparison, ComparisonKind, Snapshot},
-    sentences::short_duration,
-    sim::OperationOutcome,
-    terminal::{
-        paint::{cells, clip},
-        theme::ColourRole,
-    },
+    terminal::{paint::cells, theme::ColourRole},
     tui::{cluster::ClusterPicture, ui::Ui},
 };
 

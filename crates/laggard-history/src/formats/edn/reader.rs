@@ -1,11 +1,11 @@
 //! Reads EDN forms in one pass. Limits the nesting.
 
 use crate::{
-    check::history::HistoryValue,
-    histories::{
+    formats::{
         place::{Cursor, LineColumn, ParseResult, quoted},
         recording::{MAX_DIGITS, MAX_NESTING},
     },
+    history::HistoryValue,
 };
 
 #[derive(Debug)]

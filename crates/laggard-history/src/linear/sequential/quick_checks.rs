@@ -4,13 +4,14 @@
 //! `check::models` finds it without a search. It ignores all other reads.
 
 use super::{CombinedHistory, ObjectOperation};
-use crate::check::{
+use crate::{
     backtracking::{OrderSearchResult, SearchOutcome},
     history::{History, ObjectHistory, Operation},
     linear::{
         Budget, ConsistencyCheck, HistoryVerdict, ObjectVerdict, ThreadCount, Witness, judge,
         problem::{EncodedAction, EncodedHistory, ObjectEncoding},
-        witness::{self, contradiction_text, minimize},
+        witness,
+        witness::{contradiction_text, minimize},
     },
     models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, decide},
 };

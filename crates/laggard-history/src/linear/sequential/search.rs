@@ -7,7 +7,7 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use crate::check::{
+use crate::{
     backtracking::{
         ExhaustedResource, OrderPrefix, OrderSearchResult, SearchOutcome, search_order,
     },

@@ -2,7 +2,7 @@
 
 use std::num::NonZeroUsize;
 
-use crate::check::{
+use crate::{
     history::{
         History, HistoryValue, ObjectAction, ObjectHistory, ObjectModel, Operation, OutcomeCounts,
         SourceLines,

@@ -1,7 +1,7 @@
 //! Thousands of small histories, each judged by the definition and by every method; witnesses that are minimal.
 
 use super::*;
-use crate::check::linear::{
+use crate::linear::{
     ExhaustedResource,
     decide::keep_only,
     problem::EncodedHistory,

@@ -5,7 +5,7 @@ use super::{
     laws::{KINDS, history},
     *,
 };
-use crate::check::backtracking::OrderSearchResult::{NoOrder, Order};
+use crate::backtracking::OrderSearchResult::{NoOrder, Order};
 
 /// Two objects of one kind, used by up to three processes, each of which may do several things at a time.
 fn whole(seed: u64) -> CombinedHistory {

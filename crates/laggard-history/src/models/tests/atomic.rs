@@ -1,7 +1,7 @@
 //! k-atomicity against its definition.
 
 use super::*;
-use crate::check::models::{UnknownAtomicity, atomic, smallest_k};
+use crate::models::{UnknownAtomicity, atomic, smallest_k};
 
 /// One key, real time: every order is tried.
 fn by_definition(calls: &[RegisterOperation], k: usize) -> bool {

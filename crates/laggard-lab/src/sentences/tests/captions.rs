@@ -1,9 +1,9 @@
 //! The words of captions that the laws of the screen do not reach.
 
-use crate::{
-    base::SimDuration,
-    scenario::PresetChange,
-    sentences::{ChangeCost, LongerWaits, News, change_list, price_text, split_first_sentence},
+use laggard_sim::{SimDuration, scenario::PresetChange};
+
+use crate::sentences::{
+    ChangeCost, LongerWaits, News, change_list, price_text, split_first_sentence,
 };
 
 #[test]

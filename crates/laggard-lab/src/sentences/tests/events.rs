@@ -107,14 +107,14 @@ pub(super) fn fault_events() -> Vec<EventKind> {
     use EventKind as E;
     let (from, to, id) = (AMS, NYC, PartitionId(0));
     let dropped = |kind, carries, reason| E::Dropped {
-        message: crate::base::MessageId(0),
+        message: laggard_sim::MessageId(0),
         from,
         to,
         kind,
         carries,
         reason,
     };
-    let (write, message) = (Some(WriteId(1)), crate::base::MessageId(0));
+    let (write, message) = (Some(WriteId(1)), laggard_sim::MessageId(0));
     let mut events = vec![
         E::PartitionStarted { id },
         E::PartitionHealed { id, dropped: 1 },

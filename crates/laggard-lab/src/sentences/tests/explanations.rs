@@ -1,7 +1,9 @@
 //! The sentences of explanations, with example data.
 
+use laggard_run::check::AnomalyKind;
+use laggard_sim::RunPosition;
+
 use super::*;
-use crate::{base::RunPosition, check::AnomalyKind};
 
 pub(super) fn findings() -> Vec<String> {
     let (jam, fig) = (
@@ -52,7 +54,7 @@ pub(super) fn missing_writes() -> Vec<String> {
     };
     let (arrives, partition) = (SimTime(1_000_000_000), PartitionId(0));
     let flying = |obstacle| MissingWriteTrace {
-        in_flight: vec![(crate::base::MessageId(0), arrives, obstacle)],
+        in_flight: vec![(laggard_sim::MessageId(0), arrives, obstacle)],
         ..trace()
     };
     let dropped = |reason| MissingWriteTrace {
@@ -104,7 +106,7 @@ pub(super) fn repairs() -> Vec<String> {
         Command::Repair(Some(NYC)),
         Command::Repair(None),
         Command::Message {
-            id: crate::base::MessageId(0),
+            id: laggard_sim::MessageId(0),
             fault: MessageFault::Deliver,
         },
         Command::SetLink {
@@ -112,7 +114,7 @@ pub(super) fn repairs() -> Vec<String> {
             change: LinkChange::Loss(Probability::NEVER),
         },
     ];
-    let promote = Command::Promote(LON, crate::action::PromotionMethod::Hand);
+    let promote = Command::Promote(LON, laggard_sim::action::PromotionMethod::Hand);
     let mut lines = vec![
         repair_text(&RepairPlan::ByItself(SECOND), &names()),
         repair_text(

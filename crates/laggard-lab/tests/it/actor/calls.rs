@@ -2,18 +2,16 @@
 
 use std::{sync::Arc, thread};
 
-use laggard::{
+use laggard_lab::{
+    CallError, CallerKind, ClockState, ExternalCall, LaboratoryOptions, LaboratoryRequest,
+    PausedClockPolicy, StaleReadAction, class::participants::ParticipantClients, spawn,
+};
+use laggard_run::{CommandSource, check::run_history::RunOperation};
+use laggard_sim::{
+    CommandError, NodeId, RunPosition, Seed,
     action::{CausalContext, ClientSpec, ConsistencyLevel, KeyOperation},
-    base::{NodeId, RunPosition, Seed},
-    check::run_history::RunOperation,
-    classroom::participants::ParticipantClients,
     data::Value,
-    lab::{
-        CallError, CallerKind, ClockState, CommandSource, ExternalCall, LaboratoryOptions,
-        LaboratoryRequest, PausedClockPolicy, StaleReadAction, spawn,
-    },
     scenario::StepAction,
-    sim::CommandError,
 };
 use tokio::task::JoinHandle;
 

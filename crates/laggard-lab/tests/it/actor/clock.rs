@@ -1,9 +1,9 @@
 //! Wall time and virtual time: arrivals, knobs, pause, speed.
 
-use laggard::{
+use laggard_lab::{ClockState, LaboratoryRequest, Speed};
+use laggard_sim::{
+    NodeId, SimDuration,
     action::Command,
-    base::{NodeId, SimDuration},
-    lab::{ClockState, LaboratoryRequest, Speed},
     net::{LatencyDistribution, LinkChange, LinkSelector},
 };
 

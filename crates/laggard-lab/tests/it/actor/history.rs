@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_lab::{
+    ClockState, LaboratoryRequest, Playhead, Snapshot, Speed, StaleReadAction, StatusMessage,
+};
+use laggard_run::{CannotTravel, CommandSource};
+use laggard_sim::{
+    CommandError, KeyId, NodeId, RunPosition, Seed, SimTime,
     action::{ClientSpec, Command, HealTarget, NodeFault, NodeStatus},
-    base::{KeyId, NodeId, RunPosition, Seed, SimTime},
-    lab::{
-        CannotTravel, ClockState, CommandSource, LaboratoryRequest, Playhead, Snapshot, Speed,
-        StaleReadAction, StatusMessage,
-    },
     scenario::Scenario,
-    sim::CommandError,
 };
 
 use crate::stage::{Stage, all_held, ask, gossiping, held, lines, ms, read, three, wall_ms, write};
@@ -384,7 +383,7 @@ async fn a_story_is_told_of_whoever_was_asked_about() {
         .ask(LaboratoryRequest::Explain(Some((NodeId(2), KeyId(0)))))
         .await;
     assert!(behind.is_stale(NodeId(2)) && !behind.explanation.lines.is_empty());
-    let story = laggard::check::explain(
+    let story = laggard_run::check::explain(
         NodeId(2),
         behind.focus,
         behind.run.simulation(),
@@ -482,17 +481,17 @@ async fn the_first_stale_read_stops_the_clock_and_no_later_one_does() {
 async fn a_stale_read_that_is_answered_later_stops_the_clock_at_its_answer() {
     let mut stage = Stage::with(three(), StaleReadAction::Pause);
     stage.give(write(0, "jam")).await;
-    let level = Some(laggard::action::ConsistencyLevel::Two);
+    let level = Some(laggard_sim::action::ConsistencyLevel::Two);
     stage
         .give(Command::Fault(NodeFault::Freeze, NodeId(0)))
         .await;
     stage
-        .give(ask(1, laggard::action::KeyOperation::Read, level))
+        .give(ask(1, laggard_sim::action::KeyOperation::Read, level))
         .await;
     stage
         .give(Command::Partition {
             name: None,
-            shape: laggard::net::PartitionShape::Link(NodeId(0), NodeId(2)),
+            shape: laggard_sim::net::PartitionShape::Link(NodeId(0), NodeId(2)),
         })
         .await;
     let stopped = stage

@@ -2,10 +2,11 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard::{
+use laggard_lab::{ClockState, LaboratoryRequest, Speed};
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    KeyId, NodeId, Probability, Seed, SimDuration,
     action::{Command, HealTarget, NodeFault},
-    base::{KeyId, NodeId, Probability, Seed, SimDuration},
-    lab::{ClockState, CommandSource, LaboratoryRequest, Speed, Timeline},
     net::PartitionShape,
     scenario::{Scenario, WorkloadSpec},
 };

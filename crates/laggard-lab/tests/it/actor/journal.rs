@@ -6,19 +6,22 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
-    action::{CausalContext, ClientSpec, KeyOperation},
-    base::{NodeId, Seed},
-    classroom::participants::Classroom,
-    data::Value,
-    lab::{
-        CallError, CommandSource, ExternalCall, JournalFolder, LaboratoryRequest as Request,
-        LessonPrompt, PausedClockPolicy, Snapshot, StatusMessage, encode_session,
-    },
-    scenario::{Scenario, lesson_names},
+use laggard::presets::lesson_names;
+use laggard_lab::{
+    CallError, ExternalCall, JournalFolder, LaboratoryRequest as Request, PausedClockPolicy,
+    Snapshot, StatusMessage, class::participants::Classroom, encode_session,
 };
-use proptest::prelude::Rng as _;
-use proptest::test_runner::{RngAlgorithm, TestRng};
+use laggard_run::{CommandSource, script::LessonPrompt};
+use laggard_sim::{
+    NodeId, Seed,
+    action::{CausalContext, ClientSpec, KeyOperation},
+    data::Value,
+    scenario::Scenario,
+};
+use proptest::{
+    prelude::Rng as _,
+    test_runner::{RngAlgorithm, TestRng},
+};
 
 use crate::stage::{Stage, latency, read, write};
 
@@ -183,7 +186,7 @@ async fn an_attempt_at_a_goal_goes_on() {
             .latest()
             .goal_attempt
             .as_ref()
-            .map(laggard::lab::GoalAttempt::progress),
+            .map(laggard_lab::GoalAttempt::progress),
         Some(before)
     );
 }
@@ -199,7 +202,7 @@ fn call(client: &str, key: &str, value: Value) -> ExternalCall {
             context: CausalContext::None,
             stamp: None,
         },
-        caller: laggard::lab::CallerKind::Presenter,
+        caller: laggard_lab::CallerKind::Presenter,
         level: None,
         when_paused: PausedClockPolicy::Advance,
         cause: CommandSource::Program,

@@ -1,18 +1,19 @@
 //! A preset's script, step by step, with people at the keys.
 
-use laggard::{
+use laggard::presets::lesson_names;
+use laggard_lab::{
+    ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
+    StatusMessage,
+};
+use laggard_run::script::LessonPrompt;
+use laggard_sim::{
+    CommandError, KeyId, NodeId, RunPosition, SimDuration,
     action::{
         Command, Condition, ConsistencyLevel, CountRange, KeyOperation, NodeFault, NodeStatus,
         ReadCondition, ReplicaCondition,
     },
-    base::{KeyId, NodeId, RunPosition, SimDuration},
     data::Value,
-    lab::{
-        ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, LessonPrompt, Snapshot,
-        StaleReadAction, StatusMessage,
-    },
-    scenario::{PredictionChoice, Scenario, StepAction, StepTiming, lesson_names},
-    sim::CommandError,
+    scenario::{PredictionChoice, Scenario, StepAction, StepTiming},
 };
 
 use crate::stage::{Stage, X, all_held, ask, ms, read, scripted, wall_ms, write};
@@ -175,7 +176,7 @@ async fn one_press_performs_one_step_though_its_read_stops_the_clock() {
         StepAction::Do(Command::Fault(NodeFault::Freeze, NodeId(0))),
         StepAction::Do(Command::Partition {
             name: None,
-            shape: laggard::net::PartitionShape::Link(NodeId(0), NodeId(2)),
+            shape: laggard_sim::net::PartitionShape::Link(NodeId(0), NodeId(2)),
         }),
         reads(2, Some(ConsistencyLevel::One), "tea"),
         StepAction::Say("Stale.".into()),
@@ -202,7 +203,7 @@ async fn one_press_performs_one_step_though_its_answer_stops_the_clock_later() {
         StepAction::Do(write(0, "jam")),
         StepAction::Do(Command::Partition {
             name: None,
-            shape: laggard::net::PartitionShape::Isolate(NodeId(0)),
+            shape: laggard_sim::net::PartitionShape::Isolate(NodeId(0)),
         }),
         reads(2, Some(ConsistencyLevel::Two), "tea"),
         StepAction::Say("Stale.".into()),
@@ -210,7 +211,7 @@ async fn one_press_performs_one_step_though_its_answer_stops_the_clock_later() {
     ]);
     scenario
         .clients
-        .push(laggard::scenario::ClientSpec::new("other", NodeId(2)));
+        .push(laggard_sim::action::ClientSpec::new("other", NodeId(2)));
     let mut stage = Stage::with(scenario, StaleReadAction::Pause);
     for _ in 0..3 {
         next(&mut stage).await;
@@ -278,11 +279,11 @@ async fn nothing_that_people_do_meanwhile_breaks_a_step() {
         LaboratoryRequest::RunUntil(Condition::InFlight(CountRange::ZERO), KeyId(0)),
         LaboratoryRequest::Execute(
             vec![write(1, "egg"), read(2)],
-            laggard::lab::CommandSource::Program,
+            laggard_run::CommandSource::Program,
         ),
         LaboratoryRequest::Redo,
         LaboratoryRequest::Switch(0),
-        LaboratoryRequest::SetSpeed(laggard::lab::Speed::NORMAL.faster()),
+        LaboratoryRequest::SetSpeed(laggard_lab::Speed::NORMAL.faster()),
     ];
     let holds_fig = ReplicaCondition::Holds(Value::text("fig"));
     for meddle in meddling {
@@ -293,7 +294,7 @@ async fn nothing_that_people_do_meanwhile_breaks_a_step() {
                 0,
                 KeyOperation::Write {
                     value: Value::text("fig"),
-                    context: laggard::action::CausalContext::Last,
+                    context: laggard_sim::action::CausalContext::Last,
                     stamp: None,
                 },
                 Some(ConsistencyLevel::All),
@@ -347,7 +348,7 @@ async fn a_step_waits_until_its_client_is_free() {
             0,
             KeyOperation::Write {
                 value: Value::text("jam"),
-                context: laggard::action::CausalContext::Last,
+                context: laggard_sim::action::CausalContext::Last,
                 stamp: None,
             },
             Some(ConsistencyLevel::All),

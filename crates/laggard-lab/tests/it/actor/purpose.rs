@@ -1,13 +1,15 @@
 //! Running until something: reached, out of time, already so, never.
 
-use laggard::{
+use laggard_lab::{
+    ClockState, LaboratoryRequest, Playhead, Snapshot, StaleReadAction, StatusMessage,
+};
+use laggard_sim::{
+    KeyId, NodeId, Probability, SimDuration,
     action::{
         AntiEntropy, Command, Condition, CountRange, HealTarget, NodeFault, ReplicaCondition,
         SettingChange,
     },
-    base::{KeyId, NodeId, Probability, SimDuration},
     data::Value,
-    lab::{ClockState, LaboratoryRequest, Playhead, Snapshot, StaleReadAction, StatusMessage},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
 

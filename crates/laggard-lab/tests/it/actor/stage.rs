@@ -2,18 +2,18 @@
 
 use std::{sync::Arc, time::Duration};
 
-use laggard::{
+use laggard_lab::{
+    ActorHandle, ClockState, JournalFolder, JournalWriter, LaboratoryOptions, LaboratoryRequest,
+    Snapshot, StaleReadAction, class::participants::Classroom, spawn, spawn_with_journal,
+};
+use laggard_run::CommandSource;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Seed, SimDuration, SimTime,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         KeyOperation, SettingChange,
     },
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
-    classroom::participants::Classroom,
     data::Value,
-    lab::{
-        ActorHandle, ClockState, CommandSource, JournalFolder, JournalWriter, LaboratoryOptions,
-        LaboratoryRequest, Snapshot, StaleReadAction, spawn, spawn_with_journal,
-    },
     scenario::{Scenario, ScriptStep, StepAction, StepTiming},
 };
 use tokio::{
@@ -199,7 +199,7 @@ pub(crate) fn gossiping() -> Scenario {
         every: SimDuration::millis(500),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     scenario
 }
@@ -239,6 +239,6 @@ pub(crate) fn all_held(snapshot: &Snapshot) -> String {
 /// Event lines, oldest first: `80ms n2 has x=jam (v2)`.
 pub(crate) fn lines(snapshot: &Snapshot) -> Vec<String> {
     let line =
-        |event: &laggard::lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
+        |event: &laggard_lab::EventLine| format!("{} {}", SimDuration(event.at.at.0), event.text);
     snapshot.events.iter().rev().map(line).collect()
 }

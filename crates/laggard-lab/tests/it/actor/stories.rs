@@ -1,22 +1,22 @@
 //! Durations and answers of a script, as a class sees them on the screen.
 
-use laggard::{
+use laggard_lab::{LaboratoryRequest, class::participants::AnswerState, outcome};
+use laggard_run::CommandSource;
+use laggard_sim::{
+    SimDuration,
     action::{Command, SettingChange},
-    base::SimDuration,
-    classroom::participants::AnswerState,
-    lab::{CommandSource, LaboratoryRequest, outcome},
     scenario::Scenario,
 };
 
 use crate::stage::Stage;
 
 fn stage(preset: &str) -> Stage {
-    Stage::new(Scenario::from_text("preset", preset.as_bytes()).expect("a preset"))
+    Stage::new(laggard_preset::parse("preset", preset.as_bytes()).expect("a preset"))
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_duration_holds_although_the_clock_ran_before_the_first_step() {
-    let mut stage = stage(include_str!("../cases/since-a-step.yaml"));
+    let mut stage = stage(include_str!("../../../../../tests/cases/since-a-step.yaml"));
     // A story begins anew at time 0, unless the user has changed only settings.
     let setting = Command::Set(SettingChange::LatencyPercent(100));
     stage.send(LaboratoryRequest::Execute(

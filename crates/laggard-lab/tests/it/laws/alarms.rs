@@ -10,24 +10,23 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
+use laggard_history::{History, linear, linear::Budget};
+use laggard_run::check::{
+    AnomalyKind, Ledger, Verdict, VerdictSubject,
+    run_history::{Recorder, RunHistory, Unmodelled},
+};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
-        CoordinatorRule, DigestKind, FailoverMode, HealTarget, HintHolder, HintRules, KeyOperation,
-        LeaderlessPolicy, MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadPreference,
-        ReadRepair, ReadTargets, ReplicaWait, SessionGuarantee, SettingChange, SpeculationDelay,
-    },
-    base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration},
-    check::{
-        AnomalyKind, Ledger, Verdict, VerdictSubject,
-        history::History,
-        linear::{self, Budget},
-        run_history::{Recorder, RunHistory, Unmodelled},
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientSpec, Command,
+        ConsistencyLevel, CoordinatorRule, DigestKind, FailoverMode, HealTarget, HintHolder,
+        HintRules, KeyOperation, LeaderlessPolicy, MonitorRules, NodeFault, PrimaryPolicy,
+        Protocol, ReadPreference, ReadRepair, ReadTargets, ReplicaWait, SessionGuarantee,
+        SettingChange, SpeculationDelay,
     },
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::{ClientSpec, Scenario},
-    sim::Simulation,
+    scenario::Scenario,
 };
 use proptest::prelude::*;
 

@@ -3,18 +3,18 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_run::check::{AnomalyKind, Ledger};
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, MessageView, NodeId, OperationId, OperationOutcome,
+    Probability, SimDuration, SimTime, Simulation, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, Command, ConsistencyLevel, DigestKind, HealTarget,
         HintHolder, HintRules, KeyOperation, MessageFault, ReplicationFactor, SessionGuarantee,
         TombstoneRules,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Probability, SimDuration, SimTime, WriteId},
-    check::{AnomalyKind, Ledger},
     data::{KeyState, Version},
     net::PartitionShape,
     scenario::Scenario,
-    sim::{EventKind, Fact, MessageView, OperationOutcome, Simulation},
 };
 use proptest::prelude::*;
 

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{KeyId, Probability, Seed, SimDuration, SimTime},
+use laggard_run::Timeline;
+use laggard_sim::{
+    KeyId, Probability, Seed, SimDuration, SimTime,
+    action::ClientSpec,
     data::ConflictResolution,
-    lab::Timeline,
     net::{LatencyDistribution, LinkProfile, Network},
-    scenario::{ClientSpec, Scenario, WorkloadSpec},
+    scenario::{Scenario, WorkloadSpec},
 };
 
 use crate::runs::runs;
@@ -24,16 +25,16 @@ fn steady(conflicts: ConflictResolution) -> Scenario {
     scenario.network = Network::new(3, profile);
     scenario.settings.conflicts = conflicts;
     scenario.settings.timeout = SimDuration::millis(50);
-    scenario.settings.read_level = laggard::action::ConsistencyLevel::Quorum;
-    scenario.settings.anti_entropy = Some(laggard::action::AntiEntropy {
+    scenario.settings.read_level = laggard_sim::action::ConsistencyLevel::Quorum;
+    scenario.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
         every: SimDuration::millis(100),
-        style: laggard::action::AntiEntropyMode::PushPull,
+        style: laggard_sim::action::AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     scenario.keys = ["x", "y"].map(Into::into).into();
     scenario.clients = (0..2)
-        .map(|i| ClientSpec::new(&format!("c{i}"), laggard::base::NodeId(i)))
+        .map(|i| ClientSpec::new(&format!("c{i}"), laggard_sim::NodeId(i)))
         .collect();
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
@@ -106,7 +107,7 @@ fn a_long_run_keeps_the_timeline_bounded() {
         "the journal is a window of {largest} facts, and it was full"
     );
     let size = |timeline: &mut Timeline, step: u64| {
-        timeline.seek(laggard::base::RunPosition {
+        timeline.seek(laggard_sim::RunPosition {
             step,
             at: SimTime::ZERO,
         });

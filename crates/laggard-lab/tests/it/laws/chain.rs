@@ -3,13 +3,12 @@
 
 use std::{cell::Cell, sync::Arc};
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId, NodeStatus, OperationOutcome, Probability, Seed, SimDuration, Simulation,
     action::{ChainPolicy, Command, ConsistencyLevel, HealTarget, NodeFault, Protocol},
-    base::{KeyId, NodeId, Probability, Seed, SimDuration},
     data::{ConflictResolution, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
-    sim::{NodeStatus, OperationOutcome, Simulation},
 };
 use proptest::prelude::*;
 

@@ -15,18 +15,19 @@ mod never;
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_lab::why_never;
+use laggard_preset::systems::PROFILES;
+use laggard_run::Timeline;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Probability, SimDuration, Simulation,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClusterSettings, Command,
         Condition, DigestKind, Durability, HealTarget, KeyOperation, NodeFault, PromotionMethod,
         SessionGuarantee, SettingChange, WorkloadSwitch, WritePropagation,
     },
-    base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::{ConflictResolution, Value, ValueKind},
-    lab::{Timeline, why_never},
     net::{LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network, PartitionShape},
-    scenario::{Scenario, systems::PROFILES},
-    sim::Simulation,
+    scenario::Scenario,
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
@@ -119,7 +120,7 @@ fn preset(system: &str) -> Scenario {
         "title: t\nsystem: {system}\ncluster: {{replicas: {replicas}}}\nclients: [{{name: you, at: {you}}}, \
          {{name: me, at: {me}}}]\ndata: {{x: 1, y: 2}}\n"
     );
-    Scenario::from_text(system, text.as_bytes())
+    laggard_preset::parse(system, text.as_bytes())
         .unwrap_or_else(|problems| panic!("{system}: {problems:?}"))
 }
 
@@ -369,7 +370,7 @@ fn for_deeds(
     );
     let plans = draws.prop_map(|(first, deeds)| {
         let mut dice = Dice::new(&first);
-        let seed = laggard::base::Seed(dice.below(50_000) as u64);
+        let seed = laggard_sim::Seed(dice.below(50_000) as u64);
         let scenario = scenario(&mut dice);
         let moves = deeds
             .iter()
@@ -499,7 +500,7 @@ fn writes_that_wait_for_each_other_come_together() {
     let mut simulation = run(
         &Plan {
             scenario,
-            seed: laggard::base::Seed(5),
+            seed: laggard_sim::Seed(5),
             moves,
         },
         |_, _| (),
@@ -521,7 +522,7 @@ fn writes_that_wait_for_each_other_come_together() {
 #[test]
 fn while_clients_write_replicas_need_not_agree() {
     let mut scenario = crate::randomness::random_links();
-    scenario.workload = Some(laggard::scenario::WorkloadSpec {
+    scenario.workload = Some(laggard_sim::scenario::WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::millis(20),
         reads: Probability::NEVER,
@@ -536,7 +537,7 @@ fn while_clients_write_replicas_need_not_agree() {
         digest: DigestKind::Full,
     };
     scenario.settings.anti_entropy = Some(gossip);
-    let mut simulation = Simulation::new(Arc::new(scenario), laggard::base::Seed(1));
+    let mut simulation = Simulation::new(Arc::new(scenario), laggard_sim::Seed(1));
     let mut apart = 0;
     for _ in 0..50 {
         run_on(

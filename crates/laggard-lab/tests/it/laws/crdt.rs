@@ -7,16 +7,15 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, Probability, SimDuration, Simulation,
     action::{
         AntiEntropy, AntiEntropyMode, ClientOperation, Command, ConsistencyLevel, KeyOperation,
         NodeFault,
     },
-    base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::{
         ConflictResolution, CrdtUpdate, Dot, KeyState, MergeOutcome, Value, ValueKind, Version,
     },
-    sim::{EventKind, Fact, Simulation},
 };
 use proptest::prelude::*;
 
@@ -180,7 +179,7 @@ fn come_to_rest(plan: &Plan) -> (Simulation, Vec<Fact>) {
         every: SimDuration::millis(100),
         style: AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     };
     let mut rest = calm(&plan.scenario, gossip, Probability::NEVER);
     rest.push(Move::Advance(SimDuration::secs(60)));
@@ -335,7 +334,7 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
 #[test]
 fn a_lost_disk_costs_nothing_that_another_replica_has() {
     let check = |kind: ValueKind, start: Value, [first, second]: [CrdtUpdate; 2], end: Value| {
-        let mut scenario = laggard::scenario::Scenario::with_replicas(3);
+        let mut scenario = laggard_sim::scenario::Scenario::with_replicas(3);
         scenario.settings.kinds = [kind].into();
         scenario.initial = vec![(KEY, start)];
         let at_first = |update: &CrdtUpdate| {
@@ -361,7 +360,7 @@ fn a_lost_disk_costs_nothing_that_another_replica_has() {
         moves.extend([at_first(&second), pause]);
         let (simulation, _) = come_to_rest(&Plan {
             scenario,
-            seed: laggard::base::Seed(5),
+            seed: laggard_sim::Seed(5),
             moves,
         });
         for node in (0..3).map(NodeId) {
@@ -434,7 +433,7 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
                 ..
             })) = step
             {
-                let context = laggard::action::CausalContext::Last;
+                let context = laggard_sim::action::CausalContext::Last;
                 let value = Value::Number(i64::try_from(index).expect("few"));
                 *act = KeyOperation::Write {
                     value,
@@ -464,7 +463,7 @@ fn one_vector_for_all_siblings_depends_on_the_order_of_merging() {
 
 #[test]
 fn a_key_takes_only_what_its_kind_can_do() {
-    use laggard::{base::Seed, scenario::Scenario, sim::CommandError};
+    use laggard_sim::{CommandError, Seed, scenario::Scenario};
     let updates = [
         CrdtUpdate::Increment(1),
         CrdtUpdate::Decrement(1),
@@ -477,7 +476,7 @@ fn a_key_takes_only_what_its_kind_can_do() {
         let mut simulation = Simulation::new(Arc::new(scenario), Seed(1));
         let write = KeyOperation::Write {
             value: Value::Number(1),
-            context: laggard::action::CausalContext::None,
+            context: laggard_sim::action::CausalContext::None,
             stamp: None,
         };
         let acts = updates

@@ -1,9 +1,8 @@
 //! Digests spare bytes and change nothing else: whatever replicas compare, they end up with the same.
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId, Probability, SimDuration, Simulation,
     action::{AntiEntropy, AntiEntropyMode, Command, DigestKind, SettingChange, WritePropagation},
-    base::{KeyId, NodeId, Probability, SimDuration},
-    sim::Simulation,
 };
 use proptest::prelude::*;
 

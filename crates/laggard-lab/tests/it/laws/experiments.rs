@@ -7,20 +7,21 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
+use laggard::presets::builtin_presets;
+use laggard_lab::diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject, RepairPlan};
+use laggard_run::{
+    Timeline,
+    check::{Anomaly, AnomalyKind, Ledger},
+};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
+    SimDuration, Simulation, WriteId,
     action::{
         CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
         WorkloadSwitch,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, WriteId},
-    check::{Anomaly, AnomalyKind, Ledger},
-    lab::{
-        Timeline,
-        diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject, RepairPlan},
-    },
     net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::{PresetChange, Scenario, builtin_presets},
-    sim::{EventKind, OperationOutcome, Simulation},
+    scenario::{PresetChange, Scenario},
 };
 use proptest::prelude::*;
 
@@ -232,10 +233,10 @@ title: Round a partition
 cluster: {replication: {leaderless: {anti_entropy: {every: 500ms}}}}
 data: {x: 0}
 ";
-    let scenario = Arc::new(Scenario::from_text("test", text.as_bytes()).expect("a preset"));
+    let scenario = Arc::new(laggard_preset::parse("test", text.as_bytes()).expect("a preset"));
     let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(1));
     let shape = PartitionShape::Link(NodeId(0), NodeId(2));
-    let one = laggard::action::ConsistencyLevel::One;
+    let one = laggard_sim::action::ConsistencyLevel::One;
     let moves = [
         Move::Give(Command::Partition { name: None, shape }),
         Move::Give(write(0, "jam", one)),

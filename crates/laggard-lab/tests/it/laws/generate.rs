@@ -6,23 +6,21 @@ mod scenario;
 
 use std::{fmt::Debug, sync::Arc};
 
-use laggard::{
+pub(crate) use command::{any_command, any_move, any_value};
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    Fact, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
         AntiEntropy, ClientOperation, Command, Durability, HealTarget, KeyOperation, NodeFault,
         ReplicationFactor, SettingChange, WorkloadSwitch,
     },
-    base::{NodeId, Probability, Seed, SimDuration},
-    lab::{CommandSource, Timeline},
     net::{LinkChange, LinkSelector},
     scenario::Scenario,
-    sim::{Fact, Simulation},
 };
 use proptest::{
     prelude::*,
     test_runner::{Config, RngSeed, TestCaseError, TestRunner},
 };
-
-pub(crate) use command::{any_command, any_move, any_value};
 pub(crate) use scenario::{any_delay, any_scenario, guest};
 
 /// Draws to decide by, in order; every draw past the last is 0.

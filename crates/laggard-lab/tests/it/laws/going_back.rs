@@ -6,16 +6,15 @@ use std::{
     collections::BTreeMap,
 };
 
-use laggard::{
+use laggard_sim::{
+    EventKind, Fact, KeyId, NodeId, SimDuration, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, Command, ConsistencyLevel, DigestKind,
         HealTarget, HintRules, KeyOperation, NodeFault, ReadRepair, TombstoneRules,
     },
-    base::{KeyId, NodeId, SimDuration, WriteId},
     data::{ConflictResolution, KeyState, Value},
     protocol::MessageKind as Kind,
     scenario::Scenario,
-    sim::{EventKind, Fact},
 };
 use proptest::prelude::*;
 
@@ -46,7 +45,7 @@ fn steps_back(plan: &Plan, mut each: impl FnMut(&[Fact])) -> Vec<StepBack> {
                 let now = simulation.held(*node, key);
                 let was = before.entry((*node, key)).or_default();
                 let merges = settings.kind(key).is_crdt();
-                let kept = |old: &laggard::data::Version| {
+                let kept = |old: &laggard_sim::data::Version| {
                     now.all_versions()
                         .iter()
                         .any(|new| match settings.conflict_resolution(key) {

@@ -3,18 +3,17 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::check::{Ledger, Verdict};
+use laggard_sim::{
+    ClientId, DropReason, EventKind, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
         ConsistencyLevel, KeyOperation, SessionGuarantee,
     },
-    base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration},
-    check::{Ledger, Verdict},
     data::{ConflictResolution, KeyState, Value, Version},
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
     protocol::MessageKind,
     scenario::Scenario,
-    sim::{DropReason, EventKind, Simulation},
 };
 use proptest::prelude::*;
 
@@ -170,7 +169,7 @@ fn the_ledger_counts_lost_writes_as_one_who_searches_everywhere_does() {
             every: SimDuration::millis(100),
             style: AntiEntropyMode::PushPull,
             fan_out: 2,
-            digest: laggard::action::DigestKind::Full,
+            digest: laggard_sim::action::DigestKind::Full,
         };
         watched.make(&calm(&plan.scenario, gossip, Probability::NEVER));
         for _ in 0..60 {

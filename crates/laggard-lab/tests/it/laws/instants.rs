@@ -2,13 +2,8 @@
 
 use std::{cell::Cell, sync::Arc};
 
-use laggard::{
-    base::Seed,
-    check::{ConsistencyChecker, Verdict, VerdictSubject},
-    lab,
-    scenario::Scenario,
-    sim::OperationOutcome,
-};
+use laggard_run::check::{ConsistencyChecker, Verdict, VerdictSubject};
+use laggard_sim::{OperationOutcome, Seed, scenario::Scenario};
 use proptest::prelude::*;
 
 use crate::generate::{for_draws, meets};
@@ -74,8 +69,8 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
                 "title: T\nclients: [{{name: c0, at: a}}, {{name: c1, at: b}}, {{name: c2, at: c}}]\ndata: {{x: 0}}\nscript: [{}]",
                 script.join(", ")
             );
-            let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
-            let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
+            let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
+            let run = laggard_lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
             for (scripted, recorded) in all.iter_mut().zip(run.history().operations.iter()) {
                 if let Some(OperationOutcome::Found(held)) = &recorded.answer {
                     scripted.value = held.versions()[0]

@@ -1,10 +1,6 @@
 //! Somebody who joins a run changes nothing for those who are there: neither what happens, nor when, nor the dice.
 
-use laggard::{
-    action::Command,
-    base::SimTime,
-    sim::{EventKind, Fact},
-};
+use laggard_sim::{EventKind, Fact, SimTime, action::Command};
 use proptest::prelude::*;
 
 use crate::generate::{Dice, Move, Plan, for_plans, guest, run};

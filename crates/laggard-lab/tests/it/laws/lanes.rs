@@ -3,10 +3,8 @@
 
 use std::{cell::Cell, sync::Arc};
 
-use laggard::{
-    lab::{Timeline, diagnosis::LuckSurvey},
-    sentences::LuckFinding,
-};
+use laggard_lab::{diagnosis::LuckSurvey, sentences::LuckFinding};
+use laggard_run::Timeline;
 use proptest::prelude::*;
 
 use crate::generate::{for_plans, meets, play};

@@ -4,17 +4,16 @@
 
 use std::{cell::Cell, cmp::Ordering, collections::BTreeSet, sync::Arc};
 
-use laggard::{
+use laggard_sim::{
+    Fact, KeyId, NodeId, SimDuration, WriteId,
     action::{
         Command, ConsistencyLevel, Durability, FailoverMode, HealTarget, MonitorRules, NodeFault,
         PrimaryPolicy, PromotionMethod, Protocol, Quorum, ReadPreference, ReadRepair,
         SettingChange,
     },
-    base::{KeyId, NodeId, SimDuration, WriteId},
     data::{ConflictResolution, Value, Version},
     net::{LatencyDistribution, LinkChange, LinkSelector},
     scenario::Scenario,
-    sim::Fact,
 };
 use proptest::prelude::*;
 
@@ -541,7 +540,7 @@ pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
     plan.moves.retain_mut(|step| match step {
         Move::Give(Command::Submit(ask)) => {
             ask.level = None;
-            !matches!(ask.action, laggard::action::KeyOperation::Update(_))
+            !matches!(ask.action, laggard_sim::action::KeyOperation::Update(_))
         }
         Move::Give(Command::Set(
             SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_) | SettingChange::Protocol(_),

@@ -8,14 +8,13 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
+use laggard_sim::{
+    EventKind, KeyId, NodeId, WriteId,
     action::{ClientPolicy, WritePropagation},
-    base::{KeyId, NodeId, WriteId},
     data::{
         CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, RevisionPath, Timestamp,
         Value, Version, VersionVector,
     },
-    sim::EventKind,
 };
 use proptest::prelude::*;
 

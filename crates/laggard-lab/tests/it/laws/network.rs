@@ -2,19 +2,17 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Probability, Seed,
+    SimDuration, SimTime, Simulation, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         KeyOperation, NodeFault, ReplicationFactor, SettingChange, WritePropagation,
-    },
-    base::{
-        ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, SimTime, WriteId,
     },
     data::{ConflictResolution, Dot, KeyState, Value, Version},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile, LinkSelector, Network},
     protocol::MessageKind,
     scenario::Scenario,
-    sim::{EventKind, Fact, OperationOutcome, Simulation},
 };
 use proptest::prelude::*;
 
@@ -266,7 +264,7 @@ fn anti_entropy_without_a_period_is_refused_as_time_would_stand_still() {
         every: SimDuration::ZERO,
         style: AntiEntropyMode::Push,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     };
     let set = Command::Set(SettingChange::AntiEntropy(Some(never_resting)));
     assert!(simulation.apply(&set, &mut Vec::new()).is_err());
@@ -316,7 +314,7 @@ fn gossip_carries_each_way_only_what_its_style_says_and_only_what_is_lacking() {
             every: SimDuration::millis(100),
             style,
             fan_out: 2,
-            digest: laggard::action::DigestKind::Full,
+            digest: laggard_sim::action::DigestKind::Full,
         });
         let mut plan = plan_of(scenario, twenty_writes(|_| Vec::new()));
         plan.moves.push(millis(10_000));

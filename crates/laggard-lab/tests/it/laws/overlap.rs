@@ -1,15 +1,14 @@
 //! The law of overlapping quorums (SEMANTICS §14, "Overlap"), and what breaks it once a premise is given up.
 
-use laggard::{
+use laggard_sim::{
+    EventKind, Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,
     action::{
         CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation,
         NodeFault, Quorum, ReplicationFactor, SettingChange, TombstoneRules,
     },
-    base::{KeyId, NodeId, Probability, SimDuration, WriteId},
     data::{ClockKind, ConflictResolution, KeyState, Value, Version},
     net::{LatencyDistribution, LinkProfile, Network, PartitionShape},
     scenario::Scenario,
-    sim::{EventKind, Fact, OperationOutcome},
 };
 use proptest::prelude::*;
 
@@ -386,7 +385,7 @@ fn a_preset_says_whether_a_crash_forgets() {
         let text = format!(
             "{{title: T, cluster: {{replication: {{leaderless: {{durability: {durability}}}}}}}}}"
         );
-        let scenario = Scenario::from_text("test", text.as_bytes()).expect("a preset");
+        let scenario = laggard_preset::parse("test", text.as_bytes()).expect("a preset");
         scenario
             .settings
             .leaderless()

@@ -3,16 +3,15 @@
 
 use std::cell::Cell;
 
-use laggard::{
+use laggard_sim::{
+    EventKind, Fact, KeyId, NodeId, SimDuration,
     action::{
         CausalContext, Command, ConsistencyLevel, Durability, HealTarget, HintRules, KeyOperation,
         NodeFault, Quorum, ReplicationFactor, SettingChange, TombstoneRules,
     },
-    base::{KeyId, NodeId, SimDuration},
     data::{KeyState, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector},
     scenario::Scenario,
-    sim::{EventKind, Fact},
 };
 use proptest::prelude::*;
 

@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use laggard::{
+use laggard_sim::{
+    EventKind, Fact, KeyId, NodeId, OperationOutcome, WriteId,
     action::{
         Command, ConsistencyLevel, ReadRepair, ReadTargets, ReplicationFactor, SettingChange,
         SpeculationDelay,
     },
-    base::{KeyId, NodeId, WriteId},
     data::{ConflictResolution, KeyState, Value},
     protocol::CoordinatorAction,
     scenario::Scenario,
-    sim::{EventKind, Fact, OperationOutcome},
 };
 use proptest::prelude::*;
 
@@ -79,7 +78,7 @@ fn partial_then_gone(repair: ReadRepair, asks: ReadTargets) -> Vec<Vec<String>> 
         isolate(0),
         Move::Give(write(0, "partial", ConsistencyLevel::Quorum)),
         millis(3_000),
-        Move::Give(Command::Heal(laggard::action::HealTarget::All)),
+        Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
         Move::Give(read(0, ConsistencyLevel::Quorum)),
         millis(1_000),
         crash(0),
@@ -114,7 +113,7 @@ fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_ag
         isolate(2),
         Move::Give(write(2, "new", ConsistencyLevel::One)),
         millis(500),
-        Move::Give(Command::Heal(laggard::action::HealTarget::All)),
+        Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
         // 0 asks itself and 1: the same. 1 asks itself and 0. Then 2 asks itself and 0: different.
         Move::Give(read(0, ConsistencyLevel::Quorum)),
         millis(1_000),
@@ -128,7 +127,7 @@ fn digests_that_differ_are_resolved_by_the_contents_and_equal_ones_ask_nobody_ag
         matches!(
             fact.kind,
             EventKind::Sent {
-                kind: laggard::protocol::MessageKind::Read,
+                kind: laggard_sim::protocol::MessageKind::Read,
                 ..
             }
         )
@@ -150,7 +149,7 @@ fn one_under_exactly_never_repairs_and_a_quorum_repairs_only_whom_it_asked() {
             isolate(0),
             Move::Give(write(0, "new", ConsistencyLevel::One)),
             millis(500),
-            Move::Give(Command::Heal(laggard::action::HealTarget::All)),
+            Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
             Move::Give(read(0, level)),
             millis(1_000),
         ];
@@ -174,16 +173,16 @@ fn one_under_exactly_never_repairs_and_a_quorum_repairs_only_whom_it_asked() {
 fn asking_all_repairs_late_answers_too() {
     let mut scenario = Scenario::with_replicas(3);
     rules(&mut scenario).read_repair = ReadRepair::Async;
-    let slow = laggard::net::LinkChange::Delay(laggard::net::LatencyDistribution::Fixed(
-        laggard::base::SimDuration::millis(700),
+    let slow = laggard_sim::net::LinkChange::Delay(laggard_sim::net::LatencyDistribution::Fixed(
+        laggard_sim::SimDuration::millis(700),
     ));
-    let scope = laggard::net::LinkSelector::Between(NodeId(0), NodeId(2));
+    let scope = laggard_sim::net::LinkSelector::Between(NodeId(0), NodeId(2));
     scenario.network.change(scope, &slow);
     let moves = vec![
         isolate(0),
         Move::Give(write(0, "new", ConsistencyLevel::One)),
         millis(1_000),
-        Move::Give(Command::Heal(laggard::action::HealTarget::All)),
+        Move::Give(Command::Heal(laggard_sim::action::HealTarget::All)),
         Move::Give(read(0, ConsistencyLevel::Quorum)),
         millis(300),
     ];
@@ -220,7 +219,7 @@ fn a_late_answer_makes_a_read_ask_one_more() {
         }]
     );
     let saved = with(Some(SpeculationDelay::After(
-        laggard::base::SimDuration::millis(50),
+        laggard_sim::SimDuration::millis(50),
     )));
     assert_eq!(outcomes(&saved), [OperationOutcome::Found(KeyState::Empty)]);
     assert_eq!(
@@ -233,7 +232,7 @@ fn a_late_answer_makes_a_read_ask_one_more() {
         .expect("answered")
         .at
         .at;
-    assert_eq!(at.0, laggard::base::SimDuration::millis(50 + 160).0);
+    assert_eq!(at.0, laggard_sim::SimDuration::millis(50 + 160).0);
 }
 
 /// A duplicated request is taken up once.
@@ -242,11 +241,11 @@ fn a_forwarded_write_is_accepted_once_and_its_answer_finds_the_client() {
     let mut scenario = Scenario::with_replicas(4);
     scenario.settings.copies = 2;
     scenario.settings.conflicts = ConflictResolution::Siblings;
-    let mut profile = laggard::net::LinkProfile::plain(laggard::net::LatencyDistribution::Fixed(
-        laggard::base::SimDuration::millis(10),
-    ));
-    profile.duplicate = laggard::base::Probability::ALWAYS;
-    scenario.network = laggard::net::Network::new(4, profile);
+    let mut profile = laggard_sim::net::LinkProfile::plain(
+        laggard_sim::net::LatencyDistribution::Fixed(laggard_sim::SimDuration::millis(10)),
+    );
+    profile.duplicate = laggard_sim::Probability::ALWAYS;
+    scenario.network = laggard_sim::net::Network::new(4, profile);
     let (replicas, others) = owners(&scenario);
     let moves = vec![
         Move::Give(write(others[0], "jam", ConsistencyLevel::All)),

@@ -2,22 +2,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
-        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
-        CoordinatorRule, DigestKind, FailoverMode, FailureDetectorRules, HintRules, KeyOperation,
-        MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadRepair, ReadTargets,
-        ReplicationFactor, SpeculationDelay, WorkloadSwitch,
+        AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientSpec, Command,
+        ConsistencyLevel, CoordinatorRule, DigestKind, FailoverMode, FailureDetectorRules,
+        HintRules, KeyOperation, MonitorRules, NodeFault, PrimaryPolicy, Protocol, ReadRepair,
+        ReadTargets, ReplicationFactor, SpeculationDelay, WorkloadSwitch,
     },
-    base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId},
     data::{ConflictResolution, Value},
     net::{
         DeliveryOrder, LatencyDistribution, LinkChange, LinkProfile, LinkSelector, MessageSeedKey,
         Network,
     },
     protocol::MessageKind as Kind,
-    scenario::{ClientSpec, Scenario, WorkloadSpec},
-    sim::EventKind,
+    scenario::{Scenario, WorkloadSpec},
 };
 use proptest::prelude::*;
 

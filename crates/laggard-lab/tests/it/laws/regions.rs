@@ -3,18 +3,18 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_run::check::Ledger;
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, NodeStatus, OperationId, OperationOutcome,
+    Probability, Seed, SimDuration, Simulation, WriteId,
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, FailoverMode, HealTarget,
-        KeyOperation, NodeFault, PrimaryPolicy, Protocol, ReadConsistency, RegionPolicy,
-        ReplicaSet, SingleWriteRegion, StalenessBound, WritePrecondition,
+        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, FailoverMode,
+        HealTarget, KeyOperation, NodeFault, PrimaryPolicy, Protocol, ReadConsistency,
+        RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound, WritePrecondition,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Probability, Seed, SimDuration, WriteId},
-    check::Ledger,
     data::{ConflictResolution, KeyState, Value, Version},
     net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::{ClientSpec, Scenario},
-    sim::{EventKind, Fact, NodeStatus, OperationOutcome, Simulation},
+    scenario::Scenario,
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, LoggedCommand, Timeline};
+use laggard_sim::{
+    ClientId, Fact, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime,
     action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault, WorkloadSwitch},
-    base::{ClientId, KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     data::Value,
-    lab::{CommandSource, LoggedCommand, Timeline},
     scenario::{Scenario, WorkloadSpec},
-    sim::Fact,
 };
 use proptest::prelude::*;
 
@@ -419,11 +418,11 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
 fn stepping_back_over_a_long_silence_finds_the_last_thing_that_was_seen() {
     let mut scenario = Scenario::with_replicas(8);
     scenario.initial = vec![(KeyId(0), Value::text("tea"))];
-    scenario.settings.anti_entropy = Some(laggard::action::AntiEntropy {
+    scenario.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
         every: SimDuration::millis(1),
-        style: laggard::action::AntiEntropyMode::Push,
+        style: laggard_sim::action::AntiEntropyMode::Push,
         fan_out: 3,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     timeline.advance_to(SimTime(SimDuration::millis(200).0));

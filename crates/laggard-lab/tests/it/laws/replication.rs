@@ -5,19 +5,19 @@ mod majority_reads;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_run::check::Ledger;
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, NodeStatus, OperationOutcome, Probability, Seed,
+    SimDuration, SimTime, Simulation, WriteId,
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode,
-        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
-        PromotionMethod, Protocol, ReadPreference, ReplicaWait, SettingChange,
+        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability,
+        FailoverMode, HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites,
+        PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReplicaWait, SettingChange,
     },
-    base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId},
-    check::Ledger,
     data::{ConflictResolution, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::primary::{DiscardReason, MemberRole, ReplicationId},
-    scenario::{ClientSpec, Scenario},
-    sim::{EventKind, Fact, NodeStatus, OperationOutcome, Simulation},
+    scenario::Scenario,
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
@@ -627,7 +627,7 @@ fn the_same_replica_set_does_the_same_twice() {
 /// A stream's messages keep their order, whatever the link does to others.
 #[test]
 fn a_stream_delivers_in_order_and_once() {
-    use laggard::net::MessageSeedKey;
+    use laggard_sim::net::MessageSeedKey;
     for_draws(
         100,
         507,

@@ -2,11 +2,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard::{
-    base::{KeyId, NodeId, Seed},
-    lab,
-    scenario::Scenario,
-};
+use laggard_sim::{KeyId, NodeId, Seed, scenario::Scenario};
 use proptest::prelude::*;
 
 use crate::generate::for_draws;
@@ -75,8 +71,8 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
              script: [{}, heal: all, until: converged]",
                 script.join(", ")
             );
-            let scenario = Scenario::from_text("test.yaml", yaml.as_bytes()).expect("a preset");
-            let run = lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
+            let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
+            let run = laggard_lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
             let (tree, held) = (
                 &trees[0] | &trees[1],
                 run.simulation().held(NodeId(0), KeyId(0)),

@@ -2,17 +2,18 @@
 
 use std::{cell::RefCell, sync::Arc};
 
-use laggard::{
+use laggard::presets::{builtin_presets, builtin_text};
+use laggard_lab::{SavedRun, encode_journal, encode_session, run};
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, Fact, KeyId, NodeId, RunPosition, Seed, SimDuration, WriteId,
     action::{
         CausalContext, ClientOperation, Command, KeyOperation, MessageFault, OperationKind,
         PromotionMethod, ReadPreference, SettingChange, WritePrecondition, WritePropagation,
     },
-    base::{ClientId, KeyId, NodeId, RunPosition, Seed, SimDuration, WriteId},
     data::Value,
-    lab::{CommandSource, SavedRun, Timeline, encode_journal, encode_session, run},
     net::PartitionShape,
-    scenario::{Scenario, builtin_presets, builtin_text},
-    sim::Fact,
+    scenario::Scenario,
 };
 use proptest::prelude::*;
 
@@ -197,7 +198,7 @@ fn picture(timeline: &Timeline) -> String {
 /// The saved session's own run, with every fact up to `end`.
 fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
     let scenario =
-        Scenario::from_text("saved", text.as_bytes()).expect("what was saved can be read");
+        laggard_preset::parse("saved", text.as_bytes()).expect("what was saved can be read");
     assert_eq!(scenario.seed, seed);
     let mut all = Vec::new();
     let mut report = run(&Arc::new(scenario), seed, |_, fact| {
@@ -259,7 +260,7 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
     );
     for (name, _) in builtin_presets() {
         let text = builtin_text(name).expect("a built-in preset");
-        let scenario = Arc::new(Scenario::from_text(name, text.as_bytes()).expect("checked"));
+        let scenario = Arc::new(laggard_preset::parse(name, text.as_bytes()).expect("checked"));
         for_draws(24, 31, &draws, |(seed, moves)| {
             let seed = Seed(seed.into());
             let mut timeline = Timeline::new(Arc::clone(&scenario), seed);

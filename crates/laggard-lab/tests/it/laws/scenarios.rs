@@ -3,18 +3,16 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, Timeline, check::Verdict};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, OperationOutcome, Seed, SimDuration, SimTime,
     action::{
         CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation, NodeFault,
         SessionGuarantee,
     },
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration, SimTime},
-    check::Verdict,
     data::{ConflictResolution, KeyState, RevisionPath, Timestamp, Value},
-    lab::{CommandSource, Timeline},
     net::PartitionShape,
     scenario::Scenario,
-    sim::{EventKind, OperationOutcome},
 };
 
 const A: u16 = 0;
@@ -120,7 +118,7 @@ fn semantics_13_1_any_two_of_three_read_what_two_acknowledged() {
     assert!(written.is_ok());
     give(
         &mut timeline,
-        Command::Heal(laggard::action::HealTarget::All),
+        Command::Heal(laggard_sim::action::HealTarget::All),
     );
     assert_eq!(held(&timeline, C), ["1"]);
     // Each pair is made by silencing the third.
@@ -134,7 +132,10 @@ fn semantics_13_1_any_two_of_three_read_what_two_acknowledged() {
             },
         );
         write(&mut pair, A, Value::Number(2), ConsistencyLevel::Two);
-        give(&mut pair, Command::Heal(laggard::action::HealTarget::All));
+        give(
+            &mut pair,
+            Command::Heal(laggard_sim::action::HealTarget::All),
+        );
         give(
             &mut pair,
             Command::Partition {
@@ -283,7 +284,7 @@ fn semantics_13_9_dotted_version_vectors_do_not_explode() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.conflicts = ConflictResolution::Siblings;
     scenario.clients = ["one", "two"]
-        .map(|name| laggard::scenario::ClientSpec::new(name, NodeId(A)))
+        .map(|name| laggard_sim::action::ClientSpec::new(name, NodeId(A)))
         .into();
     let mut timeline = start(scenario);
     let put = |timeline: &mut Timeline, client: u16, value: &str| {
@@ -331,8 +332,10 @@ fn semantics_13_9_dotted_version_vectors_do_not_explode() {
 
 #[test]
 fn semantics_13_9_the_whole_sequence_with_its_contexts() {
-    use laggard::base::WriteId;
-    use laggard::data::{Dot, Version, VersionVector};
+    use laggard_sim::{
+        WriteId,
+        data::{Dot, Version, VersionVector},
+    };
     let put = |set: &mut KeyState, counter: u32, seen: u32| {
         let version = Version {
             id: WriteId(counter),
@@ -368,7 +371,7 @@ fn read_a_then_b(
     scenario.clients[0].policy.guarantees = guarantees;
     scenario
         .clients
-        .push(laggard::scenario::ClientSpec::new("writer", NodeId(A)));
+        .push(laggard_sim::action::ClientSpec::new("writer", NodeId(A)));
     let mut timeline = start(scenario);
     give(
         &mut timeline,
@@ -443,7 +446,7 @@ fn semantics_13_13_the_guarantee_lets_b_answer_once_it_has_caught_up() {
     let (_, _, mut timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
     give(
         &mut timeline,
-        Command::Heal(laggard::action::HealTarget::All),
+        Command::Heal(laggard_sim::action::HealTarget::All),
     );
     let act = KeyOperation::Write {
         value: Value::Number(3),

@@ -2,17 +2,17 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Seed, SimDuration,
+    Simulation,
     action::{
         CausalContext, ClientOperation, ClusterSettings, Command, ConsistencyLevel, KeyOperation,
         LeaderlessPolicy, NodeFault, Protocol, ReplicationFactor, RequiredResponses,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration},
     data::{KeyState, Value, Version},
     net::PartitionShape,
     protocol::CoordinatorAction,
     scenario::Scenario,
-    sim::{EventKind, Fact, OperationOutcome, Simulation},
 };
 
 use crate::generate::{Move, Plan, run};

@@ -2,18 +2,18 @@
 
 use std::{cell::Cell, collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_run::check::{AnomalyKind, Ledger, Verdict};
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, Seed, SimDuration,
+    Simulation, WriteId,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, ClientPolicy, Command,
         DigestKind, GuaranteeFallback, HealTarget, KeyOperation, ReplicationFactor,
         SessionGuarantee, SettingChange,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, WriteId},
-    check::{AnomalyKind, Ledger, Verdict},
     data::{CausalOrder, ClockKind, ConflictResolution, RevisionPath, Timestamp, Value, Version},
     net::PartitionShape,
     scenario::Scenario,
-    sim::{EventKind, Fact, OperationOutcome, Simulation},
 };
 use proptest::prelude::*;
 

@@ -3,18 +3,17 @@
 
 use std::{cell::Cell, collections::BTreeSet, sync::Arc};
 
-use laggard::{
+use laggard_lab::encode_session;
+use laggard_run::{CommandSource, Timeline, check::run_history::RunOperation};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationOutcome, Seed, SimDuration, Simulation,
     action::{
         AdminOrder, AdminTask as Task, ClientOperation, Command, HealTarget, KeyOperation,
         NodeFault, PromotionMethod, SettingChange, SynchronousCommit,
     },
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
-    check::run_history::RunOperation,
     data::{CrdtUpdate, KeyState, Value},
-    lab::{self, CommandSource, Timeline, encode_session},
     net::{LatencyDistribution, PartitionShape},
     scenario::Scenario,
-    sim::{OperationOutcome, Simulation},
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
@@ -82,7 +81,7 @@ fn cluster(section: &str) -> Arc<Scenario> {
          clients: [{{name: web, route: random}}, {{name: ann, route: sticky}}]\ndata: {{x: {{set: []}}, y: {{set: []}}}}\n"
     );
     Arc::new(
-        Scenario::from_text("law.yaml", text.as_bytes())
+        laggard_preset::parse("law.yaml", text.as_bytes())
             .unwrap_or_else(|problems| panic!("{problems}")),
     )
 }
@@ -469,10 +468,10 @@ fn a_saved_session_is_the_same_run() {
                 timeline.position(),
             );
             let saved =
-                Scenario::from_text("saved.yaml", text.map_err(TestCaseError::fail)?.as_bytes());
+                laggard_preset::parse("saved.yaml", text.map_err(TestCaseError::fail)?.as_bytes());
             let saved =
                 Arc::new(saved.map_err(|problems| TestCaseError::fail(problems.to_string()))?);
-            let again = lab::run(&saved, timeline.seed(), |_, _| {}).timeline;
+            let again = laggard_lab::run(&saved, timeline.seed(), |_, _| {}).timeline;
             let end = timeline.position().step;
             let facts = |line: &Timeline| {
                 line.journal()

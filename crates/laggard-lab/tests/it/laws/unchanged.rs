@@ -4,11 +4,9 @@
 
 use std::{cell::RefCell, fmt::Write as _, sync::Arc};
 
-use laggard::{
-    base::{KeyId, NodeId},
-    lab::{self, Timeline},
-    scenario::{Scenario, builtin_presets},
-};
+use laggard::presets::builtin_presets;
+use laggard_run::Timeline;
+use laggard_sim::{KeyId, NodeId, scenario::Scenario};
 
 use crate::generate::{for_plans, make};
 
@@ -76,7 +74,7 @@ fn presets_and_random_sessions_go_as_they_went_before() {
     for (name, _) in builtin_presets() {
         let scenario = Arc::new(Scenario::find(name).expect("built in"));
         let (mut simulated, mut judged) = (Digest::new(), Digest::new());
-        let report = lab::run(&scenario, scenario.seed, |timeline, fact| {
+        let report = laggard_lab::run(&scenario, scenario.seed, |timeline, fact| {
             simulated.take([fact.at.step, fact.at.at.0, timeline.position().step]);
         });
         take(&mut simulated, &mut judged, &report.timeline);

@@ -2,21 +2,22 @@
 
 use std::{num::NonZeroUsize, sync::Arc};
 
-use laggard::{
-    action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
-    base::{KeyId, NodeId, WriteId},
+use laggard_history::{History, HistoryOutcome, linear, linear::Budget, models::ConsistencyModel};
+use laggard_preset::problem::RenderStyle;
+use laggard_run::{
+    Timeline,
     check::{
-        ConsistencyChecker, ConsistencyModel, Ledger, PropertyVerdict, Verdict, VerdictSubject,
-        WriteOutcome, WriteOutcomeCounts,
-        history::{History, HistoryOutcome},
-        linear::{self, Budget},
+        ConsistencyChecker, Ledger, PropertyVerdict, Verdict, VerdictSubject, WriteOutcome,
+        WriteOutcomeCounts,
         run_history::{Point, RunHistory, Unmodelled},
     },
+};
+use laggard_sim::{
+    EventKind, KeyId, NodeId, Simulation, WriteId,
+    action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
     data::{CausalOrder, ConflictResolution, Value, Version},
-    lab::{self, Timeline},
     protocol::primary::DiscardReason,
-    scenario::{Scenario, problem::RenderStyle},
-    sim::{EventKind, Simulation},
+    scenario::Scenario,
 };
 use proptest::prelude::*;
 use strum::VariantArray;
@@ -360,11 +361,11 @@ fn every_acknowledged_write_is_in_one_class_and_the_replicas_bear_it_out() {
 #[test]
 fn what_a_member_gives_up_to_follow_its_primary_is_rolled_back() {
     for name in ["mongodb-rollback", "redis-failover"] {
-        let text = laggard::scenario::builtin_text(name).expect("built in");
-        let scenario = Scenario::from_text(name, text.as_bytes())
+        let text = laggard::presets::builtin_text(name).expect("built in");
+        let scenario = laggard_preset::parse(name, text.as_bytes())
             .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
         let seed = scenario.seed;
-        let timeline = lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
+        let timeline = laggard_lab::run(&Arc::new(scenario), seed, |_, _| {}).timeline;
         let mut met = WriteOutcomeCounts::default();
         check_fates(&timeline, &mut met).unwrap_or_else(|why| panic!("{name}: {why}"));
         assert!(met.rolled_back > 0, "{name}: {met:?}");
@@ -372,10 +373,10 @@ fn what_a_member_gives_up_to_follow_its_primary_is_rolled_back() {
 }
 
 fn run(yaml: &str) -> Vec<PropertyVerdict> {
-    let scenario = Scenario::from_text("test.yaml", yaml.as_bytes())
+    let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes())
         .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
     let seed = scenario.seed;
-    let report = lab::run(&Arc::new(scenario), seed, |_, _| {});
+    let report = laggard_lab::run(&Arc::new(scenario), seed, |_, _| {});
     verdicts(&mut ConsistencyChecker::default(), &report.timeline)
 }
 

@@ -3,12 +3,11 @@
 
 use std::cell::Cell;
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId, OperationOutcome, SimDuration,
     action::{Command, ConsistencyLevel, HealTarget},
-    base::{KeyId, NodeId, SimDuration},
     data::{ConflictResolution, Value},
     net::{LinkChange, LinkSelector, PartitionShape},
-    sim::OperationOutcome,
 };
 use proptest::prelude::*;
 

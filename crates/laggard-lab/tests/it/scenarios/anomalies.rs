@@ -1,16 +1,15 @@
 //! What the program says of a cluster that is torn in two: every verdict of a preset at its end, and every anomaly of
 //! its log.
 
-use laggard::{
+use laggard_run::{
+    RunReport,
+    check::{AnomalyKind, Verdict, VerdictSubject, VerdictSubject::Guarantee},
+};
+use laggard_sim::{
+    KeyId, WriteId,
     action::SessionGuarantee::{
         MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads,
     },
-    base::{KeyId, WriteId},
-    check::{
-        AnomalyKind, Verdict,
-        VerdictSubject::{self, Guarantee},
-    },
-    lab::RunReport,
 };
 
 use crate::support::play;
@@ -44,7 +43,7 @@ fn anomalies(report: &RunReport) -> Vec<(AnomalyKind, String, Option<WriteId>)> 
 
 #[test]
 fn a_seat_that_is_sold_on_both_sides_of_a_partition_is_lost_and_nothing_that_is_read_shows_it() {
-    let report = play(include_str!("../../presets/split-brain.yaml"));
+    let report = play(include_str!("../../../../../presets/split-brain.yaml"));
     let holds = vec![
         Guarantee(ReadYourWrites),
         Guarantee(MonotonicWrites),
@@ -73,7 +72,7 @@ fn a_seat_that_is_sold_on_both_sides_of_a_partition_is_lost_and_nothing_that_is_
 
 #[test]
 fn two_primaries_of_one_set_are_a_split_brain() {
-    let report = play(include_str!("../../presets/redis-failover.yaml"));
+    let report = play(include_str!("../../../../../presets/redis-failover.yaml"));
     let holds = vec![
         Guarantee(MonotonicWrites),
         VerdictSubject::StaleReads,

@@ -3,12 +3,11 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::check::{LossReason, Verdict};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{CausalContext, ClientOperation, Command, KeyOperation, NodeFault},
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
-    check::{LossReason, Verdict},
     data::Value,
-    sim::{EventKind, Simulation},
 };
 
 use crate::support::{at, everywhere, play, scenario, values};
@@ -272,7 +271,7 @@ expect:
         matches!(
             what,
             EventKind::LivenessChanged {
-                belief: laggard::protocol::Liveness::Down,
+                belief: laggard_sim::protocol::Liveness::Down,
                 ..
             }
         )
@@ -285,7 +284,9 @@ expect:
         .count();
     assert_eq!(count, 4, "a and b of c, c of a and b, though all were up");
     assert!(matches!(
-        report.timeline.judge(&laggard::action::Condition::Settled),
+        report
+            .timeline
+            .judge(&laggard_sim::action::Condition::Settled),
         Verdict::Holds
     ));
 }

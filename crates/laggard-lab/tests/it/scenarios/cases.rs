@@ -4,20 +4,21 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{KeyId, NodeId, Seed, SimDuration, SimTime},
+use laggard_history::models::ConsistencyModel;
+use laggard_run::{
+    RunReport,
     check::{
-        AnomalyKind, ConsistencyChecker, ConsistencyModel, LossReason, SideAvailability,
-        StalenessForecast, Verdict, VerdictSubject, WriteOutcomeCounts,
+        AnomalyKind, ConsistencyChecker, LossReason, SideAvailability, StalenessForecast, Verdict,
+        VerdictSubject, WriteOutcomeCounts,
     },
-    lab::{self, RunReport},
 };
+use laggard_sim::{KeyId, NodeId, Seed, SimDuration, SimTime};
 
 use crate::support::{everywhere, node, play, scenario};
 
 macro_rules! case {
     ($name:literal) => {
-        include_str!(concat!("../cases/", $name, ".yaml"))
+        include_str!(concat!("../../../../../tests/cases/", $name, ".yaml"))
     };
 }
 
@@ -197,7 +198,7 @@ fn what_a_deposed_primary_alone_took_is_rolled_back_for_good() {
 #[test]
 fn whether_replicas_will_agree_is_open_until_the_partition_is_healed() {
     let preset = case!("converging-behind-a-partition");
-    let report = lab::run(&Arc::new(scenario(preset)), Seed(1), |_, _| {});
+    let report = laggard_lab::run(&Arc::new(scenario(preset)), Seed(1), |_, _| {});
     let [finding] = &report.findings[..] else {
         panic!("{:#?}", report.findings)
     };
@@ -231,7 +232,7 @@ fn about_as_many_reads_are_stale_as_the_delays_from_all_coordinators_lead_one_to
     let scenario = Arc::new(scenario(case!("prediction-any-coordinator")));
     let (mut measured, mut predicted) = (0, 0);
     for seed in (1..=4).map(Seed) {
-        let headless = lab::run(&scenario, seed, |_, _| {}).timeline;
+        let headless = laggard_lab::run(&scenario, seed, |_, _| {}).timeline;
         let mut timeline = headless.restarted();
         timeline.replay_to(&headless, headless.end());
         let prediction =

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard::{lab::encode_session, scenario::Scenario};
+use laggard_lab::encode_session;
+use laggard_sim::scenario::Scenario;
 
 use crate::support::{everywhere, play, scenario};
 
@@ -69,10 +70,10 @@ fn without_a_bound_one_clock_drags_all_along() {
 #[test]
 fn a_bound_survives_saving_the_session() {
     let before = Arc::new(scenario(&phone("{hlc: {max_drift: 5min}}", "")));
-    let timeline = laggard::lab::Timeline::new(Arc::clone(&before), before.seed);
+    let timeline = laggard_run::Timeline::new(Arc::clone(&before), before.seed);
     let text = encode_session(&before, before.seed, timeline.log(), timeline.position())
         .expect("it can be saved");
-    let after = Arc::new(Scenario::from_text("saved", text.as_bytes()).expect("a session"));
+    let after = Arc::new(laggard_preset::parse("saved", text.as_bytes()).expect("a session"));
     assert_eq!(after.settings, before.settings);
     assert_ne!(
         after.settings.clocks,

@@ -1,10 +1,7 @@
 //! How concurrent versions collapse: 3, 7, 8, 9 and 10.
 
-use laggard::{
-    data::VersionVector,
-    lab::RunReport,
-    sim::{EventKind, Simulation},
-};
+use laggard_run::RunReport;
+use laggard_sim::{EventKind, Simulation, data::VersionVector};
 use proptest::prelude::*;
 
 use crate::support::{at, everywhere, node, play, values};
@@ -95,16 +92,16 @@ proptest! {
 
 #[test]
 fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
-    use laggard::{
+    use laggard_sim::{
+        ClientId, KeyId, SimDuration,
         action::{CausalContext, ClientOperation, Command, ConsistencyLevel, KeyOperation},
-        base::{ClientId, KeyId, SimDuration},
         data::{Timestamp, Value},
     };
     let values_of = [Value::text("zebra"), Value::Tombstone];
     for (first, second) in [(0, 1), (1, 0)] {
         for (at_first, at_second) in [('a', 'b'), ('b', 'a'), ('a', 'a'), ('c', 'b')] {
             let scenario = crate::support::scenario("title: T\ndata: {x: 1}\n");
-            let mut simulation = Simulation::new(scenario.into(), laggard::base::Seed(1));
+            let mut simulation = Simulation::new(scenario.into(), laggard_sim::Seed(1));
             let mut facts = Vec::new();
             for (value, at) in [(first, at_first), (second, at_second)] {
                 let act = KeyOperation::Write {

@@ -3,16 +3,15 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, OperationOutcome, Seed, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, ConsistencyLevel, HintRules, KeyOperation,
         NodeFault,
     },
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::Value,
-    lab::{CommandSource, Timeline},
     scenario::Scenario,
-    sim::{EventKind, OperationOutcome},
 };
 
 use crate::support::{at, play, values};
@@ -210,7 +209,7 @@ fn scenario_05_any_takes_a_write_that_nobody_can_read_until_it_is_handed_back() 
     );
     // Just after D has looked who is back, so that the read comes before the next look.
     live.timeline
-        .advance_to(laggard::base::SimTime(SimDuration::millis(10_100).0));
+        .advance_to(laggard_sim::SimTime(SimDuration::millis(10_100).0));
     live.give(Command::Fault(NodeFault::Restart, a));
     assert_eq!(
         found(&live.read_one()),

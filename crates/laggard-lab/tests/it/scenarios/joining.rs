@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_lab::{
+    Narrator, encode_session,
+    export::{ExportFormat, ExportedRun},
+};
+use laggard_run::{CommandSource, Timeline, check::Verdict};
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationOutcome, RunPosition, SimDuration, SimTime,
     action::{
         ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, SessionGuarantee,
     },
-    base::{ClientId, KeyId, NodeId, RunPosition, SimDuration, SimTime},
-    check::Verdict,
     data::Value,
-    export::{ExportFormat, ExportedRun},
-    lab::{CommandSource, Narrator, Timeline, encode_session},
     scenario::Scenario,
-    sim::OperationOutcome,
 };
 
 use crate::support::{play, scenario};
@@ -46,7 +47,7 @@ fn write(client: u16, value: &str) -> Command {
         client,
         KeyOperation::Write {
             value: Value::text(value),
-            context: laggard::action::CausalContext::Last,
+            context: laggard_sim::action::CausalContext::Last,
             stamp: None,
         },
     )
@@ -153,8 +154,8 @@ fn a_session_is_saved_with_those_who_joined_it() {
         timeline.position(),
     )
     .expect("it has words");
-    let again = Scenario::from_text("saved", text.as_bytes()).expect("it can be read");
-    let report = laggard::lab::run(&Arc::new(again), timeline.seed(), |_, _| {});
+    let again = laggard_preset::parse("saved", text.as_bytes()).expect("it can be read");
+    let report = laggard_lab::run(&Arc::new(again), timeline.seed(), |_, _| {});
     assert_eq!(names(&report.timeline), ["eve", "ann"]);
     assert_eq!(
         log(&report.timeline)[..log(&timeline).len()],
@@ -291,7 +292,7 @@ fn a_script_names_nobody_who_has_left() {
     let text = format!(
         "{PRESET}script:\n  - join: {{name: ann}}\n  - leave: ann\n  - read: {{by: ann, key: x}}\n"
     );
-    let problems = Scenario::from_text("gone", text.as_bytes()).expect_err("she is gone");
+    let problems = laggard_preset::parse("gone", text.as_bytes()).expect_err("she is gone");
     assert!(
         problems.list()[0].message.contains("has left by then"),
         "{problems:?}"

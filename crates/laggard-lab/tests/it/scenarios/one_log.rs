@@ -1,15 +1,14 @@
 //! Several regions with one log, of which one takes the writes: what each level of consistency costs and promises
 //! (SEMANTICS §8, Cosmos DB).
 
-use laggard::{
+use laggard_run::CommandSource;
+use laggard_sim::{
+    ClientId, KeyId, OperationId, OperationOutcome, SimTime,
     action::{
         CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation,
         LevelError, NodeFault, ReadConsistency,
     },
-    base::{ClientId, KeyId, OperationId, SimTime},
-    lab::CommandSource,
     net::PartitionShape,
-    sim::OperationOutcome,
 };
 
 use crate::{

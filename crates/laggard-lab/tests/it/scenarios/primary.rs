@@ -5,19 +5,19 @@ mod monitors;
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, EventKind, KeyId, MemberView, NodeId, OperationId, OperationOutcome, Seed,
+    SimDuration, WriteId,
     action::{
-        CausalContext, ClientOperation, Command, ConsistencyLevel, Durability, FailoverMode,
-        HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites, PrimaryPolicy,
-        PromotionMethod, Protocol, ReadPreference, ReplicaWait,
+        CausalContext, ClientOperation, ClientSpec, Command, ConsistencyLevel, Durability,
+        FailoverMode, HealTarget, KeyOperation, MonitorRules, NodeFault, NonPrimaryWrites,
+        PrimaryPolicy, PromotionMethod, Protocol, ReadPreference, ReplicaWait,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, WriteId},
     data::{ConflictResolution, Value},
-    lab::{CommandSource, Timeline},
     net::{LinkChange, LinkSelector, PartitionShape},
     protocol::primary::{DiscardReason, MemberRole, ReplicationEvent, Resync},
-    scenario::{ClientSpec, Scenario},
-    sim::{EventKind, MemberView, OperationOutcome},
+    scenario::Scenario,
 };
 
 const A: NodeId = NodeId(0);
@@ -35,7 +35,7 @@ fn set_of(count: usize, change: impl FnOnce(&mut PrimaryPolicy)) -> Timeline {
     scenario.clients = vec![ClientSpec::new("you", A)];
     scenario.network.change(
         LinkSelector::All,
-        &LinkChange::Delay(laggard::net::LatencyDistribution::Fixed(
+        &LinkChange::Delay(laggard_sim::net::LatencyDistribution::Fixed(
             SimDuration::millis(20),
         )),
     );
@@ -479,7 +479,7 @@ fn what_a_connection_has_lost_for_good_is_sent_again_from_the_backlog_or_in_full
 #[test]
 fn a_lost_packet_is_a_late_one() {
     let mut timeline = set_of(2, |_| {});
-    let loss = laggard::base::Probability::percent(40);
+    let loss = laggard_sim::Probability::percent(40);
     give(
         &mut timeline,
         Command::SetLink {

@@ -3,11 +3,10 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{NodeId, Seed, SimDuration, SimTime},
-    lab::{self, RunReport},
+use laggard_run::RunReport;
+use laggard_sim::{
+    EventKind, NodeId, Seed, SimDuration, SimTime,
     protocol::primary::{ReplicationEvent, Resync},
-    sim::EventKind,
 };
 
 use crate::support::scenario;
@@ -15,7 +14,7 @@ use crate::support::scenario;
 const SEEDS: u64 = 20;
 
 fn play(yaml: &str, seed: u64) -> RunReport {
-    let report = lab::run(&Arc::new(scenario(yaml)), Seed(seed), |_, _| {});
+    let report = laggard_lab::run(&Arc::new(scenario(yaml)), Seed(seed), |_, _| {});
     assert_eq!(
         report.exit_code(),
         0,
@@ -30,7 +29,7 @@ macro_rules! as_the_real_one {
         #[test]
         fn $test() {
             for seed in 0..SEEDS {
-                play(include_str!(concat!("../cases/", $preset, ".yaml")), seed);
+                play(include_str!(concat!("../../../../../tests/cases/", $preset, ".yaml")), seed);
             }
         }
     )*};
@@ -70,16 +69,20 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
     let (r1, r2) = (NodeId(0), NodeId(1));
     for (preset, node, expected) in [
         (
-            include_str!("../cases/append-only-restart.yaml"),
+            include_str!("../../../../../tests/cases/append-only-restart.yaml"),
             r2,
             &[Resync::Full][..],
         ),
         (
-            include_str!("../cases/idle-old-primary.yaml"),
+            include_str!("../../../../../tests/cases/idle-old-primary.yaml"),
             r1,
             &[Resync::Full],
         ),
-        (include_str!("../cases/late-after-a-cut.yaml"), r2, &[]),
+        (
+            include_str!("../../../../../tests/cases/late-after-a-cut.yaml"),
+            r2,
+            &[],
+        ),
     ] {
         for seed in 0..SEEDS {
             assert_eq!(resyncs(&play(preset, seed), node), expected, "{preset}");
@@ -90,7 +93,7 @@ fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_conn
 /// Measured with Redis 7.0.15, in 15 of 16 runs: 0.15 to 1.1 s until the replica was known to have everything.
 #[test]
 fn redis_writers_wait_up_to_a_second_for_the_next_word_of_who_takes_over() {
-    let preset = include_str!("../cases/handed-over.yaml");
+    let preset = include_str!("../../../../../tests/cases/handed-over.yaml");
     let took_over = |seed| {
         let report = play(preset, seed);
         let rises = |what: &EventKind| {

@@ -2,18 +2,18 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, Timeline};
+use laggard_sim::{
+    ClientId, CommandError, EventKind, KeyId, NodeId, OperationId, OperationOutcome, Seed,
+    SimDuration, SimTime,
     action::{
         CausalContext, ClientOperation, Command, ConsistencyLevel, HealTarget, KeyOperation,
         LevelError, ReadConsistency, WritePrecondition,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime},
     data::Value,
-    lab::{CommandSource, Timeline},
     net::PartitionShape,
     protocol::primary::MemberRole,
     scenario::Scenario,
-    sim::{CommandError, EventKind, OperationOutcome},
 };
 
 use crate::support::{at, everywhere, play, scenario, values};

@@ -3,12 +3,11 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_run::{CommandSource, Timeline, check::Verdict};
+use laggard_sim::{
+    EventKind, Fact, OperationOutcome,
     action::SessionGuarantee,
-    check::Verdict,
-    lab::{CommandSource, Timeline},
     scenario::{Scenario, StepAction},
-    sim::{EventKind, Fact, OperationOutcome},
 };
 
 use crate::support::{play, scenario};
@@ -299,7 +298,7 @@ expect:
 /// The preset `hlc` under physical clocks: the correction that Bob makes of what he has read is lost.
 #[test]
 fn the_same_fast_clock_loses_the_correction_without_hybrid_stamps() {
-    let text = laggard::scenario::builtin_text("hlc").expect("a preset");
+    let text = laggard::presets::builtin_text("hlc").expect("a preset");
     let upto = text.find("  - predict").expect("a question");
     let physical = text[..upto].replace("  clocks: hlc\n", "");
     assert_ne!(physical, text[..upto]);

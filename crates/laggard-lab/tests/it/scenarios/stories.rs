@@ -2,28 +2,27 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard::{
+use laggard_run::RunReport;
+use laggard_sim::{
+    CommandError, EventKind, OperationOutcome, Seed, SimDuration, Simulation,
     action::{Command, MessageFault},
-    base::{Seed, SimDuration},
-    lab::{self, RunReport},
     protocol::{MessageKind, primary::ReplicationEvent},
     scenario::Scenario,
-    sim::{CommandError, EventKind, OperationOutcome, Simulation},
 };
 
 use crate::support::scenario;
 
-const MAJORITY_READ: &str = include_str!("../cases/majority-read.yaml");
-const DELAYED_REQUEST: &str = include_str!("../cases/delay-a-request.yaml");
-const HALF_A_SWITCH: &str = include_str!("../cases/half-a-switch.yaml");
-const SINCE: &str = include_str!("../cases/since-a-step.yaml");
-const READ_ONLY: &str = include_str!("../cases/read-only-primary.yaml");
-const CONDITIONAL_DELETE: &str = include_str!("../cases/conditional-delete.yaml");
-const SLOW_RESYNC: &str = include_str!("../cases/slow-full-resync.yaml");
+const MAJORITY_READ: &str = include_str!("../../../../../tests/cases/majority-read.yaml");
+const DELAYED_REQUEST: &str = include_str!("../../../../../tests/cases/delay-a-request.yaml");
+const HALF_A_SWITCH: &str = include_str!("../../../../../tests/cases/half-a-switch.yaml");
+const SINCE: &str = include_str!("../../../../../tests/cases/since-a-step.yaml");
+const READ_ONLY: &str = include_str!("../../../../../tests/cases/read-only-primary.yaml");
+const CONDITIONAL_DELETE: &str = include_str!("../../../../../tests/cases/conditional-delete.yaml");
+const SLOW_RESYNC: &str = include_str!("../../../../../tests/cases/slow-full-resync.yaml");
 
 fn runs(preset: &str) -> impl Iterator<Item = RunReport> + use<> {
     let scenario = Arc::new(scenario(preset));
-    (0..20).map(move |seed| lab::run(&scenario, Seed(seed), |_, _| {}))
+    (0..20).map(move |seed| laggard_lab::run(&scenario, Seed(seed), |_, _| {}))
 }
 
 /// Every claim, answer and expectation must hold.
@@ -58,7 +57,7 @@ fn outcomes(report: &RunReport) -> Vec<Option<OperationOutcome>> {
 }
 
 fn errors(preset: &str) -> Option<String> {
-    Scenario::from_text("preset", preset.as_bytes())
+    laggard_preset::parse("preset", preset.as_bytes())
         .err()
         .map(|errors| errors.to_string())
 }
@@ -76,18 +75,18 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
     ];
     for report in cases.into_iter().flat_map(passing_runs) {
         let (timeline, seed) = (&report.timeline, report.timeline.seed());
-        let saved = lab::encode_session(
+        let saved = laggard_lab::encode_session(
             timeline.simulation().scenario(),
             seed,
             timeline.log(),
             timeline.end(),
         );
         let loaded = Arc::new(
-            Scenario::from_text("saved", saved.expect("a saved session").as_bytes())
+            laggard_preset::parse("saved", saved.expect("a saved session").as_bytes())
                 .expect("a session"),
         );
         assert_eq!(
-            outcomes(&lab::run(&loaded, seed, |_, _| {})),
+            outcomes(&laggard_lab::run(&loaded, seed, |_, _| {})),
             outcomes(&report)
         );
     }
@@ -290,7 +289,7 @@ fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeou
 fn try_message_faults(simulation: &Simulation) -> Vec<MessageKind> {
     use MessageFault::{Delay, Deliver, Drop, Duplicate, Hold};
     use MessageKind::{Forward, ForwardReply, RequestVote, Vote};
-    let try_faults = |message: laggard::sim::MessageView| {
+    let try_faults = |message: laggard_sim::MessageView| {
         for fault in [Deliver, Drop, Duplicate, Delay(SimDuration::secs(1)), Hold] {
             let result = simulation.clone().apply(
                 &Command::Message {

@@ -2,17 +2,13 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    base::{KeyId, NodeId},
-    data::KeyState,
-    lab::{self, RunReport},
-    scenario::{Scenario, problem::RenderStyle},
-    sim::Simulation,
-};
+use laggard_preset::problem::RenderStyle;
+use laggard_run::RunReport;
+use laggard_sim::{KeyId, NodeId, Simulation, data::KeyState, scenario::Scenario};
 
 /// The scenario of a preset's text.
 pub(crate) fn scenario(yaml: &str) -> Scenario {
-    Scenario::from_text("scenario.yaml", yaml.as_bytes())
+    laggard_preset::parse("scenario.yaml", yaml.as_bytes())
         .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)))
 }
 
@@ -20,7 +16,7 @@ pub(crate) fn scenario(yaml: &str) -> Scenario {
 pub(crate) fn play(yaml: &str) -> RunReport {
     let scenario = scenario(yaml);
     let seed = scenario.seed;
-    let report = lab::run(&Arc::new(scenario), seed, |_, _| {});
+    let report = laggard_lab::run(&Arc::new(scenario), seed, |_, _| {});
     assert_eq!(report.exit_code(), 0, "{:#?}", report.findings);
     report
 }

@@ -3,21 +3,26 @@
 
 use std::sync::Arc;
 
-use laggard::{
-    action::SessionGuarantee::{self, MonotonicReads, ReadYourWrites, WritesFollowReads},
-    base::{KeyId, Seed, SimTime, WriteId},
-    check::{AnomalyKind, ConsistencyChecker, ConsistencyModel, Verdict, VerdictSubject, explain},
+use laggard_history::models::ConsistencyModel;
+use laggard_run::{
+    Timeline,
+    check::{AnomalyKind, ConsistencyChecker, Verdict, VerdictSubject, explain},
+};
+use laggard_sim::{
+    KeyId, OperationOutcome, Seed, SimTime, WriteId,
+    action::{
+        SessionGuarantee,
+        SessionGuarantee::{MonotonicReads, ReadYourWrites, WritesFollowReads},
+    },
     data::Value,
-    lab::{self, Timeline},
     scenario::Scenario,
-    sim::OperationOutcome,
 };
 
 use crate::support::{everywhere, node, scenario};
 
 macro_rules! case {
     ($name:literal) => {
-        include_str!(concat!("../cases/", $name, ".yaml"))
+        include_str!(concat!("../../../../../tests/cases/", $name, ".yaml"))
     };
 }
 
@@ -28,7 +33,7 @@ const PRAM: VerdictSubject = VerdictSubject::Model(ConsistencyModel::Pram);
 fn runs(yaml: &str) -> impl Iterator<Item = Timeline> {
     let scenario = Arc::new(scenario(yaml));
     (1..=20).map(move |seed| {
-        let report = lab::run(&scenario, Seed(seed), |_, _| {});
+        let report = laggard_lab::run(&scenario, Seed(seed), |_, _| {});
         assert_eq!(
             report.exit_code(),
             0,
@@ -325,7 +330,7 @@ fn a_default_n_above_the_number_of_replicas_is_all_of_them_and_a_written_one_is_
         assert_eq!(scenario(&preset("")).settings.copies, 2, "{system}");
         let written = preset(", replication: {leaderless: {n: 3}}");
         assert!(
-            Scenario::from_text("test", written.as_bytes()).is_err(),
+            laggard_preset::parse("test", written.as_bytes()).is_err(),
             "{system}"
         );
     }

@@ -1,6 +1,6 @@
 //! MariaDB 1 to 16: partitions and returns, monitoring, and clients.
 
-use laggard::{
+use laggard_sim::{
     action::{AdminTask, NodeFault},
     protocol::{
         OperationOutcome,

@@ -1,8 +1,8 @@
 //! MariaDB 17 to 32: semi-synchronous commits, writes in the wrong place, failover, and order.
 
-use laggard::{
+use laggard_sim::{
+    NodeId,
     action::{AdminTask, KeyOperation, NodeFault},
-    base::NodeId,
     protocol::{
         OperationOutcome,
         sql::{ReceiverState, ReplicationFault, SqlError},

@@ -1,8 +1,8 @@
 //! Patroni, P1 to P16. The real servers ran on busy cores, so their seconds are upper bounds.
 
-use laggard::{
+use laggard_sim::{
+    NodeId,
     action::{AdminTask, KeyOperation, NodeFault},
-    base::NodeId,
     net::PartitionShape,
     protocol::{
         OperationOutcome,

@@ -1,6 +1,6 @@
 //! PostgreSQL 1 to 23: the link, reading, and waiting for standbys.
 
-use laggard::{
+use laggard_sim::{
     action::{AdminTask, Command, KeyOperation, NodeFault},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     protocol::{OperationOutcome, sql::quiescence::MonitoredLag},

@@ -1,8 +1,8 @@
 //! PostgreSQL 24 to 37: losing writes, promotion, long queries, and the log that a standby needs.
 
-use laggard::{
+use laggard_sim::{
+    NodeId,
     action::{AdminOrder, AdminTask, Command, NodeFault},
-    base::NodeId,
     protocol::sql::{ProcessState, ReplicationFault, SqlRole},
 };
 

@@ -2,12 +2,13 @@
 
 use std::{collections::BTreeMap, fmt::Debug, ops::RangeInclusive, sync::Arc, time::Duration};
 
-use laggard::{
+use laggard_preset::problem::RenderStyle;
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime, Simulation,
     action::{
         AdminOrder, AdminTask, CausalContext, ClientOperation, Command, HealTarget, KeyOperation,
         NodeFault, PromotionMethod,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, Seed, SimDuration, SimTime},
     data::{KeyState, Value},
     net::PartitionShape,
     protocol::{
@@ -15,8 +16,7 @@ use laggard::{
         primary::ReplicationEvent,
         sql::{SqlEvent, quiescence::SqlServerView},
     },
-    scenario::{Scenario, problem::RenderStyle},
-    sim::{EventKind, Fact, Simulation},
+    scenario::Scenario,
 };
 
 pub(crate) const DB1: NodeId = NodeId(0);
@@ -139,7 +139,7 @@ impl TestCluster {
              clients: [{{name: patient, timeout: 1h}}, {{name: impatient, timeout: 5s}}, \
              {{name: balanced, timeout: 1h, route: random}}]\n"
         );
-        let scenario = Scenario::from_text("rule.yaml", yaml.as_bytes())
+        let scenario = laggard_preset::parse("rule.yaml", yaml.as_bytes())
             .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
         Self {
             run: Simulation::new(Arc::new(scenario), Seed(seed)),

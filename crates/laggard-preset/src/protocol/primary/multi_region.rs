@@ -1,24 +1,23 @@
 //! The section `multi_region` of a preset: one table in several regions.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
-use serde::Deserialize;
-
-use crate::{
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{
         ClusterSettings, ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy,
         Protocol, ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
     },
-    base::{NodeId, SimDuration},
     data::ValueKind,
-    scenario::{
-        PresetChange,
-        file::ElectionConfig,
-        path::{BorrowedPath, PathRef},
-        problem::quoted,
-        resolve::{PresetResolver, ProtocolConfig},
-    },
+    scenario::PresetChange,
+};
+use serde::Deserialize;
+
+use crate::{
+    file::ElectionConfig,
+    path::{BorrowedPath, PathRef},
+    problem::quoted,
+    resolve::{PresetResolver, ProtocolConfig},
 };
 
 /// The name of the only region of a preset that names none.
@@ -27,7 +26,7 @@ const ONLY: &str = "region";
 /// One table in several regions. Each region elects a leader that takes writes. A write is acknowledged once
 /// a majority of the region has it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct MultiRegionConfig {
     /// The replicas of each region; the first one leads it at the start. Default: each zone is a region;
@@ -57,7 +56,7 @@ pub struct MultiRegionConfig {
 
 /// How regions keep each other up to date.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RegionReplicationKind {
     /// Every region takes writes and sends them to the others later. The last writer of an item wins

@@ -1,8 +1,8 @@
 //! The changes that people make against stale reads and lost writes, in the words of their database.
 
-use crate::{
+use laggard_sim::{
+    SimDuration,
     action::ReadPreference,
-    base::SimDuration,
     protocol::sql::policy::{
         PatroniRules, PatroniSyncMode, SemiSyncMode, SqlPolicy, SynchronousCommit,
     },

@@ -1,19 +1,19 @@
 //! `failover: patroni` and its settings.
 
+use laggard_sim::{
+    SimDuration,
+    protocol::sql::policy::{EtcdReach, PatroniRules, PatroniSyncMode},
+};
 use serde::Deserialize;
 
-use crate::{
-    base::SimDuration,
-    protocol::sql::policy::{EtcdReach, PatroniRules, PatroniSyncMode},
-    scenario::{file::ByteSize, path::PathRef, resolve::PresetResolver},
-};
+use crate::{file::ByteSize, path::PathRef, resolve::PresetResolver};
 
 /// A rewind by Patroni keeps a server away for at least this long (P11).
 const REWIND_TIME: SimDuration = SimDuration::secs(15);
 
 /// What promotes a standby if the primary is gone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum FailoverManager {
     /// Only an administrator.
@@ -24,7 +24,7 @@ pub enum FailoverManager {
 
 /// The settings of Patroni.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PatroniConfig {
     /// The life of the leader lock: at least `loop_wait` and twice `retry_timeout`. Default: 30s.

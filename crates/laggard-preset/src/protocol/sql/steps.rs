@@ -1,13 +1,14 @@
 //! The steps of a script that only SQL databases have: `admin`, and some keys of `set`.
 
-use crate::{
+use laggard_sim::{
     action::{Command, SettingChange},
     protocol::sql::policy::{AdminOrder, AdminTask, StandbyNames},
-    scenario::{
-        file::{AdminStep, SettingsStep},
-        path::PathRef,
-        resolve::PresetResolver,
-    },
+};
+
+use crate::{
+    file::{AdminStep, SettingsStep},
+    path::PathRef,
+    resolve::PresetResolver,
 };
 
 impl PresetResolver<'_> {

@@ -1,9 +1,10 @@
 //! Whatever bytes come, the reader answers with a preset or with problems that can be drawn.
 
-use super::*;
-use crate::runs::runs;
+use laggard_testkit::runs;
 use proptest::prelude::*;
 use serde_yaml::Value;
+
+use super::*;
 
 /// Texts of the largest size that is read, each the worst case of something.
 #[test]

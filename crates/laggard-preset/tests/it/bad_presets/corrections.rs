@@ -1,6 +1,7 @@
 //! Every correction that a help offers is accepted once it is applied. The tests apply the words of the help, as a person would.
 
-use laggard::scenario::{Scenario, problem::DocumentError};
+use laggard_preset::problem::DocumentError;
+use laggard_sim::scenario::Scenario;
 use serde_yaml::Value;
 
 const WORLD: &str = "{title: T, cluster: {replicas: [oslo, lima, rome]}, clients: [{name: ann}], data: {color: blue}}";
@@ -54,7 +55,7 @@ fn problems(additions: &[&str]) -> Vec<DocumentError> {
         merge(&mut preset, yaml(addition));
     }
     let text = serde_yaml::to_string(&preset).expect("YAML");
-    Scenario::from_text("test.yaml", text.as_bytes())
+    laggard_preset::parse("test.yaml", text.as_bytes())
         .err()
         .map_or_else(Vec::new, |all| all.list().to_vec())
 }

@@ -1,6 +1,6 @@
 //! The least k that the reads of one key allow.
 
-use crate::base::RunPosition;
+use laggard_sim::RunPosition;
 
 /// What the reads of one key need of k. A history is k-atomic if its writes have an order, true to real time, in
 /// which every read returns one of the last k values (Golab et al. 2011). A read that returns a write after

@@ -2,11 +2,12 @@
 
 use std::{collections::VecDeque, sync::Arc};
 
-use crate::{
-    base::{ClientId, KeyId, RunPosition, ShortList, WriteId},
-    check::Evidence,
+use laggard_sim::{
+    ClientId, KeyId, RunPosition, ShortList, WriteId,
     data::{ConflictResolution, Version},
 };
+
+use crate::check::Evidence;
 
 /// A client has two pasts: its acknowledged writes, and the results of its reads. This is also the index of each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,11 +2,13 @@
 
 use std::cell::Cell;
 
+use laggard_sim::{Prefetch, Simulation, data::KeyState};
+
 use super::{
     key_history::KeyHistory,
     write_record::{LossStatus, WriteRecord, WriteReply},
 };
-use crate::{base::Prefetch, check::WriteOutcome, data::KeyState, sim::Simulation};
+use crate::check::WriteOutcome;
 
 /// The limit for remembered writes that some replica lacks, and for all others.
 const MAX_WRITES: usize = 512;

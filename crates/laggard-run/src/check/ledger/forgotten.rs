@@ -6,11 +6,12 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{NodeId, SimTime},
-    check::{WriteOutcome, WriteOutcomeCounts},
+use laggard_sim::{
+    NodeId, SimTime,
     data::{Version, VersionVector},
 };
+
+use crate::check::{WriteOutcome, WriteOutcomeCounts};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ForgottenWrites {

@@ -10,6 +10,12 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{
+    ClientId, KeyId, NodeId, RunPosition, Simulation, WriteId,
+    action::SessionGuarantee,
+    data::{KeyState, Version},
+};
+
 use super::{
     client_history::{
         KeySession, KnownVersion, KnownVersions, MAX_PAST, PASTS, PastEntry, PastKind,
@@ -19,17 +25,9 @@ use super::{
     state::{Ledger, OperationRequest},
     write_record::WriteRecord,
 };
-use crate::{
-    action::SessionGuarantee,
-    base::{ClientId, KeyId, NodeId, RunPosition, WriteId},
-    check::{
-        Anomaly, AnomalyKind, Evidence,
-        anomaly_note::{
-            AnomalyDetail, AnomalyNote, WriteOrigin, broken_order_text, broken_read_text,
-        },
-    },
-    data::{KeyState, Version},
-    sim::Simulation,
+use crate::check::{
+    Anomaly, AnomalyKind, Evidence,
+    anomaly_note::{AnomalyDetail, AnomalyNote, WriteOrigin, broken_order_text, broken_read_text},
 };
 
 impl PastKind {

@@ -2,6 +2,12 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{
+    ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, Simulation,
+    WriteId,
+    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
+};
+
 use super::{
     atomicity::Atomicity,
     client_history::KeySession,
@@ -10,14 +16,7 @@ use super::{
         LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage,
     },
 };
-use crate::{
-    base::{
-        ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, WriteId,
-    },
-    check::{LossReason, run_history::ChunkedLog},
-    data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
-    sim::Simulation,
-};
+use crate::check::{LossReason, run_history::ChunkedLog};
 
 #[derive(Debug, Clone)]
 pub(super) struct KeyHistory {

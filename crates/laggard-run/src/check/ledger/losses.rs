@@ -2,13 +2,14 @@
 
 use std::{borrow::Cow, sync::Arc};
 
-use super::{key_history::KeyHistory, write_record::WriteRecord};
-use crate::{
-    base::{KeyId, NodeId, RunPosition, WriteId, describe_skew},
-    check::{LossReason, WriteOutcome},
+use laggard_sim::{
+    KeyId, NodeId, RunPosition, Simulation, WriteId,
     data::{CausalOrder, ConflictResolution, KeyState, Version, VersionName, VersionVector},
-    sim::Simulation,
+    describe_skew,
 };
+
+use super::{key_history::KeyHistory, write_record::WriteRecord};
+use crate::check::{LossReason, WriteOutcome};
 
 /// An acknowledged write that no replica holds any more, though no write was made on top of it.
 #[derive(Debug, Clone, PartialEq, Eq)]

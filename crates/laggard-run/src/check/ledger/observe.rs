@@ -2,19 +2,20 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{
+    AskedOperation, DropReason, EventKind, Fact, KeyId, NodeId, ReplacedWrite, RunPosition,
+    SimTime, Simulation, StoredCopy, WriteId,
+    action::{Command, NodeFault, NodeStatus, SettingChange},
+    data::{CausalOrder, KeyState},
+    protocol::primary::DiscardReason,
+};
+
 use super::{
     state::Ledger,
     suspects::acks_end_copies,
     write_record::{WriteRecord, WriteStorage},
 };
-use crate::{
-    action::{Command, NodeFault, NodeStatus, SettingChange},
-    base::{KeyId, NodeId, RunPosition, SimTime, WriteId},
-    check::LossReason,
-    data::{CausalOrder, KeyState},
-    protocol::primary::DiscardReason,
-    sim::{AskedOperation, DropReason, EventKind, Fact, ReplacedWrite, Simulation, StoredCopy},
-};
+use crate::check::LossReason;
 
 /// The limit for remembered dropped copies of one write.
 const MAX_DROPPED_COPIES: usize = 64;
@@ -86,7 +87,7 @@ impl Ledger {
         }
     }
 
-    /// As [`Self::observe`] for the fact of a [`LateAck`](crate::sim::LateAck).
+    /// As [`Self::observe`] for the fact of a [`LateAck`](laggard_sim::LateAck).
     #[inline]
     pub(crate) fn observe_late_ack(&mut self, simulation: &Simulation) {
         self.tally.delivered += 1;

@@ -2,27 +2,28 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{
+    AskedOperation, ClientId, NodeId, OperationId, OperationOutcome, ReplacedWrite, RunPosition,
+    SimDuration, Simulation, WriteId,
+    action::SharedOperation,
+    data::{KeyState, Version},
+};
+
 use super::{
     client_history::{KnownVersions, PASTS, PastKind},
     state::{FinishedOperation, Ledger, OpenRequest, OperationRequest, ReadRecord},
     write_record::{WriteReply, WriteRequest},
 };
-use crate::{
-    action::SharedOperation,
-    base::{ClientId, NodeId, OperationId, RunPosition, SimDuration, WriteId},
-    check::{
-        AnomalyKind, Staleness,
-        anomaly_note::{
-            AnomalyDetail, AnomalyNote, WriteOrigin, split_brain_evidence, unavailability_reason,
-        },
-        sides::side_index,
+use crate::check::{
+    AnomalyKind, Staleness,
+    anomaly_note::{
+        AnomalyDetail, AnomalyNote, WriteOrigin, split_brain_evidence, unavailability_reason,
     },
-    data::{KeyState, Version},
-    sim::{AskedOperation, OperationOutcome, ReplacedWrite, Simulation},
+    sides::side_index,
 };
 
 impl Ledger {
-    /// As [`Self::observe`] for the facts of a [`StepRecord::Read`](crate::sim::StepRecord). Returns how stale the read is.
+    /// As [`Self::observe`] for the facts of a [`StepRecord::Read`](laggard_sim::StepRecord). Returns how stale the read is.
     #[inline]
     pub(crate) fn observe_instant_read(
         &mut self,
@@ -37,7 +38,7 @@ impl Ledger {
         staleness
     }
 
-    /// The same for a [`StepRecord::Write`](crate::sim::StepRecord), and for the copies that it sends.
+    /// The same for a [`StepRecord::Write`](laggard_sim::StepRecord), and for the copies that it sends.
     #[inline]
     pub(crate) fn observe_instant_write(
         &mut self,

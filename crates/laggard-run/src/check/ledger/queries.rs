@@ -1,5 +1,12 @@
 //! The answers of the ledger.
 
+use laggard_sim::{
+    ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, SimDuration, Simulation, WriteId,
+    action::SessionGuarantee,
+    data::{KeyState, Version, VersionName},
+    sentence,
+};
+
 use super::{
     atomicity::Atomicity,
     key_history::KeyHistory,
@@ -7,15 +14,8 @@ use super::{
     state::{FinishedOperation, Ledger, MAX_FINISHED, MAX_TIMES},
     write_record::WriteRecord,
 };
-use crate::{
-    action::SessionGuarantee,
-    base::{ClientId, KeyId, NodeId, OperationId, SimDuration, WriteId, sentence},
-    check::{
-        Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome,
-        WriteOutcomeCounts,
-    },
-    data::{KeyState, Version, VersionName},
-    sim::{FORGOTTEN_VERSION, Simulation},
+use crate::check::{
+    Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome, WriteOutcomeCounts,
 };
 
 impl Ledger {

@@ -2,16 +2,16 @@
 
 use std::{cell::LazyCell, sync::Arc};
 
+use laggard_sim::{
+    SimTime, Simulation,
+    data::{KeyState, Version},
+};
+
 use super::{
     key_history::{KeyHistory, NEWEST_WRITES},
     write_record::WriteRecord,
 };
-use crate::{
-    base::SimTime,
-    check::Staleness,
-    data::{KeyState, Version},
-    sim::Simulation,
-};
+use crate::check::Staleness;
 
 impl KeyHistory {
     /// As [`Self::staleness`]. Most reads of a key return the same state, so this remembers one that is fresh.

@@ -2,20 +2,18 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
+use laggard_sim::{
+    ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime,
+    Simulation, WriteId,
+    action::SharedOperation,
+    data::{KeyState, Version, VersionName},
+};
+
 use super::{
     client_history::{ClientHistory, KnownVersions},
     key_history::{ConsistencyTimes, KeyHistory},
 };
-use crate::{
-    action::SharedOperation,
-    base::{
-        ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime,
-        WriteId,
-    },
-    check::{Anomalies, SideAvailability, Staleness, run_history::ChunkedLog},
-    data::{KeyState, Version, VersionName},
-    sim::Simulation,
-};
+use crate::check::{Anomalies, SideAvailability, Staleness, run_history::ChunkedLog};
 
 #[derive(Debug, Clone)]
 pub struct Ledger {

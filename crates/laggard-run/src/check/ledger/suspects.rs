@@ -3,18 +3,15 @@
 
 use std::sync::Arc;
 
+use laggard_sim::{EventKind, KeyId, RunPosition, Simulation, WriteId, protocol::MessageKind};
+
 use super::{
     key_history::KeyHistory,
     losses::is_on_its_way,
     state::{Ledger, LossSuspect, LossSuspects},
     write_record::{LossStatus, WriteRecord, WriteReply},
 };
-use crate::{
-    base::{KeyId, RunPosition, WriteId},
-    check::anomaly_note::{AnomalyDetail, AnomalyNote, LossDetail},
-    protocol::MessageKind,
-    sim::{EventKind, Simulation},
-};
+use crate::check::anomaly_note::{AnomalyDetail, AnomalyNote, LossDetail};
 
 /// The limit for suspects that only a message or a hint keeps. The loss of an older one is counted, but gets no anomaly.
 const MAX_SUSPECTS: usize = 128;

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::{
-    base::{ClientId, NodeId, RunPosition, SimTime, WriteId},
-    check::{LossReason, WriteOutcome, anomaly_note::WriteOrigin},
+use laggard_sim::{
+    ClientId, DropReason, NodeId, RunPosition, SimTime, WriteId,
     data::{CausalOrder, Dot, Version},
-    sim::DropReason,
 };
+
+use crate::check::{LossReason, WriteOutcome, anomaly_note::WriteOrigin};
 
 #[derive(Debug, Clone)]
 pub struct WriteRecord {

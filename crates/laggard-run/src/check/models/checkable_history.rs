@@ -3,20 +3,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, atomic};
-use crate::{
+use laggard_history::{
+    HistoryOutcome,
+    backtracking::OrderSearchResult,
+    models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, atomic},
+};
+use laggard_sim::{
+    KeyId, NodeId, RunPosition, Simulation, WriteId,
     action::{KeyOperation, SessionGuarantee},
-    base::{KeyId, NodeId, RunPosition, WriteId},
-    check::{
-        Evidence, PropertyVerdict, Verdict, VerdictSubject,
-        backtracking::OrderSearchResult,
-        history::HistoryOutcome,
-        pluralize,
-        run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
-        summary::skipped_text,
-    },
     data::ValueKind,
-    sim::{self, Simulation},
+};
+
+use crate::check::{
+    Evidence, PropertyVerdict, Verdict, VerdictSubject, pluralize,
+    run_history::{FirstReturns, RunHistory, RunOperation, writer_at},
+    summary::skipped_text,
 };
 
 /// The beginning of the reason for an unknown verdict if no client read anything that tells.
@@ -113,7 +114,7 @@ impl<'a> CheckableHistory<'a> {
         // that the replicas accepted later did not.
         let found_no_write = |read: &RunOperation| {
             let delete = deleted.get(&read.key);
-            matches!(&read.answer, Some(sim::OperationOutcome::Found(held)) if held.is_empty())
+            matches!(&read.answer, Some(laggard_sim::OperationOutcome::Found(held)) if held.is_empty())
                 && forgotten == 0
                 && delete.is_none_or(|delete| {
                     read.returned.is_some_and(|returned| returned.at < *delete)
@@ -135,7 +136,7 @@ impl<'a> CheckableHistory<'a> {
         for (index, operation) in checkable.operations.iter().enumerate() {
             let Some(operation) = operation else { continue };
             let is_register = is_register(operation.key);
-            let Some(sim::OperationOutcome::Found(held)) = &operation.answer else {
+            let Some(laggard_sim::OperationOutcome::Found(held)) = &operation.answer else {
                 keep[index] = is_register;
                 continue;
             };
@@ -361,16 +362,18 @@ fn evidence(operation: &RunOperation, simulation: &Simulation) -> Evidence {
     let client = names.client(operation.client);
     let key = names.key(operation.key);
     let did = match (&*operation.act, &operation.answer) {
-        (KeyOperation::Read, Some(sim::OperationOutcome::Found(held))) => match held.versions() {
-            [] => format!("read nothing of {key}"),
-            versions => {
-                let all: Vec<String> = versions
-                    .iter()
-                    .map(|version| names.write(version))
-                    .collect();
-                format!("read {}", all.join(" and "))
+        (KeyOperation::Read, Some(laggard_sim::OperationOutcome::Found(held))) => {
+            match held.versions() {
+                [] => format!("read nothing of {key}"),
+                versions => {
+                    let all: Vec<String> = versions
+                        .iter()
+                        .map(|version| names.write(version))
+                        .collect();
+                    format!("read {}", all.join(" and "))
+                }
             }
-        },
+        }
         (KeyOperation::Read, _) => format!("read {key}"),
         (KeyOperation::Write { .. } | KeyOperation::Update(_), _) => match &operation.accepted {
             Some(accepted) => format!("wrote {}", names.write(&accepted.version)),

@@ -5,21 +5,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use laggard_history::{
+    backtracking::OrderSearchResult,
+    models::{
+        ConsistencyModel, RegisterHistory, RegisterOperation, SmallestK, UnknownAtomicity, decide,
+        smallest_k,
+    },
+};
+use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee};
 use strum::VariantArray;
 
-use super::{
-    ConsistencyModel, RegisterHistory, RegisterOperation, SmallestK, UnknownAtomicity,
-    checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK},
-    decide, smallest_k,
-};
-use crate::{
-    action::SessionGuarantee,
-    base::{KeyId, RunPosition},
-    check::{
-        Ledger, PropertyVerdict, Verdict, VerdictSubject, backtracking::OrderSearchResult,
-        run_history::RunHistory, summary::MAX_KEYS,
-    },
-    sim::Simulation,
+use super::checkable_history::{CheckableHistory, NOTHING_READ, STEPS_TO_SHRINK};
+use crate::check::{
+    Ledger, PropertyVerdict, Verdict, VerdictSubject, run_history::RunHistory, summary::MAX_KEYS,
 };
 
 /// The steps of each search.

@@ -9,7 +9,7 @@
 
 use std::{borrow::Borrow, collections::VecDeque, marker::PhantomData, ops::Deref, sync::Arc};
 
-use crate::base::{NodeId, NodeSet, PushWith};
+use laggard_sim::{NodeId, NodeSet, PushWith};
 
 /// The newest items of a list, in chunks of equal size: an index leads to its chunk without a search. It keeps each as an `Entry`.
 #[derive(Debug, Clone)]

@@ -10,11 +10,9 @@
 
 use std::collections::BTreeMap;
 
+use laggard_sim::{NodeId, SimTime, Simulation};
+
 use super::{RunHistory, RunOperation};
-use crate::{
-    base::{NodeId, SimTime},
-    sim::Simulation,
-};
 
 /// For each instant: the number of the first return at it.
 pub(in crate::check) struct FirstReturns(BTreeMap<SimTime, u64>);

@@ -1,5 +1,5 @@
 //! A run as Jepsen would have written it down: invocations and returns by processes, in the words of one model. What
-//! Knossos, and [`linear`](crate::check::linear), judge.
+//! Knossos, and [`linear`](laggard_history::linear), judge.
 //!
 //! ```text
 //! plain value   register   write, read; a deleted key, or one without a value, is nil
@@ -15,14 +15,14 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use super::{FirstReturns, Point, RunHistory, RunOperation, writer_at};
-use crate::{
+use laggard_history::{HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines};
+use laggard_sim::{
+    ClientId, KeyId, OperationId, SimTime, Simulation,
     action::KeyOperation,
-    base::{ClientId, KeyId, OperationId, SimTime},
-    check::history::{HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines},
     data::{CrdtUpdate, Value, ValueKind},
-    sim::{self, Simulation},
 };
+
+use super::{FirstReturns, Point, RunHistory, RunOperation, writer_at};
 
 /// Events of operations that one model knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -255,7 +255,7 @@ fn draft(
         }
     };
     let result = match &operation.answer {
-        Some(sim::OperationOutcome::Found(held)) => match held.versions() {
+        Some(laggard_sim::OperationOutcome::Found(held)) => match held.versions() {
             [] => model.initial(),
             [one] => term(&one.value),
             all => {

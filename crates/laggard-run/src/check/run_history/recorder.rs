@@ -2,18 +2,19 @@
 
 use std::sync::{Arc, OnceLock};
 
+use laggard_sim::{
+    AskedOperation, EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition,
+    Simulation, StepRecord,
+    action::Command,
+    data::{KeyState, Version},
+    protocol::{CoordinatorAction, MessageKind},
+};
+
 use super::{
     Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation,
     whole::{HistoryEntry, InstantAnswer},
 };
-use crate::{
-    action::Command,
-    base::{NodeId, OperationId, RunPosition},
-    check::{Ledger, Staleness},
-    data::{KeyState, Version},
-    protocol::{CoordinatorAction, MessageKind},
-    sim::{AskedOperation, EventKind, Fact, OperationOutcome, Simulation, StepRecord},
-};
+use crate::check::{Ledger, Staleness};
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
 /// with the run.

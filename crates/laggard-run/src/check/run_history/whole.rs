@@ -9,17 +9,19 @@ use std::{
     sync::{Arc, OnceLock},
 };
 
-use super::chunked_log::{ChunkedLog, Nodes};
-use crate::{
+use laggard_history::HistoryOutcome;
+use laggard_sim::{
+    AskedOperation, ClientId, KeyId, NodeId, OperationId, OperationOutcome, PartitionId,
+    RunPosition, WriteId,
     action::{
         Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, PartitionId, RunPosition, WriteId},
-    check::{Anomalies, Anomaly, AnomalyKind, Staleness, history::HistoryOutcome},
     data::{KeyState, Version},
     net::PartitionShape,
-    sim::{AskedOperation, OperationOutcome},
 };
+
+use super::chunked_log::{ChunkedLog, Nodes};
+use crate::check::{Anomalies, Anomaly, AnomalyKind, Staleness};
 
 /// A place on the axis of a history. Several things share a step: `order` counts invocations, returns and faults from
 /// 0, in the order of their facts.

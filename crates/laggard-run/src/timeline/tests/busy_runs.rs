@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use crate::{
+use laggard::presets::builtin_presets;
+use laggard_sim::{
+    KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime, Simulation, StepRecord,
     action::{Command, HealTarget, NodeFault},
-    base::{KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime},
     net::PartitionShape,
-    scenario::{Scenario, WorkloadSpec, builtin_presets},
-    sim::{Simulation, StepRecord},
-    timeline::{
-        CommandSource, KnowledgeReplay, RunState, Timeline,
-        keyframes::{LOOKBACK, MAX_INTERVAL},
-    },
+    scenario::{Scenario, WorkloadSpec},
+};
+
+use crate::timeline::{
+    CommandSource, KnowledgeReplay, RunState, Timeline,
+    keyframes::{LOOKBACK, MAX_INTERVAL},
 };
 
 fn with_workload(mut scenario: Scenario, mean_interval: SimDuration) -> Arc<Scenario> {

@@ -86,7 +86,7 @@ macro_rules! rules {
 
         /// Those that a step of a script sets, by their keys.
         #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
-        #[cfg_attr(test, derive(schemars::JsonSchema))]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         pub struct ProtocolOptions { $($(#[doc = $doc])* pub $key: Option<$rule>,)* }
 
         impl ProtocolOption {

@@ -13,9 +13,9 @@ use crate::{
 /// removes a replica that crashes or freezes, and adds it again at the end. A replica that is only
 /// partitioned from its neighbour stays, and writes wait until the partition heals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[cfg_attr(test, schemars(rename = "Chain"))]
+#[cfg_attr(feature = "schema", schemars(rename = "Chain"))]
 pub struct ChainPolicy {
     /// How long a replica must be silent before the master removes it from the chain. Default: 2s.
     pub timeout: SimDuration,

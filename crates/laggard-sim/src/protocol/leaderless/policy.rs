@@ -86,7 +86,7 @@ impl ProtocolPolicy for LeaderlessPolicy {
 
 /// Which replicas a read asks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ReadTargets {
     /// Every replica of the key that is believed up; the first answers count.
@@ -119,7 +119,7 @@ impl fmt::Display for SpeculationDelay {
 
 /// What a replica that was frozen does with requests that waited for longer than the time-out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum LateRequests {
     /// It carries them out.
@@ -132,7 +132,7 @@ pub enum LateRequests {
 
 /// What a read does about replicas that turn out to be behind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ReadRepair {
@@ -150,7 +150,7 @@ pub enum ReadRepair {
 
 /// Which replicas may coordinate a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum CoordinatorRule {
@@ -186,7 +186,7 @@ pub struct AntiEntropy {
 
 /// Which way data moves when two replicas compare what they hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AntiEntropyMode {
     /// To the replica that was picked.
@@ -200,7 +200,7 @@ pub enum AntiEntropyMode {
 
 /// How two replicas find out which data the other lacks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum DigestKind {
     /// They send all their data.
@@ -217,7 +217,7 @@ pub enum DigestKind {
 /// Rules for writes that replicas keep for others that cannot take them.
 // Hinted handoff (Dynamo §4.6; Cassandra's manual, "Hints"): sent once the replica is believed up again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct HintRules {
     /// How long after a replica went down others still store new hints for it. Default: 3h.
@@ -233,7 +233,7 @@ pub struct HintRules {
 
 /// Which replica keeps a hint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum HintHolder {
     /// The replica that coordinates the write: in memory until the next round, then in a file. It closes the
@@ -250,9 +250,9 @@ pub enum HintHolder {
 // Each replica decides for itself, from heartbeats that others pass on at random. A fixed timeout replaces
 // Cassandra's phi accrual, which adapts to the heartbeats that it has seen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[cfg_attr(test, schemars(rename = "Heartbeats"))]
+#[cfg_attr(feature = "schema", schemars(rename = "Heartbeats"))]
 pub struct FailureDetectorRules {
     /// After this time without a new heartbeat a replica is believed down. Default: 10s.
     pub timeout: SimDuration,
@@ -263,7 +263,7 @@ pub struct FailureDetectorRules {
 
 /// When replicas purge tombstones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct TombstoneRules {
     /// The time after the delete, by the replica's own clock. Default: 864000s, ten days.

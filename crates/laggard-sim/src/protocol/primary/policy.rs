@@ -65,7 +65,7 @@ pub struct ReplicaSet {
 
 /// Which replicas answer reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ReadPreference {
@@ -77,7 +77,7 @@ pub enum ReadPreference {
 
 /// Which writes a read may return.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ReadConcern {
     /// All that the replica has. A failover may roll them back.
@@ -88,7 +88,7 @@ pub enum ReadConcern {
 
 /// What a replica does with reads while it is not connected to its primary.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum DisconnectedReads {
     /// It answers from its own data.
@@ -101,7 +101,7 @@ pub enum DisconnectedReads {
 
 /// What another replica does with a request that only the primary may serve.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NonPrimaryWrites {
     /// It answers with an error.
@@ -114,7 +114,7 @@ pub enum NonPrimaryWrites {
 
 /// Whether the primary accepts writes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum PrimaryAccess {

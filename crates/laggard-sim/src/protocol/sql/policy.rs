@@ -149,7 +149,7 @@ pub struct PatroniRules {
 
 /// What a commit waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum SynchronousCommit {
@@ -167,7 +167,7 @@ pub enum SynchronousCommit {
 
 /// Whether a commit waits until one replica has received it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum SemiSyncMode {
@@ -181,7 +181,7 @@ pub enum SemiSyncMode {
 
 /// What the binary log contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum BinlogFormat {
     /// Statements. An update of a row that the replica lacks does nothing.
@@ -192,7 +192,7 @@ pub enum BinlogFormat {
 
 /// What happens to an old primary that returns as a replica with transactions that the new primary lacks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RejoinMode {
     /// It follows, and keeps its extra rows without a word.
@@ -205,7 +205,7 @@ pub enum RejoinMode {
 
 /// Whether Patroni chooses synchronous standbys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PatroniSyncMode {
     /// It does not.
@@ -220,7 +220,7 @@ pub enum PatroniSyncMode {
 
 /// Which servers reach etcd during a partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum EtcdReach {
     /// Those on a side with more than half of the servers.

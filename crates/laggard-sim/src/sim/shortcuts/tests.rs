@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
+use laggard::presets::builtin_presets;
+
 use crate::{
     action::{Command, ConsistencyLevel, HealTarget, NodeFault, ReplicationFactor, SettingChange},
     base::{KeyId, NodeId, Probability, RandomPurpose, RandomStream, Seed, SimDuration},
     net::{LinkChange, LinkSelector, PartitionShape},
-    scenario::{Scenario, WorkloadSpec, builtin_presets},
+    scenario::{Scenario, WorkloadSpec},
     sim::Simulation,
 };
 
@@ -68,7 +70,7 @@ fn shortcuts_change_neither_facts_nor_state() {
             stop_at: None,
         });
         let scenario = Arc::new(scenario);
-        for seed in (0..u64::from(crate::runs::runs(2, 40))).map(Seed) {
+        for seed in (0..u64::from(laggard_testkit::runs(2, 40))).map(Seed) {
             let mut runs =
                 [(); 2].map(|()| (Simulation::new(Arc::clone(&scenario), seed), Vec::new()));
             // Only the general way tracks knowledge.

@@ -3,16 +3,16 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Probability, Seed, SimDuration, Simulation,
     action::{
-        CausalContext, ClientOperation, Command, FailoverMode, HealTarget, KeyOperation, NodeFault,
-        NonPrimaryWrites, PrimaryPolicy, Protocol, RegionPolicy, ReplicaSet,
+        CausalContext, ClientOperation, ClientSpec, Command, FailoverMode, HealTarget,
+        KeyOperation, NodeFault, NonPrimaryWrites, PrimaryPolicy, Protocol, RegionPolicy,
+        ReplicaSet,
     },
-    base::{ClientId, KeyId, NodeId, Probability, Seed, SimDuration},
     data::{ConflictResolution, Value},
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
-    scenario::{ClientSpec, Scenario},
-    sim::Simulation,
+    scenario::Scenario,
 };
 use proptest::prelude::*;
 

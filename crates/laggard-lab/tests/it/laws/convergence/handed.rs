@@ -3,29 +3,28 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_lab::why_never;
+use laggard_run::Timeline;
+use laggard_sim::{
+    EventKind, KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId,
     action::{
         Command, ConsistencyLevel, CoordinatorRule, Durability, HealTarget, HintHolder, HintRules,
         NodeFault, Quorum, ReadRepair, ReadTargets, TombstoneRules, WritePropagation,
     },
-    base::{KeyId, NodeId, Probability, Seed, SimDuration, SimTime, WriteId},
     data::{ConflictResolution, ValueKind, Version},
-    lab::{Timeline, why_never},
     net::{LinkChange, LinkSelector, PartitionShape},
     protocol::primary::DiscardReason,
     scenario::Scenario,
-    sim::EventKind,
 };
 use proptest::prelude::*;
-
-use crate::{
-    generate::{Move, Plan, for_plans, make, play, run, run_on},
-    schedule::{crash, isolate, millis, restart, rules, write},
-};
 
 use super::{
     CONVERGED, POLICIES, all_hold_the_same, comes_to_agree, never::helps, quiet, under,
     without_knobs_of_repair,
+};
+use crate::{
+    generate::{Move, Plan, for_plans, make, play, run, run_on},
+    schedule::{crash, isolate, millis, restart, rules, write},
 };
 
 /// Direct replication with nothing on that repairs, nobody who goes down, and N unchanged.
@@ -123,7 +122,7 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
             let mut versions: BTreeMap<WriteId, Arc<Version>> = BTreeMap::new();
             let mut hinted: Vec<(NodeId, KeyId, WriteId)> = Vec::new();
             let mut fresh: Vec<(SimTime, NodeId, WriteId)> = Vec::new();
-            let mut note = |fact: &laggard::sim::Fact| match &fact.kind {
+            let mut note = |fact: &laggard_sim::Fact| match &fact.kind {
                 EventKind::Accepted { version, .. } => {
                     drop(versions.insert(version.id, Arc::clone(version)));
                 }
@@ -367,11 +366,11 @@ fn what_waits_is_told_with_what_it_waits_for() {
     );
     // A partition between others is no reason.
     let mut lossy_gossip = Scenario::with_replicas(3);
-    lossy_gossip.settings.anti_entropy = Some(laggard::action::AntiEntropy {
+    lossy_gossip.settings.anti_entropy = Some(laggard_sim::action::AntiEntropy {
         every: SimDuration::millis(200),
-        style: laggard::action::AntiEntropyMode::PushPull,
+        style: laggard_sim::action::AntiEntropyMode::PushPull,
         fan_out: 1,
-        digest: laggard::action::DigestKind::Full,
+        digest: laggard_sim::action::DigestKind::Full,
     });
     let all = |loss| Command::SetLink {
         scope: LinkSelector::All,

@@ -3,16 +3,15 @@
 
 use std::cell::Cell;
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, Probability, SimDuration, Simulation,
     action::{
         AntiEntropy, AntiEntropyMode, CausalContext, ClientOperation, Command, ConsistencyLevel,
         DigestKind, FailureDetectorRules, HealTarget, HintRules, KeyOperation, TombstoneRules,
     },
-    base::{ClientId, KeyId, NodeId, Probability, SimDuration},
     data::Value,
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
-    sim::{EventKind, Simulation},
 };
 use proptest::prelude::*;
 

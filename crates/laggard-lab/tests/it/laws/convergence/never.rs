@@ -3,32 +3,30 @@
 
 use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
 
-use laggard::{
+use laggard_lab::{
+    diagnosis::{Diagnosis, RepairPlan},
+    why_never,
+};
+use laggard_run::Timeline;
+use laggard_sim::{
+    ClientId, KeyId, NodeId, Seed, SimDuration, Simulation,
     action::{
         CausalContext, ClientOperation, Command, Durability, FailoverMode, HealTarget,
         KeyOperation, MonitorRules, NodeFault, PrimaryPolicy, Protocol, SettingChange,
         TombstoneRules, WritePropagation,
     },
-    base::{ClientId, KeyId, NodeId, Seed, SimDuration},
     data::{ConflictResolution, Value},
-    lab::{
-        Timeline,
-        diagnosis::{Diagnosis, RepairPlan},
-        why_never,
-    },
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
-    sim::Simulation,
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
+use super::{CONVERGED, for_deeds};
 use crate::{
+    experiments::everything,
     generate::{Dice, Move, Plan, any_delay, durable, for_plans, make},
     schedule::{isolate, millis, write},
 };
-
-use super::{CONVERGED, for_deeds};
-use crate::experiments::everything;
 
 /// Whether all come to hold the same within this time, once these commands are given.
 fn agree(simulation: &Simulation, hands: &[Command], within: SimDuration) -> bool {
@@ -214,7 +212,7 @@ fn a_replica_set_without_a_primary_says_what_would_make_one() {
         name: None,
         shape: PartitionShape::Link(NodeId(from), NodeId(to)),
     };
-    let jam = write(0, "jam", laggard::action::ConsistencyLevel::One);
+    let jam = write(0, "jam", laggard_sim::action::ConsistencyLevel::One);
     let manual = PrimaryPolicy::of(3);
     let orphaned = [
         Command::Fault(NodeFault::Crash, NodeId(2)),

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_sim::{
+    KeyId, NodeId, PartitionId, Probability, SimDuration,
     action::{
         CausalContext, ClientOperation, Command, HealTarget, KeyOperation, NodeFault,
         OperationKind, SettingChange, WorkloadSwitch,
     },
-    base::{KeyId, NodeId, PartitionId, Probability, SimDuration},
     data::{CrdtUpdate, Timestamp, Value},
     net::{DeliveryOrder, LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,

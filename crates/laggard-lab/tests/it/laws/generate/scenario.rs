@@ -2,18 +2,18 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_sim::{
+    ClientId, KeyId, Probability, SimDuration, SimTime, ZoneId,
     action::{
-        AntiEntropy, AntiEntropyMode, ClientChange, ClusterSettings, ConsistencyLevel,
+        AntiEntropy, AntiEntropyMode, ClientChange, ClientSpec, ClusterSettings, ConsistencyLevel,
         CoordinatorRule, DigestKind, Durability, FailureDetectorRules, GuaranteeFallback,
         HintHolder, HintRules, LateRequests, LeaderlessPolicy, OperationKind, Protocol, Quorum,
         ReadRepair, ReadTargets, ReplicationFactor, RoutingPolicy, SessionGuarantee,
         SessionMechanism, SpeculationDelay, TombstoneRules, WritePropagation,
     },
-    base::{ClientId, KeyId, Probability, SimDuration, SimTime, ZoneId},
     data::{ClockKind, ConflictResolution, Value, ValueKind},
     net::{DeliveryOrder, LatencyDistribution, LinkProfile, Network},
-    scenario::{ClientSpec, Scenario, WorkloadSpec},
+    scenario::{Scenario, WorkloadSpec},
 };
 
 use super::{

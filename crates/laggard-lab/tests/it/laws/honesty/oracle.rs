@@ -5,11 +5,11 @@ use std::{
     sync::Arc,
 };
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, Fact, KeyId, NodeId, OperationId, OperationOutcome, SimDuration, SimTime,
+    Simulation, WriteId,
     action::{KeyOperation, NodeFault, SessionGuarantee},
-    base::{ClientId, KeyId, NodeId, OperationId, SimDuration, SimTime, WriteId},
     data::{ConflictResolution, KeyState, Version},
-    sim::{EventKind, Fact, OperationOutcome, Simulation},
 };
 
 #[derive(Debug)]

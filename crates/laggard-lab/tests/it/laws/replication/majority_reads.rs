@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use laggard::{
+use laggard_sim::{
+    ClientId, EventKind, KeyId, NodeId, OperationOutcome, SimDuration, Simulation,
     action::{ClientOperation, Command, ConsistencyLevel, KeyOperation, MessageFault, Protocol},
-    base::{ClientId, KeyId, NodeId, SimDuration},
     data::{ConflictResolution, Version},
-    sim::{EventKind, OperationOutcome, Simulation},
 };
 use proptest::prelude::*;
 

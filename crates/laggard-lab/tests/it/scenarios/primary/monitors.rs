@@ -1,8 +1,8 @@
 //! Monitors watch the primary and promote a replica when it fails.
 
-use laggard::{
+use laggard_sim::{
+    NodeId, SimDuration,
     action::{Command, FailoverMode, MonitorRules, NodeFault},
-    base::{NodeId, SimDuration},
     net::PartitionShape,
     protocol::primary::{DiscardReason, MemberRole, PromotionCause, ReplicationEvent, Resync},
 };
