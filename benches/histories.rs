@@ -273,7 +273,7 @@ fn measure_live_judging() {
     use std::sync::Arc;
 
     use laggard_run::{Timeline, check::ConsistencyChecker};
-    use laggard_sim::{Seed, scenario::Scenario};
+    use laggard_sim::Seed;
 
     let yaml = "
 title: A steady load

@@ -11,7 +11,6 @@
 use std::{fmt::Write as _, time::Instant};
 
 use laggard_preset::{locate::DocumentTree, read::read_text};
-use laggard_sim::scenario::Scenario;
 
 const RUNS: usize = 200;
 

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # The same cart and the same two edits as in cart-siblings, as a set that merges by itself (an OR-set): each element
 # remembers the add that put it there, and a remove takes away exactly the adds that it has seen.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Amazon's shopping cart (DeCandia et al. 2007): the store keeps both carts, and the shop puts together whatever any of
 # them has. Nothing that was added is ever lost. But a union cannot tell "never had it" from "took it out".

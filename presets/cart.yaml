@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # The example of the documentation: the shortest preset that has a bit of everything.
 # One acknowledged write is lost here without an error, although no machine ever failed.

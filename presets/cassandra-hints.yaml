@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Cassandra keeps a hint for a replica that is down - for three hours. What is written after that is not kept for it.
 # (cassandra.yaml: max_hint_window 3h; manual, Hints.)

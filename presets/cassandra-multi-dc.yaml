@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Cassandra in two data centres, three copies in each. LOCAL_QUORUM asks two of the three nearby, EACH_QUORUM asks
 # two in each, QUORUM four of all six. A partition between the data centres shows what each of them is worth.

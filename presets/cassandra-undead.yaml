@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A tombstone that is older than gc_grace_seconds is left out of what a replica answers, even before any compaction has removed
 # it. So a read at ALL returns the deleted value of the one replica that missed the delete, and repairs nothing: the others

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A delete is a write: of a tombstone. It is kept for gc_grace_seconds - ten days - and then forgotten. A replica that
 # missed it for longer brings the value back to life, unless it is repaired first. Ten days are thirty seconds here.

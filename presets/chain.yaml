@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Chain replication (van Renesse and Schneider, OSDI 2004). Every write goes through all replicas in a row, and only the
 # last one answers. So what one client was told, every replica has: a read can be late, and never wrong.

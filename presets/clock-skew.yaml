@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Last write wins, but "last" is what the clocks say. Amsterdam's clock runs five seconds ahead, so what is
 # written there counts as written in the future, and for five seconds nobody else can change it.

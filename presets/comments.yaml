@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Alice posts, Bob replies, and Carol, far away, sees the answer before the question: the link from Alice's
 # data centre to Carol's is slow. Nothing is lost and nothing is stale for long; the order is wrong.

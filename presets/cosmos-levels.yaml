@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Azure Cosmos DB with one write region: its log is applied in its order everywhere, four replicas a region, three of
 # them for an acknowledgement. The account is set to bounded staleness, so a read may ask for that or for less. What

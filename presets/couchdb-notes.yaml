@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A note on a phone and on a laptop, both offline. CouchDB and PouchDB have no clock to ask who was last. Every database
 # picks the same winner by a rule instead, shows that one alone, and keeps the other beside it without a word.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Counting on both sides of a partition. "Read, add one, write back" loses what the other side counted, for the last write
 # wins. A counter that merges (a PN-counter) keeps what each replica has added and taken, and loses nothing.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Dynamo with N = 3, W = 2, R = 2. Two and two are more than three, so every read should meet every write - if the
 # three are always the same three. Dynamo's are not: while some are down, the next healthy nodes stand in for them.

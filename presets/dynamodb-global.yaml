@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A DynamoDB global table in its default mode. Each region is a table of its own: three copies of each item, one of
 # them the leader, a write acknowledged by two. Between regions writes travel later, and of each item the last writer

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # One DynamoDB table in one region: three copies of each item, one of them the leader. A write is acknowledged when
 # two have it. A read asks any one of them, at random, unless it asks to be strongly consistent: then the leader

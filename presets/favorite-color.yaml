@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # The first preset to show. One value changes in one place, and for a moment the world disagrees about it.
 # Nothing is broken here: no message is lost, no replica is down. This is what "eventually" means.

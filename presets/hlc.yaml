@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # The same fast clock as in `clock-skew`, but writes are stamped by hybrid logical clocks: the own clock,
 # pushed ahead by every later stamp that is heard of (Kulkarni et al. 2014). Delete the line `clocks: hlc`

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson quorum`: what R + W > N promises, what it costs, and that it still loses an addition.
 

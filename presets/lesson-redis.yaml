@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # `laggard lesson redis`: the machine fails that has just said OK.
 # (redis.io, "High availability with Redis Sentinel": what the isolated primary accepted is lost for ever.)

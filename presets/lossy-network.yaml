@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A bad day on the network: one message in five is lost, one in ten arrives twice, and they overtake each other.
 # Clients read and write all the while. What a lost message should have brought, gossip brings later.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Semi-synchronous replication: a commit waits until one replica has received it, for 10 s at most. With MariaDB's
 # default wait point, AFTER_COMMIT, other clients see the row during that wait. If the primary dies then, the promoted

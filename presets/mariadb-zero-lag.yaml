@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # `Seconds_Behind_Master` says how far a replica is behind what it has received. After a failover db3 still follows the
 # old primary, which runs and gets no writes. Its heartbeats keep the connection alive, so no timeout ever comes. The

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A MongoDB replica set elects its primary itself. What a majority has survives every failover; what only the old
 # primary has (w: 1) is rolled back when it rejoins, and kept aside in a file. (MongoDB manual, "Rollbacks During

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Patroni with its default times, behind HAProxy with the checks of Patroni's own template. The primary loses etcd, and
 # nothing else. Its Patroni stops it, and starts it again as a standby. Only etcd could tell it whom to follow, so it

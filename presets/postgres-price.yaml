@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Two standbys behind a balancer that takes them in turn. db2 applies a write within milliseconds, db3 after 3 s.
 # Bob writes nothing, so no cure for reading one's own writes helps him. He needs monotonic reads: one standby for

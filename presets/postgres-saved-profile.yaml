@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # "I saved my profile, and the next page shows the old one." The application writes to the primary and reads from the
 # standbys. The network takes 1 ms. The standbys are busy: they have a write at once, and apply it 400 ms later.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A commit that waits for its synchronous standby is invisible at the primary. But the primary has sent it to all
 # standbys already, and each shows it as soon as it has applied it. So the primary is not always the newest server.

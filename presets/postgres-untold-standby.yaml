@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A promotion changes one server. Every other standby follows the old primary until somebody tells it otherwise. Once it
 # has received anything that the old primary wrote after the promotion, it cannot follow the new one. It goes on

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Three copies, and every read and write needs two of them. Any two sets of two share a copy: that is the whole
 # trick. It answers while one replica is away, it refuses when two are, and with ONE it answers and is wrong.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A shop takes orders in Redis. Its primary was cut off, the Sentinels promoted another, and now the cable is plugged in again.
 # For ten seconds more the old primary does not know that it is one no longer: a Sentinel looks at it every ten seconds, and

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Three Redis servers, each with a Sentinel beside it. The primary is isolated with one of its clients. It goes on
 # saying OK; so does the replica that two Sentinels promote. When the partition heals, the old primary is told to follow

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Redis replicates asynchronously: the primary says OK first and streams later. WAIT tells how many replicas have
 # acknowledged the client's last write. It counts; it neither undoes anything nor promises that the write survives.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Riak as it comes with a bucket type of one's own: three copies, a quorum for every read and write, and
 # allow_mult: values that were written at the same time are kept as siblings. The quorum does not prevent them.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # A web shop behind a load balancer. Ann changes her address, presses reload, and sees the old one.
 #

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # Two people write in turn to one key, each on top of what they read themselves. Two values are really concurrent at
 # any time: the latest of each. A server with one version vector for the whole key (Riak before 2.0) cannot tell, and

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # The same partition as in the cart preset, and nothing is lost: concurrent values are kept side by side until somebody
 # who has seen them all writes one that replaces them. Nobody decides who is right - except the reader, who must.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # One rumour, sixty-four people. Nobody sends anything to everybody: each replica tells one other, picked at random,
 # every half second. How many rounds until all know? In theory about log2 n + ln n + 1, eleven for 64 when all speak

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # An airline sells seats from five data centres. A partition splits them three to two, and both halves go on selling.
 #

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../assets/preset.schema.json
+# yaml-language-server: $schema=../crates/laggard-preset/preset.schema.json
 #
 # How it all began: somebody changed a profile with curl, was told OK, and the next request still said blue. This one is
 # made for `laggard serve user-profile` and `laggard --serve user-profile`; docs/http.md goes through it line by line.

@@ -7,34 +7,15 @@
 //! facts, bit for bit. Only the network actor in `lab`, `terminal`, `serve` and `cli` touch the world;
 //! `sweep` and `latencies` open files.
 
-#![cfg_attr(
-    target_family = "wasm",
-    allow(
-        dead_code,
-        reason = "a page has no server, which alone uses some functions"
-    )
-)]
-
 pub mod classroom;
 pub mod cli;
-pub mod export;
-pub mod histories;
-pub mod lab;
-pub mod latencies;
-#[cfg(test)]
-#[path = "../tests/support/runs.rs"]
-mod runs;
-pub mod sentences;
-#[cfg_attr(target_family = "wasm", path = "serve/unavailable.rs")]
-pub mod serve;
-pub mod statistics;
-pub mod sweep;
+pub mod link;
+#[cfg(target_family = "wasm")]
+mod no_server;
+pub mod presets;
 mod system;
 pub mod terminal;
 pub mod tui;
 
-pub use laggard_engine::{
-    action, base, check, data, net, protocol, scenario, session, sim, timeline,
-};
 #[cfg(target_family = "wasm")]
 pub use system::run_turn;

@@ -11,12 +11,12 @@
 use std::fmt;
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use laggard_lab::{Snapshot, VERSION, class::course::LESSON_PREFIX, saved};
+use laggard_lab::{Snapshot, VERSION, saved};
 use laggard_sim::{Seed, scenario::Scenario};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 
-use crate::presets::{builtin_presets, builtin_text};
+use crate::presets::{LESSON_PREFIX, builtin_presets, builtin_text};
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 

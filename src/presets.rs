@@ -1,5 +1,8 @@
 //! The built-in presets, and the search for the preset that an argument names.
 
+mod levels;
+mod measured;
+
 use std::{
     collections::BTreeSet,
     path::{MAIN_SEPARATOR, Path as FilePath},
@@ -11,6 +14,8 @@ use laggard_preset::{
     problem::{DocumentError, DocumentErrors, quoted},
 };
 use laggard_sim::scenario::Scenario;
+pub use levels::{builtin_level, builtin_level_names};
+pub use measured::{find_preset, find_preset_with_notes};
 
 macro_rules! presets {
     ($($name:literal)*) => {
@@ -85,30 +90,28 @@ pub fn builtin_keywords(name: &str) -> BTreeSet<String> {
         .collect()
 }
 
-impl Scenario {
-    /// The scenario that an argument names: `-` for standard input, a path, or the name of a built-in preset.
-    pub fn find(argument: &str) -> Result<Self, DocumentErrors> {
-        let path = FilePath::new(argument);
-        if argument == "-" || path.is_file() {
-            return Self::from_path(path);
-        }
-        if let Some(text) = builtin_text(builtin_name(argument).unwrap_or(argument)) {
-            return Self::from_text(argument, text.as_bytes());
-        }
-        // A text file may list lessons.
-        let is_file = path
-            .extension()
-            .is_some_and(|ending| ["yaml", "yml", "txt"].iter().any(|it| ending == *it));
-        if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
-            return Self::from_path(path);
-        }
-        let problem = DocumentError::general(format!("no preset is called {}", quoted(argument)));
-        let names = PRESETS.iter().map(|(name, _)| *name);
-        Err(DocumentErrors::unreadable(
-            argument,
-            problem.did_you_mean(argument, names),
-        ))
+/// The scenario that an argument names: `-` for standard input, a path, or the name of a built-in preset.
+pub fn find(argument: &str) -> Result<Scenario, DocumentErrors> {
+    let path = FilePath::new(argument);
+    if argument == "-" || path.is_file() {
+        return laggard_preset::load(path);
     }
+    if let Some(text) = builtin_text(builtin_name(argument).unwrap_or(argument)) {
+        return laggard_preset::parse(argument, text.as_bytes());
+    }
+    // A text file may list lessons.
+    let is_file = path
+        .extension()
+        .is_some_and(|ending| ["yaml", "yml", "txt"].iter().any(|it| ending == *it));
+    if is_file || argument.contains(['/', MAIN_SEPARATOR]) || path.exists() {
+        return laggard_preset::load(path);
+    }
+    let problem = DocumentError::general(format!("no preset is called {}", quoted(argument)));
+    let names = PRESETS.iter().map(|(name, _)| *name);
+    Err(DocumentErrors::unreadable(
+        argument,
+        problem.did_you_mean(argument, names),
+    ))
 }
 
 /// The name in `presets/NAME.yaml`, so that paths of the documentation work without the sources.
@@ -137,16 +140,16 @@ mod tests {
     fn every_built_in_preset_is_found_by_its_name() {
         assert_eq!(builtin_presets().next().unwrap().0, "favorite-color");
         for (name, title) in builtin_presets() {
-            let scenario = crate::presets::find(name)
+            let scenario = find(name)
                 .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
             assert_eq!(scenario.title, title);
-            assert!(crate::presets::find(&format!("presets/{name}.yaml")).is_ok());
+            assert!(find(&format!("presets/{name}.yaml")).is_ok());
         }
     }
 
     #[test]
     fn no_preset_is_left_out() {
-        let folder = FilePath::new(env!("CARGO_MANIFEST_DIR")).join("../presets");
+        let folder = FilePath::new(env!("CARGO_MANIFEST_DIR")).join("presets");
         let mut files: Vec<String> = std::fs::read_dir(folder)
             .unwrap()
             .map(|entry| {
@@ -167,11 +170,7 @@ mod tests {
 
     #[test]
     fn a_misspelt_name_finds_the_nearest() {
-        let told = |argument: &str| {
-            crate::presets::find(argument)
-                .unwrap_err()
-                .render(RenderStyle::Plain)
-        };
+        let told = |argument: &str| find(argument).unwrap_err().render(RenderStyle::Plain);
         assert_eq!(
             told("split_brian"),
             "error: no preset is called `split_brian`\n |\n = help: did you mean `split-brain`?\n"
@@ -186,8 +185,7 @@ mod tests {
                 .contains("there is no file `nowhere/split-brain.yaml`")
         );
         assert!(
-            told("../presets/split-brian.yaml")
-                .contains("did you mean `../presets/split-brain.yaml`?")
+            told("presets/split-brian.yaml").contains("did you mean `presets/split-brain.yaml`?")
         );
     }
 }

@@ -2,8 +2,6 @@
 //! files. All three offer the same functions, so no other module asks for the system. `native` has what the first two share,
 //! `not_unix` what the last two share.
 
-mod files;
-mod folder;
 #[cfg(not(target_family = "wasm"))]
 mod native;
 #[cfg(not(unix))]
@@ -19,33 +17,27 @@ mod windows;
 #[cfg(any(windows, test))]
 pub(crate) mod xterm_events;
 
-#[cfg(not(target_family = "wasm"))]
-use native as host;
-#[cfg(not(unix))]
-use not_unix as family;
-#[cfg(unix)]
-use unix::{self as here, self as family};
-#[cfg(target_family = "wasm")]
-use web::{self as here, self as host};
-#[cfg(windows)]
-use windows as here;
-
 pub(crate) use family::{
     can_suspend, exit_on_termination, is_writable, survive_file_size_limit, suspend, watch_signals,
     write_to_terminal,
 };
-pub(crate) use files::{create_private, describe_io_error, read_limited};
-pub(crate) use folder::{state_folder, user_folder};
 pub(crate) use here::{TerminalReader, has_exited, plain_output_reason, set_mouse};
-#[cfg(not(target_family = "wasm"))]
-pub(crate) use here::{raise_file_limit, set_tcp_user_timeout};
-pub(crate) use host::events;
 pub(crate) use host::{
-    IS_WEB_PAGE, disable_raw_mode, enable_raw_mode, for_each_line, forward_input, process_id,
-    run_to_end, terminal_size,
+    IS_WEB_PAGE, disable_raw_mode, enable_raw_mode, events, for_each_line, forward_input,
+    process_id, run_to_end, terminal_size,
 };
+#[cfg(not(target_family = "wasm"))]
+use native as host;
+#[cfg(not(unix))]
+use not_unix as family;
 pub use notice::{MouseCapture, TerminationSignal};
 pub(crate) use notice::{SignalEvent, TerminalHooks};
+#[cfg(unix)]
+use unix::{self as here, self as family};
 #[cfg(target_family = "wasm")]
 pub use web::run_turn;
+#[cfg(target_family = "wasm")]
+use web::{self as here, self as host};
 pub(crate) use whole_file::{WriteMode, write_whole_file};
+#[cfg(windows)]
+use windows as here;

@@ -20,7 +20,7 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - uses: actions/checkout@v4
-      - run: assets/packages/make web
+      - run: crates/xtask/packages/make web
       - uses: actions/upload-pages-artifact@v3
         with: {path: target/packages/web}
       - id: deploy
@@ -37,5 +37,5 @@ jobs:
       - name: Links of these packages lead to the published page, if there is one
         run: |
           if page=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url); then echo "LAGGARD_PAGE=$page" >>"$GITHUB_ENV"; fi
-      - run: for package in deb wheel web; do assets/packages/make "$package"; done
+      - run: for package in deb wheel web; do crates/xtask/packages/make "$package"; done
       - run: gh release create "$GITHUB_REF_NAME" --generate-notes target/packages/*.deb target/packages/*.whl target/packages/web/laggard.html

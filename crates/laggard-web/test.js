@@ -1,4 +1,4 @@
-// The built page, tried as people use it. `.ci/web` builds it and runs `node --test assets/web/test.js`.
+// The built page, tried as people use it. `.ci/web` builds it and runs `node --test crates/laggard-web/test.js`.
 // LAGGARD names the native program to compare with, CHROMIUM the browser, PICTURES a folder for screenshots.
 // Times are printed, never asserted.
 

@@ -9,9 +9,8 @@ use laggard_lab::{
     statistics::{FigureEstimates, FigureTable},
     sweep::SeedRange,
 };
-use laggard_preset::units::group_digits;
 use laggard_run::check::pluralize;
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{scenario::Scenario, units::group_digits};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::{

@@ -3,17 +3,10 @@
 use std::{fs, io::BufReader, path::Path, sync::Arc};
 
 use clap::CommandFactory as _;
-use laggard_lab::{
-    JOURNAL_ENDING, SavedRun,
-    class::course::{LESSON_PREFIX, lesson_name},
-    export::ExportError,
-};
-use laggard_preset::{
-    problem::{nearest, quoted},
-    units,
-};
+use laggard_lab::{JOURNAL_ENDING, SavedRun, export::ExportError};
+use laggard_preset::problem::{nearest, quoted};
 use laggard_run::check::run_history::Unmodelled;
-use laggard_sim::{Seed, SimTime, scenario::Scenario};
+use laggard_sim::{Seed, SimTime, scenario::Scenario, units};
 
 use super::{
     args::Args,
@@ -21,8 +14,9 @@ use super::{
     output::{CliResult, document_error, print_error},
 };
 use crate::{
+    classroom::course::lesson_name,
     link::RunLink,
-    presets::{builtin_text, find_preset_with_notes, lesson_names},
+    presets::{LESSON_PREFIX, builtin_text, find_preset_with_notes, lesson_names},
 };
 
 /// Loads a preset by name, path or link.

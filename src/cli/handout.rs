@@ -25,7 +25,9 @@ pub(super) fn handout(args: &HandoutArgs) -> CliResult {
     let text = match (&args.playable, args.format) {
         (Some(page), _) => playable(page, &content.reference.link).map_err(|why| {
             let page = quoted(&page.to_string_lossy());
-            format!("error: {page} {why}\nhelp: `assets/packages/make web` builds laggard.html")
+            format!(
+                "error: {page} {why}\nhelp: `crates/xtask/packages/make web` builds laggard.html"
+            )
         })?,
         _ if args.answers => handout::answers(&content),
         (None, HandoutFormatArg::Markdown) => handout::handout(&content),

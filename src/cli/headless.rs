@@ -2,11 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{
-    Narrator, TimePrecision,
-    class::course::{lesson_name, unintroduced_terms},
-    sentences::stranded_text,
-};
+use laggard_lab::{Narrator, TimePrecision, sentences::stranded_text};
 use laggard_run::{
     ExpectationResult, RunReport,
     check::{Tally, Verdict, convergence_blocker},
@@ -20,7 +16,10 @@ use super::{
     output::{EXIT_REFUSED, print, print_error},
     repeated_lines::{RunLine, background_pattern, fold_repetitions},
 };
-use crate::presets::lesson_names;
+use crate::{
+    classroom::course::{lesson_name, unintroduced_terms},
+    presets::lesson_names,
+};
 
 /// The number of lost writes that the summary explains.
 const MAX_LOSSES: usize = 8;

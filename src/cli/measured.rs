@@ -6,7 +6,10 @@ use std::{
     sync::Mutex,
 };
 
-use laggard_preset::latencies::{ExpandedText, expand_change};
+use laggard_preset::{
+    WithChanges as _,
+    latencies::{ExpandedText, expand_change},
+};
 use laggard_sim::scenario::Scenario;
 
 use crate::system::IS_WEB_PAGE;

@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use laggard_preset::units::group_digits;
+use laggard_sim::units::group_digits;
 
 /// The time before the first line, and between two.
 const INTERVAL: Duration = Duration::from_millis(250);

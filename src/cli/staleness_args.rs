@@ -4,12 +4,11 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, builder::PossibleValuesParser, value_parser};
 use laggard_lab::statistics::PUBLISHED_FITS;
-use laggard_preset::{
-    file::LatencyUnit,
-    latencies::parse_unit,
+use laggard_preset::{file::LatencyUnit, latencies::parse_unit};
+use laggard_sim::{
+    Probability, SimDuration,
     units::{parse_duration, parse_share},
 };
-use laggard_sim::{Probability, SimDuration};
 
 use super::threads::threads_parser;
 

@@ -1,11 +1,8 @@
 //! The answer of `laggard staleness`, as tables for 80 columns and as JSON.
 
-use laggard_preset::{
-    latencies::{LatencyRange, Measurement},
-    units::group_digits,
-};
+use laggard_preset::latencies::{LatencyRange, Measurement};
 use laggard_run::check::{DurationHistogram, QuorumHistograms, QuorumSizes};
-use laggard_sim::{Probability, SimDuration};
+use laggard_sim::{Probability, SimDuration, units::group_digits};
 use serde::Serialize;
 use serde_json::{Value, json};
 

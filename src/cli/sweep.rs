@@ -15,8 +15,7 @@ use laggard_lab::{
         SweepPlan, SweepRow, SweepVariant, VariantSettings,
     },
 };
-use laggard_preset::units::group_digits;
-use laggard_sim::scenario::Scenario;
+use laggard_sim::{scenario::Scenario, units::group_digits};
 use serde_yaml::{Mapping, Value as Yaml};
 
 use super::{

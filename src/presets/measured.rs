@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use laggard_preset::{
-    latencies::preset_text::{ExpandedText, expand_preset},
+    latencies::{ExpandedText, expand_preset},
     problem::DocumentErrors,
 };
 use laggard_sim::scenario::Scenario;

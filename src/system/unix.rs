@@ -4,7 +4,7 @@ mod machine;
 mod signals;
 mod terminal;
 
-pub(crate) use machine::{has_exited, raise_file_limit, set_tcp_user_timeout};
+pub(crate) use machine::has_exited;
 pub(crate) use signals::{
     can_suspend, exit_on_termination, survive_file_size_limit, suspend, watch_signals,
 };

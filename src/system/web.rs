@@ -1,4 +1,4 @@
-//! A web page, by WASI: xterm.js is the terminal, and there are no threads, signals or other processes. `assets/web` has the
+//! A web page, by WASI: xterm.js is the terminal, and there are no threads, signals or other processes. `crates/laggard-web` has the
 //! page's side.
 
 pub(crate) mod events;

@@ -6,7 +6,8 @@ use std::{
     path::Path,
 };
 
-use super::files::create_private;
+use laggard_lab::files::create_private;
+
 #[cfg(not(target_family = "wasm"))]
 use super::native::{IS_WEB_PAGE, process_id};
 #[cfg(target_family = "wasm")]

@@ -3,5 +3,5 @@
 mod machine;
 mod terminal;
 
-pub(crate) use machine::{has_exited, raise_file_limit, set_tcp_user_timeout};
+pub(crate) use machine::has_exited;
 pub(crate) use terminal::{TerminalReader, plain_output_reason, set_mouse};

@@ -1,19 +1,11 @@
 //! Measures, shortens and wraps text for the cells of a terminal.
 
-use laggard_lab::text::compact_value;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use laggard_lab::text::fitting_bytes;
+use unicode_width::UnicodeWidthStr;
 
 /// A count as a number of cells. No screen is wider than `u16::MAX`.
 pub(crate) fn cells(count: usize) -> u16 {
     u16::try_from(count).unwrap_or(u16::MAX)
-}
-
-pub(crate) fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
-    parts
-        .into_iter()
-        .map(|part| part.to_string())
-        .collect::<Vec<_>>()
-        .join(separator)
 }
 
 /// Splits text at blanks into lines of at most `width` columns. A longer word is not split.
@@ -31,32 +23,6 @@ pub(crate) fn wrap(text: &str, width: u16) -> Vec<String> {
     } else {
         lines
     }
-}
-
-/// Shortens text to `width` columns: a JSON object to its values first, then with an ellipsis at the end.
-pub(crate) fn clip(text: &str, width: usize, ellipsis: &str) -> String {
-    let text = if text.width() <= width {
-        text.into()
-    } else {
-        compact_value(text)
-    };
-    if text.width() <= width {
-        return text.into_owned();
-    }
-    if width == 0 {
-        return String::new();
-    }
-    format!("{}{ellipsis}", &text[..fitting_bytes(&text, width - 1)])
-}
-
-/// The length in bytes of the longest beginning of `text` that has at most `width` columns.
-fn fitting_bytes(text: &str, width: usize) -> usize {
-    let mut used = 0;
-    let is_beyond = |c: char| {
-        used += c.width().unwrap_or(0);
-        used > width
-    };
-    text.find(is_beyond).unwrap_or(text.len())
 }
 
 /// Splits text into at most `rows` lines, the first of `first` columns and the others of `rest`. An ellipsis replaces

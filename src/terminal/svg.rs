@@ -10,5 +10,5 @@ mod frame_sequence;
 mod visible_elements;
 
 pub use animated_svg::AnimatedSvg;
-pub use elements::{escape_xml, svg};
+pub use elements::svg;
 pub use frame_sequence::{FrameSequence, ThemedFrame};

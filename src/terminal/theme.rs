@@ -10,7 +10,7 @@ mod styles;
 
 pub(crate) use ascii::replace_with_ascii;
 pub use colour::ColourDepth;
-pub(crate) use colour::{ColourByDepth, Rgb, ansi_index, compact_value};
+pub(crate) use colour::{ColourByDepth, Rgb, ansi_index};
 pub use glyphs::{ASCII, GlyphChoice, Glyphs, UNICODE};
 pub(crate) use palette::ValueColours;
 pub(crate) use roles::visible_modifier;

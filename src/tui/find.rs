@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use laggard_sim::{
     action::{Command, NodeStatus},
     net::PartitionShape,
-    scenario::{Scenario, StepAction},
+    scenario::StepAction,
 };
 
 use super::registry::{self, Action};

@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
-use laggard_lab::class::course::lesson_name;
-
 use super::ui::{ListChoice, ListEntry, ListKind, Ui};
 use crate::{
-    classroom::bookmark::{Bookmark, BookmarkError},
+    classroom::{
+        bookmark::{Bookmark, BookmarkError},
+        course::lesson_name,
+    },
     presets::{builtin_presets, find_preset},
 };
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::{RunReport, Timeline, script::LessonPrompt};
 use laggard_sim::{KeyId, RunPosition, SimDuration, SimTime};
 use ratatui::{
@@ -179,7 +179,7 @@ impl<'a> Animation<'a> {
 mod tests {
     use std::sync::Arc;
 
-    use laggard_sim::{SimTime, scenario::Scenario};
+    use laggard_sim::SimTime;
     use strum::VariantArray;
 
     use super::*;

@@ -1,8 +1,6 @@
 //! The verbs that need no terminal: what they print, how they end, and what they say to bad input.
 
-#[path = "command_line/authors.rs"]
 mod authors;
-#[path = "command_line/telling.rs"]
 mod telling;
 
 use std::{

@@ -1,15 +1,10 @@
 //! What the documents say is what the program says: where two say the same, one is made from the other.
 //! `UPDATE_DOCS=1 cargo test --test docs` writes the generated parts anew.
 
-#[path = "docs/lessons.rs"]
 mod lessons;
-#[path = "docs/pictures.rs"]
 mod pictures;
-#[path = "docs/preset_reference.rs"]
 mod preset_reference;
-#[path = "docs/questions.rs"]
 mod questions;
-#[path = "docs/systems.rs"]
 mod systems;
 
 use std::{
@@ -133,8 +128,7 @@ fn the_documented_preset_for_how_often_has_some_stale_reads() {
         .nth(1)
         .and_then(|rest| rest.split("```").next())
         .expect("a preset");
-    let scenario =
-        laggard_sim::scenario::laggard_preset::parse("docs", preset.as_bytes()).expect("a preset");
+    let scenario = laggard_preset::parse("docs", preset.as_bytes()).expect("a preset");
     let scenario = std::sync::Arc::new(scenario);
     let tally = |seed| {
         laggard_lab::run(&scenario, laggard_sim::Seed(seed), |_, _| ())
@@ -266,7 +260,8 @@ fn the_settings_of_the_documentation_are_those_of_the_program() {
 
 #[test]
 fn the_tables_of_the_http_page_are_those_of_the_server() {
-    let text = fs::read_to_string(root().join("assets/openapi.yaml")).expect("the description");
+    let text = fs::read_to_string(root().join("crates/laggard-http/openapi.yaml"))
+        .expect("the description");
     let mut api: Yaml = serde_yaml::from_str(&text).expect("YAML");
     api.apply_merge().expect("maps to merge");
     let text = |value: &Yaml| value.as_str().expect("a text").to_owned();

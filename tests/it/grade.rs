@@ -9,7 +9,7 @@ use std::{
 };
 
 use laggard_lab::grading::{Challenge, GradeResult, SubmissionGrade};
-use laggard_sim::{Seed, scenario::Scenario};
+use laggard_sim::Seed;
 
 const CHALLENGE: &str = include_str!("../../assets/challenge.yaml");
 const ANSWER: &str = "script:

@@ -4,7 +4,7 @@
 use std::process::Command;
 
 use laggard::presets::lesson_names;
-use laggard_sim::scenario::{Scenario, StepAction};
+use laggard_sim::scenario::StepAction;
 use regex_lite::Regex;
 
 fn laggard(arguments: &str) -> String {

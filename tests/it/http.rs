@@ -1,16 +1,9 @@
 //! The cluster answers HTTP: every line of `docs/http.md` is run by a shell, against the real program.
 
-#[path = "http/access.rs"]
 mod access;
-#[path = "http/conditions.rs"]
 mod conditions;
-#[path = "http/identity.rs"]
 mod identity;
-#[path = "http/journal.rs"]
 mod journal;
-#[path = "support/runs.rs"]
-mod runs;
-#[path = "http/truth.rs"]
 mod truth;
 
 use std::{

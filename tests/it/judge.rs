@@ -1,9 +1,7 @@
 //! `laggard judge` as a program: what it prints, how it ends, what it says to bad files. The examples of the document
 //! are run as they stand.
 
-#[path = "judge/etcd.rs"]
 mod etcd;
-#[path = "judge/models.rs"]
 mod models;
 
 use std::{

@@ -1,4 +1,4 @@
-//! Links on the command line. `assets/web/test.js` opens them in the web page.
+//! Links on the command line. `crates/laggard-web/test.js` opens them in the web page.
 
 use std::process::{Command, Output};
 

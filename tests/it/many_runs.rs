@@ -1,9 +1,7 @@
 //! `cures`, `sweep`, `merge` and `run --seeds` in the real program: the same bytes however the runs are cut, killed or joined.
 #![cfg(unix)]
 
-#[path = "many_runs/cures.rs"]
 mod cures;
-#[path = "many_runs/shards.rs"]
 mod shards;
 
 use std::{

@@ -3,9 +3,6 @@
 //!
 //! `RUNS=50000 cargo test --release --test mutants -- --nocapture` plays more of them, `MUTANT=1234` shows that one.
 
-#[path = "support/runs.rs"]
-mod runs;
-
 use std::{
     env, fs,
     io::{self, Write as _},
@@ -20,8 +17,8 @@ use std::{
 
 use laggard::presets::{builtin_presets, builtin_text};
 use laggard_sim::{RandomPurpose, RandomStream, Seed};
+use laggard_testkit::runs;
 use rand::Rng as _;
-use runs::runs;
 
 /// What a preset may take at the most, in megabytes.
 const MOST_MEMORY: u64 = 300;

@@ -120,7 +120,7 @@ fn the_game_has_its_levels() {
     let levels = shipped();
     let systems: BTreeSet<&str> = levels
         .iter()
-        .filter_map(|it| Some(it.scenario.system?.profile().name))
+        .filter_map(|it| Some(laggard_preset::systems::profile_of(it.scenario.system?).name))
         .collect();
     let is_unwinnable = |it: &&NamedLevel| {
         it.scenario

@@ -1,47 +1,24 @@
 //! The real program in a real pseudo-terminal: the first minute a person has with it, and its manners as a guest of
 //! the terminal. Tests wait for what the screen shows; only those that count bytes over a period watch the clock.
 
-mod support {
-    pub(crate) mod pty;
-    pub(crate) mod runs;
-}
-#[path = "screen/appearance.rs"]
 mod appearance;
-#[path = "screen/chromium.rs"]
 mod chromium;
-#[path = "screen/class.rs"]
 mod class;
-#[path = "screen/first_minute.rs"]
 mod first_minute;
-#[path = "screen/full_disk.rs"]
 mod full_disk;
-#[path = "screen/game.rs"]
 mod game;
-#[path = "screen/guest.rs"]
 mod guest;
-#[path = "screen/handout.rs"]
 mod handout;
-#[path = "screen/keys.rs"]
 mod keys;
-#[path = "screen/kills.rs"]
 mod kills;
-#[path = "screen/lessons.rs"]
 mod lessons;
-#[path = "screen/many_runs.rs"]
 mod many_runs;
-#[path = "screen/mouse.rs"]
 mod mouse;
-#[path = "screen/noise.rs"]
 mod noise;
-#[path = "screen/operations.rs"]
 mod operations;
-#[path = "screen/pictures.rs"]
 mod pictures;
-#[path = "screen/served.rs"]
 mod served;
-#[path = "screen/sessions.rs"]
 mod sessions;
-#[path = "screen/watch.rs"]
 mod watch;
 
 use std::{
@@ -52,7 +29,8 @@ use std::{
 };
 
 use portable_pty::CommandBuilder;
-use support::pty::{Pty, Terminal};
+
+use crate::support::pty::{Pty, Terminal};
 
 const LAGGARD: &str = env!("CARGO_BIN_EXE_laggard");
 /// A period over which bytes and wake-ups are counted.

@@ -12,6 +12,7 @@ use std::{
 use laggard::link::RunLink;
 use laggard_lab::statistics::PUBLISHED_FITS;
 use laggard_preset::{
+    WithChanges as _,
     file::LatencyUnit,
     latencies::{FORMATS, FormatSupport, LatencyError, Measurement, expand_preset, parse_unit},
 };

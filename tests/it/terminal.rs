@@ -1,21 +1,17 @@
 //! What the real program cannot show: panics of a thread and of a spawned task (and of the main task, once more),
 //! and an event loop that hangs. A probe on the same terminal floor fails in these ways; `program.rs` has the rest.
 
-mod support {
-    pub(crate) mod probe;
-    pub(crate) mod pty;
-}
-
 use std::env;
 
 use portable_pty::CommandBuilder;
 use rustix::process::Signal;
-use support::pty::Pty;
+
+use crate::support::pty::Pty;
 
 const PROBE: &str = "LAGGARD_TERMINAL_PROBE";
 const ARGUMENTS: [&str; 4] = [
     "--exact",
-    "the_probe_is_this_very_program",
+    "terminal::the_probe_is_this_very_program",
     "--nocapture",
     "--quiet",
 ];
@@ -24,7 +20,7 @@ const ARGUMENTS: [&str; 4] = [
 #[test]
 fn the_probe_is_this_very_program() {
     if env::var_os(PROBE).is_some() {
-        support::probe::main();
+        crate::support::probe::main();
     }
 }
 

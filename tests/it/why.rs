@@ -1,18 +1,11 @@
 //! `laggard run PRESET --why` and `--set` in the real program: kinds of mistakes that explanations by rule used to make.
 
-#[path = "why/luck.rs"]
 mod luck;
-#[path = "why/names.rs"]
 mod names;
-#[path = "why/prevention.rs"]
 mod prevention;
-#[path = "why/replay.rs"]
 mod replay;
-#[path = "why/sql.rs"]
 mod sql;
-#[path = "why/support.rs"]
 mod support;
-#[path = "why/writes.rs"]
 mod writes;
 
 use std::{

@@ -7,7 +7,7 @@ pub enum ExhaustedResource {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OrderSearchResult {
+pub enum OrderSearchResult {
     Order,
     NoOrder,
     /// The search spent its budget first.

@@ -11,7 +11,7 @@ mod term;
 
 pub use operations::{
     History, HistoryOutcome, InitialState, ObjectAction, ObjectHistory, ObjectModel, Operation,
-    OutcomeCounts, RecordedOperation, SourceLines,
+    OutcomeCounts, Phase, RecordedOperation, SourceLines,
 };
 pub use sort::UnsupportedOperation;
 pub use term::{HistoryValue, shortened, shortened_to};

@@ -208,14 +208,17 @@ mod tests {
     use hyper::service::Service as _;
     use hyper_util::service::TowerToHyperService;
     use laggard_lab::{ClockState, LaboratoryOptions, StaleReadAction, spawn};
-    use laggard_sim::scenario::Scenario;
 
     use super::*;
     use crate::routes;
 
     #[tokio::test(start_paused = true)]
     async fn an_idle_session_ends_with_its_client_and_an_open_page_keeps_its_place() {
-        let scenario = Scenario::find("user-profile").expect("a preset");
+        let scenario = laggard_preset::parse(
+            "user-profile",
+            laggard_testkit::preset_text("user-profile").as_bytes(),
+        )
+        .expect("a preset");
         let (seed, first_stale_read) = (scenario.seed, StaleReadAction::Ignore);
         let (handle, _task) = spawn(
             scenario.into(),

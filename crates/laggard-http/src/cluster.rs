@@ -8,6 +8,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use laggard_lab::{ClockMode, ClockState, Snapshot, export::value_json};
+use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, check::PropertyVerdict};
 use laggard_sim::{
     NodeId, SimDuration,
@@ -25,7 +26,7 @@ use crate::{
 
 /// The cluster at one moment.
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 pub(crate) struct ClusterSummary<'a> {
     clients: Vec<&'a str>,
     clock: &'static str,
@@ -39,7 +40,7 @@ pub(crate) struct ClusterSummary<'a> {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 struct VerdictSummary {
     judged: String,
     /// The observation behind the verdict.
@@ -49,7 +50,7 @@ struct VerdictSummary {
 }
 
 #[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(all(test, feature = "schema"), derive(schemars::JsonSchema))]
 struct ReplicaSummary<'a> {
     /// By key: its value; several if versions conflict, `null` for a deleted one.
     holds: BTreeMap<&'a str, Vec<Json>>,

@@ -24,7 +24,6 @@ use hyper_util::{
     rt::{TokioIo, TokioTimer},
     service::TowerToHyperService,
 };
-use laggard::system;
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _, copy, sink},
     net::{TcpListener, TcpStream},
@@ -36,6 +35,7 @@ use crate::{
     peer_limits::PeerLimits,
     problem::HttpError,
     resource::{MAX_BODY, body_error},
+    sockets,
 };
 
 /// Enough for a class of 1,000, each with a page and its stream of changes, and as many again.
@@ -100,7 +100,7 @@ pub(crate) async fn accept(listener: TcpListener, routes: Router) {
 
 /// [`MAX_CONNECTIONS`], or fewer if the system allows fewer open files.
 fn max_connections() -> usize {
-    let files = system::raise_file_limit(MAX_CONNECTIONS + RESERVED_FILES);
+    let files = sockets::raise_file_limit(MAX_CONNECTIONS + RESERVED_FILES);
     usize::try_from(files.saturating_sub(RESERVED_FILES))
         .unwrap_or(usize::MAX)
         .max(MAX_REJECTED)
@@ -109,7 +109,7 @@ fn max_connections() -> usize {
 /// Without `routes` the only response is "too many connections".
 async fn serve_connection(stream: TcpStream, peer: Arc<PeerLimits>, routes: Option<Router>) {
     drop(stream.set_nodelay(true));
-    system::set_tcp_user_timeout(&stream, TCP_TIMEOUT_MS);
+    sockets::set_tcp_user_timeout(&stream, TCP_TIMEOUT_MS);
     let (linger_time, linger_bytes) = LINGER_LIMITS;
     let idle = if routes.is_some() {
         IDLE_TIMEOUT

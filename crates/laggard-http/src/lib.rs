@@ -37,12 +37,14 @@ mod news;
 mod openapi;
 mod origin;
 mod peer_limits;
+mod phones;
 mod place_limits;
 pub(crate) mod problem;
 pub(crate) mod resource;
 mod routes;
 mod server;
 pub(crate) mod service;
+mod sockets;
 mod story;
 
 pub use access::parse_join_code;

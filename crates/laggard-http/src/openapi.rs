@@ -1,6 +1,6 @@
 //! `GET /openapi.json`: the interface as `OpenAPI` 3.1, for programs that test, draw or call it.
 //!
-//! `assets/openapi.yaml` describes the interface. A test adds the schemas of the types below and writes `assets/openapi.json`.
+//! `openapi.yaml` describes the interface. A test adds the schemas of the types below and writes `openapi.json`.
 
 use axum::{http::header::CONTENT_TYPE, response::IntoResponse};
 
@@ -11,7 +11,7 @@ pub(crate) async fn get_document() -> impl IntoResponse {
     )
 }
 
-#[cfg(test)]
+#[cfg(all(test, feature = "schema"))]
 pub(crate) mod tests {
     use std::{borrow::Cow, collections::BTreeSet, env, fs};
 
@@ -57,11 +57,8 @@ pub(crate) mod tests {
         assert_eq!(described, endpoints().map(|(path, _)| path).collect());
         let made = format!("{document:#}\n");
         if env::var_os("UPDATE_DOCS").is_some() {
-            fs::write(
-                concat!(env!("CARGO_MANIFEST_DIR"), "/assets/openapi.json"),
-                made,
-            )
-            .expect("writable");
+            fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/openapi.json"), made)
+                .expect("writable");
         } else {
             let shipped = include_str!("../openapi.json");
             assert!(

@@ -25,7 +25,7 @@ use crate::{
     service::{ClusterService, ServiceState},
 };
 
-/// Every address with its handlers. `assets/openapi.yaml` describes them.
+/// Every address with its handlers. `openapi.yaml` describes them.
 pub(crate) fn endpoints() -> impl Iterator<Item = (String, MethodRouter<Arc<ClusterService>>)> {
     let key = || {
         get(routes::get)

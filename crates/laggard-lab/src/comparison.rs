@@ -6,11 +6,15 @@
 //! other    s─c────c──────c──●        s: the setting that differs. The other run refuses what it cannot do.
 //! ```
 
+pub(crate) mod command_replay;
+pub(crate) mod command_timing;
+pub(crate) mod command_translation;
 mod difference;
 
 use std::{mem::discriminant, sync::Arc};
 
 use difference::DifferenceWatch;
+use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     KeyId, RunPosition, SimTime,

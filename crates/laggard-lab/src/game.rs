@@ -28,7 +28,7 @@ mod turn;
 mod words;
 
 pub use check::{check_level, solution_text};
-pub use levels::{NamedLevel, builtin_level, builtin_level_names};
+pub use levels::NamedLevel;
 pub use log::{LogKind, LogLine};
 pub use page::{GamePage, ShownMove, TextTone};
 pub use position::GamePosition;

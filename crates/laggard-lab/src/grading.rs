@@ -9,6 +9,7 @@
 //! Only the script of a submission reaches the simulation. Its other sections are compared with the challenge's, never used.
 
 mod challenge;
+pub(crate) mod goal_attempt;
 mod submission;
 mod yaml_values;
 

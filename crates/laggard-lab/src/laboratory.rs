@@ -9,13 +9,19 @@
 //!
 //! The newest notification answers a request, at once or after some time.
 
+pub(crate) mod challenge_rules;
 mod diagnoses;
 mod external_calls;
 mod invitation;
 mod lanes;
 mod lesson;
+pub(crate) mod notification;
 mod reload;
+pub(crate) mod reload_plan;
 mod replay;
+pub(crate) mod request;
+pub(crate) mod script_alignment;
+pub(crate) mod speed;
 mod state;
 mod told_read;
 mod travel;
@@ -27,7 +33,6 @@ use std::sync::Arc;
 
 pub(crate) use external_calls::PendingCall;
 pub use external_calls::{CallerKind, ExternalCall, PausedClockPolicy};
-use laggard::system::IS_WEB_PAGE;
 use laggard_run::{
     CommandSource, Timeline,
     script::{CHECK_INTERVAL, RunTarget, StepResult},
@@ -342,7 +347,7 @@ impl Laboratory {
             Request::ExplainLatest(node, key) => self.diagnoses.explain_latest(node, key),
             Request::TryCures => self.diagnoses.try_cures(&self.timeline, self.clock),
             Request::ToggleLuckCurve => self.toggle_luck_survey(),
-            Request::Reload(..) if IS_WEB_PAGE => {}
+            Request::Reload(..) if cfg!(target_family = "wasm") => {}
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
             Request::Load(scenario, seed) => {
                 let (first_stale_read, is_challenge) =

@@ -100,7 +100,7 @@ fn step_line(moment: RunPosition, step: StepConfig) -> String {
 }
 
 /// True if the text of a session ends with its [`last_line`].
-pub(crate) fn is_complete(session: &str) -> bool {
+pub fn is_complete(session: &str) -> bool {
     session.ends_with("}\n")
         && session
             .lines()
@@ -109,7 +109,7 @@ pub(crate) fn is_complete(session: &str) -> bool {
 }
 
 /// The beginning of a saved session: the preset without the settings in [`REPLACED`] and everything that belongs to them.
-pub(crate) fn session_world(text: &str) -> String {
+pub fn session_world(text: &str) -> String {
     let mut is_replaced = false;
     let is_kept = |line: &&str| {
         if !line.starts_with([' ', '\t', '#', '-', '\n', '\r', ']', '}']) {

@@ -80,7 +80,7 @@ pub use settings::{
     Setting, level_error_text, level_names, overlap_text, setting_meaning,
 };
 pub use sql::{fault_text, sql_dialect, standby_lines, stranded_text};
-pub use status::{ANOMALY_SEARCH_LIMIT, AwaitedEvent, StatusMessage};
+pub use status::{ANOMALY_SEARCH_LIMIT, StatusMessage};
 pub use text::{
     capitalize, guarantee_text, list_text, short_duration, split_version_name, values_text,
     version_text, versions_text,

@@ -4,6 +4,17 @@
 //! The laboratory computes only event lines and consistency models ahead: they remember what the run has forgotten
 //! since. So a reader that skips snapshots misses none of them.
 
+pub(crate) mod cache;
+pub(crate) mod events;
+pub(crate) mod freshness;
+pub(crate) mod observer_knowledge;
+pub(crate) mod paused;
+pub(crate) mod related_keys;
+pub(crate) mod replicas;
+pub(crate) mod step_focus;
+pub(crate) mod suggested_values;
+pub(crate) mod time_precision;
+
 use std::{
     cmp::Reverse,
     collections::BTreeMap,

@@ -8,6 +8,7 @@
 
 mod cures;
 mod figure;
+mod fits;
 mod plot;
 mod pooled_figures;
 mod run_figures;
@@ -17,6 +18,7 @@ pub use cures::{
     CureEffect, CureRanking, RankedCure, cure_candidates, is_spread, own_settings, right_clocks,
 };
 pub use figure::{Figure, IntervalEstimate};
+pub use fits::{LatencyFit, PUBLISHED_FITS};
 pub use plot::BarPlot;
 pub use pooled_figures::{AffectedRuns, FigureEstimates, PooledFigures};
 pub use run_figures::{LatencyHistogram, LatencyRecorder, RunCount, RunFigures};

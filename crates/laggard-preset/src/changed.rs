@@ -20,12 +20,17 @@ use crate::{
     locate::DocumentTree, problem::quoted, protocol, rules::OPERATIONS, systems::find_profile,
 };
 
-impl Scenario {
+/// Changes a scenario through the text of its preset.
+pub trait WithChanges: Sized {
     /// Applies the changes to the text of the preset and reads it again. Line numbers stay those of the original text.
     ///
     /// # Errors
     /// A sentence for the user: the change is no `PATH=VALUE`, the path leads nowhere, or the new preset is invalid.
-    pub fn with_changes(&self, changes: &[String]) -> Result<Self, String> {
+    fn with_changes(&self, changes: &[String]) -> Result<Self, String>;
+}
+
+impl WithChanges for Scenario {
+    fn with_changes(&self, changes: &[String]) -> Result<Self, String> {
         let document = DocumentTree::new("the preset", self.text.as_bytes())
             .map_err(|problems| problems.to_string())?;
         let mut preset: Value = document.read().map_err(|error| error.to_string())?;
@@ -36,7 +41,7 @@ impl Scenario {
         let text = serde_yaml::to_string(&preset).map_err(|error| error.to_string())?;
         let name = format!("the preset with {}", changes.join(" "));
         let mut result =
-            Self::from_text(&name, text.as_bytes()).map_err(|problems| problems.to_string())?;
+            crate::parse(&name, text.as_bytes()).map_err(|problems| problems.to_string())?;
         for (step, before) in result.script.iter_mut().zip(&self.script) {
             (step.line, step.text) = (before.line, before.text.clone());
         }
@@ -291,7 +296,7 @@ fn items<'a>(preset: &'a mut Value, list: &str) -> impl Iterator<Item = &'a mut 
 
 #[cfg(test)]
 mod tests {
-    use laggard::presets::builtin_presets;
+
     use laggard_sim::{
         action::{Command, ConsistencyLevel},
         data::ClockKind,
@@ -369,8 +374,9 @@ script:
 
     #[test]
     fn nothing_changed_is_the_same_preset() {
-        for (name, _) in builtin_presets() {
-            let scenario = Scenario::find(name).expect("built in");
+        for name in laggard_testkit::preset_names() {
+            let scenario = crate::parse(name, laggard_testkit::preset_text(name).as_bytes())
+                .expect("built in");
             let same = scenario
                 .with_changes(&[])
                 .unwrap_or_else(|why| panic!("{name}: {why}"));

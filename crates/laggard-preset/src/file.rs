@@ -13,7 +13,6 @@ mod line;
 mod network;
 mod play;
 mod precondition;
-mod quantity;
 pub(crate) mod settings;
 mod step;
 mod value;
@@ -28,16 +27,18 @@ pub use condition::{
     Bounds, ConditionConfig, ConditionFields, ConvergenceDeadline, ConvergenceState, ExactOrBounds,
     ExpectedSiblings, ExpectedStaleness, LastKeyword, TimeToConsistency, VersionLag,
 };
-use laggard_sim::scenario::DatabaseSystem;
-pub use lesson::{GoalConfig, Lesson, PhoneAccess};
+use laggard_sim::scenario::{DatabaseSystem, PhoneAccess};
+pub use laggard_sim::units::{
+    ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry,
+};
+pub use lesson::{GoalConfig, Lesson};
 pub use line::to_inline_yaml;
 pub use network::{
     DistributionConfig, EmpiricalDistribution, Exponential, LatencyConfig, LatencyUnit, LinkConfig,
     Lognormal, MeasuredLatency, MixtureComponent, NetworkConfig, Normal, Pareto, Quantile, Uniform,
 };
-pub use play::{CureConfig, LeastMoves, MoveConfig, MoveFields, MoveKind, PlayConfig, TurnKind};
+pub use play::{LeastMoves, MoveConfig, MoveFields, PlayConfig};
 pub use precondition::VersionPrecondition;
-pub use quantity::{ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry};
 use serde::Deserialize;
 pub use settings::{
     AntiEntropyConfig, ConsistencyLevelConfig, DurabilityConfig, ElectionConfig, ElectionTimeout,

@@ -7,16 +7,13 @@
 //!
 //! It opens only the files that the user names, and reads no clock.
 
-mod builtin;
 mod changed;
-mod changed_commands;
 mod correction_trial;
 pub mod file;
-mod game;
-pub mod limits;
+pub mod files;
+pub mod latencies;
 pub mod locate;
 mod misplaced_settings;
-mod model;
 pub mod path;
 pub mod problem;
 mod proposed_corrections;
@@ -29,15 +26,8 @@ mod schema_alternative;
 mod schema_validator;
 pub mod systems;
 pub mod terms;
-pub mod units;
 mod unmodelled_settings;
-mod what_if;
 
-pub use builtin::{LESSON_PREFIX, builtin_keywords, builtin_presets, builtin_text, lesson_names};
-pub use game::{GameLevel, MoveRule};
-pub use laggard_sim::action::ClientSpec;
-pub use model::{
-    Expectation, Goal, PredictionChoice, ReplicaSpec, Scenario, ScriptStep, StepAction, StepTiming,
-    WorkloadSpec,
-};
-pub use what_if::PresetChange;
+pub use changed::WithChanges;
+pub use protocol::protocol_changes;
+pub use resolve::{load, parse};

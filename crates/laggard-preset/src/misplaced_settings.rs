@@ -222,7 +222,6 @@ fn find_paths(name: &str, below: &Json, root: &Json) -> Vec<Vec<PathSegment>> {
 
 #[cfg(test)]
 mod tests {
-    use laggard_sim::scenario::Scenario;
 
     use super::*;
     use crate::schema::schema;

@@ -8,9 +8,11 @@ mod render;
 mod report;
 
 pub use correction::{CorrectedValue, Correction, Corrections};
+pub(crate) use document_error::suggestion;
 pub use document_error::{
-    DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange, nearest, quoted,
+    DocumentError, DocumentErrors, MAX_PROBLEMS, SourceFile, SourceRange, quoted,
 };
-pub(crate) use document_error::{normalized, suggestion};
+pub use laggard_sim::units::nearest;
+pub(crate) use laggard_sim::units::normalized;
 pub use render::RenderStyle;
 pub use report::ErrorCollector;

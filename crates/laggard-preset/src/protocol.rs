@@ -1,10 +1,13 @@
 //! `cluster.replication`: one section for each protocol. No other file that reads presets names a protocol.
 
+pub(crate) mod chain;
+pub(crate) mod leaderless;
+pub(crate) mod primary;
+pub(crate) mod sql;
 mod unsupported_settings;
 
 use laggard_sim::{
     action::{ClusterSettings, ErrorText, ReadConsistency},
-    protocol::table::each_protocol,
     scenario::PresetChange,
 };
 use serde::Deserialize;
@@ -35,30 +38,31 @@ macro_rules! protocols {
             }
         }
 
-        impl PresetChange {
-            /// Changes to the settings of the running protocol that might prevent an anomaly.
-            pub fn of_protocol(now: &ClusterSettings, replicas: usize) -> Vec<Self> {
-                $(let inside = concat!("cluster.replication.", stringify!($key));
-                if let Some(changes) = <$section>::changes(now, replicas, inside) {
-                    return changes;
-                })*
-                Vec::new()
-            }
+        /// Changes to the settings of the running protocol that might prevent an anomaly.
+        pub fn protocol_changes(now: &ClusterSettings, replicas: usize) -> Vec<PresetChange> {
+            $(let inside = concat!("cluster.replication.", stringify!($key));
+            if let Some(changes) = <$section>::changes(now, replicas, inside) {
+                return changes;
+            })*
+            Vec::new()
         }
     };
 }
 
-/// The sections of all protocols, in one list.
-macro_rules! sections {
-    ($($_protocol:ident $folder:ident {
-        policy: $($_policy:ident)+, message: $($_message:ident)+, replica: $_replica:ident,
-        $($(#[$doc:meta])* $key:ident: $config:ident,)*
-    })*) => {
-        protocols! { $($($(#[$doc])* $key: laggard_sim::protocol::$folder::preset_config::$config,)*)* }
-    };
+protocols! {
+    /// Any replica takes writes and reads, and asks as many others as the level says.
+    leaderless: LeaderlessConfig,
+    /// One replica takes the writes and streams them to the others.
+    primary: primary::PrimaryConfig,
+    /// One table in several regions, each with a leader of its own.
+    multi_region: primary::MultiRegionConfig,
+    /// The first replica takes the writes, which go from each to the next; the last answers.
+    chain: chain::ChainPolicy,
+    /// PostgreSQL: standbys receive the primary's log at once, and apply it later.
+    postgres: sql::PostgresConfig,
+    /// MariaDB: replicas receive the primary's binary log at once, and apply it later.
+    mariadb: sql::MariadbConfig,
 }
-
-each_protocol!(sections);
 
 /// The paths below `replication` that set `level` for all reads and writes.
 pub(crate) fn level_paths(level: &str) -> &'static [&'static str] {

@@ -14,7 +14,7 @@ use crate::{
     protocol::PROTOCOLS,
     schema::SCHEMA,
     schema_validator,
-    systems::SystemProfile,
+    systems::{SystemProfile, profile_of},
 };
 
 /// Reads a preset from `text`, which is called `name` in problems.
@@ -28,7 +28,7 @@ pub fn read_text(name: &str, text: &[u8]) -> Result<(Preset, DocumentTree), Docu
         DocumentErrors::one(locations.source().clone(), problem)
     })?;
     if let Some(system) = preset.system {
-        apply_profile(system.profile(), &mut preset, &mut locations)?;
+        apply_profile(profile_of(system), &mut preset, &mut locations)?;
     }
     Ok((preset, locations))
 }

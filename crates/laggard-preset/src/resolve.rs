@@ -21,5 +21,6 @@ mod resolver;
 mod script;
 mod settings;
 
+pub use preset::{load, parse};
 use resolver::LineMode;
 pub(crate) use resolver::{PresetResolver, ProtocolConfig};

@@ -19,7 +19,7 @@ pub(crate) static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
     serde_json::from_str(shipped).expect("it is made by the test below")
 });
 
-#[cfg(test)]
+#[cfg(all(test, feature = "schema"))]
 mod tests {
     use std::{collections::BTreeSet, env, fs};
 
@@ -131,7 +131,7 @@ mod tests {
         let made = format!("{:#}\n", made());
         if env::var_os("UPDATE_DOCS").is_some() {
             fs::write(
-                concat!(env!("CARGO_MANIFEST_DIR"), "/../assets/preset.schema.json"),
+                concat!(env!("CARGO_MANIFEST_DIR"), "/preset.schema.json"),
                 made,
             )
             .unwrap();

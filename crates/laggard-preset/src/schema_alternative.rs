@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use laggard_sim::{units, units::UnitError};
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
-use crate::{file::VersionPrecondition, units, units::UnitError};
+use crate::file::VersionPrecondition;
 
 /// One way in which a value may be written.
 #[derive(Clone, Copy)]

@@ -5,6 +5,7 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
+use laggard_sim::units::UnitError;
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
@@ -19,7 +20,6 @@ use crate::{
         constraints,
     },
     schema_alternative::{SchemaAlternative, nouns, setting_names},
-    units::UnitError,
     unmodelled_settings::unmodelled_help,
 };
 

@@ -9,54 +9,34 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use laggard_sim::scenario::PresetChange;
-use serde::{Deserialize, Serialize};
+use laggard_sim::{
+    scenario::{DatabaseSystem, PresetChange},
+    units::parse_duration,
+};
+use serde::Deserialize;
 
-use crate::units::parse_duration;
+/// Other names of systems, each with the name of its profile.
+pub const SYSTEM_ALIASES: &[(&str, &str)] = &[("postgresql", "postgres"), ("mysql", "mariadb")];
 
-macro_rules! systems {
-    ($($(#[$doc:meta])* $system:ident $name:literal $(or $alias:literal)?),* $(,)?) => {
-        /// A system with a profile.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
-        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-        pub enum DatabaseSystem {
-            $($(#[$doc])* #[serde(rename = $name $(, alias = $alias)?)] $system),*
-        }
-
-        /// Other names of systems, each with the name of its profile.
-        pub const SYSTEM_ALIASES: &[(&str, &str)] = &[$($(($alias, $name),)?)*];
-
-        /// All profiles, in the order of [`DatabaseSystem`]. Nothing is parsed before the first use.
-        pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {
-            vec![$(SystemProfile::parse($name, include_str!(concat!("systems/", $name, ".yaml")))),*]
-        });
-    };
-}
-
-systems! {
-    /// Amazon's Dynamo, as its paper of 2007 describes it.
-    Dynamo "dynamo",
-    /// Apache Cassandra.
-    Cassandra "cassandra",
-    /// Riak KV, with a bucket type of one's own.
-    Riak "riak",
-    /// Redis with replicas and Sentinel.
-    Redis "redis",
-    /// A MongoDB replica set.
-    Mongodb "mongodb",
-    /// Amazon DynamoDB, a table in one region.
-    Dynamodb "dynamodb",
-    /// Amazon DynamoDB global tables: a table in several regions.
-    DynamodbGlobal "dynamodb-global",
-    /// `CouchDB` and `PouchDB`: a database on each device.
-    Couchdb "couchdb",
-    /// Azure Cosmos DB.
-    Cosmos "cosmos",
-    /// PostgreSQL with standbys.
-    Postgres "postgres" or "postgresql",
-    /// MariaDB with replicas. MySQL was not measured: `mysql` gets MariaDB's figures.
-    Mariadb "mariadb" or "mysql",
-}
+/// All profiles, in the order of [`DatabaseSystem`]. Nothing is parsed before the first use.
+pub static PROFILES: LazyLock<Vec<SystemProfile>> = LazyLock::new(|| {
+    vec![
+        SystemProfile::parse("dynamo", include_str!("systems/dynamo.yaml")),
+        SystemProfile::parse("cassandra", include_str!("systems/cassandra.yaml")),
+        SystemProfile::parse("riak", include_str!("systems/riak.yaml")),
+        SystemProfile::parse("redis", include_str!("systems/redis.yaml")),
+        SystemProfile::parse("mongodb", include_str!("systems/mongodb.yaml")),
+        SystemProfile::parse("dynamodb", include_str!("systems/dynamodb.yaml")),
+        SystemProfile::parse(
+            "dynamodb-global",
+            include_str!("systems/dynamodb-global.yaml"),
+        ),
+        SystemProfile::parse("couchdb", include_str!("systems/couchdb.yaml")),
+        SystemProfile::parse("cosmos", include_str!("systems/cosmos.yaml")),
+        SystemProfile::parse("postgres", include_str!("systems/postgres.yaml")),
+        SystemProfile::parse("mariadb", include_str!("systems/mariadb.yaml")),
+    ]
+});
 
 /// The defaults of one system.
 #[derive(Debug, Deserialize)]
@@ -195,10 +175,9 @@ fn parse_settings(text: &'static str) -> Vec<DefaultSetting> {
     settings
 }
 
-impl DatabaseSystem {
-    pub fn profile(self) -> &'static SystemProfile {
-        &PROFILES[self as usize]
-    }
+/// Returns the defaults of `system`.
+pub fn profile_of(system: DatabaseSystem) -> &'static SystemProfile {
+    &PROFILES[system as usize]
 }
 
 /// The profile that `system` calls `name`.

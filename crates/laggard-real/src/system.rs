@@ -82,7 +82,8 @@ impl RealSystem {
         let shipped =
             systems::find_profile(self.name()).map_or(&[][..], |profile| &profile.presets[..]);
         let project = Path::new(env!("CARGO_MANIFEST_DIR"))
-            .parent()
+            .ancestors()
+            .nth(2)
             .unwrap_or(Path::new("."));
         let cases = fs::read_dir(project.join("tests/cases"))
             .into_iter()

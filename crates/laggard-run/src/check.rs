@@ -5,21 +5,15 @@
 mod anomalies;
 mod anomaly_kind;
 mod anomaly_note;
-mod backtracking;
 mod conditions;
-#[cfg(test)]
-mod dice;
 mod duration_histogram;
-pub mod history;
 mod ledger;
-pub mod linear;
 mod meters;
 mod models;
-#[cfg(test)]
-mod mutations;
 mod prediction;
 mod read_probe;
 pub mod run_history;
+mod sentence;
 mod sides;
 mod staleness_cause;
 mod summary;
@@ -33,13 +27,12 @@ pub use conditions::ConditionJudge;
 pub use duration_histogram::DurationHistogram;
 pub use ledger::{Atomicity, FinishedOperation, Ledger, Loss, ReadRecord, Tally, WriteRecord};
 pub use meters::{Bucket, Meters, Reads};
-pub use models::{ConsistencyChecker, ConsistencyModel, MAX_K};
+pub use models::{ConsistencyChecker, MAX_K};
 pub use prediction::{CoordinatorModel, ForecastResult, StalenessForecast, TrialResult};
 pub use read_probe::{ProbeOutcome, ReadProbe};
 pub use sides::SideAvailability;
 pub use staleness_cause::{DeliveryObstacle, MissingWriteTrace, StalenessExplanation, explain};
 pub use summary::{GuaranteeTally, PropertyVerdict, VerdictSubject, convergence_blocker};
-pub use verdict::pluralize;
-pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict};
+pub use verdict::{Evidence, EvidenceList, LossReason, Staleness, Verdict, pluralize};
 pub use wars::{DelayTable, QuorumHistograms, QuorumSizes, WARS_BATCH, WarsModel, WarsSampler};
 pub use write_outcomes::{WriteOutcome, WriteOutcomeCounts};

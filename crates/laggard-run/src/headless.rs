@@ -3,7 +3,6 @@
 
 use std::{fmt, sync::Arc};
 
-use laggard_lab::statistics::{LatencyRecorder, RunCount, RunFigures};
 use laggard_sim::{
     Fact, RunPosition, Seed, SimDuration, SimTime,
     action::{Command, Condition, WorkloadSwitch},
@@ -96,52 +95,61 @@ const DELIVERY_INTERVAL: usize = 64;
 
 /// What the caller needs of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum RunDetail {
+pub enum RunDetail {
     /// Every finding, and each fact before the next step of the script: a narrator looks at the state beside it.
     Story,
     /// Only the findings that do not hold, and facts in larger batches.
     Figures,
 }
 
-/// Runs a scenario to its end and passes every fact to `on_fact`.
-pub fn run(
-    scenario: &Arc<Scenario>,
-    seed: Seed,
-    on_fact: impl FnMut(&Timeline, &Fact),
-) -> RunReport {
-    run_within(scenario, seed, (MAX_STEPS, RunDetail::Story), on_fact)
+/// The choices of [`run_with`]. The defaults are those of [`run`].
+#[derive(Debug, Clone, Copy)]
+pub struct RunOptions {
+    /// The run is cut off after this many steps of the simulation, and its open verdicts are unknown.
+    pub max_steps: u64,
+    /// How much the report contains.
+    pub detail: RunDetail,
+    /// Returns why a step failed, or `None` if it did not. It is called right after each step.
+    pub describe_failure: fn(&StepResult, &Timeline) -> Option<String>,
 }
 
-/// Runs a scenario to its end, and returns its figures and its number of steps.
-pub fn measure(scenario: &Arc<Scenario>, seed: Seed) -> (RunFigures, u64) {
-    let mut latencies = LatencyRecorder::default();
-    let report = run_within(
-        scenario,
-        seed,
-        (MAX_STEPS, RunDetail::Figures),
-        |_, fact| latencies.observe(fact),
-    );
-    let mut figures = latencies.finish(&report.timeline);
-    figures[RunCount::FailedSteps] = report.failed_steps;
-    let is_incomplete =
-        report.step_positions.len() < scenario.script.len() || is_cut_off(&report.timeline);
-    figures[RunCount::CutOff] = u64::from(is_incomplete);
-    for finding in &report.findings {
-        match finding.verdict {
-            Verdict::Holds => {}
-            Verdict::Violated(_) => figures[RunCount::FailedExpectations] += 1,
-            Verdict::Unknown(_) => figures[RunCount::UnknownExpectations] += 1,
+impl Default for RunOptions {
+    fn default() -> Self {
+        Self {
+            max_steps: MAX_STEPS,
+            detail: RunDetail::Story,
+            describe_failure: |step, _| step.failed.as_ref().map(ToString::to_string),
         }
     }
-    (figures, report.timeline.position().step)
 }
 
-fn run_within(
+/// Plays the script of a scenario, waits until nothing changes any more, and judges the expectations.
+pub fn run(scenario: &Arc<Scenario>, seed: Seed) -> RunReport {
+    run_with(scenario, seed, RunOptions::default(), |_, _| ())
+}
+
+/// Plays a scenario as [`run`] does, and passes every fact to `on_fact`.
+pub fn run_with(
     scenario: &Arc<Scenario>,
     seed: Seed,
-    (max_steps, detail): (u64, RunDetail),
-    on_fact: impl FnMut(&Timeline, &Fact),
+    options: RunOptions,
+    mut on_fact: impl FnMut(&Timeline, &Fact),
 ) -> RunReport {
+    play(scenario, seed, options, &mut on_fact)
+}
+
+/// Not generic, so that it is compiled once, and in this crate.
+fn play(
+    scenario: &Arc<Scenario>,
+    seed: Seed,
+    options: RunOptions,
+    on_fact: &mut dyn FnMut(&Timeline, &Fact),
+) -> RunReport {
+    let RunOptions {
+        max_steps,
+        detail,
+        describe_failure,
+    } = options;
     let facts = FactFeed {
         delivered: 0,
         on_fact,
@@ -179,6 +187,7 @@ fn run_within(
         };
         always_true.retain(|step| claim_holds(*step, &run.timeline));
         let at = run.timeline.position();
+        let failure = describe_failure(&done, &run.timeline);
         said.extend(
             done.said
                 .filter(|_| detail == RunDetail::Story)
@@ -194,10 +203,10 @@ fn run_within(
                 verdict,
             );
         }
-        if done.failed.is_some() {
+        if failure.is_some() {
             failed_steps += 1;
             let what = ExpectationName::Other(format!("step {number}"));
-            report(done.line, what, Verdict::from_evidence(done.failed, at));
+            report(done.line, what, Verdict::from_evidence(failure, at));
         }
     }
     for step in always_true {
@@ -416,67 +425,6 @@ impl<F: FnMut(&Timeline, &Fact)> HeadlessRun<F> {
         let waiting = self.timeline.position().step - self.facts.delivered;
         if waiting > 0 && self.detail == RunDetail::Story || waiting >= DELIVERY_INTERVAL as u64 {
             self.facts.deliver(&self.timeline);
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_run_that_is_too_long_says_what_was_cut_off() {
-        let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
-                    script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
-        let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
-        let report = run_within(&scenario, Seed(1), (10_000, RunDetail::Story), |_, _| ());
-        let told: Vec<String> = report
-            .findings
-            .iter()
-            .map(|it| format!("{}: {:?}", it.what, it.verdict))
-            .collect();
-        assert_eq!(told.len(), 2, "{told:?}");
-        assert!(
-            told[0].starts_with("step 2 and all after it: Unknown(\"the run was cut off at "),
-            "{told:?}"
-        );
-        assert!(told[1].starts_with("expectation 1: Unknown("), "{told:?}");
-        assert_eq!(report.exit_code(), 3);
-    }
-
-    fn preset(rest: &str) -> Arc<Scenario> {
-        let text = format!("title: long\ncluster: {{replicas: 3}}\n{rest}");
-        Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"))
-    }
-
-    #[test]
-    fn a_run_without_expectations_is_unknown_if_it_was_cut_off() {
-        let exit_code = |stop| {
-            run_within(
-                &preset(&format!("workload: {{stop: {stop}}}")),
-                Seed(1),
-                (1_000, RunDetail::Story),
-                |_, _| (),
-            )
-            .exit_code()
-        };
-        assert_eq!((exit_code("300000000s"), exit_code("1s")), (3, 0));
-    }
-
-    #[test]
-    fn the_workload_asks_for_operations_until_its_first_end() {
-        for (rest, operations) in [
-            ("", 0),
-            ("workload: {stop: 300000000s}", 3_000_000_000),
-            ("workload: {rate: 1000/s}", 10_000),
-            ("workload: {stop: 50}", 50),
-            ("workload: {}\nscript: [{pause: 1h}]", 36_100),
-            (
-                "workload: {stop: 300000000s}\nscript: [{pause: 5s}, {workload: stop}, {pause: 1h}]",
-                50,
-            ),
-        ] {
-            assert_eq!(workload_operations(&preset(rest)), operations, "{rest}");
         }
     }
 }

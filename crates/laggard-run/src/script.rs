@@ -1,22 +1,24 @@
 //! The script runner performs the steps of a preset in order. It says what must be reached before it can go on; its
 //! driver brings the timeline there, at full speed or at a human one.
 
+mod awaited_event;
+mod step_parts;
+
 use std::sync::Arc;
 
-use laggard_lab::{Narrator, StatusMessage, StepFocus, explain::quiescence};
+pub use awaited_event::AwaitedEvent;
 use laggard_sim::{
-    ClientId, RunPosition, SimDuration, SimTime,
+    ClientId, CommandError, RunPosition, SimDuration, SimTime,
     action::{ClientOperation, Condition, ReadCondition},
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction, StepTiming},
 };
 use serde::{Deserialize, Serialize};
+pub use step_parts::{
+    has_given, is_prompt, simple_conditions, step_command, submitted, waits_for_time,
+};
 
 use crate::{
     check::{AnomalyKind, Verdict},
-    script::{
-        AwaitedEvent,
-        step_parts::{has_given, step_command, submitted},
-    },
     timeline::{CommandSource, LoggedCommand, Timeline},
 };
 
@@ -24,7 +26,7 @@ use crate::{
 pub const DEFAULT_LIMIT: SimDuration = ScriptStep::DEFAULT_TIMEOUT;
 
 /// Without a clock, the run advances by this much time between two checks of its target.
-pub(crate) const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
+pub const CHECK_INTERVAL: SimDuration = SimDuration::secs(1);
 
 /// A look into the future gives up after this many steps, which take a few hundredths of a second.
 const LOOKAHEAD_STEPS: usize = 20_000;
@@ -58,7 +60,7 @@ pub enum RunTarget {
 }
 
 #[derive(Debug)]
-pub(crate) enum RunnerPoll {
+pub enum RunnerPoll {
     /// The driver must reach this target, then poll again.
     Pending(RunTarget),
     StepDone(StepResult),
@@ -77,7 +79,31 @@ pub struct StepResult {
     /// The claims of the step, each with its name.
     pub verdicts: Vec<(&'static str, Verdict)>,
     /// Why the step could not be performed.
-    pub failed: Option<String>,
+    pub failed: Option<StepFailure>,
+}
+
+/// Why a step of a script could not be performed.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum StepFailure {
+    /// The simulation refused the step's command.
+    #[error(transparent)]
+    Refused(#[from] CommandError),
+    /// The step's client got no answer to its previous request.
+    #[error("its client still waits for an earlier answer")]
+    ClientStillWaits,
+    /// The run never reached the time of the step.
+    #[error("its time never came")]
+    TimeNeverCame,
+    /// The condition that the step waited for did not hold within its limit.
+    #[error("waited in vain until {until}: {evidence}")]
+    ConditionNeverHeld {
+        /// The condition of the `when` or `until`.
+        condition: Box<Condition>,
+        /// When the step gave up.
+        until: SimTime,
+        /// What contradicted the condition at that time.
+        evidence: String,
+    },
 }
 
 /// What a step says to the class.
@@ -92,7 +118,7 @@ pub enum LessonPrompt {
 
 impl LessonPrompt {
     /// `None` if the step says nothing.
-    pub(crate) fn of(step: &ScriptStep) -> Option<Self> {
+    pub fn of(step: &ScriptStep) -> Option<Self> {
         match &step.action {
             StepAction::Say(text) => Some(Self::Text(Arc::clone(text))),
             StepAction::Predict { question, choices } => Some(Self::Question {
@@ -111,18 +137,18 @@ impl LessonPrompt {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct ScriptRunner {
+pub struct ScriptRunner {
     scenario: Arc<Scenario>,
-    pub(crate) position: ScriptPosition,
+    pub position: ScriptPosition,
     /// Where the script came to the next step. `None` while it rests before it.
-    pub(crate) began: Option<RunPosition>,
+    pub began: Option<RunPosition>,
     /// By step: when it was done. Valid for the steps before `next`.
     step_ends: Vec<SimTime>,
 }
 
 /// How far a [`ScriptRunner`] has come. A journal keeps it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ScriptPosition {
+pub struct ScriptPosition {
     next: usize,
     /// When the next step performed its action. `None` while it waits for its time.
     acted_at: Option<SimTime>,
@@ -132,7 +158,7 @@ pub(crate) struct ScriptPosition {
 
 impl RunTarget {
     /// True if it is reached, false if it can no longer be.
-    pub(crate) fn state(&self, timeline: &Timeline) -> Option<bool> {
+    pub fn state(&self, timeline: &Timeline) -> Option<bool> {
         let (now, ledger, simulation) = (
             timeline.position(),
             timeline.ledger(),
@@ -180,7 +206,7 @@ impl RunTarget {
     }
 
     /// It makes no sense to run beyond this time.
-    pub(crate) fn limit(&self) -> SimTime {
+    pub fn limit(&self) -> SimTime {
         match self {
             Self::Time(time)
             | Self::Moment(RunPosition { at: time, .. })
@@ -193,7 +219,7 @@ impl RunTarget {
 
     /// The time at which the run reaches it if nobody gives a command. `None` if it does not, or not within
     /// [`LOOKAHEAD_STEPS`].
-    pub(crate) fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
+    pub fn reached_at(&self, timeline: &Timeline) -> Option<SimTime> {
         let mut fork = timeline.fork();
         for _ in 0..LOOKAHEAD_STEPS {
             if let Some(is_reached) = self.state(&fork) {
@@ -205,7 +231,7 @@ impl RunTarget {
     }
 
     /// Performs the next step if it is due by `stop`. Returns false if none is; then time passes until `stop`.
-    pub(crate) fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
+    pub fn advance(&self, timeline: &mut Timeline, stop: SimTime) -> bool {
         let stop = stop.min(self.limit());
         let is_there = matches!(self, Self::Moment(moment) if timeline.position().step >= moment.step
             && timeline.next_at().is_none_or(|next| next >= moment.at));
@@ -218,7 +244,7 @@ impl RunTarget {
 }
 
 impl ScriptRunner {
-    pub(crate) fn new(scenario: Arc<Scenario>) -> Self {
+    pub fn new(scenario: Arc<Scenario>) -> Self {
         let step_ends = vec![SimTime::ZERO; scenario.script.len()];
         Self {
             scenario,
@@ -229,7 +255,7 @@ impl ScriptRunner {
     }
 
     /// A runner at the end of the script.
-    pub(crate) fn finished(scenario: Arc<Scenario>) -> Self {
+    pub fn finished(scenario: Arc<Scenario>) -> Self {
         let position = ScriptPosition {
             next: scenario.script.len(),
             ..ScriptPosition::default()
@@ -240,11 +266,11 @@ impl ScriptRunner {
         }
     }
 
-    pub(crate) fn next(&self) -> usize {
+    pub fn next(&self) -> usize {
         self.position.next
     }
 
-    pub(crate) fn set_position(
+    pub fn set_position(
         &mut self,
         ScriptPosition {
             next,
@@ -262,7 +288,7 @@ impl ScriptRunner {
     }
 
     /// Ends a step at the playhead without performing its action. `None` if the script has no such step.
-    pub(crate) fn repeat_step(&mut self, index: usize, timeline: &Timeline) -> Option<StepResult> {
+    pub fn repeat_step(&mut self, index: usize, timeline: &Timeline) -> Option<StepResult> {
         self.scenario.script.get(index)?;
         self.position.next = index;
         Some(self.finish(timeline, None))
@@ -279,14 +305,14 @@ impl ScriptRunner {
     }
 
     /// Goes back to the step of an undone command, and returns that step.
-    pub(crate) fn undo_step(&mut self, undone: &LoggedCommand) -> Option<usize> {
+    pub fn undo_step(&mut self, undone: &LoggedCommand) -> Option<usize> {
         let step = self.performed(undone)?;
         self.go_to(step, undone.at.at);
         Some(step)
     }
 
     /// Goes beyond the next step if the redone command belongs to it.
-    pub(crate) fn redo_step(&mut self, redone: &LoggedCommand) {
+    pub fn redo_step(&mut self, redone: &LoggedCommand) {
         let mut after = self.clone();
         after.go_to(self.position.next + 1, redone.at.at);
         if after.performed(redone) == Some(self.position.next) {
@@ -294,7 +320,7 @@ impl ScriptRunner {
         }
     }
 
-    pub(crate) fn go_to(&mut self, step: usize, done_at: SimTime) {
+    pub fn go_to(&mut self, step: usize, done_at: SimTime) {
         (self.position, self.began) = (
             ScriptPosition {
                 next: step,
@@ -312,12 +338,12 @@ impl ScriptRunner {
     }
 
     /// The next step will perform its action again.
-    pub(crate) fn restart_step(&mut self) {
+    pub fn restart_step(&mut self) {
         (self.began, self.position.acted_at) = (None, None);
     }
 
     /// The step that began last. It may not be done yet.
-    fn begun(&self) -> Option<usize> {
+    pub fn begun(&self) -> Option<usize> {
         let ScriptPosition { next, acted_at, .. } = self.position;
         if acted_at.is_some() {
             Some(next)
@@ -326,16 +352,8 @@ impl ScriptRunner {
         }
     }
 
-    /// The focus of the step that began last, unless `last` belongs to the same step.
-    pub(crate) fn new_focus(&self, last: Option<&StepFocus>) -> Option<StepFocus> {
-        let begun = self
-            .begun()
-            .filter(|step| last.is_none_or(|last| last.step != *step))?;
-        Some(StepFocus::of(&self.scenario, begun))
-    }
-
     /// True if the next [`Self::poll`] gives a command.
-    pub(crate) fn is_about_to_command(&self, timeline: &Timeline) -> bool {
+    pub fn is_about_to_command(&self, timeline: &Timeline) -> bool {
         let Some(step) = self.scenario.script.get(self.position.next) else {
             return false;
         };
@@ -348,7 +366,7 @@ impl ScriptRunner {
     }
 
     /// Advances the script as far as the timeline allows.
-    pub(crate) fn poll(&mut self, timeline: &mut Timeline) -> RunnerPoll {
+    pub fn poll(&mut self, timeline: &mut Timeline) -> RunnerPoll {
         let Some(step) = self.scenario.script.get(self.position.next) else {
             return RunnerPoll::Finished;
         };
@@ -404,7 +422,7 @@ impl ScriptRunner {
         })
     }
 
-    fn finish(&mut self, timeline: &Timeline, failed: Option<String>) -> StepResult {
+    fn finish(&mut self, timeline: &Timeline, failed: Option<StepFailure>) -> StepResult {
         let (index, began) = (self.position.next, self.began.unwrap_or_default());
         self.end_step(timeline.position().at);
         let step = &self.scenario.script[index];
@@ -496,20 +514,12 @@ fn matching_choices(step: &ScriptStep, timeline: &Timeline) -> &'static [&'stati
         .map_or(&[], PredictionChoice::matching)
 }
 
-fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), String> {
-    if let StepAction::Compare(change) = &step.action {
-        return timeline
-            .simulation()
-            .scenario()
-            .with_changes(&change.set)
-            .map(drop);
-    }
+fn perform(step: &ScriptStep, timeline: &mut Timeline) -> Result<(), StepFailure> {
     let Some(command) = step_command(step) else {
         return Ok(());
     };
-    timeline
-        .apply(command.clone(), CommandSource::Script(step.line))
-        .map_err(|refused| refused.to_string())
+    timeline.apply(command.clone(), CommandSource::Script(step.line))?;
+    Ok(())
 }
 
 /// The end of a step that performed its action at `since`.
@@ -528,22 +538,21 @@ fn awaited_after(step: &ScriptStep, since: SimTime) -> Option<RunTarget> {
     }
 }
 
-/// Why a step waited in vain.
-fn failure_reason(target: &RunTarget, timeline: &Timeline) -> String {
+/// Returns why a step waited in vain for `target`.
+fn failure_reason(target: &RunTarget, timeline: &Timeline) -> StepFailure {
     let condition = match target {
         RunTarget::Condition { condition, .. } => condition,
-        RunTarget::Answer { .. } => return "its client still waits for an earlier answer".into(),
-        _ => return "its time never came".into(),
+        RunTarget::Answer { .. } => return StepFailure::ClientStillWaits,
+        _ => return StepFailure::TimeNeverCame,
     };
-    if let Some(StatusMessage::NeverConverges { helps, .. }) =
-        quiescence::why_never(condition, timeline)
-    {
-        return Narrator { timeline }.endless_wait_text(&helps);
-    }
-    let why = match timeline.judge(condition) {
+    let evidence = match timeline.judge(condition) {
         Verdict::Violated(evidence) => evidence.first().map_or(String::new(), |e| e.text.clone()),
         Verdict::Unknown(why) => why,
         Verdict::Holds => "it held too late".into(),
     };
-    format!("waited in vain until {}: {why}", timeline.position().at)
+    StepFailure::ConditionNeverHeld {
+        condition: Box::new(condition.clone()),
+        until: timeline.position().at,
+        evidence,
+    }
 }

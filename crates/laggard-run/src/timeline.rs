@@ -21,11 +21,9 @@ mod rewrite;
 mod run_state;
 mod travel;
 
-#[cfg(test)]
-mod tests;
-
 pub use command_log::{Branch, CannotTravel, CommandSource, LoggedCommand, Timeline};
 pub use journal::FactJournal;
+pub use keyframes::{LOOKBACK as KEYFRAME_LOOKBACK, MAX_INTERVAL as MAX_KEYFRAME_INTERVAL};
 pub use knowledge_replay::KnowledgeReplay;
 pub use rewrite::{RewriteKind, TimelineRewrite};
 pub use run_state::RunState;

@@ -16,7 +16,7 @@ pub use crdt::{CrdtState, ValueKind};
 pub use key_state::{KeyState, MergeOutcome, VectorSiblings};
 pub use revision::RevisionPath;
 pub use value::{CrdtUpdate, Value};
-#[cfg(test)]
-pub(crate) use vector::COMPARISONS;
+#[cfg(feature = "testing")]
+pub use vector::COMPARISONS;
 pub use vector::{Dot, Timestamp, VersionVector};
 pub use version::{CausalDependencies, CausalOrder, Version, VersionCounts, VersionName};

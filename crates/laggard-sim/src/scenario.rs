@@ -1,9 +1,18 @@
 //! A checked preset: names are ids, literals are numbers, and every reference exists.
 
+mod game;
+mod lesson;
+pub mod limits;
+mod system;
+mod what_if;
+
 use std::sync::Arc;
 
-use laggard_preset::file::Lesson;
+pub use game::{CureConfig, GameLevel, MoveKind, MoveRule, TurnKind};
+pub use lesson::{Lesson, PhoneAccess};
 use serde::{Deserialize, Serialize};
+pub use system::DatabaseSystem;
+pub use what_if::{PresetChange, step_key};
 
 use crate::{
     action::{ClientSpec, ClusterSettings, Command, Condition},
@@ -11,7 +20,6 @@ use crate::{
     data::Value,
     net::{LatencyDistribution, LinkProfile, Network},
     protocol::{OperationOutcome, Topology, replica_of},
-    scenario::{DatabaseSystem, PhoneAccess, PresetChange, game::GameLevel},
 };
 
 /// A checked preset. Indices in it are in range; levels can be met by N replicas; there is at least one
@@ -74,7 +82,7 @@ pub struct ReplicaSpec {
 }
 
 /// The client of a scenario that names none.
-pub(crate) const DEFAULT_CLIENT: &str = "you";
+pub const DEFAULT_CLIENT: &str = "you";
 
 /// Random clients: a Poisson stream of operations, each at a random replica, or at the primary where only that may serve it.
 #[derive(Debug, Clone, PartialEq)]

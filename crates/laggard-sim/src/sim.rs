@@ -23,8 +23,8 @@ mod fact;
 mod forecast;
 mod getters;
 mod health_check;
-#[cfg(test)]
-pub(crate) mod injected_bug;
+#[cfg(feature = "testing")]
+pub mod injected_bug;
 mod knowledge;
 mod look_ahead;
 mod message;
@@ -40,12 +40,6 @@ mod simulation;
 mod view;
 mod workload;
 
-pub use crate::action::NodeStatus;
-pub use crate::protocol::{
-    DropReason, EventKind, OperationOutcome,
-    primary::quiescence::{MemberView, RegionView, UpstreamView},
-    sql::quiescence::{MonitoredLag, PatroniStatus, SqlServerView},
-};
 pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;
 pub use fact::{AskedOperation, Fact, LateAck, ReplacedWrite, StepRecord, StoredCopy};
@@ -58,4 +52,13 @@ use simulation::ScheduledEvent;
 pub use simulation::Simulation;
 pub use view::{
     BlockedBy, ClientView, ClusterView, HeldBackView, HintView, LinksView, MessageView, ReplicaView,
+};
+
+pub use crate::{
+    action::NodeStatus,
+    protocol::{
+        DropReason, EventKind, OperationOutcome,
+        primary::quiescence::{MemberView, RegionView, UpstreamView},
+        sql::quiescence::{MonitoredLag, PatroniStatus, SqlServerView},
+    },
 };

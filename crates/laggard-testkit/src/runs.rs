@@ -4,7 +4,7 @@
 use std::env;
 
 /// So many cases: few every time, all where there is time.
-pub(crate) fn runs(few: u32, all: u32) -> u32 {
+pub fn runs(few: u32, all: u32) -> u32 {
     match env::var("RUNS").as_deref() {
         Err(_) => few,
         Ok("all") => all,

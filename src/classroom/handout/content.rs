@@ -3,18 +3,16 @@
 use std::sync::Arc;
 
 use laggard_lab::{
-    EventLine, Narrator, Snapshot, SnapshotSeries, StepFocus,
-    class::{course::lesson_name, participants::AnswerState},
+    EventLine, Narrator, Snapshot, SnapshotSeries, StepFocus, class::participants::AnswerState,
     outcome,
 };
-use laggard_preset::file::Lesson;
 use laggard_run::{RunReport, script::LessonPrompt};
 use laggard_sim::{
     KeyId, RunPosition, Seed,
-    scenario::{PredictionChoice, Scenario, StepAction},
+    scenario::{Lesson, PredictionChoice, Scenario, StepAction},
 };
 
-use crate::{link::RunLink, terminal::shell::shell_quote};
+use crate::{classroom::course::lesson_name, link::RunLink, terminal::shell::shell_quote};
 
 /// How to open the preset from the command line and in the web page.
 #[derive(Debug, Clone, Default)]
@@ -210,7 +208,7 @@ impl HandoutContent {
         );
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.at);
-        let mut snapshot = laggard_lab::snapshot::paused(&run, key, None);
+        let mut snapshot = laggard_lab::paused_snapshot(&run, key, None);
         snapshot.comparison = Some(Arc::new(laggard_lab::paused_comparison(&run, change, key)?));
         Some(snapshot)
     }

@@ -1,9 +1,9 @@
 //! The cells of a picture as SVG elements. Lines, blocks and shapes are paths in a cell of 9 by 18 pixels, because fonts
 //! draw them differently and leave gaps between them.
 
-use std::collections::BTreeMap;
-use std::fmt::Write;
+use std::{collections::BTreeMap, fmt::Write};
 
+use laggard_lab::text::escape_xml;
 use ratatui::{
     buffer::{Buffer, Cell},
     layout::Rect,
@@ -422,18 +422,6 @@ fn hex(Rgb(red, green, blue): Rgb) -> String {
     format!("#{red:02x}{green:02x}{blue:02x}")
 }
 
-/// Escapes text for XML. Control characters, which XML 1.0 forbids, become blanks.
-pub fn escape_xml(text: &str) -> String {
-    let text = text.replace(
-        |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'),
-        " ",
-    );
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
-}
-
 /// How to draw a character without a font.
 enum GlyphOutline {
     /// Bars from edge to edge, each with its top and its height in tenths of a pixel. Neighbouring cells share them.
@@ -529,16 +517,16 @@ fn tenths(count: u32) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ratatui::buffer::Buffer;
+    use std::time::Duration;
 
-    use crate::terminal::theme::ThemeKind;
-
-    use super::super::*;
     use ratatui::{
+        buffer::Buffer,
         layout::Rect,
         style::{Color, Modifier, Style},
     };
-    use std::time::Duration;
+
+    use super::super::*;
+    use crate::terminal::theme::ThemeKind;
 
     fn buffer(words: &str) -> Buffer {
         let mut buffer = Buffer::empty(Rect::new(0, 0, 16, 2));

@@ -1,15 +1,16 @@
 //! Pictures that the reader of a page steps through. An element that several of them share is written once. The colours are
 //! those of a light terminal; the style sheet of a dark page replaces them.
 
-use std::collections::BTreeMap;
-use std::fmt::{Display, Write};
+use std::{
+    collections::BTreeMap,
+    fmt::{Display, Write},
+};
 
+use laggard_lab::text::escape_xml;
 use ratatui::{buffer::Buffer, style::Color};
 
 use super::{
-    elements::{
-        CELL, DefaultColours, MARGIN, ZOrder, escape_xml, svg_body, svg_colour, svg_elements,
-    },
+    elements::{CELL, DefaultColours, MARGIN, ZOrder, svg_body, svg_colour, svg_elements},
     visible_elements::VisibleElements,
 };
 use crate::terminal::theme::ThemeKind;

@@ -1,10 +1,8 @@
 //! Colours at each colour depth, and the short text of a value.
 
-use std::{borrow::Cow, sync::LazyLock};
+use std::sync::LazyLock;
 
 use ratatui::style::Color;
-
-use serde_json::{Map, Value};
 
 /// How many colours the terminal has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -159,25 +157,4 @@ impl Rgb {
         let cube = index.saturating_sub(16);
         Self(step(cube / 36), step(cube / 6 % 6), step(cube % 6))
     }
-}
-
-/// A value's text where there is little room: a JSON object shrinks to its values, `{"favorite_color":"green"}` to `green`.
-pub(crate) fn compact_value(text: &str) -> Cow<'_, str> {
-    let object = text
-        .starts_with("{\"")
-        .then(|| serde_json::from_str::<Map<String, Value>>(text).ok())
-        .flatten();
-    let Some(object) = object else {
-        return text.into();
-    };
-    let word = |value: Value| match value {
-        Value::String(text) if !text.contains(char::is_control) => text,
-        other => other.to_string(),
-    };
-    object
-        .into_iter()
-        .map(|(_, value)| word(value))
-        .collect::<Vec<_>>()
-        .join(", ")
-        .into()
 }

@@ -1,8 +1,9 @@
 //! The fills of values. A colour means a value, so no two values have the same fill at one time.
 
+use laggard_lab::text::compact_value;
 use ratatui::style::{Color, Modifier, Style};
 
-use super::colour::{Rgb, compact_value};
+use super::colour::Rgb;
 
 /// The text colour on bright fills.
 const INK: Rgb = Rgb(16, 18, 24);

@@ -4,20 +4,20 @@ use std::{mem, sync::Arc};
 
 use laggard_lab::{
     GoalAttempt, GoalProgress, LaboratoryRequest, Snapshot,
-    class::{
-        course,
-        participants::{AnswerState, NameVisibility, ScreenSummary},
-    },
+    class::participants::{AnswerState, NameVisibility, ScreenSummary},
     outcome,
     sentences::{Refusal, SAVE_ANSWER},
 };
 use laggard_run::script::LessonPrompt;
 use laggard_sim::scenario::Goal;
 
-use crate::tui::{
-    registry,
-    registry::{Action, ActionGroup},
-    ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
+use crate::{
+    classroom::course,
+    tui::{
+        registry,
+        registry::{Action, ActionGroup},
+        ui::{ActionResult, Effect, Overlay, QuestionPhase, SummaryPage, Ui, View},
+    },
 };
 
 impl Ui {

@@ -5,7 +5,7 @@ use laggard_lab::{
     statistics::{CureRanking, FigureTable, RankedCure, own_settings},
     text::clip,
 };
-use laggard_preset::units::group_digits;
+use laggard_sim::units::group_digits;
 use ratatui::{
     buffer::Buffer,
     layout::{

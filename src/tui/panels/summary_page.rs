@@ -2,8 +2,8 @@
 //! course, with all its rules. A reader understands both pages without the lessons.
 
 use laggard_lab::{Snapshot, text::join};
-use laggard_preset::file::Lesson;
 use laggard_run::check::pluralize;
+use laggard_sim::scenario::Lesson;
 use ratatui::{
     buffer::Buffer,
     layout::{

@@ -4,10 +4,10 @@ use laggard_lab::{
     Snapshot,
     sentences::{HAS_LEADER, NO_LEADER, Setting, setting_meaning},
 };
-use laggard_preset::units;
 use laggard_sim::{
     SimDuration,
     action::{Command, EnumOption, Protocol, SettingChange},
+    units,
 };
 
 /// A setting as it stands; or why this cluster has no such setting.

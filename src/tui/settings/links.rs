@@ -6,11 +6,11 @@ use laggard_lab::{
     Snapshot,
     sentences::{Setting, short_duration},
 };
-use laggard_preset::units;
 use laggard_sim::{
     Probability, SimDuration,
     action::{Command, SettingChange},
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
+    units,
 };
 
 use super::{SettingParser, SettingResult, SettingState, dial::parse_duration};

@@ -7,7 +7,7 @@ use laggard_lab::{
     sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, WriteWords},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{NodeId, SimDuration, action::NodeStatus, scenario::Scenario};
+use laggard_sim::{NodeId, SimDuration, action::NodeStatus};
 use unicode_width::UnicodeWidthStr;
 
 use super::{

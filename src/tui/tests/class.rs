@@ -10,7 +10,6 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{ClientOperation, ClientSpec, Command, KeyOperation},
-    scenario::Scenario,
 };
 use ratatui::{
     buffer::{Buffer, Cell},

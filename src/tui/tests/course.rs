@@ -15,7 +15,7 @@ use crate::{
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
 
-#[path = "../../../tests/keys/goals.rs"]
+#[path = "../../../tests/it/keys/goals.rs"]
 mod goals;
 
 /// More would not fit into a class.

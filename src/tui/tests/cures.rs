@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use laggard_lab::statistics::{CureEffect, CureRanking, Figure};
-use laggard_sim::scenario::Scenario;
 
 use super::stage::Stage;
 use crate::terminal::theme::ASCII;

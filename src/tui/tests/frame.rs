@@ -1,7 +1,6 @@
 //! The frame around the picture: the header, the tab bar, panels and the big mode.
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use laggard_sim::scenario::Scenario;
 use strum::VariantArray;
 
 use super::{

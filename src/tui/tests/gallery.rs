@@ -3,7 +3,6 @@
 
 use std::{env, fmt::Write, fs, path::Path, time::Duration};
 
-use laggard_sim::scenario::Scenario;
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},

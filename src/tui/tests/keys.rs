@@ -1,6 +1,6 @@
 //! The table of keys, pressed in process; and what a line of it has no room for.
 
-#[path = "../../../tests/keys/table.rs"]
+#[path = "../../../tests/it/keys/table.rs"]
 mod table;
 
 use std::mem;
@@ -10,7 +10,6 @@ use laggard_lab::sentences::Refusal;
 use laggard_sim::{
     NodeId,
     action::{NodeStatus, SessionGuarantee},
-    scenario::Scenario,
 };
 use ratatui::{buffer::Buffer, layout::Rect};
 use table::{Effect, Opens, Row, Scene, endings::ENDINGS, has_line, keys_of, strokes};

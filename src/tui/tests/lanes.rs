@@ -1,7 +1,6 @@
 //! The luck curve under the ribbons, by its keys.
 
 use laggard_lab::sentences::{LuckFinding, Refusal};
-use laggard_sim::scenario::Scenario;
 
 use super::stage::Stage;
 use crate::terminal::theme::ASCII;

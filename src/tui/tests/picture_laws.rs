@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{Snapshot, snapshot::paused};
-use laggard_sim::{NodeId, RunPosition, SimTime, data::Value, scenario::Scenario};
+use laggard_lab::{Snapshot, paused_snapshot};
+use laggard_sim::{NodeId, RunPosition, SimTime, data::Value};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect, Size},

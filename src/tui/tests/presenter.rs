@@ -2,7 +2,6 @@
 
 use crossterm::event::KeyCode;
 use laggard_run::script::LessonPrompt;
-use laggard_sim::scenario::Scenario;
 use strum::VariantArray;
 
 use super::{pictures::lesson, stage::Stage};

@@ -1,7 +1,5 @@
 //! Several regions on the screen: each has its leader, which is no split brain, and what is said of them is so.
 
-use laggard_sim::scenario::Scenario;
-
 use super::stage::Stage;
 use crate::{presets::builtin_text, tui::coach};
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::Timeline;
-use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus, scenario::Scenario};
+use laggard_sim::{KeyId, RunPosition, Seed, SimTime, action::NodeStatus};
 use ratatui::{
     buffer::Buffer,
     layout::Rect,

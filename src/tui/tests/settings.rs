@@ -1,8 +1,6 @@
 //! The settings panel: its rows, its sentences, and the changes that begin a new run.
 
-use laggard_sim::{
-    SimDuration, action::ConsistencyLevel, data::ConflictResolution, scenario::Scenario,
-};
+use laggard_sim::{SimDuration, action::ConsistencyLevel, data::ConflictResolution};
 
 use super::stage::Stage;
 use crate::{

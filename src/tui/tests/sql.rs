@@ -1,7 +1,6 @@
 //! PostgreSQL and MariaDB on the screen: what a card says of a standby is so, and the keys can repair a failover by hand.
 
 use laggard_lab::sentences::Refusal;
-use laggard_sim::scenario::Scenario;
 
 use super::{regions::stage, stage::Stage, truth::text_of};
 use crate::{

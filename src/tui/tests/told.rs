@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use laggard_lab::Snapshot;
 use laggard_run::script::LessonPrompt;
-use laggard_sim::scenario::Scenario;
 
 use super::{stage::Stage, truth::text_of};
 use crate::tui::registry::Action;

@@ -1,7 +1,5 @@
 //! Every preset that is shipped, played through on the screen.
 
-use laggard_sim::scenario::Scenario;
-
 use super::stage::Stage;
 use crate::{
     presets::{builtin_presets, builtin_text},

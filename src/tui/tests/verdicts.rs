@@ -1,7 +1,6 @@
 //! What went wrong, on the screen: marks, badges, the list, and stopping where it happens.
 
 use laggard_lab::EventCategory;
-use laggard_sim::scenario::Scenario;
 
 use super::stage::Stage;
 use crate::{

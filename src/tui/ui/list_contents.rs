@@ -1,6 +1,6 @@
 //! The entries of the lists that need nothing but data: presets, branches, replicas, help and the palette.
 
-use laggard_lab::{Snapshot, class::course::lesson_name};
+use laggard_lab::Snapshot;
 use laggard_preset::terms::{GlossaryTerm, TERMS};
 use laggard_run::{Branch, check::pluralize};
 use laggard_sim::NodeId;
@@ -8,6 +8,7 @@ use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
 use crate::{
+    classroom::course::lesson_name,
     presets::{builtin_presets, find_preset},
     terminal::{cast::AsciicastVersion, guard::MouseCapture, theme::ThemeKind},
     tui::{

@@ -11,12 +11,12 @@
 use std::sync::Arc;
 
 use laggard_lab::{LaboratoryRequest, Snapshot};
-use laggard_preset::units;
 use laggard_sim::{
     ClientId, KeyId, NodeId,
     action::{Command, Condition, KeyOperation, OperationKind, ReplicaCondition},
     data::Value,
     net::{DeliveryOrder, LatencyDistribution, LinkChange, LinkSelector},
+    units,
 };
 
 use super::{Effect, Prompt, PromptKind, Selection, request_from_key};

@@ -4,6 +4,7 @@ mod picture;
 mod state;
 
 use laggard_lab::{CompareWith, LaboratoryRequest, Snapshot, sentences::setting_text};
+use laggard_preset::WithChanges as _;
 use laggard_sim::{
     ClusterView, LazyValue,
     action::{Command, SettingChange},
@@ -161,7 +162,7 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
             "requests sent to one replica after the other",
         ),
     ];
-    let others = PresetChange::of_protocol(settings, scenario.replicas.len())
+    let others = laggard_preset::protocol_changes(settings, scenario.replicas.len())
         .into_iter()
         .filter(|change| !change.set[0].starts_with("levels="));
     let changes = levels

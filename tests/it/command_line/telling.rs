@@ -3,10 +3,7 @@
 use std::{fs, path::Path};
 
 use laggard::presets::builtin_presets;
-use laggard_sim::{
-    action::Command,
-    scenario::{Scenario, StepAction},
-};
+use laggard_sim::{action::Command, scenario::StepAction};
 use serde_json::Value;
 
 use super::{command, out, refused, succeeds};
@@ -88,13 +85,14 @@ fn schema_is_json_and_the_one_that_is_shipped() {
     let told = succeeds(&["schema"]);
     let schema: Value = serde_json::from_str(&told).expect("JSON");
     assert!(schema["properties"]["cluster"].is_object(), "{told}");
-    let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/preset.schema.json");
+    let shipped =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/laggard-preset/preset.schema.json");
     if shipped.exists() {
         let shipped: Value =
             serde_json::from_slice(&fs::read(shipped).expect("a file")).expect("JSON");
         assert_eq!(
             schema, shipped,
-            "laggard schema > assets/preset.schema.json"
+            "laggard schema > crates/laggard-preset/preset.schema.json"
         );
     }
 }

@@ -5,7 +5,6 @@ use std::{fmt::Write as _, fs, sync::Arc};
 use laggard_lab::run;
 use laggard_preset::problem::RenderStyle;
 use laggard_run::check::Verdict;
-use laggard_sim::scenario::Scenario;
 
 use super::{check_part, root};
 

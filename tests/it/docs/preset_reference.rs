@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use laggard_preset::{problem::RenderStyle, schema::schema};
-use laggard_sim::scenario::{Scenario, limits};
+use laggard_sim::scenario::limits;
 use serde_json::Value;
 
 use super::{check_part, root};

@@ -2,8 +2,7 @@
 
 use std::{collections::BTreeSet, fs};
 
-use laggard_lab::class::course::sentences;
-use laggard_sim::scenario::Scenario;
+use laggard::classroom::course::sentences;
 
 use super::root;
 

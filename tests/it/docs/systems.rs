@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use laggard::presets::builtin_text;
 use laggard_preset::systems::{PROFILES, SystemProfile, all_settings};
-use laggard_sim::{action::ConsistencyLevel, scenario::Scenario};
+use laggard_sim::action::ConsistencyLevel;
 
 use super::{check_part, root};
 

@@ -7,7 +7,7 @@ use std::{
     thread,
 };
 
-use crate::{CLASS, Server};
+use crate::http::{CLASS, Server};
 
 const READ: &str = "GET /kv/user123.profile";
 

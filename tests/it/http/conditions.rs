@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path};
 
-use crate::Server;
+use crate::http::Server;
 
 const PROFILE: &str = "/users/ada/profile";
 

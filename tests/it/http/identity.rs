@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::{CLASS, Server, header};
+use crate::http::{CLASS, Server, header};
 
 const READ: &str = "GET /kv/user123.profile";
 

@@ -2,7 +2,9 @@
 
 use std::{fs, path::Path, process::Command};
 
-use super::{Server, runs::runs};
+use laggard_testkit::runs;
+
+use super::Server;
 
 const PHONES: u32 = 60;
 

@@ -9,7 +9,7 @@ use std::{
 use laggard_sim::{RandomPurpose, RandomStream, Seed};
 use serde_json::Value;
 
-use crate::Server;
+use crate::http::Server;
 
 const SESSIONS: u64 = 10;
 const OPERATIONS: usize = 50;

@@ -14,7 +14,7 @@ scenes!(
         rows: &[
             lead(" w", &["Ann wrote", "green"]),
             lead("2w", &["Ann wrote", "red"]),
-            lead(".", &["paused", "2."]),
+            lead(".", &["paused", "2.", " s"]),
             lead("⇥", &["choose an event"]),
             shows(Main, "left", "Left", &["key 1 of 2", " past "]),
             hides(Main, "to-latest", "End", &["key 1 of 2", " past "]),

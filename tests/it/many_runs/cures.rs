@@ -4,10 +4,9 @@ use std::sync::Arc;
 
 use laggard::presets::builtin_presets;
 use laggard_lab::statistics::{CureEffect, cure_candidates, own_settings};
-use laggard_preset::systems::PROFILES;
-use laggard_sim::scenario::Scenario;
+use laggard_preset::{WithChanges as _, systems::PROFILES};
 
-use crate::{failure, output, printed};
+use crate::many_runs::{failure, output, printed};
 
 /// A numbered line of the table: its figures that are not zero, and its changes.
 struct CureLine {

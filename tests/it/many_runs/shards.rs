@@ -12,7 +12,7 @@ use std::{
 use laggard_sim::{RandomPurpose, Seed};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::{SWEEP, command, empty_folder, failure, output, printed};
+use crate::many_runs::{SWEEP, command, empty_folder, failure, output, printed};
 
 fn files(folder: &str, ending: &str) -> Vec<PathBuf> {
     let all = fs::read_dir(folder)

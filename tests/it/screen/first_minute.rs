@@ -1,6 +1,6 @@
 //! The first minute: a stale read, all agree, a lost write, and every moment again.
 
-use crate::{Pty, Terminal, answered, laggard, shows};
+use crate::screen::{Pty, Terminal, answered, laggard, shows};
 
 /// Returns the versions on the cards, from left to right.
 fn versions(terminal: &Terminal) -> Vec<u32> {

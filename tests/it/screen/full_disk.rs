@@ -8,7 +8,7 @@ use std::{
     process::{Command, Output},
 };
 
-use crate::{LAGGARD, Pty, answered, folder, in_terminal, shows, start};
+use crate::screen::{LAGGARD, Pty, answered, folder, in_terminal, shows, start};
 
 /// The program where no file may be longer than so many blocks of 512 bytes.
 fn with_little_room(folder: &Path, blocks: u32) -> Pty {

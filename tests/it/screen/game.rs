@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, thread};
 
-use crate::{LAGGARD, Pty, WHILE, folder, in_a_shell_ready, served::request, with};
+use crate::screen::{LAGGARD, Pty, WHILE, folder, in_a_shell_ready, served::request, with};
 
 const DOWN: &str = "\x1b[B";
 

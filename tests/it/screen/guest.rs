@@ -10,7 +10,7 @@ use std::{
 
 use rustix::process::Signal;
 
-use crate::{
+use crate::screen::{
     LAGGARD, Pty, Terminal, WHILE, answered, folder, in_a_shell, laggard, shows, start, with,
 };
 

@@ -6,13 +6,13 @@ mod table;
 use std::{fs, path::Path};
 
 use laggard::tui::registry::{KeyChord, KeymapLayer, TABLE};
-
-use crate::{LAGGARD, Pty, Terminal, folder, in_a_shell_ready, shows, with};
 use table::{
     Effect, Opens, Row, Scene,
     endings::{ENDINGS, Ending},
     has_line, keys_of, strokes,
 };
+
+use crate::screen::{LAGGARD, Pty, Terminal, folder, in_a_shell_ready, shows, with};
 
 /// Whether the last picture has come whole. Between two the terminal may be asked something.
 fn is_whole(terminal: &Terminal) -> bool {

@@ -3,6 +3,7 @@
 
 use std::{collections::BTreeSet, net::TcpListener, path::Path, sync::mpsc, thread};
 
+use laggard_testkit::runs;
 use portable_pty::CommandBuilder;
 use proptest::{
     prelude::Rng as _,
@@ -10,7 +11,7 @@ use proptest::{
 };
 use rustix::process::Signal;
 
-use crate::{LAGGARD, Pty, folder, in_terminal, served::request, start, support::runs::runs};
+use crate::screen::{LAGGARD, Pty, folder, in_terminal, served::request, start};
 
 /// Writes wait for a second replica, so that a kill can come between a command and its answer.
 const PRESET: &str = "\

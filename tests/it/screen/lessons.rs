@@ -4,7 +4,7 @@ use std::{fs, path::Path, time::Duration};
 
 use portable_pty::CommandBuilder;
 
-use crate::{Pty, Terminal, folder, start, with};
+use crate::screen::{Pty, Terminal, folder, start, with};
 
 #[path = "../keys/goals.rs"]
 mod goals;
@@ -89,7 +89,7 @@ fn a_later_lesson_can_have_measured_latencies() {
 #[test]
 fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
     let folder = folder("changed-lesson");
-    let made = std::process::Command::new(crate::LAGGARD)
+    let made = std::process::Command::new(crate::screen::LAGGARD)
         .args(["new", "photo"])
         .current_dir(&folder)
         .output();

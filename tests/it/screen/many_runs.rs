@@ -1,6 +1,6 @@
 //! Tables of many runs on a terminal, whose width they must keep.
 
-use crate::{Pty, with};
+use crate::screen::{Pty, with};
 
 #[test]
 fn a_table_of_cures_keeps_every_line_of_figures_whole_at_80_columns() {

@@ -1,6 +1,6 @@
 //! The mouse in the real program: clicks on cards, hints, the timeline and rows; the wheel.
 
-use crate::{Pty, Terminal, laggard, shows};
+use crate::screen::{Pty, Terminal, laggard, shows};
 
 /// Where the words begin, from 0.
 fn place(terminal: &Terminal, words: &str) -> (usize, usize) {

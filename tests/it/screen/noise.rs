@@ -3,8 +3,9 @@
 use std::{env, fs, time::Instant};
 
 use laggard::presets::builtin_presets;
+use laggard_testkit::runs;
 
-use crate::{Pty, answered, folder, laggard, shows, start, support::runs::runs, with};
+use crate::screen::{Pty, answered, folder, laggard, shows, start, with};
 
 #[test]
 fn a_terminal_too_small_is_told_the_size_needed_and_shows_the_grid_once_it_has_it() {

@@ -1,6 +1,6 @@
 //! The Operations tab in the real program.
 
-use crate::{answered, laggard, shows, start, with};
+use crate::screen::{answered, laggard, shows, start, with};
 
 #[test]
 fn the_operations_of_a_run_are_listed_filtered_explained_and_gone_to() {

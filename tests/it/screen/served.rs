@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use crate::{laggard, shows};
+use crate::screen::{laggard, shows};
 
 /// The status and the whole answer; `None` if the server is gone. Each of the `headers` ends with CR LF.
 pub(super) fn request(

@@ -8,7 +8,7 @@ use std::{
 use portable_pty::CommandBuilder;
 use rustix::process::Signal;
 
-use crate::{Pty, folder, start, with};
+use crate::screen::{Pty, folder, start, with};
 
 /// The program with a working directory and a state folder of the test's own.
 fn at_home(folder: &Path, arguments: &[&str]) -> CommandBuilder {

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::{LAGGARD, Pty, folder, shows, start, with};
+use crate::screen::{LAGGARD, Pty, folder, shows, start, with};
 
 const STORY: &str = "title: Mine
 cluster: {replicas: [ams, bern, cork]}

@@ -14,10 +14,9 @@ use laggard_run::{
 use laggard_sim::{
     ClientId, EventKind, KeyId, RunPosition, Seed, SimDuration,
     action::{ClientOperation, Command, KeyOperation, MessageFault},
-    scenario::Scenario,
 };
 
-use crate::support::{runs, scenario};
+use crate::why::support::{runs, scenario};
 
 fn survey(line: &Timeline, anomaly: &Anomaly, slice: usize) -> LuckCurve {
     let mut survey = LuckSurvey::new(line, anomaly).expect("the line is complete");

@@ -8,10 +8,10 @@ use std::{
 };
 
 use laggard::presets::builtin_presets;
-use laggard_sim::{EventKind, KeyId, NodeId, WriteId, scenario::Scenario};
+use laggard_sim::{EventKind, KeyId, NodeId, WriteId};
 use regex_lite::Regex;
 
-use crate::support::scenario;
+use crate::why::support::scenario;
 
 #[test]
 fn versions_count_the_writes_of_their_key_in_the_order_of_acceptance() {

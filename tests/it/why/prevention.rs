@@ -9,7 +9,7 @@ use laggard_sim::{
     action::{Command, HealTarget, PromotionMethod},
 };
 
-use crate::support::{preventions, result_of, run_with, runs};
+use crate::why::support::{preventions, result_of, run_with, runs};
 
 const FREE: ChangeResult = ChangeResult::Prevented(ChangeCost {
     failed: 0,

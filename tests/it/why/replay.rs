@@ -11,7 +11,7 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario},
 };
 
-use crate::support::{run_with, scenario, seeds};
+use crate::why::support::{run_with, scenario, seeds};
 
 fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
     drop(laboratory.handle(request));

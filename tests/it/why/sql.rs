@@ -14,10 +14,9 @@ use laggard_run::{
 use laggard_sim::{
     KeyId, NodeId, SimDuration, WriteId,
     action::{AdminTask, Command},
-    scenario::Scenario,
 };
 
-use crate::support::{preventions, result_of, run_with, runs, scenario};
+use crate::why::support::{preventions, result_of, run_with, runs, scenario};
 
 fn saved_profile(system: &str) -> String {
     format!(

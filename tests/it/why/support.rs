@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use laggard_lab::diagnosis::{ChangeResult, DiagnosisResult};
+use laggard_preset::WithChanges as _;
 use laggard_run::Timeline;
 use laggard_sim::{
     Seed,

@@ -8,9 +8,9 @@ use laggard_lab::{
     sentences::{WriteEnding, WriteFinding},
 };
 use laggard_run::Timeline;
-use laggard_sim::{NodeId, OperationOutcome, WriteId, scenario::Scenario};
+use laggard_sim::{NodeId, OperationOutcome, WriteId};
 
-use crate::support::{preventions, run_with, runs};
+use crate::why::support::{preventions, run_with, runs};
 
 fn history(line: &Timeline, write: u32) -> WriteHistory {
     WriteHistory::of(line, WriteId(write)).expect("a write")

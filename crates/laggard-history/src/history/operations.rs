@@ -256,3 +256,10 @@ impl Operation {
         format!("{verb} {}{unknown}", self.action)
     }
 }
+
+/// Whether an event of a history begins an operation or ends it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Phase {
+    Invoke,
+    Return(HistoryOutcome),
+}

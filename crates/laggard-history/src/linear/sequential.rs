@@ -16,4 +16,4 @@ mod quick_checks;
 mod search;
 
 pub use quick_checks::judge_together;
-pub(in crate::check::linear) use search::{CombinedHistory, ObjectOperation};
+pub(in crate::linear) use search::{CombinedHistory, ObjectOperation};

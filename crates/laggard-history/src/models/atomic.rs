@@ -28,7 +28,7 @@ struct AtomicityPrefix<'a> {
 }
 
 /// Decides whether `calls`, all on one key, are k-atomic; tries at most `steps` writes.
-pub(crate) fn atomic(calls: &[RegisterOperation], k: usize, steps: u64) -> OrderSearchResult {
+pub fn atomic(calls: &[RegisterOperation], k: usize, steps: u64) -> OrderSearchResult {
     let mut by_invocation: Vec<usize> = (0..calls.len()).collect();
     by_invocation.sort_by_key(|call| calls[*call].earliest());
     let mut prefix = AtomicityPrefix {
@@ -51,7 +51,7 @@ pub(crate) fn atomic(calls: &[RegisterOperation], k: usize, steps: u64) -> Order
 }
 
 /// The smallest k up to `max_k` with which `calls` are k-atomic.
-pub(crate) fn smallest_k(calls: &[RegisterOperation], max_k: usize, steps: u64) -> SmallestK {
+pub fn smallest_k(calls: &[RegisterOperation], max_k: usize, steps: u64) -> SmallestK {
     for k in 1..=max_k {
         match atomic(calls, k, steps) {
             OrderSearchResult::Order => return Ok(k),
@@ -62,10 +62,10 @@ pub(crate) fn smallest_k(calls: &[RegisterOperation], max_k: usize, steps: u64) 
     Err(UnknownAtomicity::Larger)
 }
 
-pub(crate) type SmallestK = Result<usize, UnknownAtomicity>;
+pub type SmallestK = Result<usize, UnknownAtomicity>;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum UnknownAtomicity {
+pub enum UnknownAtomicity {
     Larger,
     /// The search spent its budget on this k; every smaller one is impossible.
     Exhausted {

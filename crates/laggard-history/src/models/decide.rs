@@ -32,7 +32,7 @@ impl ConsistencyModel {
 
 /// Decides whether `calls`, as [`RegisterHistory`](super::RegisterHistory) makes them, have the orders that the model
 /// demands. A search, where one is needed, tries at most `steps` writes.
-pub(crate) fn decide(
+pub fn decide(
     calls: &[RegisterOperation],
     model: ConsistencyModel,
     steps: u64,

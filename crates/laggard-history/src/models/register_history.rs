@@ -17,23 +17,23 @@
 //! then smaller and smaller parts of it, until each operation is needed.
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct RegisterOperation {
+pub struct RegisterOperation {
     /// A session does one thing after the other, or several at a time.
-    pub(crate) session: u32,
-    pub(crate) key: u32,
-    pub(crate) action: RegisterAction,
+    pub session: u32,
+    pub key: u32,
+    pub action: RegisterAction,
     /// The closed interval in which it took effect: two that share an endpoint are concurrent.
-    pub(crate) invoked: u64,
+    pub invoked: u64,
     /// `None`: the outcome is unknown. A write may then take effect at any later time, or never; a read tells nothing.
-    pub(crate) returned: Option<u64>,
+    pub returned: Option<u64>,
     /// It is concurrent with the operations of other sessions that returned at most this long before its invocation.
-    pub(crate) slack: u64,
+    pub slack: u64,
     /// Within the slack, two writes of one session have an order only if they have the same writer.
-    pub(crate) writer: u32,
+    pub writer: u32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RegisterAction {
+pub enum RegisterAction {
     Write,
     /// The write that was read, an operation on the same key; `None` for the key's value at the beginning.
     Read(Option<u32>),
@@ -42,24 +42,24 @@ pub(crate) enum RegisterAction {
 /// Operations that can be judged: every read returned and reads from one of them, and every write of unknown outcome
 /// was read.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct RegisterHistory {
-    pub(crate) all: Vec<RegisterOperation>,
+pub struct RegisterHistory {
+    pub all: Vec<RegisterOperation>,
     /// For each operation: its index in the list that [`Self::of`] was given.
-    pub(crate) original_indices: Vec<u32>,
+    pub original_indices: Vec<u32>,
 }
 
 impl RegisterOperation {
-    pub(crate) fn is_write(&self) -> bool {
+    pub fn is_write(&self) -> bool {
         self.action == RegisterAction::Write
     }
 
     /// It follows every operation that returned before this moment.
-    pub(crate) fn earliest(&self) -> u64 {
+    pub fn earliest(&self) -> u64 {
         self.invoked - self.slack
     }
 
     /// True if both belong to one session, and this one comes first in it.
-    pub(crate) fn precedes_in_session(&self, other: &Self) -> bool {
+    pub fn precedes_in_session(&self, other: &Self) -> bool {
         let is_apart = self.is_write() && self.writer != other.writer;
         let begin = if is_apart {
             other.earliest()
@@ -80,10 +80,7 @@ impl RegisterOperation {
 
 impl RegisterHistory {
     /// The operations for which `keep` returns something, without the reads of writes that are left out.
-    pub(crate) fn of(
-        all: &[RegisterOperation],
-        keep: impl Fn(u32) -> Option<RegisterOperation>,
-    ) -> Self {
+    pub fn of(all: &[RegisterOperation], keep: impl Fn(u32) -> Option<RegisterOperation>) -> Self {
         let mut kept: Vec<Option<RegisterOperation>> = (0..).take(all.len()).map(keep).collect();
         let mut is_read = vec![false; all.len()];
         for index in 0..kept.len() {
@@ -121,7 +118,7 @@ impl RegisterHistory {
     }
 
     /// The fewest operations that still show a violation, as original indices.
-    pub(crate) fn evidence(&self, is_violated: impl FnMut(&Self) -> bool) -> Vec<u32> {
+    pub fn evidence(&self, is_violated: impl FnMut(&Self) -> bool) -> Vec<u32> {
         shrink(&self.all, is_violated)
             .into_iter()
             .map(|call| self.original_indices[call as usize])
@@ -129,7 +126,7 @@ impl RegisterHistory {
     }
 
     #[cfg(test)]
-    pub(crate) fn full(all: &[RegisterOperation]) -> Self {
+    pub fn full(all: &[RegisterOperation]) -> Self {
         Self::of(all, |place| Some(all[place as usize]))
     }
 }

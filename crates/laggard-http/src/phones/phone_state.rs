@@ -26,7 +26,7 @@ const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "lilac"];
 /// The participant's operations are looked for among this many.
 const MAX_SEARCHED: usize = 2_000;
 
-/// The whole state of one phone, for `assets/phone.html`.
+/// The whole state of one phone, for `phone.html`.
 pub(super) fn phone_state(
     class: &ClassState,
     participant: Option<&Participant>,
@@ -224,14 +224,17 @@ mod tests {
     use laggard_sim::{
         ClientId, KeyId, Seed,
         action::{ClientOperation, Command, ConsistencyLevel, KeyOperation},
-        scenario::Scenario,
     };
 
     use super::*;
 
     #[test]
     fn what_nobody_has_read_yet_is_not_nothing() {
-        let scenario = Scenario::find("favorite-color").expect("a preset");
+        let scenario = laggard_preset::parse(
+            "favorite-color",
+            laggard_testkit::preset_text("favorite-color").as_bytes(),
+        )
+        .expect("a preset");
         let start = LaboratoryOptions {
             seed: Seed(1),
             first_stale_read: StaleReadAction::Ignore,

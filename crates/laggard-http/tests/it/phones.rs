@@ -7,7 +7,6 @@ use std::{
     time::Duration,
 };
 
-use laggard::presets::builtin_presets;
 use laggard_lab::{
     AccessCodes, ActorHandle, ClockState, LaboratoryOptions, LaboratoryRequest, ServerInfo,
     Snapshot, StaleReadAction,
@@ -271,8 +270,9 @@ fn tell(scenario: &Scenario, seed: Seed, names: &[&str]) -> Vec<StepPicture> {
 
 #[test]
 fn every_question_and_claim_of_every_story_is_the_same_with_phones() {
-    for (name, _) in builtin_presets() {
-        let scenario = Scenario::find(name).expect("a preset");
+    for name in laggard_testkit::preset_names() {
+        let scenario = laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+            .expect("a preset");
         if !scenario
             .script
             .iter()
@@ -439,7 +439,11 @@ fn phones_and_metrics_follow_the_key_that_the_screen_shows() {
 #[test]
 fn phones_use_up_no_action_of_a_goal() {
     let class = Class::open(
-        &Scenario::find("lesson-replicas").expect("a preset"),
+        &laggard_preset::parse(
+            "lesson-replicas",
+            laggard_testkit::preset_text("lesson-replicas").as_bytes(),
+        )
+        .expect("a preset"),
         Seed(1),
         &["ada"],
     );

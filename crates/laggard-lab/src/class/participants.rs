@@ -79,7 +79,7 @@ pub struct Participant {
     /// The last acknowledged write to the participant's own key. The run does not hold that key.
     pub own_value: Option<String>,
     /// Secret from the participant's cookie.
-    pub(super) token: Arc<str>,
+    pub token: Arc<str>,
     /// As [`ClassPlace::address`].
     pub address: Option<IpAddr>,
 }

@@ -38,7 +38,10 @@ pub(super) fn change_candidates(
     changes.extend(right_clocks(scenario, commands()));
     // Commands may have changed the settings: one may have come too late, another may have done the harm.
     for settings in [timeline.simulation().settings(), &scenario.settings] {
-        changes.extend(PresetChange::of_protocol(settings, scenario.replicas.len()));
+        changes.extend(laggard_preset::protocol_changes(
+            settings,
+            scenario.replicas.len(),
+        ));
     }
     if scenario
         .settings

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use laggard_preset::WithChanges as _;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
     Seed, SimTime,

@@ -3,6 +3,7 @@
 
 use std::{sync::Arc, task::Poll};
 
+use laggard_preset::WithChanges as _;
 use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind, run_history::RunOperation},

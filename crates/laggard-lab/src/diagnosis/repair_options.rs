@@ -225,7 +225,7 @@ fn observed_effects(
 mod tests {
     use std::sync::Arc;
 
-    use laggard_sim::{KeyId, SimTime, scenario::Scenario};
+    use laggard_sim::{KeyId, SimTime};
 
     use super::*;
 

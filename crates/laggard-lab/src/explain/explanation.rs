@@ -277,7 +277,6 @@ impl Narrator<'_> {
 
 #[cfg(test)]
 mod tests {
-    use laggard_sim::scenario::Scenario;
 
     use super::*;
     use crate::diagnosis::Diagnosis;

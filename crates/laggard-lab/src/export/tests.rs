@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeMap, num::NonZeroUsize, sync::Arc};
 
-use laggard::presets::{builtin_presets, builtin_text};
 use laggard_history::{
     History, HistoryValue, ObjectModel,
     linear::{Budget, ObjectVerdict, judge},
@@ -20,7 +19,7 @@ fn scenario(text: &str) -> Arc<Scenario> {
 }
 
 fn presets() -> impl Iterator<Item = (&'static str, Arc<Scenario>)> {
-    builtin_presets().map(|(name, _)| (name, scenario(builtin_text(name).expect("built in"))))
+    laggard_testkit::preset_names().map(|name| (name, scenario(laggard_testkit::preset_text(name))))
 }
 
 fn written(scenario: &Arc<Scenario>, format: ExportFormat) -> String {
@@ -119,7 +118,7 @@ fn every_preset_is_a_log_that_shiviz_reads() {
 #[test]
 fn a_receive_comes_after_its_send() {
     let log = written(
-        &scenario(builtin_text("split-brain").expect("built in")),
+        &scenario(laggard_testkit::preset_text("split-brain")),
         ExportFormat::Shiviz,
     );
     let lines: Vec<&str> = log.lines().skip(2).collect();
@@ -441,7 +440,7 @@ fn a_failed_operation_has_no_version_and_a_point_of_its_own_for_everything() {
 #[test]
 fn what_no_model_knows_is_refused_with_its_reason() {
     let edn = |name: &str, key: Option<&str>| {
-        let scenario = scenario(builtin_text(name).expect("built in"));
+        let scenario = scenario(laggard_testkit::preset_text(name));
         ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn)
             .text(ExportFormat::Edn, key)
     };
@@ -465,7 +464,7 @@ fn what_no_model_knows_is_refused_with_its_reason() {
 #[test]
 fn the_same_preset_and_seed_give_the_same_bytes() {
     for name in ["split-brain", "favorite-color", "redis-failover"] {
-        let scenario = scenario(builtin_text(name).expect("built in"));
+        let scenario = scenario(laggard_testkit::preset_text(name));
         for format in [
             ExportFormat::Shiviz,
             ExportFormat::Edn,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use laggard_preset::WithChanges as _;
 use laggard_run::check::{pluralize, run_history::RunOperation};
 use laggard_sim::{
     OperationOutcome, SimDuration,

@@ -5,10 +5,7 @@ use std::sync::Arc;
 use laggard_run::{
     Timeline,
     check::{Verdict, pluralize},
-    script::{
-        CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, StepResult,
-        step_command,
-    },
+    script::{CHECK_INTERVAL, DEFAULT_LIMIT, RunTarget, RunnerPoll, ScriptRunner, step_command},
 };
 use laggard_sim::{
     RunPosition, Seed,
@@ -17,6 +14,7 @@ use laggard_sim::{
 };
 
 use crate::{
+    headless::describe_failure,
     laboratory::challenge_rules::check_command,
     sentences::{ForbiddenCommand, StatusMessage},
 };
@@ -226,14 +224,14 @@ pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
                 goal_cost += check_cost(&goal.reached, timeline);
                 target.advance(timeline, timeline.position().at + span);
             }
-            RunnerPoll::StepDone(StepResult {
-                step,
-                failed: Some(why),
-                ..
-            }) => {
-                return Err(MissedGoal::StepFailed { step, why });
+            RunnerPoll::StepDone(result) => {
+                if let Some(why) = describe_failure(&result, timeline) {
+                    return Err(MissedGoal::StepFailed {
+                        step: result.step,
+                        why,
+                    });
+                }
             }
-            RunnerPoll::StepDone(_) => {}
             RunnerPoll::Finished if is_reached_by_waiting(goal, timeline) => break,
             RunnerPoll::Finished => return Err(MissedGoal::NotReached),
         }

@@ -5,7 +5,7 @@ use std::{
     sync::Arc,
 };
 
-use laggard_preset::file::to_inline_yaml;
+use laggard_preset::{WithChanges as _, file::to_inline_yaml};
 use laggard_run::LoggedCommand;
 use laggard_sim::{
     RunPosition, Seed, SimDuration,

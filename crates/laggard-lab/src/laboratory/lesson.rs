@@ -17,8 +17,8 @@ use laggard_sim::{
 
 use super::state::{Laboratory, PerformedStep, RunUntil, ScriptAdvance, StaleReadAction};
 use crate::{
-    ClockState, CompareWith, ScriptView, StatusMessage, class::participants::NAME_PREFIX,
-    sentences::step_text,
+    ClockState, CompareWith, ScriptView, StatusMessage, StepFocus,
+    class::participants::NAME_PREFIX, headless::describe_failure, sentences::step_text,
 };
 
 /// If the script awaits a time further away than this on the wall clock, the run goes there at once.
@@ -290,10 +290,12 @@ impl Laboratory {
 
     /// Returns true if another step has begun.
     fn follow_step_focus(&mut self) -> bool {
-        let Some(focus) = self.runner.new_focus(self.script.focus.as_ref()) else {
+        let shown = self.script.focus.as_ref().map(|focus| focus.step);
+        let Some(begun) = self.runner.begun().filter(|step| shown != Some(*step)) else {
             return false;
         };
-        self.script.focus = Some(focus);
+        let scenario = self.timeline.simulation().scenario();
+        self.script.focus = Some(StepFocus::of(scenario, begun));
         self.follow_step_key();
         true
     }
@@ -350,20 +352,21 @@ impl Laboratory {
         let shown = failing.or(result.verdicts.last());
         self.script.claim_result =
             shown.map(|(what, verdict)| ((*what).to_owned(), verdict.holds()));
-        if let Some(why) = &result.failed {
+        let failure = describe_failure(&result, &self.timeline);
+        if let Some(why) = &failure {
             self.notify(StatusMessage::StepFailed {
                 step: result.step,
                 why: why.clone(),
             });
         }
-        let is_silent = said.is_none() && failing.is_none() && result.failed.is_none();
+        let is_silent = said.is_none() && failing.is_none() && failure.is_none();
         let (at, generation) = (self.timeline.position(), self.timeline.generation());
         let view = ScriptView {
             said,
             ..self.script.clone()
         };
         self.performed_steps.truncate(self.steps_before_playhead);
-        let (step, began, has_failed) = (result.step, result.began, result.failed.is_some());
+        let (step, began, has_failed) = (result.step, result.began, failure.is_some());
         self.performed_steps.push(PerformedStep {
             step,
             began,

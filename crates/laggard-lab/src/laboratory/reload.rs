@@ -4,7 +4,7 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_run::{
-    CommandSource, LoggedCommand,
+    CommandSource, LoggedCommand, Timeline,
     check::Verdict,
     script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult, step_command},
 };
@@ -17,6 +17,7 @@ use super::{
 use crate::{
     ClockState, ReloadReport, ScriptView, StatusMessage,
     comparison::{ComparisonRun, command_translation::CommandTranslator},
+    headless::describe_failure,
     laboratory::{
         challenge_rules::check_command,
         reload_plan::{ReloadPlan, Waypoint, WaypointAction},
@@ -155,7 +156,8 @@ impl Laboratory {
             (self.runner.next() < plan.script_end).then(|| self.runner.poll(&mut self.timeline));
         let awaited = match poll {
             Some(RunnerPoll::StepDone(result)) => {
-                plan.story_problems.extend(problems_of(&result));
+                plan.story_problems
+                    .extend(problems_of(&result, &self.timeline));
                 self.finish_repeated_step(result);
                 return true;
             }
@@ -316,7 +318,7 @@ fn script_line(logged: &LoggedCommand) -> Option<usize> {
     }
 }
 
-fn problems_of(result: &StepResult) -> impl Iterator<Item = ReloadProblem> {
+fn problems_of(result: &StepResult, timeline: &Timeline) -> impl Iterator<Item = ReloadProblem> {
     let line = result.line;
     let claims = result
         .verdicts
@@ -337,9 +339,7 @@ fn problems_of(result: &StepResult) -> impl Iterator<Item = ReloadProblem> {
                 })
             }
         });
-    result
-        .failed
-        .clone()
+    describe_failure(result, timeline)
         .map(|why| ReloadProblem::StepFails { line, why })
         .into_iter()
         .chain(claims)

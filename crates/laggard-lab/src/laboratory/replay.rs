@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use laggard::system::IS_WEB_PAGE;
 use laggard_run::{
     CannotTravel, RewriteKind, TimelineRewrite,
     script::{RunnerPoll, ScriptRunner, StepResult},
@@ -62,7 +61,7 @@ impl Laboratory {
         match source {
             ReplaySource::Session(failure) => self.session_step(failure),
             ReplaySource::Journal(journal) => self.journal_step(journal),
-            ReplaySource::Reload(plan) => !IS_WEB_PAGE && self.reload_step(plan),
+            ReplaySource::Reload(plan) => !cfg!(target_family = "wasm") && self.reload_step(plan),
         }
     }
 
@@ -140,7 +139,7 @@ impl Laboratory {
                 fresh.refresh_script_view();
             }
             ReplaySource::Journal(_) => fresh.first_stale_read = self.first_stale_read,
-            ReplaySource::Reload(_) if IS_WEB_PAGE => return,
+            ReplaySource::Reload(_) if cfg!(target_family = "wasm") => return,
             ReplaySource::Reload(plan) => fresh.finish_reload(self, *plan),
         }
         self.replace_with(fresh);

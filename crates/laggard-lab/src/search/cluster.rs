@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use laggard_preset::file::to_inline_yaml;
+use laggard_preset::{WithChanges as _, file::to_inline_yaml};
 use laggard_sim::scenario::Scenario;
 use serde_yaml::{Mapping, Value as Yaml};
 

@@ -107,7 +107,7 @@ impl ScriptSearch {
         let Ok(scenario) = parse(text).map(Arc::new) else {
             return false;
         };
-        let mut report = laggard_run::run(&scenario, scenario.seed, |_, _| ());
+        let mut report = crate::run(&scenario, scenario.seed, |_, _| ());
         let Some(end) = report
             .step_positions
             .last()

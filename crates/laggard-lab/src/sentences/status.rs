@@ -1,29 +1,13 @@
 //! What the laboratory answers to a request on its screen: what it did, or why it could not.
 
-use laggard_run::{CannotTravel, check::AnomalyKind};
-use laggard_sim::{CommandError, KeyId, NodeId, SimDuration, SimTime, action::Command};
+use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
+use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
 use thiserror::Error;
 
 use super::challenges::ForbiddenCommand;
 
 /// The laboratory runs at most this much virtual time to the next anomaly.
 pub const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
-
-/// An event that people run for and that is no condition of a preset.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
-pub enum AwaitedEvent {
-    #[error("a write is acknowledged")]
-    Acknowledged,
-    /// It ends with an error, or with an outcome that its client never learns.
-    #[error("an operation fails")]
-    Failed,
-    /// The link loses it, a partition stops it, or its receiver is down.
-    #[error("a message is dropped")]
-    MessageDropped,
-    /// This replica misses no acknowledged write of the key (SEMANTICS §1, staleness).
-    #[error("the replica is no longer stale")]
-    Fresh(NodeId, KeyId),
-}
 
 /// A `String` in it is about this very run: a command, a client, a condition.
 #[derive(Debug, Clone, PartialEq, Error)]

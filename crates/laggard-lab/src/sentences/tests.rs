@@ -9,6 +9,7 @@ use std::{fmt::Write as _, sync::Arc};
 use laggard_run::{
     CannotTravel, Timeline,
     check::{DeliveryObstacle, FinishedOperation, MissingWriteTrace, Staleness, WriteOutcome},
+    script::AwaitedEvent,
 };
 use laggard_sim::{
     ClientId, CommandError, DisplayNames, DropReason, EventKind, KeyId, NodeId, OperationId,

@@ -1,8 +1,9 @@
 //! The changes that are worth a try for a whole preset, and their order once they have been played.
 
+use laggard_preset::systems::profile_of;
 use laggard_sim::{
     action::{ClientSpec, Command, RoutingPolicy, SessionGuarantee},
-    scenario::{DatabaseSystem, PresetChange, Scenario, StepAction},
+    scenario::{PresetChange, Scenario, StepAction},
 };
 use strum::IntoStaticStr;
 
@@ -134,11 +135,11 @@ pub fn cure_candidates(scenario: &Scenario) -> Vec<PresetChange> {
                 _ => None,
             })
     };
-    let mut changes = PresetChange::of_protocol(&scenario.settings, scenario.replicas.len());
+    let mut changes = laggard_preset::protocol_changes(&scenario.settings, scenario.replicas.len());
     if scenario.settings.leaderless().is_some() {
         changes.push(PresetChange::new("levels=one", "reads and writes at ONE"));
     }
-    let profile = scenario.system.map(DatabaseSystem::profile);
+    let profile = scenario.system.map(profile_of);
     changes.retain(|change| profile.is_none_or(|profile| profile.has_settings_for(change)));
     changes.extend(right_clocks(scenario, commands()));
     let sticky = "sticky sessions: one replica for each client";
@@ -207,7 +208,7 @@ fn for_clients(
 
 /// `in redis: min-replicas-to-write 1`; `None` if the preset names no system, or the change is none of its settings.
 pub fn own_settings(scenario: &Scenario, change: &PresetChange) -> Option<String> {
-    let profile = scenario.system?.profile();
+    let profile = profile_of(scenario.system?);
     if change.set.iter().all(|set| set.starts_with("clients.")) {
         return Some("in your application or its driver".into());
     }

@@ -10,22 +10,13 @@ macro_rules! assert_says {
     }};
 }
 
-#[path = "support/stage.rs"]
 mod stage;
 
-#[path = "actor/calls.rs"]
 mod calls;
-#[path = "actor/clock.rs"]
 mod clock;
-#[path = "actor/history.rs"]
 mod history;
-#[path = "actor/idle.rs"]
 mod idle;
-#[path = "actor/journal.rs"]
 mod journal;
-#[path = "actor/lesson.rs"]
 mod lesson;
-#[path = "actor/purpose.rs"]
 mod purpose;
-#[path = "actor/stories.rs"]
 mod stories;

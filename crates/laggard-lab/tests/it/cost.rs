@@ -1,7 +1,7 @@
 //! What messages, keys and clients cost, counted in allocations and bytes: unlike time, the count is the same on every
 //! machine, and what creeps into the engine's loop mostly allocates. The times are in `docs/performance.md`.
 
-#[path = "../benches/w1.rs"]
+#[path = "../../../../benches/w1.rs"]
 mod w1;
 
 use std::sync::Arc;

@@ -137,8 +137,6 @@ mod regions;
 mod replay;
 mod replication;
 mod revisions;
-#[path = "../support/runs.rs"]
-mod runs;
 mod saved;
 mod scenarios;
 mod schedule;

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use laggard::presets::{builtin_presets, builtin_text};
 use laggard_lab::{
     ClockState, GoalProgress, Laboratory, LaboratoryOptions, LaboratoryRequest as Request,
     Snapshot, Speed, StaleReadAction, encode_session,
@@ -144,8 +143,8 @@ fn state(snapshot: &Snapshot) -> String {
 
 #[test]
 fn a_new_comment_changes_nothing_wherever_the_user_stands() {
-    for (name, _) in builtin_presets() {
-        let text = builtin_text(name).expect("a text");
+    for name in laggard_testkit::preset_names() {
+        let text = laggard_testkit::preset_text(name);
         let (mut plain, mut reloaded) = (open(text), open(text));
         let read = || operation(0, 0, 0, KeyOperation::Read);
         let (next, back) = (|| Request::NextSentence, || Request::PreviousSentence);

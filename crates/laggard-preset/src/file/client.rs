@@ -3,11 +3,11 @@
 use laggard_sim::{
     Probability, SimDuration,
     action::{GuaranteeFallback, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    units::Rate,
 };
 use serde::{Deserialize, Serialize};
 
 use super::{either::either, settings::ConsistencyLevelConfig};
-use crate::units::Rate;
 
 /// Someone who reads and writes.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize, Serialize)]

@@ -1,13 +1,13 @@
 //! `cluster`: the replicas and how they replicate.
 
-use laggard_sim::{SimDuration, data, data::ConflictResolution};
+use laggard_sim::{
+    SimDuration, data,
+    data::ConflictResolution,
+    units::{ClockDrift, SignedDuration},
+};
 use serde::Deserialize;
 
-use super::{
-    either::either,
-    quantity::{ClockDrift, SignedDuration},
-    settings::VersionVectorConfig,
-};
+use super::{either::either, settings::VersionVectorConfig};
 use crate::protocol::ReplicationConfig;
 
 /// The replicas and how they replicate.

@@ -206,7 +206,7 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for ExactOrBounds<T> {
     }
 }
 
-#[cfg(test)]
+#[cfg(feature = "schema")]
 impl<T: schemars::JsonSchema> schemars::JsonSchema for ExactOrBounds<T> {
     fn schema_name() -> std::borrow::Cow<'static, str> {
         format!("LimitOf{}", T::schema_name()).into()

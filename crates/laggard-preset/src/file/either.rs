@@ -44,7 +44,7 @@ macro_rules! either {
 /// The JSON Schema of a type that reads itself, and its name there.
 macro_rules! schema {
     ($type:ty, $name:expr, $generator:ident => $schema:tt) => {
-        #[cfg(test)]
+        #[cfg(feature = "schema")]
         impl schemars::JsonSchema for $type {
             fn schema_name() -> std::borrow::Cow<'static, str> {
                 $name.into()

@@ -1,6 +1,6 @@
 //! `lesson`: what makes a preset a lesson of the course.
 
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 use super::{condition::ConditionConfig, step::StepConfig};
 
@@ -23,18 +23,6 @@ pub struct Lesson {
     pub goal: Option<GoalConfig>,
 }
 
-/// What the phones of a class may change.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-pub enum PhoneAccess {
-    /// Each phone writes only a key of its own, and its reads leave no trace. The story runs as it does without phones.
-    #[default]
-    OwnKey,
-    /// Phones are clients of the run on the screen. They may change its answers and break its claims.
-    Shared,
-}
-
 /// What to bring about by oneself.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -52,4 +40,16 @@ pub struct GoalConfig {
     pub hints: Vec<String>,
     /// Steps that reach it from the beginning. `check` plays them; no screen shows them.
     pub solution: Vec<StepConfig>,
+}
+
+impl From<&Lesson> for laggard_sim::scenario::Lesson {
+    fn from(lesson: &Lesson) -> Self {
+        Self {
+            minutes: lesson.minutes,
+            predict: lesson.predict.clone(),
+            rule: lesson.rule.clone(),
+            terms: lesson.terms.clone(),
+            beyond: lesson.beyond.clone(),
+        }
+    }
 }

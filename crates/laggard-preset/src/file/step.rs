@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use laggard_sim::{
     SimDuration,
     action::{AdminTask, CausalContext, NodeFault, PromotionMethod, WorkloadSwitch},
+    units::SignedDuration,
 };
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +14,6 @@ use super::{
     condition::ConditionConfig,
     either::either,
     precondition::VersionPrecondition,
-    quantity::SignedDuration,
     settings::{ConsistencyLevelConfig, ReplicaWaitConfig, SettingsStep},
     value::{ExpectedValues, Literal, PauseDuration, present},
 };

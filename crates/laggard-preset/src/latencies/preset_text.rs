@@ -3,7 +3,10 @@
 
 use std::{collections::BTreeMap, path::Path};
 
-use laggard_sim::{Probability, SimDuration};
+use laggard_sim::{
+    Probability, SimDuration,
+    units::{parse_share, write_duration, write_share},
+};
 
 use super::{
     measurement::{LatencyError, Measurement, OptionSyntax, parse_unit},
@@ -14,7 +17,6 @@ use crate::{
     path::DocumentPath,
     problem::{DocumentError, DocumentErrors, quoted},
     read::read_text,
-    units::{parse_share, write_duration, write_share},
 };
 
 /// The keys whose value is a latency.

@@ -1,6 +1,6 @@
 //! A problem, its place and its help.
 
-use strsim::damerau_levenshtein;
+use laggard_sim::units::nearest;
 
 use super::correction::Corrections;
 use crate::path::DocumentPath;
@@ -178,37 +178,6 @@ const MAX_NAMES: usize = 24;
 
 /// Names longer than this are cut when quoted.
 const MAX_QUOTED_LENGTH: usize = 40;
-
-/// A name in the spelling of settings: `Read Repair` is `read_repair`.
-pub(crate) fn normalized(name: &str) -> String {
-    name.to_lowercase().replace([' ', '-'], "_")
-}
-
-/// The valid name nearest to `written`, if one is near: at most a third of its letters differ (or the one letter of
-/// a short name), or one is the start of the other. Of equals, the first.
-pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let folded = normalized(written);
-    if folded.chars().count() > MAX_QUOTED_LENGTH {
-        return None;
-    }
-    let rank = |name: &'a str| {
-        let candidate = normalized(name);
-        let (distance, length) = (
-            damerau_levenshtein(&folded, &candidate),
-            candidate.chars().count(),
-        );
-        let near = distance <= (length / 3).max(1) && distance < length;
-        let begins = folded.chars().count() >= 3
-            && (candidate.starts_with(&folded)
-                || folded.starts_with(&candidate) && candidate.len() >= 3);
-        (near || begins).then_some(((!near, distance), name))
-    };
-    valid
-        .into_iter()
-        .filter_map(rank)
-        .min_by_key(|(rank, _)| *rank)
-        .map(|(_, name)| name)
-}
 
 /// "did you mean `latency`?", or the whole list if no name is near and the list is short.
 pub(crate) fn suggestion<'a>(

@@ -1,6 +1,6 @@
 //! The section `chain` of a preset: it is the policy itself.
 
-pub use laggard_sim::action::ChainPolicy;
+pub(crate) use laggard_sim::action::ChainPolicy;
 use laggard_sim::action::{ErrorText, Protocol};
 
 use crate::{

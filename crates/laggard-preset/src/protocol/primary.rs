@@ -20,9 +20,9 @@ use crate::{
     resolve::{PresetResolver, ProtocolConfig},
 };
 
-pub mod multi_region;
+pub(crate) mod multi_region;
 
-pub use multi_region::MultiRegionConfig;
+pub(crate) use multi_region::MultiRegionConfig;
 
 /// Sentinel: `down-after-milliseconds`, 30 s.
 const DOWN_AFTER: SimDuration = SimDuration::secs(30);

@@ -80,7 +80,7 @@ macro_rules! sql_section {
             /// An asynchronous cluster with the settings of both databases.
             fn shared_policy(&self, dialect: SqlDialect, resolver: &mut PresetResolver, at: PathRef) -> SqlPolicy {
                 let primary = self.at.as_ref().map_or(NodeId(0), |name| resolver.node(name, &at.key("at")));
-                let mut policy = SqlPolicy::asynchronous(dialect, primary, resolver.replicas.list().len());
+                let mut policy = asynchronous(dialect, primary, resolver.replicas.list().len());
                 if let Some(apply) = &self.apply {
                     policy.set_apply(None, &resolver.delay(apply, &at.key("apply")));
                 }
@@ -167,38 +167,36 @@ sql_section! {
     }
 }
 
-impl SqlPolicy {
-    /// The defaults of `dialect` on `count` servers.
-    pub fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> Self {
-        let is_postgres = dialect == SqlDialect::Postgres;
-        let points: &[_] = if is_postgres {
-            &POSTGRES_APPLY
-        } else {
-            &MARIADB_APPLY
-        };
-        let points = points
-            .iter()
-            .map(|&(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
-        Self {
-            dialect,
-            servers: ReplicaSet {
-                members: (0..count).map(NodeId::at).collect(),
-                initial_primary: primary,
-            },
-            apply: vec![LatencyDistribution::Quantiles(points.collect()); count],
-            receiver_timeout: SimDuration::secs(60),
-            connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
-            linear_syn_timeouts: 4,
-            no_route_to_host: false,
-            statement_timeout: None,
-            synchronous_commit: SynchronousCommit::On,
-            semi_sync: SemiSyncMode::Off,
-            reads_from: ReadPreference::Any,
-            routing: RoutingRules::default(),
-            postgres: PostgresRules::default(),
-            mariadb: MariadbRules::default(),
-            patroni: None,
-        }
+/// The defaults of `dialect` on `count` servers.
+fn asynchronous(dialect: SqlDialect, primary: NodeId, count: usize) -> SqlPolicy {
+    let is_postgres = dialect == SqlDialect::Postgres;
+    let points: &[_] = if is_postgres {
+        &POSTGRES_APPLY
+    } else {
+        &MARIADB_APPLY
+    };
+    let points = points
+        .iter()
+        .map(|&(percent, micros)| (Probability::percent(percent), SimDuration::micros(micros)));
+    SqlPolicy {
+        dialect,
+        servers: ReplicaSet {
+            members: (0..count).map(NodeId::at).collect(),
+            initial_primary: primary,
+        },
+        apply: vec![LatencyDistribution::Quantiles(points.collect()); count],
+        receiver_timeout: SimDuration::secs(60),
+        connect_retry: SimDuration::secs(if is_postgres { 5 } else { 60 }),
+        linear_syn_timeouts: 4,
+        no_route_to_host: false,
+        statement_timeout: None,
+        synchronous_commit: SynchronousCommit::On,
+        semi_sync: SemiSyncMode::Off,
+        reads_from: ReadPreference::Any,
+        routing: RoutingRules::default(),
+        postgres: PostgresRules::default(),
+        mariadb: MariadbRules::default(),
+        patroni: None,
     }
 }
 

@@ -1,12 +1,14 @@
 //! Refuses settings of clients, steps and conditions that the protocol of the preset does not support.
 
-use laggard_sim::action::{
-    CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
-    ProtocolOption, SettingChange, WritePrecondition,
+use laggard_sim::{
+    action::{
+        CausalContext, Command, ConsistencyLevel, LevelUsage, PromotionMethod, Protocol,
+        ProtocolOption, SettingChange, WritePrecondition,
+    },
+    scenario::step_key,
 };
 
 use crate::{
-    changed_commands::step_key,
     file::{PromoteStep, PromotionConfig},
     path::PathRef,
     resolve::PresetResolver,

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use super::*;
 use crate::{
+    WithChanges as _,
     file::{
         ConditionConfig, ConvergenceState, ExpectedValues, InitialValue, LatencyConfig, Literal,
         ReplicaItem, ReplicasConfig,
@@ -407,7 +408,7 @@ error: a second document begins here
 fn a_text_has_one_reader_however_close_it_is_written() {
     let text = "title: T\u{e9}\u{1f600}\nscript: [{predict: P, choices: {a: 1, b:}}]\n";
     assert_eq!(check(text), "fine\n");
-    let scenario = laggard_sim::scenario::crate::parse("test.yaml", text.as_bytes()).unwrap();
+    let scenario = crate::parse("test.yaml", text.as_bytes()).unwrap();
     assert!(
         scenario
             .with_changes(&["cluster.clocks=hlc".to_owned()])

@@ -10,6 +10,7 @@ use laggard_sim::{
         DEFAULT_CLIENT, WorkloadSpec,
         limits::{MAX_CLIENTS, MAX_SPAN, MAX_ZIPF_EXPONENT, MIN_INTERVAL},
     },
+    units::Rate,
 };
 
 use super::PresetResolver;
@@ -17,7 +18,6 @@ use crate::{
     file::{ClientConfig, WorkloadConfig, WorkloadEnd},
     path::PathRef,
     problem::quoted,
-    units::Rate,
 };
 
 /// The mean time between two operations of a workload: 10 a second.

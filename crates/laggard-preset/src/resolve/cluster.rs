@@ -6,13 +6,13 @@ use laggard_sim::{
     NodeId,
     data::ClockKind,
     scenario::{ReplicaSpec, limits::MAX_REPLICAS},
+    units::group_digits,
 };
 
 use super::PresetResolver;
 use crate::{
     file::{ClockKindConfig, ClockSkew, ClusterConfig, ReplicaItem, ReplicasConfig},
     path::{DocumentPath, PathRef},
-    units::group_digits,
 };
 
 /// The number of replicas where the preset states none.

@@ -7,6 +7,7 @@ use laggard_sim::{
     NodeId, Probability, SimDuration, net,
     net::{DeliveryOrder, LatencyDistribution, LinkProfile},
     scenario::limits::{MAX_DIRECTED_LINKS, MAX_LINKS, MAX_POINTS, MAX_SIGMA, PARETO_SHAPES},
+    units::write_share,
 };
 
 use super::{PresetResolver, resolver::NumberedItems};
@@ -17,7 +18,6 @@ use crate::{
     },
     path::PathRef,
     problem::{quoted, suggestion},
-    units::write_share,
 };
 
 /// The stand-in for a distribution with a problem.

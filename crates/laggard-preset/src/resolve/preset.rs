@@ -16,6 +16,7 @@ use laggard_sim::{
         Expectation, Scenario,
         limits::{MAX_EXPECTATIONS, MAX_KEY_LENGTH, MAX_KEYS, MAX_STEPS},
     },
+    units::group_digits,
 };
 
 use super::{LineMode, PresetResolver, resolver::NameTable};
@@ -26,32 +27,29 @@ use crate::{
     path::{BorrowedPath, DocumentPath, PathRef},
     problem::{DocumentErrors, ErrorCollector, nearest, quoted},
     read::{read_path, read_text},
-    units::group_digits,
 };
 
 /// The one key of a preset that names none.
 const DEFAULT_KEY: &str = "x";
 
-impl Scenario {
-    /// The scenario of the preset `text`, which is called `name` in problems.
-    pub fn from_text(name: &str, text: &[u8]) -> Result<Self, DocumentErrors> {
-        load(name, text).map_err(with_tried_help)
-    }
-
-    /// The scenario of the preset in the file at `path`; `-` is standard input.
-    pub fn from_path(path: &FilePath) -> Result<Self, DocumentErrors> {
-        let (preset, locations) = read_path(path).map_err(with_tried_help)?;
-        resolve(&preset, &locations)
-    }
+/// Returns the scenario of the preset `text`, which is called `name` in errors.
+pub fn parse(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
+    read_and_resolve(name, text).map_err(with_tried_help)
 }
 
-fn load(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
+/// Returns the scenario of the preset in the file at `path`; `-` is standard input.
+pub fn load(path: &FilePath) -> Result<Scenario, DocumentErrors> {
+    let (preset, locations) = read_path(path).map_err(with_tried_help)?;
+    resolve(&preset, &locations)
+}
+
+fn read_and_resolve(name: &str, text: &[u8]) -> Result<Scenario, DocumentErrors> {
     let (preset, locations) = read_text(name, text)?;
     resolve(&preset, &locations)
 }
 
 fn with_tried_help(errors: DocumentErrors) -> DocumentErrors {
-    try_corrections(errors, |text| load("", text).err())
+    try_corrections(errors, |text| read_and_resolve("", text).err())
 }
 
 fn resolve(preset: &Preset, locations: &DocumentTree) -> Result<Scenario, DocumentErrors> {
@@ -130,7 +128,7 @@ impl PresetResolver<'_> {
             about,
             system: preset.system,
             caveat: self.caveat(),
-            lesson: preset.lesson.clone().map(Arc::new),
+            lesson: preset.lesson.as_ref().map(|lesson| Arc::new(lesson.into())),
             goal,
             level: self.game_level(preset).map(Arc::new),
             allowed_actions: preset.play.as_ref().and_then(|play| play.actions.clone()),

@@ -13,13 +13,13 @@ use laggard_sim::{
         PresetChange,
         limits::{MAX_NAME_LENGTH, MAX_SPAN, MAX_VALUE_LENGTH, MIN_PERIOD},
     },
+    units::{group_digits, write_duration},
 };
 
 use crate::{
     file::{Literal, SignedDuration, VersionVectorConfig},
     path::{DocumentPath, PathRef},
     problem::{ErrorCollector, quoted, suggestion},
-    units::{group_digits, write_duration},
 };
 
 /// The timeout of a client where the preset states none.

@@ -164,7 +164,11 @@ const NEEDS_MORE: &[&str] = &[
 fn every_name_leads_to_its_profile() {
     for profile in PROFILES.iter() {
         let system: DatabaseSystem = serde_yaml::from_str(profile.name).unwrap();
-        assert!(std::ptr::eq(system.profile(), profile), "{}", profile.name);
+        assert!(
+            std::ptr::eq(profile_of(system), profile),
+            "{}",
+            profile.name
+        );
         assert!(std::ptr::eq(find_profile(profile.name).unwrap(), profile));
     }
 }

@@ -1,12 +1,10 @@
 //! Bad presets in, drawn problems out: every kind of mistake says what, where, and what to try.
 
-#[path = "bad_presets/corrections.rs"]
 mod corrections;
 
 use std::fmt::Write as _;
 
 use laggard_preset::problem::RenderStyle;
-use laggard_sim::scenario::Scenario;
 
 /// The problems of the preset `yaml`, drawn; or `fine`.
 fn check(yaml: &[u8]) -> String {
@@ -138,7 +136,7 @@ fn a_hundred_megabytes() {
 
 #[test]
 fn missing_file_finds_its_neighbour() {
-    let problems = Scenario::find("presets/favourite-color.yaml").unwrap_err();
+    let problems = laggard_preset::load("../../presets/favourite-color.yaml".as_ref()).unwrap_err();
     insta::assert_snapshot!(problems.render(RenderStyle::Plain));
 }
 

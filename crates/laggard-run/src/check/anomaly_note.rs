@@ -9,10 +9,10 @@ use laggard_sim::{
     action::{KeyOperation, SessionGuarantee, SharedOperation},
     data::{KeyState, Version},
     protocol::sql::SqlError,
-    sentence,
 };
 
 use super::{AnomalyKind, Evidence, Staleness, verdict::pluralize};
+use crate::check::sentence::sentence;
 
 /// The fields are those of [`Anomaly`](super::Anomaly).
 #[derive(Debug, Clone)]

@@ -1,33 +1,11 @@
-//! Models over all keys together: sequential (Lamport 1979), causal (causal memory: Ahamad et al. 1995) and PRAM (Lipton
-//! and Sandberg 1988). They do not compose key by key. And k-atomicity (Aiyer et al. 2005), which does.
+//! Judges the history of a run by the models of [`laggard_history::models`], while the run goes on.
 //!
 //! ```text
-//! register_history   operations on registers, the relation between them, and the fewest that show a violation
-//! decide             a verdict on one model, at worst by a search for one order of everything
-//! atomic             the smallest k
 //! checkable_history  the part of a run's history that the models can judge, and evidence in plain words
 //! incremental        verdicts on the recorded history of a run, as it grows
 //! ```
-//!
-//! Every write has its own name, so a read tells which write it read from. Then PRAM and causal are decided in polynomial
-//! time, by closing a relation (Bouajjani, Enea, Guerraoui, Hamza, "On verifying causal consistency", 2017: no cycle, and
-//! no read of an overwritten value, among the causes of any one process). Sequential needs a search within a budget, after
-//! the same closure has found most of the violations.
-//!
-//! All of this stays true when operations are forgotten: an order without some writes, and without the reads of them, is
-//! still an order. So a violation by a part of a history is a violation by the whole.
 
-mod atomic;
 mod checkable_history;
-mod decide;
 mod incremental;
-mod register_history;
 
-pub(crate) use atomic::{SmallestK, UnknownAtomicity, atomic, smallest_k};
-pub use decide::ConsistencyModel;
-pub(crate) use decide::decide;
 pub use incremental::{ConsistencyChecker, MAX_K};
-pub(crate) use register_history::{RegisterAction, RegisterHistory, RegisterOperation};
-
-#[cfg(test)]
-mod tests;

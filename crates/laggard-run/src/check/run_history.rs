@@ -18,6 +18,6 @@ mod whole;
 
 pub use chunked_log::{ChunkedLog, Nodes};
 pub(super) use instants::{FirstReturns, writer_at};
-pub use modelled::{Event, Modelled, Phase, Unmodelled};
+pub use modelled::{Event, Modelled, Unmodelled};
 pub use recorder::Recorder;
 pub use whole::{Accepted, Fault, FaultKind, Point, RunHistory, RunOperation, Standing, Wrongs};

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use laggard_sim::{NodeId, Simulation, sentence};
+use laggard_sim::{NodeId, Simulation};
+
+use crate::check::sentence::sentence;
 
 /// The operations on replicas that could reach each other and no others.
 #[derive(Debug, Clone, PartialEq, Eq)]

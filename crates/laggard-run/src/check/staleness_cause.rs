@@ -93,10 +93,7 @@ fn trace_write(
     // A SQL standby may have the write in its log, and its messages are labelled with their newest write only.
     let is_received = simulation.hiding(version).any(|other| other == node);
     let in_batch = |id: MessageId| {
-        simulation.settings().sql().is_some()
-            && simulation
-                .carriers(version)
-                .any(|it| it.id == id && it.body.carries_write(version))
+        simulation.settings().sql().is_some() && simulation.message_carries(id, version)
     };
     let mut in_flight: Vec<(MessageId, SimTime, Option<DeliveryObstacle>)> = simulation
         .messages()

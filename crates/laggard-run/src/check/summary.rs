@@ -6,7 +6,6 @@ use std::{fmt::Write as _, sync::Arc};
 use laggard_history::models::ConsistencyModel;
 use laggard_sim::{
     ClientId, ConvergenceBlocker, KeyId, NodeId, RunPosition, Simulation, action::SessionGuarantee,
-    sentence,
 };
 use strum::VariantArray;
 
@@ -14,6 +13,7 @@ use super::{
     Anomaly, AnomalyCount, AnomalyKind, EvidenceList, Ledger, Verdict, WriteOutcome,
     verdict::pluralize,
 };
+use crate::check::sentence::sentence;
 
 /// The property that a verdict is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

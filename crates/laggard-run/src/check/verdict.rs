@@ -2,7 +2,9 @@
 
 use std::{fmt, ops::Deref};
 
-use laggard_sim::{LazyValue, RunPosition, SimTime, WriteId, sentence};
+use laggard_sim::{LazyValue, RunPosition, SimTime, WriteId};
+
+use crate::check::sentence::sentence;
 
 /// A verdict and its evidence.
 #[derive(Debug, Clone, PartialEq, Eq)]

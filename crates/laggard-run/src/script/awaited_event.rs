@@ -1,13 +1,29 @@
 //! Events that people run to. They are no conditions of presets: they are counted from the moment of the request.
 
-pub use laggard_lab::sentences::ANOMALY_SEARCH_LIMIT;
+use laggard_sim::{KeyId, NodeId};
+use thiserror::Error;
 
-pub use crate::script::AwaitedEvent;
 use crate::timeline::Timeline;
+
+/// An event that people run for and that is no condition of a preset.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
+pub enum AwaitedEvent {
+    #[error("a write is acknowledged")]
+    Acknowledged,
+    /// It ends with an error, or with an outcome that its client never learns.
+    #[error("an operation fails")]
+    Failed,
+    /// The link loses it, a partition stops it, or its receiver is down.
+    #[error("a message is dropped")]
+    MessageDropped,
+    /// This replica misses no acknowledged write of the key (SEMANTICS §1, staleness).
+    #[error("the replica is no longer stale")]
+    Fresh(NodeId, KeyId),
+}
 
 impl AwaitedEvent {
     /// The number of these events so far; 0 for [`Self::Fresh`], which is a state.
-    pub(crate) fn count(self, timeline: &Timeline) -> u64 {
+    pub fn count(self, timeline: &Timeline) -> u64 {
         let tally = &timeline.ledger().tally;
         match self {
             Self::Acknowledged => tally.writes,
@@ -18,7 +34,7 @@ impl AwaitedEvent {
     }
 
     /// True if the event has come after the first `count`.
-    pub(crate) fn is_reached(self, count: u64, timeline: &Timeline) -> bool {
+    pub fn is_reached(self, count: u64, timeline: &Timeline) -> bool {
         let Self::Fresh(node, key) = self else {
             return self.count(timeline) > count;
         };
@@ -30,7 +46,7 @@ impl AwaitedEvent {
     }
 
     /// True if the replica holds no copy of the key.
-    pub(crate) fn is_impossible(self, timeline: &Timeline) -> bool {
+    pub fn is_impossible(self, timeline: &Timeline) -> bool {
         let Self::Fresh(node, key) = self else {
             return false;
         };

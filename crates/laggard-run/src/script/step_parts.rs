@@ -7,7 +7,7 @@ use laggard_sim::{
 
 use crate::timeline::{CommandSource, LoggedCommand};
 
-pub(crate) fn step_command(step: &ScriptStep) -> Option<&Command> {
+pub fn step_command(step: &ScriptStep) -> Option<&Command> {
     match &step.action {
         StepAction::Do(command) | StepAction::Request { command, .. } => Some(command),
         _ => None,
@@ -15,12 +15,12 @@ pub(crate) fn step_command(step: &ScriptStep) -> Option<&Command> {
 }
 
 /// True if this step gave the command.
-pub(crate) fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
+pub fn has_given(step: &ScriptStep, logged: &LoggedCommand) -> bool {
     logged.cause == CommandSource::Script(step.line) && step_command(step) == Some(&logged.command)
 }
 
 /// The conditions inside `all`, `any` and `not`, in their order.
-pub(crate) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
+pub fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
     match condition {
         Condition::All(parts) | Condition::Any(parts) => {
             parts.iter().flat_map(simple_conditions).collect()
@@ -31,14 +31,14 @@ pub(crate) fn simple_conditions(condition: &Condition) -> Vec<&Condition> {
 }
 
 /// True if the condition can come true just because time passes.
-pub(crate) fn waits_for_time(condition: &Condition) -> bool {
+pub fn waits_for_time(condition: &Condition) -> bool {
     simple_conditions(condition)
         .iter()
         .any(|it| matches!(it, Condition::Elapsed(_)))
 }
 
 /// The read or write of a step.
-pub(crate) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
+pub fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
     if let Command::Submit(operation) = step_command(step)? {
         Some(operation)
     } else {
@@ -47,6 +47,6 @@ pub(crate) fn submitted(step: &ScriptStep) -> Option<&ClientOperation> {
 }
 
 /// True if the step says a sentence or asks a question.
-pub(crate) fn is_prompt(step: &ScriptStep) -> bool {
+pub fn is_prompt(step: &ScriptStep) -> bool {
     step.prompt().is_some()
 }

@@ -99,7 +99,7 @@ pub struct Timeline {
     /// The latest position of this line.
     pub(super) end: RunPosition,
     pub(super) keyframes: Keyframes,
-    pub(super) journal: FactJournal,
+    pub journal: FactJournal,
     pub(super) undone: Vec<LoggedCommand>,
     pub(super) branches: Vec<Branch>,
     /// Counts changes of the past: see [`Self::generation`].
@@ -107,7 +107,7 @@ pub struct Timeline {
     /// The anomalies up to `end`, while the playhead is before it.
     pub(super) anomalies_at_end: Option<Anomalies>,
     /// The limit for the log.
-    pub(super) max_commands: usize,
+    pub max_commands: usize,
     /// The number of forgotten commands before the log.
     pub(super) pruned_commands: usize,
     /// See [`Self::take_first_change`].
@@ -117,6 +117,11 @@ pub struct Timeline {
 impl Timeline {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         Self::from_keyframe(seed, Keyframe::start(scenario, seed, seed))
+    }
+
+    /// Sets how many commands the log may hold. Beyond that the oldest are forgotten, and the run cannot be rewound to them.
+    pub fn limit_commands(&mut self, max_commands: usize) {
+        self.max_commands = max_commands;
     }
 
     /// A line that begins at a keyframe.

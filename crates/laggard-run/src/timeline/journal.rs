@@ -187,7 +187,7 @@ impl FactJournal {
     }
 
     /// Forgets everything after `step`.
-    pub(super) fn truncate_after(&mut self, step: u64) {
+    pub fn truncate_after(&mut self, step: u64) {
         if !self.newest.begins_by(step) {
             self.pages.retain(|page| page.begins_by(step));
             self.newest = self

@@ -36,9 +36,9 @@ pub(super) struct Keyframes {
 /// The fewest steps between two keyframes. For a large state: an eighth of its weight in the past, half of it at the end of the line.
 pub(super) const INTERVAL: u64 = 1_024;
 /// At the end of the line keyframes are four times the weight apart, up to this number of steps: a first seek repeats them in 30 ms.
-pub(super) const MAX_INTERVAL: u64 = 60_000;
+pub const MAX_INTERVAL: u64 = 60_000;
 /// After a seek the journal reaches back at least this many steps.
-pub(super) const LOOKBACK: u64 = 2_048;
+pub const LOOKBACK: u64 = 2_048;
 const MAX_FRAMES: usize = 64;
 /// All frames together weigh at most this (some 25 MB), where that leaves [`MIN_FRAMES`]. While the playhead is in the
 /// past, they may weigh three times as much.

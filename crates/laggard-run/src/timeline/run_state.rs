@@ -63,7 +63,7 @@ fn unshare(shared: Option<Arc<RunState>>) -> Box<RunState> {
 }
 
 impl RunState {
-    pub(super) fn new(simulation: Simulation) -> Self {
+    pub fn new(simulation: Simulation) -> Self {
         let (meters, recorder) = (Meters::default(), Recorder::of_newest());
         Self {
             ledger: Ledger::new(&simulation),
@@ -79,7 +79,7 @@ impl RunState {
         reason = "most steps are hardly longer than a call"
     )]
     #[inline(always)]
-    pub(super) fn observe_step(&mut self, records: &[StepRecord]) -> usize {
+    pub fn observe_step(&mut self, records: &[StepRecord]) -> usize {
         let Self {
             simulation,
             ledger,
@@ -105,7 +105,7 @@ impl RunState {
     }
 
     #[inline]
-    pub(super) fn end_step(&mut self, facts: usize) {
+    pub fn end_step(&mut self, facts: usize) {
         self.ledger.end_step(facts, &self.simulation);
         if facts > 0 {
             self.meters
@@ -145,7 +145,7 @@ impl RunState {
 
     /// Follows the facts of these records one by one, and returns their number.
     #[inline(never)]
-    pub(super) fn observe_facts(&mut self, records: &[StepRecord]) -> usize {
+    pub fn observe_facts(&mut self, records: &[StepRecord]) -> usize {
         let mut facts = 0;
         for record in records {
             record.visit_facts(|fact| {

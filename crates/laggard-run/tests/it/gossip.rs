@@ -7,9 +7,6 @@
 //!
 //! And how many hashes two Merkle trees cost, counted in the messages of one exchange.
 
-#[path = "support/runs.rs"]
-mod runs;
-
 use std::{collections::VecDeque, ops::Range, sync::Arc};
 
 use laggard_sim::{
@@ -26,7 +23,7 @@ use laggard_sim::{
     },
     scenario::Scenario,
 };
-use runs::runs;
+use laggard_testkit::runs;
 
 const KEY: KeyId = KeyId(0);
 

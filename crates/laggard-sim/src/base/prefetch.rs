@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-pub(crate) trait Prefetch {
+pub trait Prefetch {
     /// Reads the reference counts that a drop will change.
     fn prefetch(&self);
 }

@@ -1,6 +1,6 @@
 //! Appends large items to lists without a copy.
 
-pub(crate) trait PushWith<T> {
+pub trait PushWith<T> {
     /// Makes room first, so that the item is built in place. `push` builds it on the stack and then copies it.
     fn push_with(&mut self, item: impl FnOnce() -> T);
 }

@@ -4,7 +4,7 @@ use std::{ops::Deref, sync::Arc};
 
 /// One item needs no allocation; clones share longer lists.
 #[derive(Debug, Clone, Default)]
-pub(crate) enum ShortList<T> {
+pub enum ShortList<T> {
     #[default]
     Empty,
     One(T),
@@ -27,7 +27,7 @@ impl<T> Deref for ShortList<T> {
 impl<T: Clone> ShortList<T> {
     /// Removes the items that `new` replaces, and appends it. A list of `limit` items loses its oldest.
     #[inline]
-    pub(crate) fn push_replacing(
+    pub fn push_replacing(
         &mut self,
         new: T,
         mut is_replaced: impl FnMut(&T) -> bool,

@@ -3,10 +3,10 @@
 
 use std::fmt;
 
+use VectorCounters::{Heap, Inline};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::base::NodeId;
-use VectorCounters::{Heap, Inline};
 
 /// The name of a write: the `counter`-th write of one key that `node` coordinated. Counter 0 names the key's
 /// initial value, which every vector covers.
@@ -70,10 +70,10 @@ struct LargeVector {
 /// Vectors with at most this many counters need no allocation.
 const INLINE_COUNTERS: usize = 6;
 
-#[cfg(test)]
+#[cfg(feature = "testing")]
 thread_local! {
     /// Calls of [`VersionVector::covers`] on this thread. Each comparison of two versions makes one, and allocates nothing.
-    pub(crate) static COMPARISONS: std::cell::Cell<u64> = const { std::cell::Cell::new(0) };
+    pub static COMPARISONS: std::cell::Cell<u64> = const { std::cell::Cell::new(0) };
 }
 
 /// The date of an undated entry.
@@ -303,7 +303,7 @@ impl VersionVector {
     }
 
     pub fn covers(&self, dot: Dot) -> bool {
-        #[cfg(test)]
+        #[cfg(feature = "testing")]
         COMPARISONS.set(COMPARISONS.get() + 1);
         self.get(dot.node) >= dot.counter
     }

@@ -199,7 +199,7 @@ impl ActivePartitions {
     }
 
     /// The one of [`Self::sides`] with this node; `None` if it has all nodes.
-    pub(crate) fn side_of(&self, node: NodeId) -> Option<Vec<NodeId>> {
+    pub fn side_of(&self, node: NodeId) -> Option<Vec<NodeId>> {
         let mut unseen: Vec<NodeId> = (0..self.nodes).map(NodeId::at).collect();
         Some(self.take_side(node.index(), &mut unseen)).filter(|_| !unseen.is_empty())
     }

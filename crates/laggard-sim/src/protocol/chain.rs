@@ -26,7 +26,6 @@ pub(super) mod handlers;
 mod master;
 pub(super) mod message;
 pub mod policy;
-pub mod preset_config;
 pub(crate) mod quiescence;
 pub(super) mod replica;
 

@@ -26,18 +26,18 @@ pub(super) mod handlers;
 mod hints;
 pub(super) mod message;
 pub mod policy;
-pub mod preset_config;
 pub(crate) mod quiescence;
 mod quorum;
 mod read;
 pub(super) mod replica;
 mod tombstones;
 
-use super::{
-    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer,
-    owners, primary, replica_of, replica_protocol::ReplicaContext, store::Store,
-};
 pub use coordinate::needs_replica_coordinator;
 pub use message::{DigestComparison, Digests, KeySubset, LeaderlessMessage, ReadKind};
 pub use quorum::{is_met, minimal_quorum};
 pub use replica::LeaderlessReplica;
+
+use super::{
+    ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ReplicaInputs, Timer,
+    owners, primary, replica_of, replica_protocol::ReplicaContext, store::Store,
+};

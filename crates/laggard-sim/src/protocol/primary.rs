@@ -33,7 +33,6 @@ mod member_context;
 pub(super) mod message;
 mod monitor;
 pub mod policy;
-pub mod preset_config;
 mod promotion;
 mod psync;
 pub mod quiescence;

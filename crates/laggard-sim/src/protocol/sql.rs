@@ -35,7 +35,6 @@ mod log;
 pub(super) mod message;
 mod patroni;
 pub mod policy;
-pub mod preset_config;
 pub mod quiescence;
 mod receiver;
 pub(super) mod replica;

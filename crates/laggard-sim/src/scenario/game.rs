@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use serde::Deserialize;
+
 use crate::{
     action::Condition,
     base::{NodeId, SimDuration},
-    scenario::{CureConfig, MoveKind, TurnKind},
 };
 
 /// The rules of a level of `laggard play`. Its story is the script of the preset.
@@ -40,4 +41,89 @@ pub struct MoveRule {
     pub amount: i64,
     /// The author's words; `{}` stands for the replica.
     pub text: Option<Arc<str>>,
+}
+
+/// A move of the player.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum MoveKind {
+    /// Loses the message that is about to arrive.
+    Drop,
+    /// Lets that message arrive later.
+    Delay,
+    /// Keeps that message back.
+    Hold,
+    /// Delivers the message that was kept back first.
+    Release,
+    /// Lets the next message to the same replica overtake the one that is about to arrive.
+    Reorder,
+    /// Separates one replica from all others.
+    Partition,
+    /// Separates two replicas from each other.
+    Cut,
+    /// Ends all partitions.
+    Heal,
+    /// Gives all links of one replica another latency.
+    Slow,
+    /// Crashes a replica; its disk stays.
+    Crash,
+    /// Destroys a replica with its disk.
+    Destroy,
+    /// Starts a replica that is down.
+    Restart,
+    /// Halts a replica; messages wait.
+    Freeze,
+    /// Sets a replica's clock wrong.
+    Clock,
+    /// Makes a replica the primary.
+    Promote,
+}
+
+impl MoveKind {
+    /// False if it concerns a message, or the whole cluster.
+    pub fn hits_replicas(self) -> bool {
+        !matches!(
+            self,
+            Self::Drop | Self::Delay | Self::Hold | Self::Release | Self::Reorder | Self::Heal
+        )
+    }
+
+    pub fn can_end(self) -> bool {
+        matches!(
+            self,
+            Self::Partition | Self::Cut | Self::Crash | Self::Destroy | Self::Freeze
+        )
+    }
+
+    pub fn has_amount(self) -> bool {
+        matches!(self, Self::Delay | Self::Slow | Self::Clock)
+    }
+}
+
+/// A kind of moment at which the player may move.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum TurnKind {
+    /// Before a step of the script gives a command.
+    Story,
+    /// Before a message arrives that carries a write, or a client's request to a primary.
+    Data,
+    /// Before any other message arrives, except heartbeats and idle gossip.
+    Messages,
+    /// Before a timer rings that has a visible effect: a timeout, an election, a snapshot.
+    Timers,
+}
+
+/// A setting that might stop the attack.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct CureConfig {
+    /// The change in words, as a choice in a menu.
+    pub say: String,
+    /// The changes, each as `PATH=VALUE`, as for `laggard run PRESET --set`.
+    pub set: Vec<String>,
+    /// A price that the run itself does not show. Shown if the attack fails. Default: only what the run shows.
+    pub price: Option<String>,
 }

@@ -1,6 +1,10 @@
 //! One thing of a preset that might have been different, to play a run again with. Each protocol names those of its own
 //! settings that are worth a try, in its section.
 
+mod changed_commands;
+
+pub use changed_commands::step_key;
+
 /// One thing that might have been different.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PresetChange {

@@ -2,16 +2,15 @@
 
 use std::sync::Arc;
 
+use super::{
+    CommandError, EventKind, Fact, Simulation, StepRecord, client::ClientState,
+    command_check::matching_partitions,
+};
 use crate::{
     action::{ClientChange, Command, HealTarget, SettingChange, WorkloadSwitch},
     base::{ClientId, KeyId, NodeId},
     net::Partition,
     protocol::{AdminCommand, ReplicaEvent},
-};
-
-use super::{
-    CommandError, EventKind, Fact, Simulation, StepRecord, client::ClientState,
-    command_check::matching_partitions,
 };
 
 impl Simulation {
@@ -23,7 +22,7 @@ impl Simulation {
     }
 
     /// As [`Self::apply`], but it appends records.
-    pub(crate) fn record_command(
+    pub fn record_command(
         &mut self,
         command: &Command,
         records: &mut Vec<StepRecord>,

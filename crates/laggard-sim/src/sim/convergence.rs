@@ -1,12 +1,11 @@
 //! Convergence: whether anything can still change a replica's data (SEMANTICS §1, "settled" and "converged").
 
+use super::{EventQueue, NetworkMessage, NodeStatus, ScheduledEvent, Simulation};
 use crate::{
-    base::{NodeId, Probability, SimTime},
+    base::{MessageId, NodeId, Probability, SimTime},
     data::Version,
     protocol::{MessageKind, Replica},
 };
-
-use super::{EventQueue, NetworkMessage, NodeStatus, ScheduledEvent, Simulation};
 
 /// An obstacle that must end before the replicas' disagreement counts as final.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -140,6 +139,12 @@ impl Simulation {
             self.message_index
                 .add((slot, message), messages_by_slot(&self.queue));
         }
+    }
+
+    /// Returns whether the message `id` is in flight and carries `write`, alone or in a batch.
+    pub fn message_carries(&self, id: MessageId, write: &Version) -> bool {
+        self.carriers(write)
+            .any(|message| message.id == id && message.body.carries_write(write))
     }
 
     /// Messages on their way that may carry `write`, and some others; without those that the user holds back.

@@ -39,11 +39,11 @@ pub enum StepRecord {
 /// A client asks a replica.
 #[derive(Debug, Clone, Copy)]
 pub struct AskedOperation {
-    pub(crate) at: RunPosition,
-    pub(crate) op: OperationId,
-    pub(crate) client: ClientId,
-    pub(crate) node: NodeId,
-    pub(crate) key: KeyId,
+    pub at: RunPosition,
+    pub op: OperationId,
+    pub client: ClientId,
+    pub node: NodeId,
+    pub key: KeyId,
 }
 
 /// The write that a replica held before, and the relation of the new one to it.
@@ -52,26 +52,26 @@ pub type ReplacedWrite = Option<(WriteId, CausalOrder)>;
 /// A write arrives at a replica and wins there by its stamp. The replica acknowledges it.
 #[derive(Debug, Clone, Copy)]
 pub struct StoredCopy {
-    pub(crate) at: RunPosition,
-    pub(crate) message: MessageId,
-    pub(crate) from: NodeId,
-    pub(crate) to: NodeId,
-    pub(crate) op: OperationId,
-    pub(crate) key: KeyId,
-    pub(crate) write: WriteId,
-    pub(crate) over: ReplacedWrite,
-    pub(crate) ack: MessageId,
-    pub(crate) ack_arrives: SimTime,
+    pub at: RunPosition,
+    pub message: MessageId,
+    pub from: NodeId,
+    pub to: NodeId,
+    pub op: OperationId,
+    pub key: KeyId,
+    pub write: WriteId,
+    pub over: ReplacedWrite,
+    pub ack: MessageId,
+    pub ack_arrives: SimTime,
 }
 
 /// An acknowledgement arrives that its coordinator no longer waits for.
 #[derive(Debug, Clone, Copy)]
 pub struct LateAck {
-    pub(crate) at: RunPosition,
-    pub(crate) message: MessageId,
-    pub(crate) from: NodeId,
-    pub(crate) to: NodeId,
-    pub(crate) op: OperationId,
+    pub at: RunPosition,
+    pub message: MessageId,
+    pub from: NodeId,
+    pub to: NodeId,
+    pub op: OperationId,
 }
 
 /// A record fills one line of the processor's cache.
@@ -80,7 +80,7 @@ const _: () = assert!(size_of::<StepRecord>() <= 64);
 impl StepRecord {
     /// The position right after its step.
     #[inline]
-    pub(crate) fn at(&self) -> RunPosition {
+    pub fn at(&self) -> RunPosition {
         match *self {
             Self::Fact(Fact { at, .. })
             | Self::Read(AskedOperation { at, .. }, _)
@@ -92,7 +92,7 @@ impl StepRecord {
 
     /// Visits its facts in their order.
     #[inline]
-    pub(crate) fn visit_facts(&self, mut visit: impl FnMut(&Fact)) {
+    pub fn visit_facts(&self, mut visit: impl FnMut(&Fact)) {
         match self {
             Self::Fact(fact) => visit(fact),
             _ => self.make_facts(&mut |fact| visit(&fact)),
@@ -100,7 +100,7 @@ impl StepRecord {
     }
 
     /// Appends its facts.
-    pub(crate) fn push_facts(&self, facts: &mut Vec<Fact>) {
+    pub fn push_facts(&self, facts: &mut Vec<Fact>) {
         self.make_facts(&mut |fact| facts.push(fact));
     }
 

@@ -1,4 +1,4 @@
-//! Deliberate bugs, by which tests see whether a checker finds them. Compiled for tests only. Each bug sits
+//! Deliberate bugs, by which tests see whether a checker finds them. They need the feature `testing`. Each bug sits
 //! at a point that all traffic passes, and the rest of the engine works as usual.
 //!
 //! ```text
@@ -8,6 +8,7 @@
 //!     session token ──► broken_guarantee  ignored
 //! ```
 
+use super::{NetworkMessage, Simulation};
 use crate::{
     base::NodeId,
     data::{KeyState, Version},
@@ -18,10 +19,8 @@ use crate::{
     },
 };
 
-use super::{NetworkMessage, Simulation};
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum InjectedBug {
+pub enum InjectedBug {
     /// A replica acknowledges writes that it does not store.
     WritesUnstored,
     /// A replica acknowledges repairs that it does not store.
@@ -50,7 +49,7 @@ pub(crate) enum InjectedBug {
 
 impl Simulation {
     /// The same simulation with a bug.
-    pub(crate) fn with_bug(mut self, bug: InjectedBug) -> Self {
+    pub fn with_bug(mut self, bug: InjectedBug) -> Self {
         self.injected_bug = Some(bug);
         self.choose_shortcuts();
         self

@@ -246,7 +246,7 @@ impl Simulation {
             carries,
             op,
         });
-        #[cfg(test)]
+        #[cfg(feature = "testing")]
         if self.deliver_with_bug(message) {
             return;
         }

@@ -4,7 +4,7 @@
 use std::{fmt, sync::Arc};
 
 use crate::{
-    base::{ClientId, KeyId, NodeId, SharedList, sentence},
+    base::{ClientId, KeyId, NodeId, SharedList},
     data::{Version, VersionName},
     scenario::Scenario,
 };
@@ -79,9 +79,9 @@ impl DisplayNames {
     pub fn write(&self, version: &Version) -> String {
         let key = self.key(version.key);
         if version.value.is_tombstone() {
-            sentence!("the deletion of {key} (v{})", version.number)
+            format!("the deletion of {key} (v{})", version.number)
         } else {
-            sentence!("{key}={} (v{})", version.value, version.number)
+            format!("{key}={} (v{})", version.value, version.number)
         }
     }
 }

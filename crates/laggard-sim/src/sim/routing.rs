@@ -139,7 +139,7 @@ impl Simulation {
         open: &OpenOperation,
         held: &KeyState,
     ) -> Option<SessionGuarantee> {
-        #[cfg(test)]
+        #[cfg(feature = "testing")]
         if self.ignores_tokens() {
             return None;
         }

@@ -10,9 +10,6 @@
 //! gossip, no news    nothing happens
 //! ```
 
-#[cfg(test)]
-mod tests;
-
 use std::{mem, sync::Arc};
 
 use super::{
@@ -40,7 +37,7 @@ impl Simulation {
         let is_plain = self.settings.clocks == ClockKind::Physical
             && self.network.never_duplicates()
             && !self.tracks_knowledge;
-        #[cfg(test)]
+        #[cfg(feature = "testing")]
         let is_plain = is_plain && self.injected_bug.is_none();
         let is_direct = self.settings.propagation == WritePropagation::Direct;
         self.shortcuts =

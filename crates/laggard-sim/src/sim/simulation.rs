@@ -2,7 +2,7 @@
 
 use std::{mem, sync::Arc};
 
-#[cfg(test)]
+#[cfg(feature = "testing")]
 use super::injected_bug::InjectedBug;
 use super::{
     DisplayNames, EventKind, EventQueue, Fact, StepRecord,
@@ -82,7 +82,7 @@ pub struct Simulation {
     /// Lists that keep their memory between steps.
     pub(super) scratch: Vec<ReplicaOutput>,
     pub(super) receivers: Vec<NodeId>,
-    #[cfg(test)]
+    #[cfg(feature = "testing")]
     pub(super) injected_bug: Option<InjectedBug>,
 }
 
@@ -156,7 +156,7 @@ impl Simulation {
     }
 
     /// The workload follows from `workload_seed`, and every other draw from `seed`.
-    pub(crate) fn with_luck(scenario: Arc<Scenario>, workload_seed: Seed, seed: Seed) -> Self {
+    pub fn with_luck(scenario: Arc<Scenario>, workload_seed: Seed, seed: Seed) -> Self {
         let count = scenario.replicas.len();
         let mut simulation = Self {
             nodes: (0..count)
@@ -195,7 +195,7 @@ impl Simulation {
             records: Vec::new(),
             scratch: Vec::new(),
             receivers: Vec::new(),
-            #[cfg(test)]
+            #[cfg(feature = "testing")]
             injected_bug: None,
         };
         simulation.choose_shortcuts();
@@ -304,7 +304,7 @@ impl Simulation {
     }
 
     /// All later draws follow from `seed`, except those of the workload. Scheduled events keep their times.
-    pub(crate) fn change_luck(&mut self, seed: Seed) {
+    pub fn change_luck(&mut self, seed: Seed) {
         self.seed = seed;
         self.forecasts.clear();
     }
@@ -425,7 +425,7 @@ impl Simulation {
 
     #[inline(never)]
     pub(super) fn on_timer(&mut self, node: NodeId, life: u32, timer: Timer) {
-        #[cfg(test)]
+        #[cfg(feature = "testing")]
         if self.ignores_timer(timer) {
             return;
         }
@@ -513,7 +513,7 @@ impl Simulation {
     }
 
     pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
-        #[cfg(test)]
+        #[cfg(feature = "testing")]
         let Some(output) = self.corrupt_output(output) else {
             return;
         };

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use laggard_lab::{Snapshot, snapshot::paused};
+use laggard_lab::{Snapshot, paused_snapshot};
 use laggard_run::script::LessonPrompt;
-use laggard_sim::{SimDuration, SimTime, scenario::Scenario};
+use laggard_sim::{SimDuration, SimTime};
 use ratatui::{buffer::Buffer, layout::Rect, widgets::Widget};
 
 use crate::{

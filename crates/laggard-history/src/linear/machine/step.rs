@@ -3,7 +3,7 @@
 use super::super::problem::EncodedAction;
 
 /// An object with one state. Each successful `apply` can be undone once, the last first.
-pub(in crate::check::linear) trait StateMachine {
+pub(in crate::linear) trait StateMachine {
     /// True if an open read limits what may come before it, so that [`Self::may_still_read`] is worth asking.
     fn looks_ahead(&self) -> bool {
         true

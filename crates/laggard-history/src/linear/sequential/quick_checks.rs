@@ -159,7 +159,7 @@ impl CombinedHistory {
     }
 
     /// Operations that have no order because what their reads force is a cycle. Maybe not the fewest.
-    pub(in crate::check::linear) fn find_cycle(&self) -> Option<Vec<u32>> {
+    pub(in crate::linear) fn find_cycle(&self) -> Option<Vec<u32>> {
         let operations = register_operations(self);
         let is_violated = |calls: &RegisterHistory| {
             decide(&calls.all, ConsistencyModel::Sequential, CYCLE_STEPS)
@@ -181,11 +181,7 @@ impl CombinedHistory {
     }
 
     /// Looks for an order when only the operations `kept` are known.
-    pub(in crate::check::linear) fn has_order(
-        &self,
-        kept: &[u32],
-        budget: Budget,
-    ) -> SearchOutcome {
+    pub(in crate::linear) fn has_order(&self, kept: &[u32], budget: Budget) -> SearchOutcome {
         let mut remembered = vec![false; self.entries.len()];
         for place in kept {
             remembered[*place as usize] = true;

@@ -23,11 +23,11 @@ use crate::{
 
 /// An operation on one of several objects.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::check::linear) struct ObjectOperation {
-    pub(in crate::check::linear) object: usize,
+pub(in crate::linear) struct ObjectOperation {
+    pub(in crate::linear) object: usize,
     /// `None`: it took effect at an unknown time, or never.
-    pub(in crate::check::linear) process: Option<usize>,
-    pub(in crate::check::linear) op: EncodedOperation,
+    pub(in crate::linear) process: Option<usize>,
+    pub(in crate::linear) op: EncodedOperation,
 }
 
 impl ObjectOperation {
@@ -46,10 +46,10 @@ impl ObjectOperation {
 
 /// All objects, with small numbers for values and processes.
 #[derive(Debug)]
-pub(in crate::check::linear) struct CombinedHistory {
-    pub(in crate::check::linear) kinds: Vec<ObjectEncoding>,
+pub(in crate::linear) struct CombinedHistory {
+    pub(in crate::linear) kinds: Vec<ObjectEncoding>,
     /// By invocation.
-    pub(in crate::check::linear) entries: Vec<ObjectOperation>,
+    pub(in crate::linear) entries: Vec<ObjectOperation>,
 }
 
 #[derive(Debug)]

@@ -15,7 +15,7 @@ use laggard_sim::{
 };
 use tokio::task::JoinHandle;
 
-use crate::stage::{Stage, held, scripted, three, wall_ms, write};
+use crate::actor::stage::{Stage, held, scripted, three, wall_ms, write};
 
 type Answer = Result<RunOperation, CallError>;
 

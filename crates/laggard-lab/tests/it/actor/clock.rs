@@ -7,7 +7,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector},
 };
 
-use crate::stage::{Stage, all_held, held, latency, lines, ms, three, wall_ms, write};
+use crate::actor::stage::{Stage, all_held, held, latency, lines, ms, three, wall_ms, write};
 
 #[tokio::test(start_paused = true)]
 async fn a_write_shows_here_at_once_and_elsewhere_when_its_message_arrives() {

@@ -12,7 +12,9 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::stage::{Stage, all_held, ask, gossiping, held, lines, ms, read, three, wall_ms, write};
+use crate::actor::stage::{
+    Stage, all_held, ask, gossiping, held, lines, ms, read, three, wall_ms, write,
+};
 
 fn place(snapshot: &Snapshot) -> (ClockState, Playhead, SimTime) {
     (snapshot.clock, snapshot.playhead, snapshot.view.position.at)

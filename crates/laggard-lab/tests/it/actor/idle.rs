@@ -11,7 +11,7 @@ use laggard_sim::{
     scenario::{Scenario, WorkloadSpec},
 };
 
-use crate::stage::{Stage, X, all_held, gossiping, lines, ms, three, wall_ms, write};
+use crate::actor::stage::{Stage, X, all_held, gossiping, lines, ms, three, wall_ms, write};
 
 const AN_HOUR: Duration = Duration::from_secs(3_600);
 

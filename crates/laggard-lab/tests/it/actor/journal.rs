@@ -6,7 +6,6 @@ use std::{
     sync::Arc,
 };
 
-use laggard::presets::lesson_names;
 use laggard_lab::{
     CallError, ExternalCall, JournalFolder, LaboratoryRequest as Request, PausedClockPolicy,
     Snapshot, StatusMessage, class::participants::Classroom, encode_session,
@@ -23,7 +22,7 @@ use proptest::{
     test_runner::{RngAlgorithm, TestRng},
 };
 
-use crate::stage::{Stage, latency, read, write};
+use crate::actor::stage::{Stage, latency, read, write};
 
 fn folder(name: &str) -> JournalFolder {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
@@ -34,7 +33,8 @@ fn folder(name: &str) -> JournalFolder {
 }
 
 fn preset(name: &str) -> Scenario {
-    Scenario::find(name).expect("a built-in preset")
+    laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+        .expect("a built-in preset")
 }
 
 fn files(folder: &JournalFolder) -> Vec<PathBuf> {
@@ -134,7 +134,7 @@ async fn next_sentence(stage: &mut Stage) -> Arc<Snapshot> {
 
 #[tokio::test(start_paused = true)]
 async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_same() {
-    for name in lesson_names() {
+    for name in laggard_testkit::lesson_names() {
         let (folder, class) = (folder("lessons"), Arc::default());
         let mut calm = Stage::new(preset(&name));
         let mut killed = Stage::with_journal(preset(&name), &folder, &class);

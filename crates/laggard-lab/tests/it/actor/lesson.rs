@@ -1,6 +1,5 @@
 //! A preset's script, step by step, with people at the keys.
 
-use laggard::presets::lesson_names;
 use laggard_lab::{
     ClockState, Laboratory, LaboratoryOptions, LaboratoryRequest, Snapshot, StaleReadAction,
     StatusMessage,
@@ -13,10 +12,10 @@ use laggard_sim::{
         ReadCondition, ReplicaCondition,
     },
     data::Value,
-    scenario::{PredictionChoice, Scenario, StepAction, StepTiming},
+    scenario::{PredictionChoice, StepAction, StepTiming},
 };
 
-use crate::stage::{Stage, X, all_held, ask, ms, read, scripted, wall_ms, write};
+use crate::actor::stage::{Stage, X, all_held, ask, ms, read, scripted, wall_ms, write};
 
 const CONVERGED: Condition = Condition::Converged { within: None };
 
@@ -504,8 +503,11 @@ fn asked(
 
 #[test]
 fn a_lesson_goes_on_where_it_was_left_as_if_it_had_never_been() {
-    for name in lesson_names() {
-        let scenario = std::sync::Arc::new(Scenario::find(&name).expect("built in"));
+    for name in laggard_testkit::lesson_names() {
+        let scenario = std::sync::Arc::new(
+            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+                .expect("built in"),
+        );
         let start = LaboratoryOptions {
             seed: scenario.seed,
             first_stale_read: StaleReadAction::Pause,

@@ -13,7 +13,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
 };
 
-use crate::stage::{Stage, X, all_held, gossiping, ms, read, three, wall_ms, write};
+use crate::actor::stage::{Stage, X, all_held, gossiping, ms, read, three, wall_ms, write};
 
 const CONVERGED: Condition = Condition::Converged { within: None };
 

@@ -5,10 +5,9 @@ use laggard_run::CommandSource;
 use laggard_sim::{
     SimDuration,
     action::{Command, SettingChange},
-    scenario::Scenario,
 };
 
-use crate::stage::Stage;
+use crate::actor::stage::Stage;
 
 fn stage(preset: &str) -> Stage {
     Stage::new(laggard_preset::parse("preset", preset.as_bytes()).expect("a preset"))

@@ -28,12 +28,12 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
 };
+use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, Plan, any_delay, for_draws, for_plans, run},
     linearizable::majorities,
-    runs::runs,
 };
 
 /// A run, at its end.

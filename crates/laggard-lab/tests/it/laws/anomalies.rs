@@ -16,11 +16,11 @@ use laggard_sim::{
     net::PartitionShape,
     scenario::Scenario,
 };
+use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Move, Plan, calm, durable, for_plans, meets, run_on},
-    runs::runs,
     schedule::{crash, millis, owners, plan_of, restart, rules, write},
 };
 

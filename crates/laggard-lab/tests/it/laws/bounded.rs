@@ -10,8 +10,7 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkProfile, Network},
     scenario::{Scenario, WorkloadSpec},
 };
-
-use crate::runs::runs;
+use laggard_testkit::runs;
 
 /// A steady load that the cluster can bear: about as much is under way at any time.
 fn steady(conflicts: ConflictResolution) -> Scenario {

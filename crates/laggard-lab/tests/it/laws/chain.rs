@@ -10,12 +10,12 @@ use laggard_sim::{
     net::{LatencyDistribution, LinkChange, LinkSelector, PartitionShape},
     scenario::Scenario,
 };
+use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, Plan, for_draws, run, run_on},
     linearizable::linearizable,
-    runs::runs,
     schedule::{
         all_facts, as_set, crash, found, isolate, millis, outcomes, plan_of, read, restart, write,
     },

@@ -31,7 +31,7 @@ use laggard_sim::{
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::{
+use crate::laws::{
     crdt::update,
     generate::{
         Dice, Move, Plan, calm, for_draws, for_plans, make, on_every_replica, play, run, run_on,
@@ -491,7 +491,7 @@ fn writes_that_wait_for_each_other_come_together() {
             Move::Advance(SimDuration::millis(500)),
         ]
     };
-    let mut moves = vec![crate::schedule::isolate(2)];
+    let mut moves = vec![crate::laws::schedule::isolate(2)];
     moves.extend(
         [write(1, 1), write(0, 2), write(1, 3)]
             .into_iter()
@@ -521,7 +521,7 @@ fn writes_that_wait_for_each_other_come_together() {
 /// The premise of quiet: while clients write, nothing is promised.
 #[test]
 fn while_clients_write_replicas_need_not_agree() {
-    let mut scenario = crate::randomness::random_links();
+    let mut scenario = crate::laws::randomness::random_links();
     scenario.workload = Some(laggard_sim::scenario::WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::millis(20),

@@ -19,7 +19,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::generate::{Move, Plan, calm, durable, for_plans, on_every_replica, run, run_on};
+use crate::laws::generate::{Move, Plan, calm, durable, for_plans, on_every_replica, run, run_on};
 
 const KEY: KeyId = KeyId(0);
 

@@ -6,7 +6,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     convergence::nothing_ordered_is_forgotten,
     generate::{Move, calm, for_plans, run, run_on},
 };

@@ -7,8 +7,8 @@ use std::{
     sync::Arc,
 };
 
-use laggard::presets::builtin_presets;
 use laggard_lab::diagnosis::{ChangeResult, Diagnosis, DiagnosisSubject, RepairPlan};
+use laggard_preset::WithChanges as _;
 use laggard_run::{
     Timeline,
     check::{Anomaly, AnomalyKind, Ledger},
@@ -23,13 +23,13 @@ use laggard_sim::{
     net::{LinkChange, LinkSelector, PartitionShape},
     scenario::{PresetChange, Scenario},
 };
+use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{
         Dice, Move, any_move, any_value, durable, for_draws, for_plans, make, meets, node, play,
     },
-    runs::runs,
     schedule::{isolate, millis, write},
 };
 
@@ -372,8 +372,11 @@ fn what_is_said_to_have_prevented_a_mistake_would_have_and_the_rest_would_not() 
         any::<u16>(),
         prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 8..=40),
     );
-    for (name, _) in builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
+    for name in laggard_testkit::preset_names() {
+        let scenario = Arc::new(
+            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+                .expect("built in"),
+        );
         // Where nothing is random but what we draw, a run is short.
         if scenario.workload.is_some() || scenario.replicas.len() > 9 {
             continue;

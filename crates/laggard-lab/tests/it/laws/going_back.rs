@@ -18,7 +18,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Move, Plan, durable, for_plans, meets, run},
     schedule::{all_facts, ask, crash, isolate, millis, plan_of, read, restart, rules},
 };
@@ -256,7 +256,11 @@ fn a_hint_brings_nothing_back_that_was_deleted_and_forgotten() {
         let moves = vec![
             crash(2),
             // 0 keeps a hint for 2, and goes down with it on its disk.
-            Move::Give(crate::schedule::write(0, "old", ConsistencyLevel::One)),
+            Move::Give(crate::laws::schedule::write(
+                0,
+                "old",
+                ConsistencyLevel::One,
+            )),
             millis(1_000),
             crash(0),
             restart(2),

@@ -15,12 +15,10 @@ use laggard_sim::{
     protocol::MessageKind,
     scenario::Scenario,
 };
+use laggard_testkit::runs;
 use proptest::prelude::*;
 
-use crate::{
-    generate::{Move, Plan, calm, durable, for_plans, meets, on_right_clocks, run_on},
-    runs::runs,
-};
+use crate::laws::generate::{Move, Plan, calm, durable, for_plans, meets, on_right_clocks, run_on};
 
 mod oracle;
 

@@ -3,10 +3,10 @@
 use std::{cell::Cell, sync::Arc};
 
 use laggard_run::check::{ConsistencyChecker, Verdict, VerdictSubject};
-use laggard_sim::{OperationOutcome, Seed, scenario::Scenario};
+use laggard_sim::{OperationOutcome, Seed};
 use proptest::prelude::*;
 
-use crate::generate::{for_draws, meets};
+use crate::laws::generate::{for_draws, meets};
 
 /// An operation of a script. It takes no time.
 #[derive(Debug, Clone, Copy)]

@@ -3,7 +3,7 @@
 use laggard_sim::{EventKind, Fact, SimTime, action::Command};
 use proptest::prelude::*;
 
-use crate::generate::{Dice, Move, Plan, for_plans, guest, run};
+use crate::laws::generate::{Dice, Move, Plan, for_plans, guest, run};
 
 /// What happened, and when; how many steps that took is another matter, for joining is one.
 fn happened(plan: &Plan) -> (Vec<(SimTime, EventKind)>, usize) {

@@ -7,7 +7,7 @@ use laggard_lab::{diagnosis::LuckSurvey, sentences::LuckFinding};
 use laggard_run::Timeline;
 use proptest::prelude::*;
 
-use crate::generate::{for_plans, meets, play};
+use crate::laws::generate::{for_plans, meets, play};
 
 #[test]
 fn an_anomaly_returns_with_its_own_luck_from_every_moment_and_with_any_luck_from_its_own() {

@@ -17,7 +17,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, Plan, durable, for_draws, for_plans, meets},
     overlap::exact,
     schedule::{

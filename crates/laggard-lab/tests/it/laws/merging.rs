@@ -18,7 +18,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::generate::{Dice, Plan, any_value, for_draws, for_plans, on_every_replica, run};
+use crate::laws::generate::{Dice, Plan, any_value, for_draws, for_plans, on_every_replica, run};
 
 fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState {
     let mut a = a.clone();

@@ -16,7 +16,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, Plan, any_scenario, for_draws, for_plans, run, run_on},
     randomness::{random_links, twenty_writes},
     schedule::{all_facts, millis, plan_of, write},

@@ -12,7 +12,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Move, Plan, durable, for_plans},
     schedule::{
         Operation, all_facts, as_set, ask, crash, found, isolate, millis, operations,

@@ -15,7 +15,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, for_draws, meets},
     overlap::judge,
     schedule::{all_facts, as_set, ask, crash, isolate, plan_of, read, restart, rules, write},

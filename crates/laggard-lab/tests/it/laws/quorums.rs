@@ -14,7 +14,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Move, for_plans},
     schedule::{
         all_facts, crash, efforts, found, isolate, millis, outcomes, owners, plan_of, read, rules,
@@ -47,7 +47,7 @@ fn who_joins_starts_empty_and_who_leaves_keeps_what_it_has() {
     ];
     let plan = plan_of(scenario, moves);
     let mut after_join = None;
-    let end = crate::generate::run(&plan, |simulation, facts| {
+    let end = crate::laws::generate::run(&plan, |simulation, facts| {
         let turned = facts
             .iter()
             .any(|fact| matches!(fact.kind, EventKind::ConfigChanged(_)));
@@ -189,7 +189,7 @@ fn asking_all_repairs_late_answers_too() {
     let mut plan = plan_of(scenario, moves);
     assert_eq!(found(&all_facts(&plan)), [["new"]], "answered by 0 and 1");
     plan.moves.push(millis(3_000));
-    let end = crate::generate::run(&plan, |_, _| ());
+    let end = crate::laws::generate::run(&plan, |_, _| ());
     assert!(
         end.converged() && end.settled(),
         "2 answered late and was repaired all the same"

@@ -20,7 +20,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, any_delay, for_draws, run},
     schedule::{ask, crash, millis, owners, plan_of, restart, rules, write},
 };

@@ -18,7 +18,7 @@ use laggard_sim::{
 };
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::generate::{Dice, any_delay, for_draws, meets};
+use crate::laws::generate::{Dice, any_delay, for_draws, meets};
 
 /// Which faults a plan has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::generate::{Dice, Move, Plan, any_command, for_draws, for_plans, make, play};
+use crate::laws::generate::{Dice, Move, Plan, any_command, for_draws, for_plans, make, play};
 
 fn start(plan: &Plan) -> Timeline {
     Timeline::new(Arc::new(plan.scenario.clone()), plan.seed)
@@ -314,7 +314,7 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
         7,
         &(prop::collection::vec(any::<u16>(), 64), deeds),
         |(draws, deeds)| {
-            let mut scenario = crate::generate::any_scenario(&mut Dice::new(&draws));
+            let mut scenario = crate::laws::generate::any_scenario(&mut Dice::new(&draws));
             scenario.workload = None;
             let mut timeline = Timeline::new(Arc::new(scenario.clone()), Seed(3));
             for (deed, draws) in deeds {

@@ -19,12 +19,10 @@ use laggard_sim::{
     protocol::primary::{DiscardReason, MemberRole, ReplicationId},
     scenario::Scenario,
 };
+use laggard_testkit::runs;
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::{
-    generate::{Dice, any_delay, for_draws},
-    runs::runs,
-};
+use crate::laws::generate::{Dice, any_delay, for_draws};
 
 const WAYS: [PromotionMethod; 3] = [
     PromotionMethod::Hand,

@@ -2,10 +2,10 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use laggard_sim::{KeyId, NodeId, Seed, scenario::Scenario};
+use laggard_sim::{KeyId, NodeId, Seed};
 use proptest::prelude::*;
 
-use crate::generate::for_draws;
+use crate::laws::generate::for_draws;
 
 const DELETED: &str = "(deleted)";
 

@@ -2,7 +2,6 @@
 
 use std::{cell::RefCell, sync::Arc};
 
-use laggard::presets::{builtin_presets, builtin_text};
 use laggard_lab::{SavedRun, encode_journal, encode_session, run};
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
@@ -13,11 +12,10 @@ use laggard_sim::{
     },
     data::Value,
     net::PartitionShape,
-    scenario::Scenario,
 };
 use proptest::prelude::*;
 
-use crate::generate::{Dice, Move, any_move, for_draws, guest, make, node};
+use crate::laws::generate::{Dice, Move, any_move, for_draws, guest, make, node};
 
 /// What people do beside what every scenario takes: joining, leaving, surgery on a message on its way, a failover, the knobs of a
 /// primary.
@@ -215,7 +213,13 @@ fn again(text: &str, seed: Seed, end: RunPosition) -> (Timeline, Vec<Fact>) {
 
 #[test]
 fn a_saved_session_keeps_the_version_that_a_write_names() {
-    let scenario = Arc::new(Scenario::find("dynamodb-global").expect("a preset"));
+    let scenario = Arc::new(
+        laggard_preset::parse(
+            "dynamodb-global",
+            laggard_testkit::preset_text("dynamodb-global").as_bytes(),
+        )
+        .expect("a preset"),
+    );
     let mut timeline = Timeline::new(Arc::clone(&scenario), scenario.seed);
     for (value, write) in [
         (Value::Number(1), 0),
@@ -258,8 +262,8 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
         any::<u16>(),
         prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40),
     );
-    for (name, _) in builtin_presets() {
-        let text = builtin_text(name).expect("a built-in preset");
+    for name in laggard_testkit::preset_names() {
+        let text = laggard_testkit::preset_text(name);
         let scenario = Arc::new(laggard_preset::parse(name, text.as_bytes()).expect("checked"));
         for_draws(24, 31, &draws, |(seed, moves)| {
             let seed = Seed(seed.into());
@@ -309,8 +313,11 @@ fn a_saved_session_is_the_same_run_for_every_command_that_has_a_key() {
 #[test]
 fn a_journal_has_every_command_exactly() {
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 18), 0..=40);
-    for (name, _) in builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("a built-in preset"));
+    for name in laggard_testkit::preset_names() {
+        let scenario = Arc::new(
+            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+                .expect("a built-in preset"),
+        );
         for_draws(6, 31, &draws, |moves| {
             let mut timeline = Timeline::new(Arc::clone(&scenario), Seed(7));
             for draws in &moves {

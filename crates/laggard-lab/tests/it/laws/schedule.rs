@@ -15,7 +15,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::generate::{Move, Plan, run};
+use crate::laws::generate::{Move, Plan, run};
 
 /// What the facts say of one operation.
 #[derive(Debug, Clone)]

@@ -17,7 +17,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::generate::{Move, Plan, for_plans, meets, on_right_clocks, run_on};
+use crate::laws::generate::{Move, Plan, for_plans, meets, on_right_clocks, run_on};
 
 /// A plan of plain values whose clients keep the rules they are given.
 fn steady(

@@ -15,11 +15,11 @@ use laggard_sim::{
     net::{LatencyDistribution, PartitionShape},
     scenario::Scenario,
 };
+use laggard_testkit::runs;
 use proptest::{prelude::*, test_runner::TestCaseError};
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, for_draws, make, play, run_on},
-    runs::runs,
     schedule::millis,
 };
 

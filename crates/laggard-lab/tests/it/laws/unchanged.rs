@@ -4,11 +4,10 @@
 
 use std::{cell::RefCell, fmt::Write as _, sync::Arc};
 
-use laggard::presets::builtin_presets;
 use laggard_run::Timeline;
-use laggard_sim::{KeyId, NodeId, scenario::Scenario};
+use laggard_sim::{KeyId, NodeId};
 
-use crate::generate::{for_plans, make};
+use crate::laws::generate::{for_plans, make};
 
 /// FNV-1a, 64 bits: the same on every machine and with every compiler.
 struct Digest(u64);
@@ -71,8 +70,11 @@ fn presets_and_random_sessions_go_as_they_went_before() {
         )
         .expect("a String");
     };
-    for (name, _) in builtin_presets() {
-        let scenario = Arc::new(Scenario::find(name).expect("built in"));
+    for name in laggard_testkit::preset_names() {
+        let scenario = Arc::new(
+            laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+                .expect("built in"),
+        );
         let (mut simulated, mut judged) = (Digest::new(), Digest::new());
         let report = laggard_lab::run(&scenario, scenario.seed, |timeline, fact| {
             simulated.take([fact.at.step, fact.at.at.0, timeline.position().step]);

@@ -17,12 +17,11 @@ use laggard_sim::{
     action::{ClientOperation, Command, KeyOperation, SessionGuarantee},
     data::{CausalOrder, ConflictResolution, Value, Version},
     protocol::primary::DiscardReason,
-    scenario::Scenario,
 };
 use proptest::prelude::*;
 use strum::VariantArray;
 
-use crate::generate::{Move, for_plans, make, meets};
+use crate::laws::generate::{Move, for_plans, make, meets};
 
 fn verdicts(judge: &mut ConsistencyChecker, timeline: &Timeline) -> Vec<PropertyVerdict> {
     let history = (timeline.history(), timeline.generation());
@@ -361,7 +360,7 @@ fn every_acknowledged_write_is_in_one_class_and_the_replicas_bear_it_out() {
 #[test]
 fn what_a_member_gives_up_to_follow_its_primary_is_rolled_back() {
     for name in ["mongodb-rollback", "redis-failover"] {
-        let text = laggard::presets::builtin_text(name).expect("built in");
+        let text = laggard_testkit::preset_text(name);
         let scenario = laggard_preset::parse(name, text.as_bytes())
             .unwrap_or_else(|problems| panic!("{}", problems.render(RenderStyle::Plain)));
         let seed = scenario.seed;

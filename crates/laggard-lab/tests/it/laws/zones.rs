@@ -11,7 +11,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Dice, Move, any_delay, for_draws},
     overlap::judge,
     schedule::{

@@ -12,7 +12,7 @@ use laggard_sim::{
     },
 };
 
-use crate::support::play;
+use crate::scenarios::support::play;
 
 /// What holds, what is violated, and what cannot be told.
 fn judged(report: &RunReport) -> [Vec<VerdictSubject>; 3] {

@@ -10,7 +10,7 @@ use laggard_sim::{
     data::Value,
 };
 
-use crate::support::{at, everywhere, play, scenario, values};
+use crate::scenarios::support::{at, everywhere, play, scenario, values};
 
 // 5. With hints: B up before the replay → 1, after → 2. The holder dies first: an acknowledged write is lost.
 

@@ -14,7 +14,7 @@ use laggard_run::{
 };
 use laggard_sim::{KeyId, NodeId, Seed, SimDuration, SimTime};
 
-use crate::support::{everywhere, node, play, scenario};
+use crate::scenarios::support::{everywhere, node, play, scenario};
 
 macro_rules! case {
     ($name:literal) => {

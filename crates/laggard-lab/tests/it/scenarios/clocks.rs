@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use laggard_lab::encode_session;
-use laggard_sim::scenario::Scenario;
 
-use crate::support::{everywhere, play, scenario};
+use crate::scenarios::support::{everywhere, play, scenario};
 
 /// A phone whose clock is an hour ahead writes a note; then the clock is corrected, and it writes again.
 fn phone(clocks: &str, then: &str) -> String {

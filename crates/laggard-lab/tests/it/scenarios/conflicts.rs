@@ -4,7 +4,7 @@ use laggard_run::RunReport;
 use laggard_sim::{EventKind, Simulation, data::VersionVector};
 use proptest::prelude::*;
 
-use crate::support::{at, everywhere, node, play, values};
+use crate::scenarios::support::{at, everywhere, node, play, values};
 
 // 3. Same stamp: "apple" and "banana" → banana, on every replica, in every order. Delete against "zebra" with the
 // same stamp → deleted.
@@ -100,7 +100,7 @@ fn scenario_03_a_delete_beats_a_value_of_the_same_stamp() {
     let values_of = [Value::text("zebra"), Value::Tombstone];
     for (first, second) in [(0, 1), (1, 0)] {
         for (at_first, at_second) in [('a', 'b'), ('b', 'a'), ('a', 'a'), ('c', 'b')] {
-            let scenario = crate::support::scenario("title: T\ndata: {x: 1}\n");
+            let scenario = crate::scenarios::support::scenario("title: T\ndata: {x: 1}\n");
             let mut simulation = Simulation::new(scenario.into(), laggard_sim::Seed(1));
             let mut facts = Vec::new();
             for (value, at) in [(first, at_first), (second, at_second)] {

@@ -14,7 +14,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::support::{at, play, values};
+use crate::scenarios::support::{at, play, values};
 
 #[test]
 fn scenario_01_any_two_of_three_read_what_two_acknowledged() {

@@ -13,10 +13,9 @@ use laggard_sim::{
         ClientOperation, ClientSpec, Command, ConsistencyLevel, KeyOperation, SessionGuarantee,
     },
     data::Value,
-    scenario::Scenario,
 };
 
-use crate::support::{play, scenario};
+use crate::scenarios::support::{play, scenario};
 
 const PRESET: &str = "title: T
 cluster: {replicas: [bergen, oslo]}

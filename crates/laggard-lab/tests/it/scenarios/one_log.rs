@@ -11,7 +11,7 @@ use laggard_sim::{
     net::PartitionShape,
 };
 
-use crate::{
+use crate::scenarios::{
     regions::{Run, with},
     support::{at, everywhere, play, values},
 };

@@ -9,7 +9,7 @@ use laggard_sim::{
     protocol::primary::{ReplicationEvent, Resync},
 };
 
-use crate::support::scenario;
+use crate::scenarios::support::scenario;
 
 const SEEDS: u64 = 20;
 

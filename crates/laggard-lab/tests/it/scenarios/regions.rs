@@ -16,7 +16,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use crate::support::{at, everywhere, play, scenario, values};
+use crate::scenarios::support::{at, everywhere, play, scenario, values};
 
 /// Two regions of three, 1 ms within and 80 ms between; x holds `old`.
 const TABLES: &str = "

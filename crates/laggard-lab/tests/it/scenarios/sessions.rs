@@ -10,7 +10,7 @@ use laggard_sim::{
     scenario::{Scenario, StepAction},
 };
 
-use crate::support::{play, scenario};
+use crate::scenarios::support::{play, scenario};
 
 /// A cluster of a, b, c whose links are so slow that a heal comes before anything arrives by itself, with one
 /// client that has `rules`, and then `script`.
@@ -298,7 +298,7 @@ expect:
 /// The preset `hlc` under physical clocks: the correction that Bob makes of what he has read is lost.
 #[test]
 fn the_same_fast_clock_loses_the_correction_without_hybrid_stamps() {
-    let text = laggard::presets::builtin_text("hlc").expect("a preset");
+    let text = laggard_testkit::preset_text("hlc");
     let upto = text.find("  - predict").expect("a question");
     let physical = text[..upto].replace("  clocks: hlc\n", "");
     assert_ne!(physical, text[..upto]);

@@ -7,10 +7,9 @@ use laggard_sim::{
     CommandError, EventKind, OperationOutcome, Seed, SimDuration, Simulation,
     action::{Command, MessageFault},
     protocol::{MessageKind, primary::ReplicationEvent},
-    scenario::Scenario,
 };
 
-use crate::support::scenario;
+use crate::scenarios::support::scenario;
 
 const MAJORITY_READ: &str = include_str!("../../../../../tests/cases/majority-read.yaml");
 const DELAYED_REQUEST: &str = include_str!("../../../../../tests/cases/delay-a-request.yaml");

@@ -15,10 +15,9 @@ use laggard_sim::{
         SessionGuarantee::{MonotonicReads, ReadYourWrites, WritesFollowReads},
     },
     data::Value,
-    scenario::Scenario,
 };
 
-use crate::support::{everywhere, node, scenario};
+use crate::scenarios::support::{everywhere, node, scenario};
 
 macro_rules! case {
     ($name:literal) => {

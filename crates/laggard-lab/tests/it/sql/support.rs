@@ -16,7 +16,6 @@ use laggard_sim::{
         primary::ReplicationEvent,
         sql::{SqlEvent, quiescence::SqlServerView},
     },
-    scenario::Scenario,
 };
 
 pub(crate) const DB1: NodeId = NodeId(0);

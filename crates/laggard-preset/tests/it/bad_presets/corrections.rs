@@ -1,7 +1,6 @@
 //! Every correction that a help offers is accepted once it is applied. The tests apply the words of the help, as a person would.
 
 use laggard_preset::problem::DocumentError;
-use laggard_sim::scenario::Scenario;
 use serde_yaml::Value;
 
 const WORLD: &str = "{title: T, cluster: {replicas: [oslo, lima, rome]}, clients: [{name: ann}], data: {color: blue}}";

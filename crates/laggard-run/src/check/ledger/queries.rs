@@ -4,7 +4,6 @@ use laggard_sim::{
     ClientId, FORGOTTEN_VERSION, KeyId, NodeId, OperationId, SimDuration, Simulation, WriteId,
     action::SessionGuarantee,
     data::{KeyState, Version, VersionName},
-    sentence,
 };
 
 use super::{
@@ -16,6 +15,7 @@ use super::{
 };
 use crate::check::{
     Anomalies, LossReason, SideAvailability, Staleness, Verdict, WriteOutcome, WriteOutcomeCounts,
+    sentence::sentence,
 };
 
 impl Ledger {

@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use laggard_history::{
     HistoryOutcome,
-    backtracking::OrderSearchResult,
-    models::{ConsistencyModel, RegisterAction, RegisterHistory, RegisterOperation, atomic},
+    models::{
+        ConsistencyModel, OrderSearchResult, RegisterAction, RegisterHistory, RegisterOperation,
+        atomic,
+    },
 };
 use laggard_sim::{
     KeyId, NodeId, RunPosition, Simulation, WriteId,

@@ -5,12 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use laggard_history::{
-    backtracking::OrderSearchResult,
-    models::{
-        ConsistencyModel, RegisterHistory, RegisterOperation, SmallestK, UnknownAtomicity, decide,
-        smallest_k,
-    },
+use laggard_history::models::{
+    ConsistencyModel, OrderSearchResult, RegisterHistory, RegisterOperation, SmallestK,
+    UnknownAtomicity, decide, smallest_k,
 };
 use laggard_sim::{KeyId, RunPosition, Simulation, action::SessionGuarantee};
 use strum::VariantArray;

@@ -15,7 +15,9 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use laggard_history::{HistoryOutcome, HistoryValue, ObjectModel, RecordedOperation, SourceLines};
+use laggard_history::{
+    HistoryOutcome, HistoryValue, ObjectModel, Phase, RecordedOperation, SourceLines,
+};
 use laggard_sim::{
     ClientId, KeyId, OperationId, SimTime, Simulation,
     action::KeyOperation,
@@ -44,12 +46,6 @@ pub struct Event {
     pub function: &'static str,
     pub value: HistoryValue,
     pub op: Option<OperationId>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Phase {
-    Invoke,
-    Return(HistoryOutcome),
 }
 
 /// Why no model knows a run.

@@ -127,7 +127,7 @@ impl Simulation {
         self.node_ids().filter(|node| self.is_primary(*node))
     }
 
-    pub(crate) fn is_primary(&self, node: NodeId) -> bool {
+    pub fn is_primary(&self, node: NodeId) -> bool {
         let is_member = || self.member(node).is_some_and(ReplicaSetMember::is_primary);
         self.is_up(node)
             && (is_member() || self.sql_server(node).is_some_and(SqlServer::takes_writes))

@@ -244,7 +244,7 @@ impl SqlPolicy {
     }
 
     /// Sets the apply delay of one standby, or of all.
-    pub(crate) fn set_apply(&mut self, standby: Option<NodeId>, delay: &LatencyDistribution) {
+    pub fn set_apply(&mut self, standby: Option<NodeId>, delay: &LatencyDistribution) {
         let all = self.apply.iter_mut().enumerate();
         for (_, own) in all.filter(|(index, _)| standby.is_none_or(|node| node.index() == *index)) {
             own.clone_from(delay);

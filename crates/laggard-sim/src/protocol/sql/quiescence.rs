@@ -145,7 +145,7 @@ impl Simulation {
     }
 
     /// True if a server has yet to show `write`, or a later write on top of it.
-    pub(crate) fn is_only_logged(&self, write: &Version) -> bool {
+    pub fn is_only_logged(&self, write: &Version) -> bool {
         let keeps = |hidden: &Arc<Version>| hidden.key == write.key && hidden.reflects(write);
         self.sql_servers()
             .any(|(_, server)| server.hidden_writes().any(keeps))

@@ -16,7 +16,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::generate::{Dice, for_draws};
+use crate::laws::generate::{Dice, for_draws};
 
 const TIMEOUT: SimDuration = SimDuration::millis(2_000);
 

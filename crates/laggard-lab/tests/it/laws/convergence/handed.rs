@@ -22,7 +22,7 @@ use super::{
     CONVERGED, POLICIES, all_hold_the_same, comes_to_agree, never::helps, quiet, under,
     without_knobs_of_repair,
 };
-use crate::{
+use crate::laws::{
     generate::{Move, Plan, for_plans, make, play, run, run_on},
     schedule::{crash, isolate, millis, restart, rules, write},
 };
@@ -411,7 +411,10 @@ fn where_only_reads_repair_it_is_never_by_itself() {
     run_on(&mut simulation, &last, |_, _| ());
     run_on(
         &mut simulation,
-        &[Move::Give(crate::schedule::read(0, ConsistencyLevel::All))],
+        &[Move::Give(crate::laws::schedule::read(
+            0,
+            ConsistencyLevel::All,
+        ))],
         |_, _| (),
     );
     comes_to_agree(&mut simulation, 10).expect("read repair");

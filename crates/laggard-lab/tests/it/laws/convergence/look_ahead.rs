@@ -15,7 +15,7 @@ use laggard_sim::{
 };
 use proptest::prelude::*;
 
-use crate::{
+use crate::laws::{
     generate::{Move, for_plans, run, run_on},
     schedule::{isolate, millis, plan_of, write},
 };

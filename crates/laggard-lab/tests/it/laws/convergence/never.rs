@@ -22,7 +22,7 @@ use laggard_sim::{
 use proptest::{prelude::*, test_runner::TestCaseError};
 
 use super::{CONVERGED, for_deeds};
-use crate::{
+use crate::laws::{
     experiments::everything,
     generate::{Dice, Move, Plan, any_delay, durable, for_plans, make},
     schedule::{isolate, millis, write},

@@ -1,0 +1,11 @@
+//! Reads recorded histories and checks them against consistency models.
+
+mod backtracking;
+#[cfg(test)]
+mod dice;
+pub mod formats;
+mod history;
+pub mod linear;
+pub mod models;
+
+pub use history::*;

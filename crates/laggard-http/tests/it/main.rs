@@ -1,0 +1,3 @@
+//! The tests of the HTTP interface that need no process of their own.
+
+mod phones;

@@ -1,0 +1,10 @@
+//! Says what happened in a run and why: the lines of the event list, the caption, and the cause of an anomaly.
+
+pub(crate) mod cause;
+pub(crate) mod explanation;
+pub(crate) mod narrate;
+pub(crate) mod news;
+pub(crate) mod question_outcome;
+pub(crate) mod quiescence;
+pub(crate) mod told_read;
+pub(crate) mod write_facts;

@@ -1,0 +1,73 @@
+//! Joins, shortens and escapes text.
+
+use std::borrow::Cow;
+
+use serde_json::{Map, Value};
+use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+
+pub fn join(parts: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
+    parts
+        .into_iter()
+        .map(|part| part.to_string())
+        .collect::<Vec<_>>()
+        .join(separator)
+}
+
+/// Shortens text to `width` columns: a JSON object to its values first, then with an ellipsis at the end.
+pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
+    let text = if text.width() <= width {
+        text.into()
+    } else {
+        compact_value(text)
+    };
+    if text.width() <= width {
+        return text.into_owned();
+    }
+    if width == 0 {
+        return String::new();
+    }
+    format!("{}{ellipsis}", &text[..fitting_bytes(&text, width - 1)])
+}
+
+/// The length in bytes of the longest beginning of `text` that has at most `width` columns.
+pub fn fitting_bytes(text: &str, width: usize) -> usize {
+    let mut used = 0;
+    let is_beyond = |c: char| {
+        used += c.width().unwrap_or(0);
+        used > width
+    };
+    text.find(is_beyond).unwrap_or(text.len())
+}
+
+/// A value's text where there is little room: a JSON object shrinks to its values, `{"favorite_color":"green"}` to `green`.
+pub fn compact_value(text: &str) -> Cow<'_, str> {
+    let object = text
+        .starts_with("{\"")
+        .then(|| serde_json::from_str::<Map<String, Value>>(text).ok())
+        .flatten();
+    let Some(object) = object else {
+        return text.into();
+    };
+    let word = |value: Value| match value {
+        Value::String(text) if !text.contains(char::is_control) => text,
+        other => other.to_string(),
+    };
+    object
+        .into_iter()
+        .map(|(_, value)| word(value))
+        .collect::<Vec<_>>()
+        .join(", ")
+        .into()
+}
+
+/// Escapes text for XML. Control characters, which XML 1.0 forbids, become blanks.
+pub fn escape_xml(text: &str) -> String {
+    let text = text.replace(
+        |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'),
+        " ",
+    );
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+}

@@ -1,0 +1,28 @@
+//! Input of a limited size, and errors of files in words.
+
+use std::{
+    fs::File,
+    io::{self, ErrorKind, Read},
+    path::Path,
+};
+
+/// Reads a file, or standard input for `-`. It stops one byte beyond `limit`, so that the caller can refuse a longer one.
+pub fn read_limited(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
+    let source: Box<dyn Read> = if path == Path::new("-") {
+        Box::new(io::stdin())
+    } else {
+        Box::new(File::open(path)?)
+    };
+    let mut bytes = Vec::new();
+    source.take(limit as u64 + 1).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+pub fn describe_io_error(error: &io::Error) -> String {
+    match error.kind() {
+        ErrorKind::StorageFull => "the disk is full".into(),
+        ErrorKind::QuotaExceeded => "disk quota used up".into(),
+        ErrorKind::FileTooLarge => "file size limit reached".into(),
+        _ => error.to_string(),
+    }
+}

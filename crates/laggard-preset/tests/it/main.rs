@@ -1,0 +1,3 @@
+//! The tests of presets that are wrong.
+
+mod bad_presets;

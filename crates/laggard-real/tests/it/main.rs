@@ -1,0 +1,5 @@
+//! The comparison with real Redis and PostgreSQL servers.
+
+mod postgres;
+mod redis;
+mod tool;

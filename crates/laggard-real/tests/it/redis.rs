@@ -1,0 +1,76 @@
+//! The real thing, where `redis-server` is installed and there is time (`RUNS=all`): else these tests say that they were
+//! skipped.
+
+use std::{
+    env, fs,
+    net::{Ipv4Addr, TcpStream},
+    path::Path,
+    process::{Command, Stdio},
+    thread,
+    time::Duration,
+};
+
+use laggard_testkit::runs;
+
+use crate::tool::{hear, wait};
+
+const PRESET: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/failover.yaml");
+
+fn play() -> Option<Command> {
+    crate::tool::play("redis", PRESET, laggard_real::redis::version)
+}
+
+#[test]
+fn redis_and_the_model_lose_the_same_write() {
+    let Some(mut command) = play() else { return };
+    let output = command.output().expect("it runs");
+    let (told, warned) = (
+        String::from_utf8_lossy(&output.stdout),
+        String::from_utf8_lossy(&output.stderr),
+    );
+    // Which way a replica is brought up to date may be luck; what clients are told is not.
+    let about_clients = ["write: ", "read: ", "lost in the end"];
+    let all = told
+        .lines()
+        .filter(|line| about_clients.iter().any(|about| line.contains(about)));
+    let wrong: Vec<&str> = all
+        .clone()
+        .filter(|line| !line.starts_with([' ', '~']))
+        .collect();
+    assert!(
+        all.count() == 6 && wrong.is_empty(),
+        "{wrong:?}\n{told}{warned}"
+    );
+    assert!(told.contains("k = alice"), "{told}{warned}");
+}
+
+#[test]
+fn killed_at_any_moment_it_leaves_nothing_behind() {
+    for moment in 0..u64::from(runs(1, 5)) {
+        let Some(mut command) = play() else { return };
+        // As a run leaves it whose cleaner was killed, too.
+        let left = env::temp_dir().join(format!("laggard-real-99-{moment}"));
+        fs::create_dir_all(&left).expect("a folder");
+        let mut child = command
+            .stdout(Stdio::null())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("it runs");
+        let line = hear(&mut child, "servers start at ");
+        assert!(!left.exists(), "the next start clears the rest");
+        let (_, place) = line.split_once("servers start at ").expect("a place");
+        let (address, folder) = place.split_once(", in ").expect("an address and a folder");
+        let address: Ipv4Addr = address.parse().expect("an address");
+        let answers = || TcpStream::connect((address, laggard_real::redis::PORT)).is_ok();
+        match moment {
+            0 => {}
+            1 => wait("the first server answers", answers),
+            _ => drop(hear(&mut child, "they are ready")),
+        }
+        thread::sleep(Duration::from_millis(700 * moment));
+        child.kill().expect("it runs still");
+        child.wait().expect("it is dead");
+        wait("the servers have ended", || !answers());
+        wait("the folder is gone", || !Path::new(folder).exists());
+    }
+}

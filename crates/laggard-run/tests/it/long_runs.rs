@@ -1,0 +1,69 @@
+//! A run that is too long is cut off, and says so.
+
+use std::sync::Arc;
+
+use laggard_run::{RunOptions, run_with, workload_operations};
+use laggard_sim::{Seed, scenario::Scenario};
+
+fn limited_to(max_steps: u64) -> RunOptions {
+    RunOptions {
+        max_steps,
+        ..RunOptions::default()
+    }
+}
+
+#[test]
+fn a_run_that_is_too_long_says_what_was_cut_off() {
+    let text = "title: long\ncluster:\n  replicas: 3\n  replication: {leaderless: {anti_entropy: {every: 1s}}}\n\
+                    script:\n  - pause: 30s\n  - pause: 3650d\n  - say: The end.\nexpect:\n  - converged\n";
+    let scenario = Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"));
+    let report = run_with(&scenario, Seed(1), limited_to(10_000), |_, _| ());
+    let told: Vec<String> = report
+        .findings
+        .iter()
+        .map(|it| format!("{}: {:?}", it.what, it.verdict))
+        .collect();
+    assert_eq!(told.len(), 2, "{told:?}");
+    assert!(
+        told[0].starts_with("step 2 and all after it: Unknown(\"the run was cut off at "),
+        "{told:?}"
+    );
+    assert!(told[1].starts_with("expectation 1: Unknown("), "{told:?}");
+    assert_eq!(report.exit_code(), 3);
+}
+
+fn preset(rest: &str) -> Arc<Scenario> {
+    let text = format!("title: long\ncluster: {{replicas: 3}}\n{rest}");
+    Arc::new(laggard_preset::parse("long", text.as_bytes()).expect("a preset"))
+}
+
+#[test]
+fn a_run_without_expectations_is_unknown_if_it_was_cut_off() {
+    let exit_code = |stop| {
+        run_with(
+            &preset(&format!("workload: {{stop: {stop}}}")),
+            Seed(1),
+            limited_to(1_000),
+            |_, _| (),
+        )
+        .exit_code()
+    };
+    assert_eq!((exit_code("300000000s"), exit_code("1s")), (3, 0));
+}
+
+#[test]
+fn the_workload_asks_for_operations_until_its_first_end() {
+    for (rest, operations) in [
+        ("", 0),
+        ("workload: {stop: 300000000s}", 3_000_000_000),
+        ("workload: {rate: 1000/s}", 10_000),
+        ("workload: {stop: 50}", 50),
+        ("workload: {}\nscript: [{pause: 1h}]", 36_100),
+        (
+            "workload: {stop: 300000000s}\nscript: [{pause: 5s}, {workload: stop}, {pause: 1h}]",
+            50,
+        ),
+    ] {
+        assert_eq!(workload_operations(&preset(rest)), operations, "{rest}");
+    }
+}

@@ -1,0 +1,6 @@
+//! The tests of scripts, checkers and the timeline.
+
+mod gossip;
+mod long_runs;
+mod mutations;
+mod timeline;

@@ -1,0 +1,261 @@
+//! The quick ways of a busy run beside the plain ones: records, sparse keyframes, and the replay for the fog.
+
+use std::sync::Arc;
+
+use laggard_run::{
+    CommandSource, KEYFRAME_LOOKBACK, KnowledgeReplay, MAX_KEYFRAME_INTERVAL, RunState, Timeline,
+};
+use laggard_sim::{
+    KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime, Simulation, StepRecord,
+    action::{Command, HealTarget, NodeFault},
+    net::PartitionShape,
+    scenario::{Scenario, WorkloadSpec},
+};
+
+fn with_workload(mut scenario: Scenario, mean_interval: SimDuration) -> Arc<Scenario> {
+    let (keys, reads) = (
+        (0..scenario.keys.len()).map(KeyId::at).collect(),
+        Probability::percent(70),
+    );
+    scenario.workload = Some(WorkloadSpec {
+        max_operations: None,
+        mean_interval,
+        reads,
+        keys,
+        skew: 0.0,
+        stop_at: None,
+    });
+    Arc::new(scenario)
+}
+
+/// Three replicas and a hundred keys.
+fn busy_cluster() -> Arc<Scenario> {
+    let keys = (0..100).map(|key| format!("k{key}").into()).collect();
+    with_workload(
+        Scenario {
+            keys,
+            ..Scenario::with_replicas(3)
+        },
+        SimDuration::millis(20),
+    )
+}
+
+/// The command of this step, if any. A run may refuse it.
+fn fault(step: u64) -> Option<Command> {
+    Some(match step % 1_000 {
+        200 => Command::Partition {
+            name: None,
+            shape: PartitionShape::Isolate(NodeId(0)),
+        },
+        400 => Command::Heal(HealTarget::All),
+        600 => Command::Fault(NodeFault::Crash, NodeId(1)),
+        700 => Command::Fault(NodeFault::Restart, NodeId(1)),
+        _ => return None,
+    })
+}
+
+fn step_with_faults(timeline: &mut Timeline) {
+    match fault(timeline.position().step) {
+        Some(command) => timeline
+            .apply(command, CommandSource::Program)
+            .expect("it can be done"),
+        None => assert!(timeline.step_within(SimTime(u64::MAX))),
+    }
+}
+
+#[test]
+fn a_record_is_judged_as_its_facts_one_by_one() {
+    let mut counts = [0; 5];
+    let presets = laggard_testkit::preset_names().map(|name| {
+        laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
+            .expect("built in")
+    });
+    let small = presets.filter(|scenario| scenario.replicas.len() <= 9);
+    let scenarios = small.map(|scenario| with_workload(scenario, SimDuration::millis(100)));
+    for scenario in scenarios.chain([busy_cluster()]) {
+        let name = scenario.title.clone();
+        let mut quick = RunState::new(Simulation::new(scenario, Seed(1)));
+        let mut plain = quick.clone();
+        for step in 0..1_500 {
+            let mut records = Vec::new();
+            for RunState { simulation, .. } in [&mut quick, &mut plain] {
+                records.clear();
+                if fault(step).is_none_or(|command| {
+                    simulation.record_command(&command, &mut records).is_err()
+                }) {
+                    simulation.record_step(&mut records);
+                }
+            }
+            let facts = plain.observe_facts(&records);
+            plain.end_step(facts);
+            assert_eq!(quick.observe_step(&records), facts, "{name}");
+            counts[match records.first() {
+                Some(StepRecord::Read(..)) => 0,
+                Some(StepRecord::Write(..)) => 1,
+                Some(StepRecord::Copy(_)) => 2,
+                Some(StepRecord::Ack(_)) => 3,
+                Some(StepRecord::Fact(_)) | None => 4,
+            }] += 1;
+        }
+        assert!(
+            format!("{:?}", plain.ledger) == format!("{:?}", quick.ledger),
+            "{name}: the ledgers differ"
+        );
+        assert!(
+            plain.recorder == quick.recorder,
+            "{name}: the histories differ"
+        );
+        assert_eq!(plain.meters, quick.meters, "{name}");
+    }
+    assert!(
+        counts.iter().all(|count| *count > 300),
+        "steps by their first record: {counts:?}"
+    );
+}
+
+#[test]
+fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
+    let [mut watched, mut unwatched] = [(); 2].map(|()| Timeline::new(busy_cluster(), Seed(4)));
+    let mut visited = Vec::new();
+    for step in 0..900 {
+        step_with_faults(&mut watched);
+        step_with_faults(&mut unwatched);
+        watched
+            .journal()
+            .visit_after(step, |fact| visited.push(fact.clone()));
+        assert_eq!(
+            (
+                watched.journal().facts().next_back(),
+                watched.journal().len()
+            ),
+            (visited.last(), visited.len())
+        );
+    }
+    assert!(watched.journal().facts().eq(&visited) && unwatched.journal().facts().eq(&visited));
+    watched.journal.truncate_after(visited[700].at.step);
+    assert!(
+        watched
+            .journal()
+            .facts()
+            .eq(visited.iter().filter(|fact| fact.at <= visited[700].at))
+    );
+}
+
+#[test]
+fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
+    let mut timeline = Timeline::new(busy_cluster(), Seed(5));
+    while timeline.position().step < MAX_KEYFRAME_INTERVAL
+        && timeline.step_within(SimTime(u64::MAX))
+    {}
+    let end = timeline.end().at.0;
+    for round in 1..60 {
+        // Far apart, so that the journal begins anew.
+        timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
+        let (since, here) = (
+            timeline.journal().complete_since().step,
+            timeline.position().step,
+        );
+        assert!(
+            since == 0 || since + KEYFRAME_LOOKBACK <= here,
+            "facts since step {since} at step {here}"
+        );
+    }
+}
+
+#[test]
+fn a_seek_leaves_keyframes_for_the_next_one() {
+    let mut timeline = Timeline::new(busy_cluster(), Seed(2));
+    let mut seen = Vec::new();
+    while timeline.position().step < MAX_KEYFRAME_INTERVAL {
+        step_with_faults(&mut timeline);
+        if timeline.position().step.is_multiple_of(7_001) {
+            seen.push((timeline.position(), picture(&timeline)));
+        }
+    }
+    let mut steps_to = |to: RunPosition| {
+        let mut left = usize::MAX;
+        timeline.seek_within(to, &mut left);
+        (usize::MAX - left, picture(&timeline))
+    };
+    let (mut first, mut second) = (0, 0);
+    for (position, before) in seen.iter().rev() {
+        let (steps, there) = steps_to(*position);
+        assert!(there == *before, "at {position}");
+        first += steps;
+        second += steps_to(RunPosition {
+            step: position.step - 1,
+            ..*position
+        })
+        .0;
+    }
+    assert!(
+        10 * second < first,
+        "{first} steps to get there, and {second} for one step back"
+    );
+}
+
+fn picture(timeline: &Timeline) -> String {
+    format!(
+        "{:?} {:?} {:?}",
+        timeline.simulation().view(),
+        timeline.ledger(),
+        timeline.history()
+    )
+}
+
+fn knowledge(simulation: &Simulation) -> String {
+    let of = |by| {
+        simulation
+            .node_ids()
+            .map(move |of| simulation.peer_knowledge(by, of))
+    };
+    format!(
+        "{:?}",
+        simulation.node_ids().flat_map(of).collect::<Vec<_>>()
+    )
+}
+
+#[test]
+fn the_fog_knows_what_a_run_would_have_kept() {
+    let mut timeline = Timeline::new(busy_cluster(), Seed(3));
+    let mut tracking = timeline.simulation().clone();
+    tracking.track_knowledge();
+    let (mut replay, mut seen) = (KnowledgeReplay::default(), Vec::new());
+    for step in 0..2_500 {
+        step_with_faults(&mut timeline);
+        match fault(step) {
+            Some(command) => tracking
+                .apply(&command, &mut Vec::new())
+                .expect("as on the line"),
+            None => _ = tracking.step(&mut Vec::new()),
+        }
+        if step % 310 == 0 {
+            seen.push((timeline.position(), knowledge(&tracking)));
+        }
+    }
+    assert!(seen[1..].iter().all(|(_, known)| known.contains("Version")));
+    for index in [1, 2, 7, 3, 0, 8] {
+        timeline.seek(seen[index].0);
+        let (simulation, is_complete) = replay.follow(&timeline);
+        assert!(
+            is_complete && knowledge(simulation) == seen[index].1,
+            "at {}",
+            seen[index].0
+        );
+    }
+    // Another future, at a later step.
+    timeline.seek(seen[1].0);
+    timeline
+        .apply(Command::Heal(HealTarget::All), CommandSource::Program)
+        .expect("a partition");
+    while timeline.position().step < 2_600 && timeline.step_within(SimTime(u64::MAX)) {}
+    let fresh = knowledge(KnowledgeReplay::default().follow(&timeline).0);
+    assert!(knowledge(replay.follow(&timeline).0) == fresh);
+    while timeline.position().step < 2 * MAX_KEYFRAME_INTERVAL
+        && timeline.step_within(SimTime(u64::MAX))
+    {}
+    assert!(
+        !replay.follow(&timeline).1,
+        "a long run has forgotten its first messages"
+    );
+}

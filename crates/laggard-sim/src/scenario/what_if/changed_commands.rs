@@ -1,0 +1,126 @@
+//! The commands of a run under a change of its preset. `changed.rs` does the same to the steps of a script, so that a
+//! replay and `laggard run --set` agree.
+
+use crate::{
+    action::{
+        CausalContext, ClientOperation, Command, KeyOperation, NodeFault, PromotionMethod,
+        SettingChange, WritePrecondition,
+    },
+    scenario::{PresetChange, Scenario},
+};
+
+impl PresetChange {
+    /// The command as the changed run receives it; `None` if it would undo the change.
+    pub fn applied_to(&self, command: &Command, scenario: &Scenario) -> Option<Command> {
+        let sets_levels = self.value_of("levels").is_some();
+        let promotion = |instead_of: usize, method| {
+            let path = format!(
+                "promote_instead_of.{}",
+                scenario.replicas.get(instead_of)?.name
+            );
+            Some(Command::Promote(
+                scenario.node_named(self.value_of(&path)?)?,
+                method,
+            ))
+        };
+        let replacement = match command {
+            Command::Set(SettingChange::WriteLevel(_) | SettingChange::ReadLevel(_))
+                if sets_levels =>
+            {
+                return None;
+            }
+            Command::Set(setting)
+                if self
+                    .value_of(&format!("set.{}", step_key(setting)))
+                    .is_some() =>
+            {
+                return None;
+            }
+            Command::Skew { .. } if self.value_of("clocks").is_some() => return None,
+            Command::Submit(operation) => {
+                Some(Command::Submit(self.changed_operation(operation, scenario)))
+            }
+            Command::Promote(node, method) => promotion(node.index(), *method),
+            Command::Fault(NodeFault::Restart, node) => {
+                promotion(node.index(), PromotionMethod::Hand)
+            }
+            _ => None,
+        };
+        Some(replacement.unwrap_or_else(|| command.clone()))
+    }
+
+    /// Extends the change to those of `commands` that would undo it, so that it holds for the whole run.
+    #[must_use]
+    pub fn overriding<'a>(mut self, commands: impl Iterator<Item = &'a Command>) -> Self {
+        for command in commands {
+            let Command::Set(setting) = command else {
+                continue;
+            };
+            let key = step_key(setting);
+            let value = self.set.iter().find_map(|set| step_value(set, key));
+            let set = value.map(|value| format!("set.{key}={value}"));
+            self.set.extend(set.filter(|set| !self.set.contains(set)));
+        }
+        self
+    }
+
+    fn value_of(&self, path: &str) -> Option<&str> {
+        self.set
+            .iter()
+            .find_map(|set| set.strip_prefix(path)?.strip_prefix('='))
+    }
+
+    fn changed_operation(
+        &self,
+        operation: &ClientOperation,
+        scenario: &Scenario,
+    ) -> ClientOperation {
+        let mut operation = operation.clone();
+        if self.value_of("levels").is_some() {
+            operation.level = None;
+        }
+        if let KeyOperation::Write {
+            value,
+            context: context @ CausalContext::Last,
+            ..
+        } = &mut operation.action
+            && !value.is_tombstone()
+            && let Some(client) = scenario.client(operation.client)
+            && self
+                .value_of(&format!("if_version.{}", client.name))
+                .is_some()
+        {
+            *context = CausalContext::Conditional(WritePrecondition::LastRead);
+        }
+        operation
+    }
+}
+
+/// The key of a setting in a `set` step.
+pub fn step_key(setting: &SettingChange) -> &'static str {
+    match setting {
+        SettingChange::LatencyPercent(_) => "latency_percent",
+        SettingChange::Copies(_) => "n",
+        SettingChange::WriteLevel(_) => "write",
+        SettingChange::ReadLevel(_) => "read",
+        SettingChange::AntiEntropy(_) => "anti_entropy",
+        SettingChange::Timeout(_) => "timeout",
+        SettingChange::MinReplicas(_) => "min_replicas",
+        SettingChange::MaxLag(_) => "max_lag",
+        SettingChange::Hints(_) => "hints",
+        SettingChange::Protocol(option) => option.key(),
+        SettingChange::Apply { .. } => "apply",
+        SettingChange::StandbyNames(_) => "synchronous_standby_names",
+    }
+}
+
+/// The value for `key` in a `set` step that does the same as the change `set`.
+fn step_value<'a>(set: &'a str, key: &str) -> Option<&'a str> {
+    let (path, value) = set.split_once('=')?;
+    let (_protocol, setting) = path.strip_prefix("cluster.replication.")?.split_once('.')?;
+    match (setting, key) {
+        // The diagnosis tries a majority and all replicas.
+        ("acks", "write") => Some(if value == "majority" { "quorum" } else { "all" }),
+        _ => (setting == key).then_some(value),
+    }
+}

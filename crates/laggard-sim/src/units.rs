@@ -1,0 +1,36 @@
+//! Quantities as people write them: `80ms`, `5%`, `64KiB`, `50/s`, `+200ppm`.
+//!
+//! Text in, exact integers out, and back to the shortest literal that means the same. Decimals are read as
+//! digits, never through a float: `0.1s` is 100,000,000 ns and nothing else. What cannot be held exactly is
+//! refused rather than rounded.
+
+mod decimal;
+mod duration;
+mod error;
+mod quantity;
+mod rate;
+mod share;
+mod spelling;
+
+use decimal::UnitScale;
+pub use duration::{
+    parse_duration, parse_duration_or_off, parse_signed_duration, parse_size, write_duration,
+    write_signed_duration,
+};
+use error::QuantityKind;
+pub use error::UnitError;
+pub use quantity::{ByteSize, ClockDrift, DurationOrOff, SignedDuration, SpeculativeRetry};
+pub use rate::{Rate, parse_rate};
+pub use share::{parse_drift, parse_share, write_share};
+pub use spelling::{nearest, normalized};
+
+/// `10000` as `10,000`.
+pub fn group_digits(number: impl std::fmt::Display) -> String {
+    let digits = number.to_string();
+    let groups = digits
+        .as_bytes()
+        .rchunks(3)
+        .rev()
+        .map(String::from_utf8_lossy);
+    groups.collect::<Vec<_>>().join(",")
+}

@@ -1,0 +1,37 @@
+//! Finds the name that a misspelt one was meant to be.
+
+use strsim::damerau_levenshtein;
+
+/// A longer text is not a misspelt name, and comparing it would be slow.
+const MAX_LENGTH: usize = 40;
+
+/// The valid name nearest to `written`, if one is near: at most a third of its letters differ (or the one letter of
+/// a short name), or one is the start of the other. Of equals, the first.
+pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let folded = normalized(written);
+    if folded.chars().count() > MAX_LENGTH {
+        return None;
+    }
+    let rank = |name: &'a str| {
+        let candidate = normalized(name);
+        let (distance, length) = (
+            damerau_levenshtein(&folded, &candidate),
+            candidate.chars().count(),
+        );
+        let near = distance <= (length / 3).max(1) && distance < length;
+        let begins = folded.chars().count() >= 3
+            && (candidate.starts_with(&folded)
+                || folded.starts_with(&candidate) && candidate.len() >= 3);
+        (near || begins).then_some(((!near, distance), name))
+    };
+    valid
+        .into_iter()
+        .filter_map(rank)
+        .min_by_key(|(rank, _)| *rank)
+        .map(|(_, name)| name)
+}
+
+/// A name in the spelling of settings: `Read Repair` is `read_repair`.
+pub fn normalized(name: &str) -> String {
+    name.to_lowercase().replace([' ', '-'], "_")
+}

@@ -1,0 +1,7 @@
+//! What the tests of several crates share: the number of random cases, and the presets of the repository.
+
+mod presets;
+mod runs;
+
+pub use presets::{lesson_names, preset_names, preset_text, repository};
+pub use runs::runs;
