@@ -118,7 +118,8 @@ const W2: [(&str, Row); 3] = [
 fn w2() -> Arc<Scenario> {
     let mut scenario = Arc::unwrap_or_clone(w1(5, DELAY));
     if let Some(workload) = &mut scenario.workload {
-        (workload.mean_interval, workload.reads) = (SimDuration(100_000), Probability::percent(90));
+        workload.mean_interval = SimDuration(100_000);
+        workload.reads = Probability::percent(90);
     }
     Arc::new(scenario)
 }
@@ -160,7 +161,8 @@ fn compare_w1(messages: u64, rounds: usize) {
     );
     let half = ROWS.len() / 2;
     for (index, (name, _)) in ROWS.iter().enumerate() {
-        let (cost, plain) = (medians[index], medians[index / half * half]);
+        let cost = medians[index];
+        let plain = medians[index / half * half];
         let own = if index < half {
             String::new()
         } else {

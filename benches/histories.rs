@@ -254,11 +254,9 @@ fn row(load: Load, clients: u64, keys: u64, count: u64, lie: Lie) {
         None => "holds".to_owned(),
     };
     #[expect(clippy::cast_precision_loss, reason = "figures for people")]
-    let (count, steps, mib) = (
-        count as f64,
-        judged.steps as f64,
-        judged.memory as f64 / 1_048_576.0,
-    );
+    let count = count as f64;
+    let steps = judged.steps as f64;
+    let mib = judged.memory as f64 / 1_048_576.0;
     println!(
         "{:<8} {clients:>7} {keys:>5} {count:>10} {:>9.0} {:>10.0} {:>9.1} {mib:>9.1}  {verdict}",
         format!("{load:?}"),

@@ -65,7 +65,9 @@ impl Line {
             body.len()
         );
         self.0.write_all(request.as_bytes()).await?;
-        let (mut status, mut length, mut line) = (0, 0, String::new());
+        let mut status = 0;
+        let mut length = 0;
+        let mut line = String::new();
         loop {
             line.clear();
             self.0.read_line(&mut line).await?;
@@ -320,7 +322,8 @@ async fn measure(arguments: &[String]) -> io::Result<()> {
         .collect();
     let trouble = spawn_local(part_and_heal(address()));
     for part in 1..=4 {
-        let (before, start) = (counts.answered.get(), Instant::now());
+        let before = counts.answered.get();
+        let start = Instant::now();
         sleep(Duration::from_secs(seconds) / 4).await;
         let rate = u128::from(counts.answered.get() - before) * 1_000 / start.elapsed().as_millis();
         println!(

@@ -102,7 +102,8 @@ impl PlainLoop {
             self.found ^= self.held[usize::from(from)][key as usize].1;
         } else {
             self.writes += 1;
-            let (stamp, value) = (now, self.writes);
+            let stamp = now;
+            let value = self.writes;
             self.store(from, key, (stamp, value));
             for to in (0..replicas).filter(|to| *to != from) {
                 self.send(

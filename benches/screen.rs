@@ -121,7 +121,8 @@ impl Stage {
 
     /// One picture; bytes written.
     fn draw(&mut self) -> usize {
-        let (ui, snapshot) = (&mut self.ui, Arc::clone(&self.handle.snapshots.borrow()));
+        let ui = &mut self.ui;
+        let snapshot = Arc::clone(&self.handle.snapshots.borrow());
         self.screen
             .draw(|buffer| present(ui, &snapshot, buffer))
             .len()
@@ -196,7 +197,9 @@ fn measure_frames(frames: usize) {
                 for _ in 0..frames {
                     assert_eq!(still.take(|| stage.draw()), 0, "nothing has changed");
                 }
-                let (mut moving, mut snapshot, mut bytes) = (Times::default(), Times::default(), 0);
+                let mut moving = Times::default();
+                let mut snapshot = Times::default();
+                let mut bytes = 0;
                 for number in 0..frames {
                     if number % 50 == 0 {
                         stage.act(Action::Write);

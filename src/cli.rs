@@ -82,7 +82,8 @@ fn run_command_line() -> CliResult {
         .get(1)
         .and_then(|word| word.to_str())
         .filter(|word| RunLink::is_link(word));
-    let (is_link, mut link_version) = (link.is_some(), None);
+    let is_link = link.is_some();
+    let mut link_version = None;
     if let Some(link) = link {
         let (expanded, version) = link::expand(link).map_err(|error| format!("error: {error}"))?;
         words.splice(1..2, expanded);

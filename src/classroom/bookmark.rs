@@ -184,7 +184,8 @@ impl BookmarkWriter {
         };
         let text = serde_yaml::to_string(&bookmark).unwrap_or_default();
         write_whole_file(&file, &text, WriteMode::Private).map_err(|error| {
-            let (why, path) = (describe_io_error(&error), file.display().to_string());
+            let why = describe_io_error(&error);
+            let path = file.display().to_string();
             self.file = None;
             format!("this lesson will not go on where it stood: {why} ({path})")
         })

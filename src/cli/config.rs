@@ -27,7 +27,8 @@ pub(super) fn load(read: impl Fn(&str) -> Option<OsString> + Copy) -> CliResult<
     let environment = read_environment(read)?;
     let file = match config_path(read) {
         Some(path) => read_file(&path).map_err(|problems| {
-            let (text, file) = (document_error(&problems), &problems.source().name);
+            let text = document_error(&problems);
+            let file = &problems.source().name;
             let help = format!("correct {file} or move it away; every setting in it is optional");
             format!("{}\nthe screen was not opened: {help}", text.trim_end())
         })?,

@@ -95,7 +95,8 @@ pub(super) fn table_text(corner: &str, rows: &[NamedRow<'_>]) -> String {
             .clamp(least, widest),
     );
     if table.width() > room {
-        (table, width) = (FigureTable::new(&figures, output_width()), None);
+        table = FigureTable::new(&figures, output_width());
+        width = None;
     }
     let mut text = match width {
         Some(_) => {

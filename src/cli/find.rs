@@ -123,11 +123,10 @@ fn found_text(search: &ScriptSearch, run: u64, preset: &FoundPreset) -> String {
         .iter()
         .map(|step| format!("  - {step}\n"))
         .collect();
-    let (goal, commands) = (
-        search.goal_name(),
-        pluralize(preset.commands as u64, "command"),
-    );
-    let (steps, sentence) = (steps.concat(), &preset.sentence);
+    let goal = search.goal_name();
+    let commands = pluralize(preset.commands as u64, "command");
+    let steps = steps.concat();
+    let sentence = &preset.sentence;
     format!("Found in run {run}: {goal}. Shortened to {commands}:\n\n{steps}\n{sentence}\n\n")
 }
 
@@ -145,7 +144,8 @@ fn not_found_text(search: &ScriptSearch, runs: u64, cut_off: u64) -> String {
             pluralize(count, "run")
         ),
     };
-    let (runs, goal) = (pluralize(runs, "run"), search.goal_name());
+    let runs = pluralize(runs, "run");
+    let goal = search.goal_name();
     let advice = "This proves nothing: the search tries only short random scripts.\n--runs and --seed try others.";
     format!("Not found in {runs}: {goal}. Allowed faults: {faults}.\n{cut_off}{advice}\n")
 }

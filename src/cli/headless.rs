@@ -80,8 +80,10 @@ fn prompt_text(prompt: &LessonPrompt) -> String {
 }
 
 fn print_summary(report: &RunReport) {
-    let (simulation, ledger) = (report.timeline.simulation(), report.timeline.ledger());
-    let (tally, lost) = (ledger.tally, ledger.lost_writes(simulation));
+    let simulation = report.timeline.simulation();
+    let ledger = report.timeline.ledger();
+    let tally = ledger.tally;
+    let lost = ledger.lost_writes(simulation);
     let agree = if simulation.converged() {
         "converged"
     } else {
@@ -94,10 +96,8 @@ fn print_summary(report: &RunReport) {
         sent,
         ..
     } = tally;
-    let (failed, died) = (
-        tally.refused + tally.timed_out,
-        tally.lost + tally.partition + tally.down,
-    );
+    let failed = tally.refused + tally.timed_out;
+    let died = tally.lost + tally.partition + tally.down;
     let operations = format!(
         "{writes} writes, {reads} reads ({stale_reads} stale), {lost} lost writes, {failed} failed"
     );
@@ -172,7 +172,8 @@ pub(super) fn expectation_text(finding: &ExpectationResult) -> String {
 
 /// `laggard check PRESET…`: returns the worst exit status.
 pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
-    let (mut worst, mut course) = (0, Vec::new());
+    let mut worst = 0;
+    let mut course = Vec::new();
     for preset in presets {
         let Ok((scenario, seed)) = load_with_seed(preset, seed).inspect_err(|why| print_error(why))
         else {

@@ -74,7 +74,8 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
 /// The verdicts that the screen lists at the end of the run, with their evidence.
 fn verdicts(report: &RunReport) -> Vec<Value> {
     let timeline = &report.timeline;
-    let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
+    let simulation = timeline.simulation();
+    let ledger = timeline.ledger();
     let history = (timeline.history(), timeline.generation());
     let line = |judged: PropertyVerdict| {
         let (verdict, evidence) = judged.verdict.name_and_evidence();
@@ -92,7 +93,8 @@ fn verdicts(report: &RunReport) -> Vec<Value> {
 }
 
 fn totals(report: &RunReport) -> Value {
-    let (simulation, ledger) = (report.timeline.simulation(), report.timeline.ledger());
+    let simulation = report.timeline.simulation();
+    let ledger = report.timeline.ledger();
     let name = |node: &NodeId| &*simulation.scenario().replicas[node.index()].name;
     let sides = ledger.sides().map(|side| {
         let replicas: Vec<&str> = side.replicas.iter().map(name).collect();

@@ -39,7 +39,8 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
          }| { format!("error: {message}\n  --> {name}:{line}:{column}\nhelp: {help}") };
     let recording = laggard_history::formats::read(&bytes, args.format).map_err(malformed)?;
     drop(bytes);
-    let (format, skipped) = (recording.format, recording.skipped);
+    let format = recording.format;
+    let skipped = recording.skipped;
     let history = laggard_history::formats::build_history(recording, args.model, initial)
         .map_err(malformed)?;
     let budget = Budget {

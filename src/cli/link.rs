@@ -26,7 +26,8 @@ pub(super) fn print_link(preset: &str, seed: Option<u64>, page: &PageArgs) -> Cl
         return Err("error: a link cannot carry a journal\nhelp: open it on the screen; there :copy-command copies a link to a moment".into());
     }
     let (scenario, seed) = load_with_seed(preset, seed)?;
-    let (address, link) = (page.local_address(), RunLink::to_preset(&scenario, seed));
+    let address = page.local_address();
+    let link = RunLink::to_preset(&scenario, seed);
     print(&format!("{address}{link}\n"));
     if address == PAGE_FILE {
         let note = format!("`crates/xtask/packages/make web` builds {PAGE_FILE}");

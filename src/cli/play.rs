@@ -37,10 +37,8 @@ pub(super) fn play(args: &PlayArgs) -> CliResult {
     let builtin =
         builtin_level_names().position(|name| matches!(&levels[..], [one] if one.name == name));
     if levels.is_empty() || builtin.is_some() && !args.solve {
-        (levels, first) = (
-            builtin_level_names().filter_map(builtin_level).collect(),
-            builtin,
-        );
+        levels = builtin_level_names().filter_map(builtin_level).collect();
+        first = builtin;
     }
     if args.solve {
         let texts: Vec<String> = levels
@@ -126,7 +124,8 @@ fn open_screen(session: GameSession, file: ProgressFile, args: &PlayArgs) -> Cli
 /// Phones only vote. The server needs a cluster, so it gets an empty one that has nothing to do with the game.
 fn open_class(address: SocketAddr, code: Option<&str>) -> CliResult<GameClass> {
     let (listener, server) = laggard_http::listen(address, code, &[])?;
-    let (room, server) = (Arc::<Classroom>::default(), Arc::new(server));
+    let room = Arc::<Classroom>::default();
+    let server = Arc::new(server);
     let empty = Arc::new(Scenario {
         title: "You are the network".into(),
         ..Scenario::with_replicas(1)

@@ -62,7 +62,8 @@ pub(super) fn run_lessons(wanted: &[String], presentation: &PresentationArgs) ->
     let all: Vec<String> = lesson_names().collect();
     let bookmark = Bookmark::read().filter(|_| wanted.is_empty());
     if let Some(left) = bookmark.and_then(Bookmark::resume_point) {
-        let (preset, course) = (DEFAULT_PRESET, left.course.clone());
+        let preset = DEFAULT_PRESET;
+        let course = left.course.clone();
         let options = LaunchOptions {
             preset,
             seed: None,
@@ -168,7 +169,8 @@ fn open_screen(options: LaunchOptions<'_>, args: &PresentationArgs) -> CliResult
         clock: ClockState::Running,
     };
     let screen = async move {
-        let (folder, class) = (JournalFolder::of_user(), Arc::clone(&ui.class));
+        let folder = JournalFolder::of_user();
+        let class = Arc::clone(&ui.class);
         let handle = match served {
             Some(port) => spawn_server(scenario, start, folder, port, class)?,
             None => spawn_with_journal(scenario, start, JournalWriter::new(folder, class)).0,

@@ -70,10 +70,8 @@ pub(super) fn serve(args: &ServeArgs) -> CliResult {
     } else {
         ClockState::Running
     };
-    let (seed, first_stale_read) = (
-        args.seed.map_or(scenario.seed, Seed),
-        StaleReadAction::Ignore,
-    );
+    let seed = args.seed.map_or(scenario.seed, Seed);
+    let first_stale_read = StaleReadAction::Ignore;
     let class = Arc::<Classroom>::default();
     let journal = JournalWriter::new(folder, Arc::clone(&class));
     let server = Arc::new(server);
@@ -182,7 +180,8 @@ pub(super) fn spawn_server(
         JournalWriter::new(folder, Arc::clone(&class)),
         &port,
     )?;
-    let (answers, network) = (laggard_http::run(port, handle.clone(), class), runtime()?);
+    let answers = laggard_http::run(port, handle.clone(), class);
+    let network = runtime()?;
     thread::Builder::new()
         .name("network".into())
         .spawn(move || network.block_on(answers))?;

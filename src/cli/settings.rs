@@ -185,7 +185,8 @@ mod tests {
 
     #[test]
     fn what_is_chosen_above_hides_what_is_chosen_below() {
-        let (mut above, mut below) = (ScreenConfig::default(), ScreenConfig::default());
+        let mut above = ScreenConfig::default();
+        let mut below = ScreenConfig::default();
         assert!(above.set("theme", "light") && above.set("big", "false"));
         for setting in &SETTINGS {
             assert!(below.set(setting.key, (setting.choices)().last().expect("a word")));

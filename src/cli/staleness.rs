@@ -72,10 +72,8 @@ fn listed_quorums(replicas: usize) -> Vec<QuorumSizes> {
 
 /// Runs the paper's model. The first of the `models` gives the figures, and all of them give the ranges.
 fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<StalenessReport> {
-    let (seed, count) = (
-        Seed(args.seed.unwrap_or(0)),
-        args.trials.unwrap_or(DEFAULT_TRIALS),
-    );
+    let seed = Seed(args.seed.unwrap_or(0));
+    let count = args.trials.unwrap_or(DEFAULT_TRIALS);
     let plan = TrialPlan {
         seed,
         count,
@@ -165,7 +163,8 @@ fn round_waits(longest: SimDuration) -> Vec<SimDuration> {
 
 /// Runs the model once for each reading that the file leaves open: how a round trip divides, and where values lie in a bucket.
 fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
-    let (mut measured, mut sources) = (Vec::new(), Vec::new());
+    let mut measured = Vec::new();
+    let mut sources = Vec::new();
     for path in [
         Some(file),
         args.back.as_deref().filter(|back| *back != file),
@@ -184,7 +183,8 @@ fn from_file(file: &Path, args: &StalenessArgs) -> CliResult<StalenessReport> {
         ));
         measured.push(opened);
     }
-    let (there, back) = (&measured[0].series, &measured[measured.len() - 1].series);
+    let there = &measured[0].series;
+    let back = &measured[measured.len() - 1].series;
     let (splits, mut notes) = round_trip_splits(args);
     let mut positions = vec![BucketPosition::Spread];
     if there.has_wide_buckets() || back.has_wide_buckets() {
@@ -255,7 +255,8 @@ fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<Stal
              help: `laggard cures PRESET` and `laggard run PRESET --seeds 1..1000` count its stale reads"
         )
     };
-    let (seed, key) = (args.seed.map_or(scenario.seed, Seed), scenario.focus);
+    let seed = args.seed.map_or(scenario.seed, Seed);
+    let key = scenario.focus;
     let simulation = Simulation::new(Arc::clone(scenario), seed);
     let model = CoordinatorModel::of(&simulation, key).map_err(refuse)?;
     let budget =
@@ -272,8 +273,8 @@ fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<Stal
         let level =
             |size: usize| ConsistencyLevel::Exactly(u16::try_from(size).unwrap_or(u16::MAX));
         let mut changed = Scenario::clone(scenario);
-        (changed.settings.read_level, changed.settings.write_level) =
-            (level(sizes.read), level(sizes.write));
+        changed.settings.read_level = level(sizes.read);
+        changed.settings.write_level = level(sizes.write);
         let simulation = Simulation::new(Arc::new(changed), seed);
         let model = CoordinatorModel::of(&simulation, key)?;
         Ok(QuorumRow {

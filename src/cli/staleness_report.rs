@@ -76,7 +76,8 @@ impl RangedFigure {
 
     /// One figure if both ends read alike.
     fn range(self, write: fn(f64) -> String) -> String {
-        let (low, high) = (write(self.low), write(self.high));
+        let low = write(self.low);
+        let high = write(self.high);
         if low == high {
             low
         } else {
@@ -153,7 +154,8 @@ impl StalenessReport {
     }
 
     fn all_notes(&self) -> Vec<String> {
-        let (trials, chance) = (u64::from(self.trials), self.chance);
+        let trials = u64::from(self.trials);
+        let chance = self.chance;
         let is_rough = trials * u64::from(1_000_000 - chance.per_million()) < 100 * 1_000_000;
         let rough = format!("Fewer than 100 trials lie beyond {chance}, so those times are rough.");
         self.notes
@@ -220,10 +222,8 @@ impl StalenessReport {
 
     /// True if chance hardly explains the distance between the model's share and the simulation's.
     fn differs(&self, model: f64, counts: &ProbeCounts) -> bool {
-        let (runs, trials) = (
-            f64::from(counts.fresh + counts.stale),
-            f64::from(self.trials),
-        );
+        let runs = f64::from(counts.fresh + counts.stale);
+        let trials = f64::from(self.trials);
         simulated_share(counts).is_some_and(|simulated| {
             let pooled = (model * trials + simulated * runs) / (trials + runs);
             let error = (pooled * (1.0 - pooled) * (1.0 / runs + 1.0 / trials)).sqrt();
@@ -233,10 +233,8 @@ impl StalenessReport {
 
     /// Leaves out the medians where ranges need their room.
     fn quorum_table(&self) -> Vec<String> {
-        let (chance, tail) = (
-            self.chance.to_string(),
-            format!("p{}", self.chance).replace('%', ""),
-        );
+        let chance = self.chance.to_string();
+        let tail = format!("p{}", self.chance).replace('%', "");
         let mut rows: Vec<Vec<String>> = [
             [
                 "",

@@ -43,9 +43,8 @@ impl TrialPlan {
         model: &WarsModel,
         quorums: &[QuorumSizes],
     ) -> Vec<QuorumHistograms> {
-        let (batches, new) = ((self.count / batch_size()).into(), || {
-            WarsSampler::new(model, quorums)
-        });
+        let batches = (self.count / batch_size()).into();
+        let new = || WarsSampler::new(model, quorums);
         let samplers = share_out(batches, self.threads, new, |it, batch| {
             it.run_batch(self.seed, batch);
         });

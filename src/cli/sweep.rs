@@ -79,7 +79,8 @@ impl SweepPrinter {
         if self.row_format.is_some() {
             return;
         }
-        let (first, runs) = (&self.variants[0].0, self.variants[0].1.runs());
+        let first = &self.variants[0].0;
+        let runs = self.variants[0].1.runs();
         let paths: Vec<&str> = first.0.iter().map(|(path, _)| path.as_str()).collect();
         let name = |settings: &VariantSettings| {
             let values: Vec<&str> = settings.0.iter().map(|(_, value)| value.as_str()).collect();
@@ -94,10 +95,8 @@ impl SweepPrinter {
             .iter()
             .map(|(settings, pooled)| (name(settings), pooled.estimates()))
             .collect();
-        let (plot, runs) = (
-            BarPlot::new(&rows, self.args.plot),
-            runs_text(runs, rows.len(), seeds),
-        );
+        let plot = BarPlot::new(&rows, self.args.plot);
+        let runs = runs_text(runs, rows.len(), seeds);
         if self.args.format == Some(SweepFormatArg::Svg) {
             let subject = if paths.is_empty() {
                 runs
@@ -160,7 +159,8 @@ pub(super) fn sweep(args: &SweepArgs) -> CliResult {
     }
     set_failed_write_status(EXIT_INCOMPLETE);
     let scenario = apply_changes(load(&args.runs.preset)?, &args.runs.set)?;
-    let (seeds, shard) = (args.runs.seeds, args.shard.unwrap_or(ShardIndex::WHOLE));
+    let seeds = args.runs.seeds;
+    let shard = args.shard.unwrap_or(ShardIndex::WHOLE);
     let plan = SweepPlan {
         variants: variants(&scenario, &args.over)?,
         seeds,
@@ -226,7 +226,8 @@ fn dropped_settings(preset: &Scenario, variants: &[SweepVariant]) -> String {
             .0
             .iter()
             .find(|(path, _)| path == "system")?;
-        let (mut dropped, kept) = (settings(preset), settings(&variant.scenario));
+        let mut dropped = settings(preset);
+        let kept = settings(&variant.scenario);
         dropped.retain(|key| !kept.contains(key));
         let text = format!(
             "Not like for like: {system} plays without the preset's {}.",
@@ -250,10 +251,8 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
             let help = "list all its values in one --over";
             return Err(format!("error: --over {path} is given twice\nhelp: {help}"));
         } else if all.len() * values.len() > SweepPlan::MAX_VARIANTS {
-            let (limit, help) = (
-                group_digits(SweepPlan::MAX_VARIANTS),
-                "split it into several sweeps",
-            );
+            let limit = group_digits(SweepPlan::MAX_VARIANTS);
+            let help = "split it into several sweeps";
             return Err(format!(
                 "error: --over gives more than {limit} combinations\nhelp: {help}"
             ));
@@ -276,7 +275,8 @@ fn variants(scenario: &Arc<Scenario>, axes: &[SweepAxis]) -> CliResult<Vec<Sweep
 
 fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Result<()> {
     survive_file_size_limit();
-    let (name, runs) = (file.display(), group_digits(plan.runs()));
+    let name = file.display();
+    let runs = group_digits(plan.runs());
     let Some(mut writer) = ShardWriter::begin(plan, file)? else {
         print_error(&format!("complete already: {name}"));
         return Ok(());
@@ -302,10 +302,8 @@ fn write_shard(plan: &SweepPlan, file: &Path, threads: Option<u16>) -> io::Resul
 pub(super) fn merge(args: &MergeArgs) -> CliResult {
     set_failed_write_status(EXIT_INCOMPLETE);
     let merged = ShardSet::find(&args.paths).and_then(|shards| {
-        let (mut printer, seeds) = (
-            SweepPrinter::new(args.output, shards.variants.iter().cloned()),
-            shards.seeds,
-        );
+        let mut printer = SweepPrinter::new(args.output, shards.variants.iter().cloned());
+        let seeds = shards.seeds;
         shards.read(|row| printer.add(row))?;
         printer.finish(seeds);
         Ok(0)
@@ -321,7 +319,8 @@ pub(super) fn merge(args: &MergeArgs) -> CliResult {
 
 /// `laggard run --seeds`. The exit status is the worst of the runs.
 pub(super) fn run_seeds(scenario: &Arc<Scenario>, seeds: SeedRange, args: &RunArgs) -> u8 {
-    let (settings, mut pooled) = (VariantSettings::default(), PooledFigures::default());
+    let settings = VariantSettings::default();
+    let mut pooled = PooledFigures::default();
     let has_claims =
         !scenario.expect.is_empty() || scenario.script.iter().any(|step| step.claim.is_some());
     let variants = vec![SweepVariant {

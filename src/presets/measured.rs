@@ -30,10 +30,8 @@ pub fn find_preset_with_notes(
         if IS_WEB_PAGE || !is_measured {
             return Err(problems);
         }
-        let (source, folder) = (
-            problems.source(),
-            Path::new(argument).parent().unwrap_or(Path::new("")),
-        );
+        let source = problems.source();
+        let folder = Path::new(argument).parent().unwrap_or(Path::new(""));
         let expanded = expand_preset(&source.name, &source.text, folder)?;
         report(&expanded);
         laggard_preset::parse(&source.name, expanded.text.as_bytes())

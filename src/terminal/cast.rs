@@ -52,7 +52,8 @@ impl AsciicastWriter {
 
     /// The first line. The recorded terminal has one row more than the picture, for the cursor at the end.
     pub fn header(&self, size: Size, title: &str) -> String {
-        let (width, height) = (size.width, size.height.saturating_add(1));
+        let width = size.width;
+        let height = size.height.saturating_add(1);
         let header = match self.version {
             AsciicastVersion::Two => serde_json::json!({
                 "version": 2, "width": width, "height": height, "title": title,
@@ -99,7 +100,8 @@ impl AsciicastWriter {
             AsciicastVersion::Three => at.saturating_sub(self.last),
         };
         self.last = at;
-        let (seconds, micros) = (timestamp.as_secs(), timestamp.subsec_micros());
+        let seconds = timestamp.as_secs();
+        let micros = timestamp.subsec_micros();
         format!(
             "[{seconds}.{micros:06},\"{code}\",{}]\n",
             serde_json::Value::from(data)

@@ -35,7 +35,8 @@ impl Screen {
     /// A blank screen. Its first picture repaints everything.
     pub fn new(size: Size) -> Self {
         let area = Rect::from((Position::ORIGIN, size));
-        let (shown, next) = (Buffer::empty(area), Buffer::empty(area));
+        let shown = Buffer::empty(area);
+        let next = Buffer::empty(area);
         Self {
             shown,
             next,
@@ -74,7 +75,8 @@ impl Screen {
         let cursor = paint(&mut self.next).filter(|at| area.contains(*at));
         self.bytes.clear();
         self.compose(cursor);
-        (self.is_intact, self.cursor) = (true, cursor);
+        self.is_intact = true;
+        self.cursor = cursor;
         std::mem::swap(&mut self.shown, &mut self.next);
         &self.bytes
     }
@@ -280,7 +282,8 @@ mod tests {
             Color::Rgb(1, 2, 3),
             Color::White,
         ];
-        let (width, height) = (24, 6);
+        let width = 24;
+        let height = 6;
         let mut stream = Seed(5).stream(RandomPurpose::Workload, [0, 0]);
         let mut screen = RecordedScreen::new(width, height);
         for round in 0..60 {
@@ -295,7 +298,8 @@ mod tests {
                         .add_modifier(Modifier::from_bits_truncate(
                             u16::try_from(bits).expect("few"),
                         ));
-                    let (x, y) = (stream.index(24), stream.index(6));
+                    let x = stream.index(24);
+                    let y = stream.index(6);
                     let at = |place: usize| u16::try_from(place).expect("inside");
                     buffer.set_string(at(x), at(y), SYMBOLS[stream.index(6)], style);
                 }

@@ -178,7 +178,8 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// All replicas hold the same and there is no partition.
 fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
-    let (selected, tally) = (name(snapshot, ui.selection.replica), &snapshot.tally);
+    let selected = name(snapshot, ui.selection.replica);
+    let tally = &snapshot.tally;
     if !snapshot.run.branches().is_empty() {
         SwitchBranch
     } else if let Some(loss) = snapshot.losses.last() {

@@ -28,7 +28,8 @@ pub enum MatchRank {
 
 /// `None` if a word is missing. Parts of words match. Capitals make no difference, and `partition-link` is `partition link`.
 pub fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
-    let (name, text) = (normalize(name), normalize(text));
+    let name = normalize(name);
+    let text = normalize(text);
     let words: Vec<String> = wanted
         .split_whitespace()
         .map(|word| normalize(word).trim_end().to_owned())
@@ -152,10 +153,8 @@ mod tests {
 
     #[test]
     fn every_word_counts_in_any_order_and_names_come_first() {
-        let (name, text) = (
-            "partition-link",
-            "x Partition the link from the selected replica to a second one.",
-        );
+        let name = "partition-link";
+        let text = "x Partition the link from the selected replica to a second one.";
         for (wanted, how) in [
             ("", Some(MatchRank::Name)),
             ("link part", Some(MatchRank::Name)),

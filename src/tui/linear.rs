@@ -137,7 +137,8 @@ impl Repl {
             action => action,
         };
         let name = registry::entry(action).map_or("that", |entry| entry.name);
-        let (before, key_before) = (self.ui.selection.replica, self.ui.selection.key(snapshot));
+        let before = self.ui.selection.replica;
+        let key_before = self.ui.selection.key(snapshot);
         self.ui.on_snapshot(snapshot);
         let mut effects = self.ui.on_action(action, snapshot);
         match &self.ui.overlay {

@@ -122,7 +122,8 @@ impl<'a> Animation<'a> {
             .filter_map(|(_, said)| Some(self.options.prompt_rows((*said)?)))
             .max();
         let run_time = |at: SimTime| Duration::from_nanos(at.since(self.range.0).0);
-        let (mut playback, mut pauses) = (self.report.timeline.restarted(), Duration::ZERO);
+        let mut playback = self.report.timeline.restarted();
+        let mut pauses = Duration::ZERO;
         // One screen draws all frames, so that each value keeps its colour.
         let mut ui = self.options.ui();
         for (moment, said) in moments {
@@ -130,10 +131,8 @@ impl<'a> Animation<'a> {
             let snapshot = paused_snapshot(&playback, self.focus, said.cloned());
             let picture =
                 render_for_export(&mut ui, &snapshot, self.options.size, rows.unwrap_or(0));
-            let (caption, converged) = (
-                said.map(LessonPrompt::text),
-                playback.simulation().converged(),
-            );
+            let caption = said.map(LessonPrompt::text);
+            let converged = playback.simulation().converged();
             on_frame(AnimationFrame {
                 at: run_time(moment.at) + pauses,
                 picture,

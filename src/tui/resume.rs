@@ -66,7 +66,8 @@ impl SessionResumer {
             .take()
             .filter(|run| Arc::ptr_eq(&run.scenario, &snapshot.scenario))
         {
-            (self.last_session, self.kept) = (None, None);
+            self.last_session = None;
+            self.kept = None;
             restore(ui, &run);
         }
         ui.on_snapshot(snapshot);
@@ -78,7 +79,8 @@ impl SessionResumer {
             ui.status.warn(failure.to_string());
         }
         self.warned.clone_from(&snapshot.journal_failure);
-        let (preset, course) = (ui.preset.clone(), Arc::clone(&ui.options.course));
+        let preset = ui.preset.clone();
+        let course = Arc::clone(&ui.options.course);
         let state = ScreenState {
             preset,
             course,
@@ -98,7 +100,9 @@ fn restore(ui: &mut Ui, run: &SavedRun) {
         question,
     }) = run.state(StatePart::Screen)
     {
-        (ui.preset, ui.options.course, ui.question) = (preset, course, question);
+        ui.preset = preset;
+        ui.options.course = course;
+        ui.question = question;
     }
     if ui.question.is_open() {
         ui.overlay = Overlay::Question;

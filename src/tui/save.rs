@@ -40,7 +40,8 @@ pub(super) fn session(snapshot: &Snapshot) -> Result<String, String> {
     let log = snapshot
         .commands_so_far()
         .map_err(|why| format!("nothing is saved: {why}"))?;
-    let (scenario, end) = (&snapshot.scenario, snapshot.view.position);
+    let scenario = &snapshot.scenario;
+    let end = snapshot.view.position;
     let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
         Ok(preset) => ("yaml", preset),
         Err(_) => (
@@ -86,7 +87,8 @@ impl ScreenRecording {
             header.as_bytes(),
         )?;
         let length = header.len() as u64;
-        let (complete_length, header_length) = (length, length);
+        let complete_length = length;
+        let header_length = length;
         Ok(Self {
             name,
             file,
@@ -131,7 +133,8 @@ impl ScreenRecording {
             self.complete_length += lines.len() as u64;
             return Ok(());
         };
-        let (why, name) = (describe_io_error(&error), &self.name);
+        let why = describe_io_error(&error);
+        let name = &self.name;
         if self.complete_length == self.header_length {
             let _ = fs::remove_file(name);
             return Err(format!("nothing was recorded: {why}"));

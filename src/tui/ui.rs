@@ -187,7 +187,9 @@ impl Ui {
     pub(crate) fn reset_screen(&mut self) {
         let new = Self::new(self.theme, self.glyphs);
         let old = mem::replace(self, new);
-        (self.status, self.class, self.options) = (old.status, old.class, old.options);
+        self.status = old.status;
+        self.class = old.class;
+        self.options = old.options;
         self.status.clear();
     }
 

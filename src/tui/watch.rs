@@ -159,7 +159,9 @@ impl PresetWatcher {
             return;
         }
         let Some(report) = &self.report else {
-            (self.seen, self.judged, self.good) = (None, None, Vec::new());
+            self.seen = None;
+            self.judged = None;
+            self.good = Vec::new();
             return;
         };
         ui.forget_old_run();

@@ -207,7 +207,8 @@ fn moments(recording: &str) -> (Vec<String>, Vec<String>) {
             .collect();
         rows.join("\n").trim_end().to_owned()
     };
-    let (mut pictures, mut labels) = (Vec::new(), Vec::new());
+    let mut pictures = Vec::new();
+    let mut labels = Vec::new();
     for line in recording.lines().skip(1) {
         let event: Value = serde_json::from_str(line).expect("JSON");
         let data = event[2].as_str().expect("text");

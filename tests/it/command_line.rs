@@ -251,7 +251,8 @@ fn check_ends_with_the_worst_of_its_presets() {
     ] {
         let arguments = std::iter::once("check").chain(presets.iter().map(|name| &*files[name]));
         let output = laggard(arguments);
-        let (out, errors) = (out(&output), errors(&output));
+        let out = out(&output);
+        let errors = errors(&output);
         assert_eq!(
             output.status.code(),
             Some(status),

@@ -25,7 +25,8 @@ fn root() -> &'static Path {
 fn check_part(file: &str, name: &str, expected: &str) {
     let path = root().join(file);
     let text = fs::read_to_string(&path).expect("the document");
-    let (open, close) = (format!("<!-- {name} -->\n"), format!("<!-- /{name} -->"));
+    let open = format!("<!-- {name} -->\n");
+    let close = format!("<!-- /{name} -->");
     let start = text.find(&open).expect("the part begins") + open.len();
     let end = start + text[start..].find(&close).expect("the part ends");
     if env::var_os("UPDATE_DOCS").is_some() {
@@ -285,10 +286,8 @@ fn the_tables_of_the_http_page_are_those_of_the_server() {
     let mut addresses: Vec<(String, String)> = Vec::new();
     for (path, operations) in entries(&api["paths"]) {
         for (method, operation) in entries(&operations).filter(|(name, _)| name != "parameters") {
-            let (place, summary) = (
-                format!("`{} {}`", text(&method).to_uppercase(), text(&path)),
-                text(&operation["summary"]),
-            );
+            let place = format!("`{} {}`", text(&method).to_uppercase(), text(&path));
+            let summary = text(&operation["summary"]);
             match addresses.iter_mut().find(|(_, known)| *known == summary) {
                 Some((places, _)) => places.extend([", ", &place]),
                 None => addresses.push((place, summary)),

@@ -237,7 +237,8 @@ fn threads_do_not_change_the_result() {
                 ],
             )
         };
-        let (one, three) = (on("1"), on("3"));
+        let one = on("1");
+        let three = on("3");
         assert!(one.status.success() && one.stderr.is_empty(), "{one:?}");
         assert_eq!(one, three);
     }

@@ -127,10 +127,8 @@ fn a_solution_must_keep_to_the_rules_too() {
 
 #[test]
 fn every_honest_form_of_an_answer_passes() {
-    let (before, after) = (
-        CHALLENGE.find("  solution:").unwrap(),
-        CHALLENGE.find("cluster:").unwrap(),
-    );
+    let before = CHALLENGE.find("  solution:").unwrap();
+    let after = CHALLENGE.find("cluster:").unwrap();
     for text in [
         ANSWER.replace("script:\n", ""),
         ANSWER.replace('\n', "\r\n"),
@@ -311,10 +309,8 @@ fn files_that_are_no_scripts_are_refused() {
 
 #[test]
 fn a_seed_follows_from_the_name_and_the_seed_of_the_challenge() {
-    let (first, second) = (
-        challenge(CHALLENGE),
-        challenge(&format!("{CHALLENGE}seed: 1")),
-    );
+    let first = challenge(CHALLENGE);
+    let second = challenge(&format!("{CHALLENGE}seed: 1"));
     assert_eq!(
         first.student_seed("Zo\u{eb}"),
         first.student_seed("zoe\u{308}")
@@ -386,7 +382,8 @@ fn rows_have_the_order_of_the_arguments_on_any_number_of_threads() {
             "",
         )
     };
-    let (one, many) = (run(1), run(4));
+    let one = run(1);
+    let many = run(4);
     assert_eq!((&one.stdout, one.status.code()), (&many.stdout, Some(1)));
     assert_eq!(column(&one, 1)[..3], ["zed", "100", "101"]);
     let results = ["pass"]

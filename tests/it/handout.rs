@@ -62,10 +62,8 @@ fn no_sheet_for_the_class_tells_an_answer() {
             );
         }
         telling.extend(prompts.last().cloned().flatten());
-        let (sheet, answers) = (
-            plain(&laggard(&format!("handout {name}"))),
-            plain(&laggard(&format!("handout {name} --answers"))),
-        );
+        let sheet = plain(&laggard(&format!("handout {name}")));
+        let answers = plain(&laggard(&format!("handout {name} --answers")));
         let page = plain(&laggard(&format!("handout {name} --format html")));
         let open_page = covered.replace_all(&page, "");
         for text in &telling {
@@ -106,9 +104,11 @@ fn elements(page: &str) -> Vec<(String, String)> {
     let tag = Regex::new(r#"<(/?)([!a-z0-9]+)((?:[^>"]|"[^"]*")*)>"#).expect("a pattern");
     // A script is no markup.
     let (markup, _) = page.split_once("<script>").expect("a script");
-    let (mut open, mut found) = (Vec::new(), Vec::new());
+    let mut open = Vec::new();
+    let mut found = Vec::new();
     for tag in tag.captures_iter(markup) {
-        let (name, attributes) = (tag[2].to_owned(), tag[3].to_owned());
+        let name = tag[2].to_owned();
+        let attributes = tag[3].to_owned();
         if &tag[1] == "/" {
             assert_eq!(
                 open.pop(),
@@ -221,10 +221,8 @@ fn every_moment_that_the_page_speaks_of_is_in_it() {
     assert!(moments.max() < Some(names.len()));
     for part in all(r#"data-s="([^"]*)""#) {
         let (from, to) = part.split_once(' ').expect("two numbers");
-        let (from, to): (usize, usize) = (
-            from.parse().expect("a number"),
-            to.parse().expect("a number"),
-        );
+        let from: usize = from.parse().expect("a number");
+        let to: usize = to.parse().expect("a number");
         assert!(from < to && to <= names.len(), "{part}");
     }
 }

@@ -177,7 +177,8 @@ fn matches(told: &[String], mut lines: &[&str]) -> bool {
         if place > 0 && !skips {
             return false;
         }
-        (lines, skips) = (&lines[place + 1..], false);
+        lines = &lines[place + 1..];
+        skips = false;
     }
     lines.is_empty() || skips
 }

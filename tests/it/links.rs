@@ -50,10 +50,8 @@ fn the_link_of_a_moment_opens_that_moment_of_every_preset() {
         let text = parsed.preset_text().expect("complete").expect("a session");
         let session = laggard_preset::parse("link", text.as_bytes()).expect("a preset");
         assert_eq!(session.seed, seed);
-        let (before, after) = (
-            shared.snapshot(),
-            laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot(),
-        );
+        let before = shared.snapshot();
+        let after = laboratory(session, seed, LaboratoryRequest::ToEnd).snapshot();
         assert_eq!(
             (after.view.position, after.tally),
             (before.view.position, before.tally),
@@ -97,10 +95,8 @@ fn a_printed_link_runs_as_its_preset_does() {
             link.starts_with("https://example.org/lab/#") && !link.contains("#old"),
             "{link}"
         );
-        let (linked, direct) = (
-            laggard(&["run", link.trim()]),
-            laggard(&["run", preset, "--seed", seed]),
-        );
+        let linked = laggard(&["run", link.trim()]);
+        let direct = laggard(&["run", preset, "--seed", seed]);
         assert!(!linked.stdout.is_empty(), "{linked:?}");
         assert_eq!(
             (linked.status.code(), linked.stdout),

@@ -54,7 +54,8 @@ fn mutant(number: u64) -> String {
                     .collect();
                 let old = words[below(&mut draws, words.len())];
                 let from = old.as_ptr() as usize - text.as_ptr() as usize;
-                let (before, after) = (&text[..from], &text[from + old.len()..]);
+                let before = &text[..from];
+                let after = &text[from + old.len()..];
                 text = [before, pool[below(&mut draws, pool.len())], after].concat();
                 continue;
             }
@@ -95,9 +96,11 @@ fn play(number: u64) -> Played {
     let process = child.id();
     let about =
         |file: &str| fs::read_to_string(format!("/proc/{process}/{file}")).unwrap_or_default();
-    let (mut time, mut memory) = (0.0, 0);
+    let mut time = 0.0;
+    let mut memory = 0;
     let exit = loop {
-        let (status, stat) = (about("status"), about("stat"));
+        let status = about("status");
+        let stat = about("stat");
         let peak = status
             .lines()
             .find_map(|line| line.strip_prefix("VmHWM:")?.trim().split(' ').next());
@@ -133,7 +136,8 @@ fn whatever_comes_of_a_preset_is_refused_or_judged() {
         let _ = writeln!(io::stderr(), "{}{:?}", mutant(number), play(number));
         return;
     }
-    let (next, played) = (AtomicU64::new(0), Mutex::new(Vec::new()));
+    let next = AtomicU64::new(0);
+    let played = Mutex::new(Vec::new());
     let count = u64::from(runs(200, 10_000));
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, usize::from) {

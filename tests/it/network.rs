@@ -129,7 +129,8 @@ fn who_comes_from_the_network_brings_a_code() {
         return;
     }
     let server = Server::start();
-    let (join, admin) = (&server.join, &server.admin);
+    let join = &server.join;
+    let admin = &server.admin;
     let value = "GET /kv/user123.profile";
     for ip in [ADDRESS, "127.0.0.1"] {
         for (line, more, expected) in [

@@ -357,14 +357,16 @@ fn a_harmless_move_changes_no_answer_and_no_time() {
             .map(|it| (it.invoked.at.at, it.answer.clone()))
             .collect::<Vec<_>>()
     };
-    let (mut position, mut turns) = (first_position(&scenario), 0);
+    let mut position = first_position(&scenario);
+    let mut turns = 0;
     let calm = told(position.clone());
     while !position.offers().is_empty() {
         position
             .offers()
             .iter()
             .for_each(|offer| assert_eq!(told(position.play(*offer)), calm, "turn {turns}"));
-        (position, turns) = (position.pass(), turns + 1);
+        position = position.pass();
+        turns += 1;
     }
     assert_eq!(turns, 5);
 }

@@ -34,7 +34,8 @@ fn unmet(name: &str, seed: Seed, report: &RunReport) -> Vec<String> {
                     .join("; "),
                 Verdict::Unknown(why) => why.clone(),
             };
-            let (line, what) = (finding.line, &finding.what);
+            let line = finding.line;
+            let what = &finding.what;
             format!(
                 "presets/{name}.yaml:{line}: {what}: {why} (laggard check {name} --seed {})",
                 seed.0
@@ -58,10 +59,8 @@ fn every_preset_keeps_its_expectations() {
 fn every_preset_run_twice_gives_the_same_facts() {
     for (name, _) in builtin_presets() {
         let scenario = preset(name);
-        let (first, second) = (
-            go(&scenario, scenario.seed).1,
-            go(&scenario, scenario.seed).1,
-        );
+        let first = go(&scenario, scenario.seed).1;
+        let second = go(&scenario, scenario.seed).1;
         assert!(!first.is_empty(), "{name} does nothing");
         assert!(first == second, "{name} differs from run to run");
     }

@@ -77,11 +77,10 @@ fn temporary_file(name: &str, text: &str) -> String {
 fn check_documented(name: &str, expected: &str) {
     let path = Path::new(ROOT).join("docs/staleness.md");
     let page = fs::read_to_string(&path).expect("the document");
-    let (open, close) = (format!("<!-- {name} -->\n"), format!("<!-- /{name} -->"));
-    let (start, end) = (
-        page.find(&open).expect("a start") + open.len(),
-        page.find(&close).expect("an end"),
-    );
+    let open = format!("<!-- {name} -->\n");
+    let close = format!("<!-- /{name} -->");
+    let start = page.find(&open).expect("a start") + open.len();
+    let end = page.find(&close).expect("an end");
     if env::var_os("UPDATE_DOCS").is_some() {
         fs::write(
             &path,
@@ -236,7 +235,8 @@ fn every_sample_reads_as_expected_or_is_refused_by_name() {
 
 #[test]
 fn the_documented_formats_are_those_of_the_program() {
-    let (mut read, mut refused) = (Vec::new(), String::new());
+    let mut read = Vec::new();
+    let mut refused = String::new();
     for format in &FORMATS {
         match format.support {
             FormatSupport::Read { .. } => read.push(format!("- {}\n", format.name)),
@@ -405,10 +405,8 @@ fn a_wait_with_too_many_events_is_given_up_after_a_few_runs() {
 #[test]
 fn the_simulation_agrees_with_the_paper_where_every_replica_is_remote() {
     let scenario = laggard_preset::parse("test", EXPONENTIAL.as_bytes()).expect("a preset");
-    let (probe, simulation) = (
-        ReadProbe::new(&scenario, KeyId(0)),
-        Simulation::new(scenario.into(), Seed(0)),
-    );
+    let probe = ReadProbe::new(&scenario, KeyId(0));
+    let simulation = Simulation::new(scenario.into(), Seed(0));
     let others: Vec<NodeId> = simulation
         .node_ids()
         .filter(|node| !simulation.is_owner(*node, KeyId(0)))

@@ -159,7 +159,8 @@ impl AccessControl {
         query_code: Option<&str>,
         request: &Parts,
     ) -> HttpResult<AccessRole> {
-        let (codes, headers) = (self.server.codes.as_ref(), &request.headers);
+        let codes = self.server.codes.as_ref();
+        let headers = &request.headers;
         let sent_codes = request_codes(query_code, headers);
         let role = codes.map_or(AccessRole::Teacher, |codes| best_role(codes, &sent_codes));
         let class = self.class.state();

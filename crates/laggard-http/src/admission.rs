@@ -219,7 +219,8 @@ mod tests {
             laggard_testkit::preset_text("user-profile").as_bytes(),
         )
         .expect("a preset");
-        let (seed, first_stale_read) = (scenario.seed, StaleReadAction::Ignore);
+        let seed = scenario.seed;
+        let first_stale_read = StaleReadAction::Ignore;
         let (handle, _task) = spawn(
             scenario.into(),
             LaboratoryOptions {
@@ -247,10 +248,8 @@ mod tests {
             )
             .layer(from_fn_with_state(Arc::clone(&service), track_participant))
             .with_state(Arc::clone(&service));
-        let (routes, address) = (
-            TowerToHyperService::new(routes),
-            StudentAddress(Some([10, 0, 0, 1].into())),
-        );
+        let routes = TowerToHyperService::new(routes);
+        let address = StudentAddress(Some([10, 0, 0, 1].into()));
         let ask = async |path: &str, name: &str, value: &str| {
             let request = Request::get(path)
                 .header(name, value)

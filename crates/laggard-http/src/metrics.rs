@@ -19,7 +19,8 @@ pub(crate) async fn metrics(service: ServiceState) -> Response {
 }
 
 fn metrics_text(snapshot: &Snapshot) -> String {
-    let (tally, view) = (&snapshot.tally, &snapshot.view);
+    let tally = &snapshot.tally;
+    let view = &snapshot.view;
     let total = |count: u64| vec![(String::new(), count)];
     let dropped = [
         ("loss", tally.lost),
@@ -40,7 +41,8 @@ fn metrics_text(snapshot: &Snapshot) -> String {
         });
         replicas.collect()
     };
-    let (up, stale) = (by_replica(Snapshot::is_up), by_replica(Snapshot::is_stale));
+    let up = by_replica(Snapshot::is_up);
+    let stale = by_replica(Snapshot::is_stale);
     let metrics = [
         (
             "reads_total",

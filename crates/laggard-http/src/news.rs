@@ -50,7 +50,8 @@ pub(crate) fn events_since(
     (step, generation): EventCursor,
 ) -> (Bytes, EventCursor) {
     let now = snapshot.view.position;
-    let (mut text, mut since) = (String::new(), step);
+    let mut text = String::new();
+    let mut since = step;
     if now.step < step || snapshot.run.generation() != generation {
         let sentence =
             "the run went to another moment, or its past has changed: ask how things stand";

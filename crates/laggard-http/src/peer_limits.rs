@@ -138,10 +138,8 @@ impl PeerLimits {
         if !usage.wrong_codes.insert(code.to_owned()) {
             return Duration::ZERO;
         }
-        let (cooldown, limit) = (
-            usage.guess_cooldown + GUESS_COOLDOWN_SECS,
-            MAX_GUESSES * GUESS_COOLDOWN_SECS,
-        );
+        let cooldown = usage.guess_cooldown + GUESS_COOLDOWN_SECS;
+        let limit = MAX_GUESSES * GUESS_COOLDOWN_SECS;
         usage.guess_cooldown = cooldown.min(limit);
         if cooldown > limit {
             GUESS_DELAY

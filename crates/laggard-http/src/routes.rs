@@ -38,7 +38,8 @@ impl FromRequestParts<Arc<ClusterService>> for KeyRequest {
         parts: &mut Parts,
         service: &Arc<ClusterService>,
     ) -> HttpResult<Self> {
-        let (resource, context) = (Resource::of(parts).await?, service.request_context(parts)?);
+        let resource = Resource::of(parts).await?;
+        let context = service.request_context(parts)?;
         Ok(Self {
             service: Arc::clone(service),
             resource,

@@ -204,7 +204,8 @@ impl ClusterService {
             // The owner of a phone sees that the clock is paused.
             ClockMode::WallClock => PausedClockPolicy::Wait,
         };
-        let (key, caller) = (key.into(), caller.kind);
+        let key = key.into();
+        let caller = caller.kind;
         let call = ExternalCall {
             client,
             participant,

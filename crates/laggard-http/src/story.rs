@@ -56,7 +56,9 @@ pub(crate) fn operation_for_copy(
                 advice,
             ));
         }
-        let (owner, action, class) = (Box::new(owner.clone()), action.clone(), Arc::clone(class));
+        let owner = Box::new(owner.clone());
+        let action = action.clone();
+        let class = Arc::clone(class);
         return Ok(Some(CopyOperation::OwnKey {
             owner,
             action,

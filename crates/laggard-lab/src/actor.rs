@@ -318,7 +318,8 @@ impl Actor {
         requests: &mut mpsc::UnboundedReceiver<LaboratoryRequest>,
     ) -> bool {
         self.catch_up_fully();
-        let (mut shows, mut next) = (false, Some(first));
+        let mut shows = false;
+        let mut next = Some(first);
         while let Some(message) = next {
             // A screen on another thread may have sent a request just before this message.
             while let Ok(request) = requests.try_recv() {
@@ -354,7 +355,8 @@ impl Actor {
         }
         let began = wall();
         self.measure_speed();
-        let (actual_speed, journal_failure) = (self.actual_speed, self.journal.failure.clone());
+        let actual_speed = self.actual_speed;
+        let journal_failure = self.journal.failure.clone();
         let snapshot = Snapshot {
             actual_speed,
             journal_failure,
@@ -362,7 +364,8 @@ impl Actor {
         };
         publish.send_replace(Arc::new(snapshot));
         self.apply_clock_change();
-        (self.published, self.publish_due) = (wall(), burst_end);
+        self.published = wall();
+        self.publish_due = burst_end;
         // Most of the time must go into answers. Drawing the snapshot takes about as long as making it.
         self.publish_interval = PUBLISH_INTERVAL.max((self.published - began) * 4);
     }
@@ -501,8 +504,9 @@ impl Actor {
 
     fn apply_clock_change(&mut self) {
         if let Some((at, speed)) = self.laboratory.take_clock_change() {
-            (self.behind, self.actual_speed, self.speed_measured_from) =
-                (false, None, (wall(), at));
+            self.behind = false;
+            self.actual_speed = None;
+            self.speed_measured_from = (wall(), at);
             self.clock = VirtualClock {
                 wall: wall(),
                 at,
@@ -514,12 +518,15 @@ impl Actor {
     /// Measures how fast time really passes while it lags behind.
     fn measure_speed(&mut self) {
         let (since, from) = self.speed_measured_from;
-        let (now, at) = (wall(), self.laboratory.timeline().position().at);
+        let now = wall();
+        let at = self.laboratory.timeline().position().at;
         if !self.behind {
-            (self.speed_measured_from, self.actual_speed) = ((now, at), None);
+            self.speed_measured_from = (now, at);
+            self.actual_speed = None;
         } else if now - since >= SPEED_WINDOW {
             let speed = at.since(from).as_secs_f64() / (now - since).as_secs_f64();
-            (self.speed_measured_from, self.actual_speed) = ((now, at), Some(speed));
+            self.speed_measured_from = (now, at);
+            self.actual_speed = Some(speed);
         }
     }
 

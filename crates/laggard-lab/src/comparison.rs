@@ -183,7 +183,8 @@ impl ComparisonRun {
 
     /// The progress on the way to the playhead, in percent.
     pub(crate) fn progress(&self, line: &Timeline) -> u64 {
-        let (there, here) = (self.replay.run.position().at.0, line.position().at.0);
+        let there = self.replay.run.position().at.0;
+        let here = line.position().at.0;
         (u128::from(there) * 100 / u128::from(here.max(1)))
             .try_into()
             .unwrap_or(100)
@@ -239,7 +240,8 @@ impl ComparisonRun {
     }
 
     fn repeat_commands(&mut self, line: &Timeline, steps: &mut usize) -> bool {
-        let (log, now) = (&line.log()[..line.applied_commands()], line.position());
+        let log = &line.log()[..line.applied_commands()];
+        let now = line.position();
         self.replay.retain(log, now.at);
         self.waits_until = None;
         for logged in &log[self.replay.repeated.len()..] {

@@ -350,8 +350,8 @@ impl Laboratory {
             Request::Reload(..) if cfg!(target_family = "wasm") => {}
             Request::Reload(scenario, seed) => self.reload(scenario, seed),
             Request::Load(scenario, seed) => {
-                let (first_stale_read, is_challenge) =
-                    (self.first_stale_read, scenario.allowed_actions.is_some());
+                let first_stale_read = self.first_stale_read;
+                let is_challenge = scenario.allowed_actions.is_some();
                 self.load(
                     scenario,
                     LaboratoryOptions {
@@ -397,6 +397,7 @@ impl Laboratory {
         self.notification.number += old.notification.number;
         self.run_number = old.run_number + 1;
         self.focus_changes += old.focus_changes + 1;
-        (self.slice, self.deferred_requests) = (old.slice, old.deferred_requests);
+        self.slice = old.slice;
+        self.deferred_requests = old.deferred_requests;
     }
 }

@@ -219,7 +219,8 @@ const MAX_WRITE_OUTCOMES: usize = 256;
 
 impl ConvergenceStatus {
     fn of(timeline: &Timeline, focus: KeyId) -> Self {
-        let (simulation, staleness) = (timeline.simulation(), staleness(timeline, focus));
+        let simulation = timeline.simulation();
+        let staleness = staleness(timeline, focus);
         let conflicts: Vec<bool> = find_conflicts(timeline, focus)
             .iter()
             .map(Option::is_some)
@@ -319,7 +320,8 @@ impl Snapshot {
     /// The same instant, with answers about another key.
     #[must_use]
     pub fn with_focus(&self, key: KeyId) -> Self {
-        let (run, focus) = (&self.run, known_key(&self.run, key));
+        let run = &self.run;
+        let focus = known_key(&self.run, key);
         if focus == self.focus {
             return self.clone();
         }

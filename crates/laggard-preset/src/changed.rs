@@ -43,7 +43,8 @@ impl WithChanges for Scenario {
         let mut result =
             crate::parse(&name, text.as_bytes()).map_err(|problems| problems.to_string())?;
         for (step, before) in result.script.iter_mut().zip(&self.script) {
-            (step.line, step.text) = (before.line, before.text.clone());
+            step.line = before.line;
+            step.text = before.text.clone();
         }
         for (expectation, before) in result.expect.iter_mut().zip(&self.expect) {
             expectation.line = before.line;
@@ -197,7 +198,8 @@ fn remove_entry(preset: &mut Value, path: &str) -> Result<(), String> {
 
 /// The value at a path with dots; missing maps are created.
 fn entry_mut<'a>(preset: &'a mut Value, path: &str) -> Result<&'a mut Value, String> {
-    let (mut current, mut prefix) = (preset, String::new());
+    let mut current = preset;
+    let mut prefix = String::new();
     for part in path.split('.') {
         if current.is_null() {
             *current = Value::Mapping(Mapping::new());

@@ -93,7 +93,8 @@ fn other_places(
             home.target(&base).parent().is_some_and(is_there)
         };
         let home = SettingLocation::of(key, (below, root), is_written)?;
-        let (target, help) = (home.target(&base), home.suggestion(shown));
+        let target = home.target(&base);
+        let help = home.suggestion(shown);
         Some(Correction {
             target,
             value: CorrectedValue::Moved,

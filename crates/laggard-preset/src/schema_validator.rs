@@ -273,7 +273,9 @@ impl<'a> SchemaValidator<'a, '_> {
             }
         }
         let bound = |name| schema.get(name).and_then(Json::as_u64);
-        let (min, max, count) = (bound("minItems"), bound("maxItems"), items.len() as u64);
+        let min = bound("minItems");
+        let max = bound("maxItems");
+        let count = items.len() as u64;
         if min.is_some_and(|min| count < min) || max.is_some_and(|max| count > max) {
             let wanted = min.or(max).unwrap_or_default();
             self.report.add_at_value(

@@ -191,7 +191,8 @@ impl<'a> Cassandra<'a> {
             self.compaction = Some(self.start_compaction(every));
         }
         thread::sleep(SYNC_DELAY);
-        (self.started_at, self.epoch) = (now(), unix_micros());
+        self.started_at = now();
+        self.epoch = unix_micros();
         Ok(())
     }
 

@@ -26,7 +26,9 @@ pub fn play(scenario: &Scenario, seed: Seed) -> RunRecord {
         _ => None,
     };
     let mut asks = scenario.script.iter().enumerate().filter_map(submits);
-    let (mut asked, mut events, mut record) = (BTreeMap::new(), Vec::new(), RunRecord::default());
+    let mut asked = BTreeMap::new();
+    let mut events = Vec::new();
+    let mut record = RunRecord::default();
     let report = run(
         &Arc::new(scenario.clone()),
         seed,

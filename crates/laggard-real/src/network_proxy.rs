@@ -197,7 +197,8 @@ impl NetworkProxy {
         address: SocketAddr,
         on_call: impl Fn(&Arc<Self>, TcpStream) + Send + 'static,
     ) -> io::Result<()> {
-        let (listener, proxy) = (TcpListener::bind(address)?, Arc::clone(self));
+        let listener = TcpListener::bind(address)?;
+        let proxy = Arc::clone(self);
         let thread = thread::spawn(move || {
             for stream in listener
                 .incoming()
@@ -246,8 +247,9 @@ impl NetworkProxy {
             ((to, from), there, here, None),
         ] {
             let (packets, arriving) = mpsc::channel();
-            let (wires, source, target) =
-                (Arc::clone(self), source.try_clone()?, target.try_clone()?);
+            let wires = Arc::clone(self);
+            let source = source.try_clone()?;
+            let target = target.try_clone()?;
             target.set_nodelay(true)?;
             let sender = Arc::clone(self);
             thread::spawn(move || sender.send(link, source, &packets));
@@ -260,7 +262,9 @@ impl NetworkProxy {
         let mut buffer = vec![0; 1 << 14];
         loop {
             let read = source.read(&mut buffer).unwrap_or(0);
-            let (sent_at, delay, bytes) = (now(), self.delay(link), buffer[..read].to_vec());
+            let sent_at = now();
+            let delay = self.delay(link);
+            let bytes = buffer[..read].to_vec();
             if packets
                 .send(Packet {
                     sent_at,
@@ -329,7 +333,8 @@ impl NetworkProxy {
                 return;
             }
             drop(self.changed.wait_while(self.lock_state(), blocked));
-            let (healed, mut after) = (now(), again);
+            let healed = now();
+            let mut after = again;
             while packet.sent_at + after < healed {
                 after *= 2;
             }

@@ -69,7 +69,9 @@ pub fn play(
     proxy: &NetworkProxy,
 ) -> Result<RunRecord, &'static str> {
     let started_at = servers.started_at();
-    let (record, pending, writes) = (RunRecord::default(), BTreeMap::new(), Vec::new());
+    let record = RunRecord::default();
+    let pending = BTreeMap::new();
+    let writes = Vec::new();
     let mut player = PresetPlayer {
         scenario,
         servers,
@@ -285,7 +287,8 @@ impl PresetPlayer<'_> {
             RecordedOutcome::Written | RecordedOutcome::Waited(_)
         );
         if let (Some(value), true) = (value, acknowledged || reply.outcome.is_uncertain()) {
-            let (key, at) = (request.operation.key, request.at);
+            let key = request.operation.key;
+            let at = request.at;
             self.writes.push(TrackedWrite {
                 key,
                 value,

@@ -250,7 +250,8 @@ pub fn last_action(scenario: &Scenario, had_begun: impl Fn(usize) -> bool) -> Op
 
 /// Within a factor of 1.5, or closer than a busy machine can measure.
 fn is_close(one: Duration, other: Duration) -> bool {
-    let (less, more) = (one.min(other), one.max(other));
+    let less = one.min(other);
+    let more = one.max(other);
     more <= less.mul_f64(1.5) || more.saturating_sub(less) <= Duration::from_millis(250)
 }
 
@@ -261,7 +262,8 @@ pub fn seconds(time: Duration) -> String {
 /// Compares everything observable: step by step, then the servers' own events, their last states and the lost
 /// writes.
 pub fn compare(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> Vec<ComparisonRow> {
-    let (mut rows, mut is_timed) = (Vec::new(), true);
+    let mut rows = Vec::new();
+    let mut is_timed = true;
     for (place, step) in scenario.script.iter().enumerate() {
         // After a partition the times of SQL servers depend on TCP, which the proxy ends.
         let is_partition = matches!(step.action, StepAction::Do(Command::Partition { .. }));
@@ -356,7 +358,8 @@ fn compare_step(
             verdict,
         });
     }
-    let (one, other) = (model.answers.get(&place), real.answers.get(&place));
+    let one = model.answers.get(&place);
+    let other = real.answers.get(&place);
     if one.is_none() && other.is_none() {
         let waits = matches!(step.action, StepAction::Until(..))
             || matches!(step.timing, StepTiming::When(..));
@@ -457,10 +460,8 @@ fn compare_events(scenario: &Scenario, model: &RunRecord, real: &RunRecord) -> V
     );
     let row = |(one, other): (Option<&ServerEvent>, Option<&ServerEvent>)| {
         let news = one.or(other)?;
-        let (one, other) = (
-            one.map(|it| model.time_since_step(it)),
-            other.map(|it| real.time_since_step(it)),
-        );
+        let one = one.map(|it| model.time_since_step(it));
+        let other = other.map(|it| real.time_since_step(it));
         let after =
             |step: Option<usize>| step.map_or("the start", |step| &*scenario.script[step].text);
         let first = one.or(other)?.0;

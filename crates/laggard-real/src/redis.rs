@@ -86,7 +86,9 @@ impl<'a> Redis<'a> {
             .filter(|policy| policy.regions.is_none());
         let policy = policy.ok_or("it has no primary, as Redis has")?;
         let processes = scenario.replicas.iter().map(|_| Vec::new()).collect();
-        let (frozen, events, failure) = (BTreeMap::new(), Arc::default(), Arc::default());
+        let frozen = BTreeMap::new();
+        let events = Arc::default();
+        let failure = Arc::default();
         let lost_data = BTreeSet::new();
         let mut redis = Self {
             scenario,
@@ -203,7 +205,8 @@ impl<'a> Redis<'a> {
             let told = |what: &str| {
                 send_command(at, &["SENTINEL", what, "lab"]).map_or(String::new(), |it| it.text())
             };
-            let (replicas, sentinels) = (told("REPLICAS"), told("SENTINELS"));
+            let replicas = told("REPLICAS");
+            let sentinels = told("SENTINELS");
             let known = |text: &str, sign: &str| text.matches(sign).count();
             known(&replicas, "master-link-status\nok\n") == self.processes.len() - 1
                 && known(&sentinels, "flags\nsentinel\n") == others
@@ -223,7 +226,8 @@ impl<'a> Redis<'a> {
     fn promote(&self, node: NodeId, how: PromotionMethod) {
         let nodes = || (0..self.processes.len()).map(NodeId::at);
         let told = self.environment.proxy_address(node, PORT);
-        let (ip, port) = (told.ip().to_string(), told.port().to_string());
+        let ip = told.ip().to_string();
+        let port = told.port().to_string();
         match how {
             PromotionMethod::Hand => {
                 send_command(self.address(node), &["REPLICAOF", "NO", "ONE"]);

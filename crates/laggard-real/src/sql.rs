@@ -92,7 +92,9 @@ impl<'a> SqlCluster<'a> {
         let policy = policy.ok_or("it is a preset of another system")?.clone();
         let database = find_database(dialect)?;
         limits::check(scenario, &policy, &*database)?;
-        let (hosts, proxy, frozen) = (Vec::new(), Arc::clone(proxy), BTreeMap::new());
+        let hosts = Vec::new();
+        let proxy = Arc::clone(proxy);
+        let frozen = BTreeMap::new();
         let mut cluster = Self {
             scenario,
             policy,
@@ -119,7 +121,8 @@ impl<'a> SqlCluster<'a> {
                     self.database.client(folder, user)
                 })?);
         }
-        let (primary, nodes) = (self.policy.servers.initial_primary, self.hosts.len());
+        let primary = self.policy.servers.initial_primary;
+        let nodes = self.hosts.len();
         let host = &mut self.hosts[primary.index()];
         if let Some(rules) = self.policy.patroni {
             let favourites = model::promoted_servers(self.scenario);
@@ -310,10 +313,8 @@ impl RealCluster for SqlCluster<'_> {
                     .or_default(),
             ));
         }
-        let (database, sessions) = (
-            Arc::clone(&self.database),
-            Arc::clone(&self.hosts[at.index()].application),
-        );
+        let database = Arc::clone(&self.database);
+        let sessions = Arc::clone(&self.hosts[at.index()].application);
         if self.patroni.is_some() {
             // Patroni may have restarted the server. The request's time must not include the start of a new client.
             sessions.close_idle();

@@ -34,7 +34,8 @@ pub fn print(heading: &str, rows: &[ComparisonRow]) -> io::Result<()> {
             .unwrap_or(0)
             .max(5)
     };
-    let (model, real) = (width(|row| &row.model), width(|row| &row.real));
+    let model = width(|row| &row.model);
+    let real = width(|row| &row.real);
     writeln!(out, "\n{heading}\n\n  {:model$}  {:real$}", "model", "real")?;
     for row in rows {
         writeln!(
@@ -64,10 +65,8 @@ fn has_untimed(rows: &[ComparisonRow]) -> bool {
 /// text that people have written there.
 pub fn write(file: &Path, system: &str, all: &[PresetResult]) -> io::Result<()> {
     let text = fs::read_to_string(file)?;
-    let (open, close) = (
-        format!("<!-- real {system} -->\n"),
-        format!("<!-- /real {system} -->"),
-    );
+    let open = format!("<!-- real {system} -->\n");
+    let close = format!("<!-- /real {system} -->");
     let parts = text
         .split_once(&open)
         .and_then(|(before, rest)| Some((before, rest.split_once(&close)?)));

@@ -160,9 +160,11 @@ fn play(
         detail,
         facts,
     };
-    let (mut runner, mut failed_steps) = (ScriptRunner::new(Arc::clone(scenario)), 0);
-    let (mut findings, mut said, mut judged) =
-        (Vec::with_capacity(16), Vec::with_capacity(16), Vec::new());
+    let mut runner = ScriptRunner::new(Arc::clone(scenario));
+    let mut failed_steps = 0;
+    let mut findings = Vec::with_capacity(16);
+    let mut said = Vec::with_capacity(16);
+    let mut judged = Vec::new();
     let mut step_positions = Vec::with_capacity(scenario.script.len());
     let mut report = |line, what, verdict: Verdict| {
         if detail == RunDetail::Story || !verdict.holds() {
@@ -261,7 +263,8 @@ pub fn workload_operations(scenario: &Scenario) -> u64 {
         return 0;
     };
     let later = |time: SimTime, span: SimDuration| SimTime(time.0.saturating_add(span.0));
-    let (mut now, mut stopped_at) = (SimTime::ZERO, None);
+    let mut now = SimTime::ZERO;
+    let mut stopped_at = None;
     for step in &scenario.script {
         now = match step.timing {
             StepTiming::At(at) | StepTiming::AtPosition(RunPosition { at, .. }) => now.max(at),

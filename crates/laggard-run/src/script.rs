@@ -159,11 +159,9 @@ pub struct ScriptPosition {
 impl RunTarget {
     /// True if it is reached, false if it can no longer be.
     pub fn state(&self, timeline: &Timeline) -> Option<bool> {
-        let (now, ledger, simulation) = (
-            timeline.position(),
-            timeline.ledger(),
-            timeline.simulation(),
-        );
+        let now = timeline.position();
+        let ledger = timeline.ledger();
+        let simulation = timeline.simulation();
         let (is_reached, is_late) = match self {
             Self::Time(time) => (now.at >= *time, false),
             Self::Moment(moment) => {
@@ -321,14 +319,12 @@ impl ScriptRunner {
     }
 
     pub fn go_to(&mut self, step: usize, done_at: SimTime) {
-        (self.position, self.began) = (
-            ScriptPosition {
-                next: step,
-                acted_at: None,
-                done_at,
-            },
-            None,
-        );
+        self.position = ScriptPosition {
+            next: step,
+            acted_at: None,
+            done_at,
+        };
+        self.began = None;
     }
 
     /// The next step is done.
@@ -339,7 +335,8 @@ impl ScriptRunner {
 
     /// The next step will perform its action again.
     pub fn restart_step(&mut self) {
-        (self.began, self.position.acted_at) = (None, None);
+        self.began = None;
+        self.position.acted_at = None;
     }
 
     /// The step that began last. It may not be done yet.
@@ -423,7 +420,8 @@ impl ScriptRunner {
     }
 
     fn finish(&mut self, timeline: &Timeline, failed: Option<StepFailure>) -> StepResult {
-        let (index, began) = (self.position.next, self.began.unwrap_or_default());
+        let index = self.position.next;
+        let began = self.began.unwrap_or_default();
         self.end_step(timeline.position().at);
         let step = &self.scenario.script[index];
         let judged = judged_choice(step, timeline);
@@ -469,10 +467,8 @@ fn verdicts(
         ..
     } = &step.action
     {
-        let (expected, right) = (
-            || PredictionChoice::describe(values),
-            matching_choices(step, timeline),
-        );
+        let expected = || PredictionChoice::describe(values);
+        let right = matching_choices(step, timeline);
         let verdict = match right.first() {
             None => judge(&Condition::LastRead(ReadCondition::Returns(values.clone()))),
             Some(_) if right.contains(&&*expected()) => Verdict::Holds,

@@ -211,7 +211,8 @@ impl Session {
     /// Forgets the versions that reads must reflect, but not the contexts, which belong to the client.
     pub fn clear_tokens(&mut self) {
         for (_, memory) in &mut self.memory {
-            (memory.token, memory.last_read) = (SessionToken::default(), None);
+            memory.token = SessionToken::default();
+            memory.last_read = None;
         }
     }
 

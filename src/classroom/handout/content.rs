@@ -167,8 +167,8 @@ impl HandoutContent {
 
     /// Plays the run again and visits these moments, which are in order.
     pub fn replay(&self, moments: &[RunPosition], mut visit: impl FnMut(RunPosition, &Snapshot)) {
-        let (mut run, mut snapshots) =
-            (self.report.timeline.restarted(), SnapshotSeries::default());
+        let mut run = self.report.timeline.restarted();
+        let mut snapshots = SnapshotSeries::default();
         for moment in moments {
             run.replay_to(&self.report.timeline, *moment);
             let position = run.position();
@@ -202,10 +202,8 @@ impl HandoutContent {
             .zip(&self.report.step_positions);
         let step =
             steps.position(|(step, at)| step.prompt() == Some(&*line.text) && *at == line.at)?;
-        let (change, key) = (
-            StepFocus::of(self.scenario(), step).comparison?,
-            self.focus_by_step[step],
-        );
+        let change = StepFocus::of(self.scenario(), step).comparison?;
+        let key = self.focus_by_step[step];
         let mut run = self.report.timeline.restarted();
         run.replay_to(&self.report.timeline, line.at);
         let mut snapshot = laggard_lab::paused_snapshot(&run, key, None);
@@ -275,8 +273,8 @@ impl HandoutContent {
             .skip(after);
         let mut steps =
             steps.take_while(|(_, (step, _))| !matches!(step.action, StepAction::Predict { .. }));
-        let (mut run, mut snapshots) =
-            (self.report.timeline.restarted(), SnapshotSeries::default());
+        let mut run = self.report.timeline.restarted();
+        let mut snapshots = SnapshotSeries::default();
         let found = steps.find_map(|(step, (_, at))| {
             run.replay_to(&self.report.timeline, *at);
             let mut snapshot = snapshots.take(&run, self.scenario().focus);

@@ -14,7 +14,9 @@ use crate::tui::plate::Plates;
 pub fn handout(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.items.iter().map(|item| &item.line));
     let asks = content.has_questions();
-    let (mut text, mut number, mut last) = (heading(content, ""), 0, None);
+    let mut text = heading(content, "");
+    let mut number = 0;
+    let mut last = None;
     for (_, item) in content
         .items
         .iter()
@@ -52,7 +54,8 @@ pub fn handout(content: &HandoutContent) -> String {
 /// The sheet for the teacher: each answer with the event, the sentences and the pictures that explain it; then the rule.
 pub fn answers(content: &HandoutContent) -> String {
     let pictures = pictures(content, content.narration());
-    let (mut text, mut number) = (heading(content, ": the answers"), 0);
+    let mut text = heading(content, ": the answers");
+    let mut number = 0;
     for (index, item) in content.items.iter().enumerate() {
         let Some(question) = &item.question else {
             if !content.is_before_answers(index) {
@@ -169,7 +172,8 @@ fn comparison_picture(content: &HandoutContent, line: &NarrationLine) -> Option<
 /// The cells as text, without trailing blanks and without empty rows above and below.
 fn code_block(picture: &Buffer) -> String {
     let row = |cells: &[ratatui::buffer::Cell]| {
-        let (mut row, mut column) = (String::new(), 0);
+        let mut row = String::new();
+        let mut column = 0;
         while let Some(cell) = cells.get(column) {
             row += cell.symbol();
             // A wide letter covers the next cell, too.

@@ -56,7 +56,8 @@ struct HandoutPage<'a> {
 
 impl<'a> HandoutPage<'a> {
     fn of(content: &'a HandoutContent, moments: Vec<RunPosition>) -> Self {
-        let (mut frames, mut stills) = (FrameSequence::default(), BTreeMap::new());
+        let mut frames = FrameSequence::default();
+        let mut stills = BTreeMap::new();
         let mut light = plates(ThemeKind::Light);
         let mut dark = plates(ThemeKind::Dark);
         content.replay(&moments, |moment, snapshot| {
@@ -175,12 +176,15 @@ impl<'a> HandoutPage<'a> {
     }
 
     fn items(&self) -> String {
-        let (mut text, mut number, mut last) = (String::new(), 0, None);
+        let mut text = String::new();
+        let mut number = 0;
+        let mut last = None;
         for (index, item) in self.content.items.iter().enumerate() {
             let at = item.line.at;
             let frame = self.frame_index(at);
             // If nothing has happened since the last picture, it would be the same.
-            let (mut anchor, mut still) = (String::new(), "");
+            let mut anchor = String::new();
+            let mut still = "";
             if last.replace(at) != Some(at) {
                 // This link leads to its own address, so it works without scripts.
                 let name = &self.names[frame];

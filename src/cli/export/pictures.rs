@@ -61,10 +61,8 @@ impl PictureExport {
                 .map(|text| parse_time(text, flag))
                 .transpose()
         };
-        let (from, at) = (
-            time(&args.picture.from, "--from")?,
-            time(&args.picture.at, "--at")?,
-        );
+        let from = time(&args.picture.from, "--from")?;
+        let at = time(&args.picture.at, "--at")?;
         let options = render_options(&args.picture)?;
         let (scenario, seed) = load_with_seed(&args.preset, args.seed)?;
         let report = with_progress_message(&args.preset, &scenario, || {
@@ -74,10 +72,8 @@ impl PictureExport {
             find_key(report.timeline.simulation(), name).map_err(|why| export_error(&why, name))
         };
         let focus = args.key.as_deref().map_or(Ok(scenario.focus), named)?;
-        let (from, at) = (
-            from.unwrap_or_default(),
-            at.unwrap_or(report.timeline.end().at),
-        );
+        let from = from.unwrap_or_default();
+        let at = at.unwrap_or(report.timeline.end().at);
         if from > at {
             let help = "begin earlier, or say with --at where to end";
             return Err(format!(
@@ -121,10 +117,8 @@ pub(super) fn export_svg(args: &ExportArgs) -> CliResult {
     if let Some(text) = pictures.find(|text| text.len() <= MAX_BYTES) {
         return write_output(&text, args.output.as_deref());
     }
-    let (limit, help) = (
-        MAX_BYTES / 1_000,
-        "a shorter stretch (--from, --at), a smaller --size, or --format cast",
-    );
+    let limit = MAX_BYTES / 1_000;
+    let help = "a shorter stretch (--from, --at), a smaller --size, or --format cast";
     Err(format!(
         "error: this part of the run takes more than {limit} kB in motion\nhelp: {help}"
     ))

@@ -58,7 +58,9 @@ impl JudgeReport<'_> {
             failed,
             unknown,
         } = self.history.counts;
-        let (name, model, format) = (self.name, self.history.model.name(), self.format.name());
+        let name = self.name;
+        let model = self.history.model.name();
+        let format = self.format.name();
         let counts = format!("{ok} operations ok, {failed} failed, {unknown} of unknown outcome");
         let mut text = format!("{name}: {model}, read as {format}; {counts}");
         if self.skipped > 0 {
@@ -109,7 +111,8 @@ impl JudgeReport<'_> {
         } = self.history.counts;
         let keys = self.objects().map(|(object, verdict)| {
             let key = object.key.as_ref().map(ToString::to_string);
-            let (operations, name) = (object.operations.len(), verdict.overall().name());
+            let operations = object.operations.len();
+            let name = verdict.overall().name();
             let mut line = json!({"key": key, "operations": operations, "verdict": name});
             if let Some(why) = verdict.reason(self.budget) {
                 line["why"] = why.into();

@@ -49,7 +49,8 @@ impl InputStream {
         let keyboard = TerminalReader::open()?;
         let (sender, bytes) = channel(READ_AHEAD);
         forward_input(move || keyboard.read(CHUNK), sender)?;
-        let (signals, parser) = (guard.take_signals(), InputParser::default());
+        let signals = guard.take_signals();
+        let parser = InputParser::default();
         Ok(Self {
             bytes,
             signals,

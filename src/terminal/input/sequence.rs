@@ -147,7 +147,8 @@ fn mouse_event([code, x, y]: [u16; 3], end: u8) -> Option<InputEvent> {
         1 => MouseButton::Middle,
         _ => MouseButton::Right,
     };
-    let (moves, released) = (code & 32 != 0, end == b'm');
+    let moves = code & 32 != 0;
+    let released = end == b'm';
     let kind = match code & !0b11_1100 {
         3 if moves => MouseEventKind::Moved,
         3 => MouseEventKind::Up(MouseButton::Left),

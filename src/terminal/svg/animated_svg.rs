@@ -71,7 +71,8 @@ impl AnimatedSvg {
                 " opacity=\"0\""
             };
             // All animations start with the element visible, so a negative delay moves its appearance to `from`.
-            let (class, delay) = (to - from, (length - from) % length);
+            let class = to - from;
+            let delay = (length - from) % length;
             // Writing to a String cannot fail.
             let _ = writeln!(
                 drawn,
@@ -93,7 +94,8 @@ fn style_sheet(durations: &BTreeSet<u64>, length: u64) -> String {
     for lasts in durations.iter().filter(|lasts| **lasts < length) {
         // In thousandths of a percent.
         let end = u128::from(*lasts) * 100_000 / u128::from(length);
-        let (percent, rest) = (end / 1_000, end % 1_000);
+        let percent = end / 1_000;
+        let rest = end % 1_000;
         let _ = writeln!(
             text,
             ".m{lasts}{{animation-name:k{lasts}}}\

@@ -143,7 +143,8 @@ impl SvgGroups {
     }
 
     pub(super) fn render_layer(&self, layer: ZOrder, kind: ThemeKind) -> String {
-        let (mut out, colours) = (String::new(), DefaultColours::of(kind));
+        let mut out = String::new();
+        let colours = DefaultColours::of(kind);
         let groups = self.0.iter().filter(|((z_order, _), _)| *z_order == layer);
         for ((_, SvgStyle { colour, attributes }), [filled, stroked, texts]) in groups {
             // Writing to a String cannot fail.
@@ -355,7 +356,8 @@ impl<'a> CellRun<'a> {
     /// A word takes the width of its cells; a single character is centred in its own.
     fn text_element(&self) -> String {
         let ((x, y), text) = (self.at, escape_xml(&self.text));
-        let (base, width) = (y + BASELINE, u32::from(self.cells) * CELL.0);
+        let base = y + BASELINE;
+        let width = u32::from(self.cells) * CELL.0;
         if self.text.chars().count() > 1 {
             format!("<text x=\"{x}\" y=\"{base}\" textLength=\"{width}\">{text}</text>")
         } else {

@@ -93,10 +93,8 @@ impl FrameSequence {
 
     /// The colours of a dark page.
     pub fn dark_style_sheet(&self) -> String {
-        let (light, dark) = (
-            DefaultColours::of(ThemeKind::Light),
-            DefaultColours::of(ThemeKind::Dark),
-        );
+        let light = DefaultColours::of(ThemeKind::Light);
+        let dark = DefaultColours::of(ThemeKind::Dark);
         let own = [
             (light.foreground, dark.foreground),
             (light.background, dark.background),
@@ -112,7 +110,8 @@ impl FrameSequence {
 }
 
 fn svg_element((width, height): (u16, u16), title: &str, drawn: impl Display) -> String {
-    let (width, height) = (u32::from(width) * CELL.0, u32::from(height) * CELL.1);
+    let width = u32::from(width) * CELL.0;
+    let height = u32::from(height) * CELL.1;
     format!(
         "<svg class=\"cells\" viewBox=\"{MARGIN} {MARGIN} {width} {height}\" role=\"img\" aria-label=\"{}\">\
          <g fill=\"{}\">{drawn}</g></svg>",

@@ -21,7 +21,8 @@ impl ColourDepth {
     /// From the environment: `NO_COLOR` (if not empty) over `COLORTERM` over `TERM`.
     pub fn detect(variable: impl Fn(&str) -> Option<String>) -> Self {
         let read = |name| variable(name).unwrap_or_default().to_ascii_lowercase();
-        let (terminal, colours) = (read("TERM"), read("COLORTERM"));
+        let terminal = read("TERM");
+        let colours = read("COLORTERM");
         let is_modern = ["kitty", "alacritty", "ghostty", "foot", "wezterm"]
             .iter()
             .any(|it| terminal.contains(it));
@@ -130,7 +131,8 @@ impl Rgb {
 
     /// Contrast ratio from 1 to 21 (WCAG 2.2).
     pub(super) fn contrast(self, other: Self) -> f64 {
-        let (one, two) = (self.luminance(), other.luminance());
+        let one = self.luminance();
+        let two = other.luminance();
         (one.max(two) + 0.05) / (one.min(two) + 0.05)
     }
 

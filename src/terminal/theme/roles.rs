@@ -196,7 +196,8 @@ impl Theme {
         upper: ColourByDepth,
         lower: ColourByDepth,
     ) -> (&'static str, Style) {
-        let (black, white) = (ColourByDepth::BLACK, ColourByDepth::WHITE);
+        let black = ColourByDepth::BLACK;
+        let white = ColourByDepth::WHITE;
         let (ink, paper) = if self.kind == ThemeKind::Light {
             (black, white)
         } else {

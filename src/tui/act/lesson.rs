@@ -79,7 +79,8 @@ impl Ui {
 
     /// Begins the lesson's run again, as the client that the goal names.
     fn start_attempt(&mut self, goal: &Goal, snapshot: &Snapshot) -> Vec<Effect> {
-        (self.hint, self.view) = (0, View::Replicas);
+        self.hint = 0;
+        self.view = View::Replicas;
         let home = snapshot
             .scenario
             .client(goal.client)
@@ -203,8 +204,10 @@ impl Ui {
             _ => None,
         };
         if let Some(key) = snapshot.view.keys.get(snapshot.focus.index()) {
-            let (key, phones) = (Arc::clone(key), script.phones);
-            let (is_paused, generation) = (!snapshot.is_running(), snapshot.run.generation());
+            let key = Arc::clone(key);
+            let phones = script.phones;
+            let is_paused = !snapshot.is_running();
+            let generation = snapshot.run.generation();
             self.class.show(ScreenSummary {
                 key,
                 said,

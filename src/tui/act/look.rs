@@ -108,7 +108,8 @@ impl Ui {
     }
 
     pub(super) fn cycle_fog(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        (self.fog, self.view) = (self.fog.next(snapshot), View::Replicas);
+        self.fog = self.fog.next(snapshot);
+        self.view = View::Replicas;
         if self.fog == FogMode::Off {
             self.status.show("the fog is lifted");
         }

@@ -86,7 +86,8 @@ impl Ui {
 
     /// Marks the moment, or removes its mark.
     pub(super) fn toggle_mark(&mut self, snapshot: &Snapshot) -> ActionResult {
-        let (line, at) = (snapshot.run.generation(), snapshot.view.position);
+        let line = snapshot.run.generation();
+        let at = snapshot.view.position;
         if let Some(index) = self
             .marks
             .iter()

@@ -84,7 +84,8 @@ impl Ui {
         if self.overlay.is_typing() {
             return self.edit(action, snapshot);
         }
-        let (keys, count) = (snapshot.view.keys.len(), snapshot.view.replicas.len());
+        let keys = snapshot.view.keys.len();
+        let count = snapshot.view.replicas.len();
         let step = match action {
             Action::Client => return Ok(self.next_client(snapshot)),
             Action::NextKey | Action::PreviousKey if keys < 2 => return Err(Refusal::SingleKey),

@@ -81,7 +81,8 @@ fn about_second_client(
     let node = *side
         .iter()
         .min_by_key(|it| (client_at(**it) == writer, **it != ui.selection.replica))?;
-    let (client, name) = (client_at(node), client_name(snapshot, client_at(node)));
+    let client = client_at(node);
+    let name = client_name(snapshot, client_at(node));
     let tip = if client == writer {
         Tip::ChangeClient(name)
     } else {

@@ -85,10 +85,8 @@ fn about_partition(
     {
         return Some(advise(Tip::Heal));
     }
-    let (old, is_alone) = (
-        name(snapshot, primary.node),
-        side.len() == 1 && beyond().nth(1).is_some(),
-    );
+    let old = name(snapshot, primary.node);
+    let is_alone = side.len() == 1 && beyond().nth(1).is_some();
     let (node, tip) = match (policy.patroni, best_standby(beyond()).filter(|_| is_alone)) {
         (None, Some(best)) => (best.node, Tip::PromoteBeyond(old)),
         (Some(rules), Some(_)) if rules.etcd == EtcdReach::MajoritySide => {
@@ -109,7 +107,8 @@ fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Opti
     };
     let astray = SqlStatus::all(snapshot).filter(is_astray);
     let server = astray.min_by_key(|server| server.node != ui.selection.replica)?;
-    let (own, primary) = (name(snapshot, server.node), name(snapshot, primary.node));
+    let own = name(snapshot, server.node);
+    let primary = name(snapshot, primary.node);
     let tip = match server.view.fault {
         Some(_) => Tip::ReplaceData {
             server: own,

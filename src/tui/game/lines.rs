@@ -77,7 +77,8 @@ pub fn on_line(
     file: &mut ProgressFile,
     line: &str,
 ) -> ControlFlow<(), String> {
-    let (page, word) = (session.page(), line.trim());
+    let page = session.page();
+    let word = line.trim();
     let numbered = word
         .parse::<usize>()
         .ok()

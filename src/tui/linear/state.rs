@@ -62,10 +62,8 @@ impl Repl {
 
 /// The goal of a challenge with its actions; `None` for other presets.
 pub(super) fn describe_challenge(snapshot: &Snapshot) -> Option<String> {
-    let (goal, allowed) = (
-        snapshot.scenario.goal.as_ref()?,
-        snapshot.scenario.allowed_actions.as_ref()?,
-    );
+    let goal = snapshot.scenario.goal.as_ref()?;
+    let allowed = snapshot.scenario.allowed_actions.as_ref()?;
     Some(format!("Goal: {}", challenge_text(&goal.text, allowed)))
 }
 
@@ -193,10 +191,8 @@ fn describe_replica(index: usize, snapshot: &Snapshot) -> String {
     let mut line = format!("{} {}: {contents}", index + 1, replica.name);
     match snapshot.freshness(NodeId::at(index)) {
         ReplicaFreshness::Stale(stale) => {
-            let (versions, age) = (
-                pluralize(stale.versions, "version"),
-                snapshot.view.position.at.since(stale.since),
-            );
+            let versions = pluralize(stale.versions, "version");
+            let age = snapshot.view.position.at.since(stale.since);
             // Writing to a String cannot fail.
             let _ = write!(line, ", STALE by {versions} for {age}");
         }

@@ -100,7 +100,8 @@ impl TableState {
 
 /// The index of the first operation with this ID or a greater one.
 fn index_of(source: &dyn RowSource, id: u64) -> usize {
-    let (mut low, mut high) = (0, source.count());
+    let mut low = 0;
+    let mut high = source.count();
     while low < high {
         let middle = usize::midpoint(low, high);
         if source.id(middle) < id {

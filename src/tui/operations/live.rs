@@ -204,7 +204,8 @@ impl RowSource for RunRows<'_> {
             laggard_history::HistoryOutcome::Unknown => "unknown",
         };
         let names = &self.snapshot.view.names;
-        let (client, key) = (names.client(operation.client), names.key(operation.key));
+        let client = names.client(operation.client);
+        let key = names.key(operation.key);
         TableRow {
             cells: vec![
                 plain(

@@ -259,7 +259,8 @@ struct Axis {
 impl Axis {
     /// Covers all intervals. Those without an end go on to `end`, the last known time.
     fn over(area: Rect, intervals: impl Iterator<Item = Interval>, end: u64) -> Self {
-        let (mut from, mut to) = (u64::MAX, 0);
+        let mut from = u64::MAX;
+        let mut to = 0;
         for interval in intervals {
             from = from.min(interval.from);
             to = to.max(interval.to.unwrap_or(end).max(interval.from));

@@ -101,7 +101,8 @@ pub(super) fn standby_names(snapshot: &Snapshot) -> SettingResult {
         standbys: None,
     });
     let usual = usual.iter().filter(|_| standbys > 0);
-    let (none, now) = (StandbyNames::default(), &policy.postgres.standby_names);
+    let none = StandbyNames::default();
+    let now = &policy.postgres.standby_names;
     let preset = snapshot
         .scenario
         .settings

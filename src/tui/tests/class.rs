@@ -191,7 +191,8 @@ fn halves(cell: &Cell, kind: ThemeKind) -> [u8; 2] {
         Color::Black | Color::Indexed(16) | Color::Rgb(0, 0, 0) => 0,
         _ => 255,
     };
-    let (mut fore, mut back) = (bright(cell.fg, ground[0]), bright(cell.bg, ground[1]));
+    let mut fore = bright(cell.fg, ground[0]);
+    let mut back = bright(cell.bg, ground[1]);
     if cell.modifier.contains(Modifier::REVERSED) {
         (fore, back) = (back, fore);
     }
@@ -206,10 +207,8 @@ fn halves(cell: &Cell, kind: ThemeKind) -> [u8; 2] {
 /// What a camera finds on the screen.
 fn scanned(buffer: &Buffer, kind: ThemeKind) -> Option<String> {
     const PIXELS: usize = 4;
-    let (width, height) = (
-        usize::from(buffer.area.width),
-        usize::from(buffer.area.height),
-    );
+    let width = usize::from(buffer.area.width);
+    let height = usize::from(buffer.area.height);
     let mut seen =
         rqrr::PreparedImage::prepare_from_greyscale(width * PIXELS, 2 * height * PIXELS, |x, y| {
             let half = y / PIXELS;

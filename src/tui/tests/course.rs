@@ -271,11 +271,14 @@ fn a_goal_counts_the_client_that_it_names_and_ends_with_its_actions() {
 /// Where the run answers at once, the screen covers the replica that holds the answer, or hides the verdicts.
 #[test]
 fn no_answer_can_be_read_off_the_screen_and_the_questions_differ() {
-    let (mut questions, mut about_a_stale_read, mut letters) = (0, 0, [0; 3]);
+    let mut questions = 0;
+    let mut about_a_stale_read = 0;
+    let mut letters = [0; 3];
     for name in lesson_names() {
         let mut stage = Stage::new(lesson(&name));
         while stage.ui.summary_page == SummaryPage::Hidden {
-            let (asked, text) = (stage.snapshot(), stage.text(80, 24));
+            let asked = stage.snapshot();
+            let text = stage.text(80, 24);
             go_on(&mut stage, "a");
             if !asked.has_question() {
                 continue;
@@ -357,7 +360,8 @@ fn the_last_page_of_the_course_has_the_rule_of_every_lesson() {
     let course: Vec<String> = lesson_names().collect();
     let last = course.last().expect("a lesson");
     let mut stage = Stage::new(lesson(last));
-    (stage.ui.preset, stage.ui.options.course) = (Some(last.clone()), course.clone().into());
+    stage.ui.preset = Some(last.clone());
+    stage.ui.options.course = course.clone().into();
     while !matches!(stage.ui.summary_page, SummaryPage::Course(_)) {
         go_on(&mut stage, "a");
     }

@@ -63,10 +63,8 @@ fn after_each_answer_of_each_lesson_e_explains_the_read_that_gave_it() {
     for name in lesson_names() {
         let mut stage = Stage::new(crate::presets::find(&name).expect("built in"));
         while stage.ui.summary_page == SummaryPage::Hidden {
-            let (was_asked, from) = (
-                stage.ui.layer() == KeymapLayer::Question,
-                stage.snapshot().script.next,
-            );
+            let was_asked = stage.ui.layer() == KeymapLayer::Question;
+            let from = stage.snapshot().script.next;
             let earlier = stage.snapshot().operations.operations.len();
             go_on(&mut stage, "a");
             let snapshot = stage.snapshot();

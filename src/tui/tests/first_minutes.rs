@@ -35,7 +35,8 @@ fn a_story_begins_the_same_whatever_the_user_did_before() {
         };
         let untouched = begin("");
         for (keys, branches) in [("w", 1), ("w|2r", 1), ("2pw||c", 1), ("w|,", 1), ("|||", 0)] {
-            let (story, name) = (begin(keys), &scenario.title);
+            let story = begin(keys);
+            let name = &scenario.title;
             assert_eq!(
                 story.script.said, untouched.script.said,
                 "{name} after {keys}"
@@ -186,7 +187,8 @@ fn follow_advice(stage: &mut Stage) -> String {
 fn the_advice_leads_every_partition_to_a_second_client_and_a_lost_write() {
     for seed in SEEDS {
         let mut alone = preset("favorite-color", seed);
-        (alone.script, alone.expect) = (Vec::new(), Vec::new());
+        alone.script = Vec::new();
+        alone.expect = Vec::new();
         alone.clients.truncate(1);
         for scenario in [preset("favorite-color", seed), alone] {
             // After the last three, one client has written on both sides already.

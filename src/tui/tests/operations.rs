@@ -196,10 +196,8 @@ fn where_it_is_wide_intervals_are_bars_and_faults_are_marks_above_them() {
         .lines()
         .position(|line| line.contains("verdict"))
         .expect("titles");
-    let (titles, marks) = (
-        text.lines().nth(begin).expect("one"),
-        text.lines().nth(begin + 1).expect("one"),
-    );
+    let titles = text.lines().nth(begin).expect("one");
+    let marks = text.lines().nth(begin + 1).expect("one");
     assert!(titles.contains("0.00s"), "{text}");
     assert!(marks.contains('×'), "{text}");
     assert!(

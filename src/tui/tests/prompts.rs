@@ -307,11 +307,9 @@ fn the_wheel_over_an_open_list_moves_its_bar_and_not_the_events_below() {
             Overlay::Choice(_, list) => list.selected,
             other => panic!("a list is up, not {other:?}"),
         };
-        let (before, scroll, snapshot) = (
-            bar(&stage),
-            stage.ui.views.chosen_event.clone(),
-            stage.snapshot(),
-        );
+        let before = bar(&stage);
+        let scroll = stage.ui.views.chosen_event.clone();
+        let snapshot = stage.snapshot();
         assert!(
             stage
                 .ui

@@ -217,7 +217,8 @@ fn each_database_has_only_its_own_settings() {
 #[test]
 fn lines_set_the_delay_of_one_standby_and_tell_its_state() {
     let scenario = crate::presets::find("postgres-saved-profile").expect("built in");
-    let (seed, mut said) = (scenario.seed, String::new());
+    let seed = scenario.seed;
+    let mut said = String::new();
     let mut repl = Repl::new(scenario.into(), seed);
     for line in [
         "set apply db3 5s",

@@ -194,7 +194,8 @@ fn next(stage: &Stage) -> usize {
 fn after_a_step_back_the_story_tells_what_belongs_there() {
     let mut stage = preset("favorite-color");
     tell_until(&mut stage, "Oslo has stored green");
-    let (after, there) = (next(&stage), stage.snapshot().view.position);
+    let after = next(&stage);
+    let there = stage.snapshot().view.position;
     while next(&stage) == after {
         stage.keys(",");
     }

@@ -39,7 +39,8 @@ impl CommandPlan {
     }
 
     pub(crate) fn isolate(selection: &Selection, snapshot: &Snapshot) -> PlanResult {
-        let (node, name) = (selection.replica, selection.replica_name(snapshot));
+        let node = selection.replica;
+        let name = selection.replica_name(snapshot);
         check_several_replicas(snapshot)?;
 
         let mut others = snapshot.node_ids().filter(|other| *other != node);
@@ -74,7 +75,8 @@ impl CommandPlan {
     ) -> PlanResult {
         let fault = registry::entry(action).and_then(|entry| NodeFault::from_name(entry.name));
         let fault = fault.ok_or("this key is no fault of a replica")?;
-        let (info, name) = (fault.info(), selection.replica_name(snapshot));
+        let info = fault.info();
+        let name = selection.replica_name(snapshot);
         let status = snapshot.replica(selection.replica).status;
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {

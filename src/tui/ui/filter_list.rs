@@ -57,7 +57,8 @@ impl FilterList {
         };
         let wanted = self.selected.saturating_add_signed(by).min(last);
         let is_entry = |index: &usize| !shown[*index].is_heading();
-        let (before, after) = ((0..=wanted).rfind(is_entry), (wanted..=last).find(is_entry));
+        let before = (0..=wanted).rfind(is_entry);
+        let after = (wanted..=last).find(is_entry);
         let found = if by < 0 {
             before.or(after)
         } else {

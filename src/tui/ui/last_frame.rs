@@ -64,7 +64,8 @@ impl LastFrame {
         let start = middle(self.cards.get(from).filter(|card| !card.is_empty())?);
         let distance = |(index, card)| {
             let (x, y) = middle(card);
-            let (right, down) = (x - start.0, y - start.1);
+            let right = x - start.0;
+            let down = y - start.1;
             let (ahead, aside) = match arrow {
                 Action::Left => (-right, down),
                 Action::Right => (right, down),

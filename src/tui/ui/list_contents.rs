@@ -78,7 +78,8 @@ pub(crate) fn link_entries(action: Action, from: NodeId, snapshot: &Snapshot) ->
 pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let entry = |(index, branch): (usize, &Branch)| {
         let commands = pluralize(branch.log.len() as u64, "command");
-        let (fork, end) = (branch.fork_point.at, branch.end.at);
+        let fork = branch.fork_point.at;
+        let end = branch.end.at;
         let last = branch
             .log
             .last()
@@ -97,12 +98,14 @@ pub(crate) fn branch_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
 
 /// The lessons of the course with what each one teaches to predict, then all other presets.
 pub(crate) fn preset_entries() -> Vec<ListEntry> {
-    let (mut course, mut others) = (Vec::new(), Vec::new());
+    let mut course = Vec::new();
+    let mut others = Vec::new();
     for (name, title) in builtin_presets() {
         let lesson = find_preset(name).ok().and_then(|scenario| scenario.lesson);
         let entry = |text| ListEntry::new(ListChoice::Name(name.into()), lesson_name(name), text);
         if let Some(lesson) = lesson {
-            let (minutes, predict) = (lesson.minutes, &lesson.predict);
+            let minutes = lesson.minutes;
+            let predict = &lesson.predict;
             course.push(entry(format!(
                 "{title}, {minutes} min. After it one can predict {predict}."
             )));

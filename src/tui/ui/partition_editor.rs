@@ -70,10 +70,8 @@ impl PartitionEditor {
             ));
         }
         entries.extend(snapshot.view.partitions.iter().map(|partition| {
-            let (name, age) = (
-                partition_name(partition.id),
-                snapshot.view.position.at.since(partition.since),
-            );
+            let name = partition_name(partition.id);
+            let age = snapshot.view.position.at.since(partition.since);
             let heal = Command::Heal(HealTarget::One(partition.id));
             let choice = ListChoice::Plan(
                 Action::Groups,

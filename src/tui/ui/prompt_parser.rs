@@ -134,7 +134,8 @@ impl Prompt {
 
 /// Splits off the `name=value` pairs that a kind of line takes.
 fn split_arguments(text: &str, kind: PromptKind) -> (String, Vec<(&str, &str)>) {
-    let (mut rest, mut pairs) = (Vec::new(), Vec::new());
+    let mut rest = Vec::new();
+    let mut pairs = Vec::new();
     for word in text.split_whitespace() {
         match word.split_once('=') {
             Some(pair) if kind.settings().contains(&pair.0) => pairs.push(pair),

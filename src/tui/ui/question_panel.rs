@@ -84,7 +84,8 @@ impl QuestionPanel {
             if usize::from(answer) >= answers {
                 return Err(Refusal::NoSuchAnswer(answers));
             }
-            (self.marked, self.typing) = (Some(answer), false);
+            self.marked = Some(answer);
+            self.typing = false;
             return Ok(());
         }
         let hands = &mut self.hands[usize::from(self.marked.ok_or(Refusal::NoAnswerMarked)?)];

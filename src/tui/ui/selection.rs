@@ -48,7 +48,8 @@ impl Selection {
 
     /// Selects a client that stays selected although it is not at the selected replica.
     pub(crate) fn keep_client(&mut self, client: ClientId) {
-        (self.client, self.client_chosen_for) = (client, Some(self.replica));
+        self.client = client;
+        self.client_chosen_for = Some(self.replica);
     }
 
     /// Selects the next client that has not left.

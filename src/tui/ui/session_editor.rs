@@ -23,7 +23,8 @@ pub(crate) fn session_entries(
     let Some(client) = snapshot.view.clients.get(selection.client.index()) else {
         return Vec::new();
     };
-    let (policy, same) = (&client.policy, ClientChange::default);
+    let policy = &client.policy;
+    let same = ClientChange::default;
     let entry = |change, label, text| ListEntry::new(ListChoice::Session(change), label, text);
     let tallies = snapshot.run.ledger().guarantee_tallies(selection.client);
     let mut entries = Vec::new();
@@ -104,10 +105,8 @@ pub(crate) fn session_entries(
         text,
     ));
 
-    let (here, selected) = (
-        snapshot.replica_name(client.node),
-        selection.replica_name(snapshot),
-    );
+    let here = snapshot.replica_name(client.node);
+    let selected = selection.replica_name(snapshot);
     entries.push(if client.node == selection.replica {
         let text = format!("beside {here}, the selected replica");
         ListEntry::new(ListChoice::Refused(Refusal::AlreadyBeside), "place", text)

@@ -17,7 +17,8 @@ pub(crate) struct TimelineMark {
 impl TimelineMark {
     /// `a mark at 3s: 2s ago`.
     pub(crate) fn describe(self, snapshot: &Snapshot) -> String {
-        let (at, here) = (self.at.at, snapshot.view.position.at);
+        let at = self.at.at;
+        let here = snapshot.view.position.at;
         let relative = match at.cmp(&here) {
             _ if at > snapshot.end.at => "this line has not come that far".into(),
             Ordering::Less => format!("{} ago", here.since(at)),

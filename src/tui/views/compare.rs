@@ -139,7 +139,8 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
 
 /// Changes of the whole cluster: levels for all, copies, routing of clients, features of the protocol.
 fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
-    let (scenario, settings) = (&snapshot.scenario, &snapshot.view.settings);
+    let scenario = &snapshot.scenario;
+    let settings = &snapshot.view.settings;
     let everybody = |route: &str, words: &str| PresetChange {
         set: scenario
             .clients

@@ -268,7 +268,8 @@ impl JoinPage<'_> {
 /// "3 have joined, 2 sessions are open". There is at least one place.
 fn places_text(class: &ClassState) -> String {
     let count = |kind| class.places().filter(|place| place.kind == kind).count();
-    let (participants, sessions) = (count(PlaceKind::Participant), count(PlaceKind::Session));
+    let participants = count(PlaceKind::Participant);
+    let sessions = count(PlaceKind::Session);
     let joined = format!(
         "{participants} {} joined",
         if participants == 1 { "has" } else { "have" }

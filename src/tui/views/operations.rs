@@ -65,7 +65,8 @@ impl Ui {
 
     /// Goes to the end of the selected operation.
     fn go_to_operation(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
-        let (table, rows) = (&mut self.views.operations.table, RunRows::of(snapshot));
+        let table = &mut self.views.operations.table;
+        let rows = RunRows::of(snapshot);
         let selected = table
             .selected(&rows)
             .and_then(|index| Some((index, rows.operation(index)?)));

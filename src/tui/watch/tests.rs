@@ -70,7 +70,8 @@ impl WatchedScreen {
     }
 
     fn picture(&mut self, width: u16, height: u16) -> String {
-        let (snapshot, mut buffer) = (self.follow(), Buffer::empty(Rect::new(0, 0, width, height)));
+        let snapshot = self.follow();
+        let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
         present(&mut self.ui, &snapshot, &mut buffer);
         buffer
             .content

@@ -125,10 +125,8 @@ fn a_course_uses_no_word_before_the_lesson_that_introduces_it() {
         );
         file(&folder, &format!("{name}.yaml"), format!("{head}{steps}"))
     };
-    let (first, second) = (
-        lesson("first", "replica", "A quorum."),
-        lesson("second", "quorum", "A replica."),
-    );
+    let first = lesson("first", "replica", "A quorum.");
+    let second = lesson("second", "quorum", "A replica.");
     let told = |course: [&String; 2]| {
         let output = laggard(["check", course[0], course[1]]);
         (output.status.code(), out(&output))

@@ -119,7 +119,8 @@ fn completions_know_every_verb_in_every_shell() {
 
 #[test]
 fn the_manual_and_the_help_name_every_verb_and_every_exit_status() {
-    let (manual, help) = (succeeds(&["man"]), succeeds(&["--help"]));
+    let manual = succeeds(&["man"]);
+    let help = succeeds(&["--help"]);
     assert!(
         manual.starts_with(".ie") && manual.contains(".SH KEYS"),
         "{manual}"

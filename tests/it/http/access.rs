@@ -116,10 +116,8 @@ fn wrong_codes_from_its_address_lock_no_phone_out() {
     // More guessers than may wait: the server refuses the last ones at once.
     let (refusal, refusals) = mpsc::channel();
     for guess in 100..220 {
-        let (mut stream, refusal) = (
-            TcpStream::connect(&server.address).expect("somebody listens"),
-            refusal.clone(),
-        );
+        let mut stream = TcpStream::connect(&server.address).expect("somebody listens");
+        let refusal = refusal.clone();
         write!(
             stream,
             "{READ}?code={guess} HTTP/1.1\r\nHost: localhost\r\n\r\n"

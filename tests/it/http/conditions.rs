@@ -100,10 +100,8 @@ fn a_patch_merges_only_into_the_version_that_it_names() {
 
 #[test]
 fn a_patch_that_cannot_heed_a_header_writes_nothing() {
-    let (profile, count) = (
-        ("PATCH /users/user123/profile", "{}"),
-        ("PATCH /kv/likes", r#"{"increment": 1}"#),
-    );
+    let profile = ("PATCH /users/user123/profile", "{}");
+    let count = ("PATCH /kv/likes", r#"{"increment": 1}"#);
     for (preset, (request, body), header, status) in [
         ("user-profile", profile, &*if_match("w0"), 501),
         ("user-profile", profile, "If-None-Match: *", 501),

@@ -29,7 +29,8 @@ fn a_long_class_is_resumed_and_replayed_byte_for_byte() {
         assert_eq!(server.ask("POST /wait", "10s").0, 200);
     }
     let history = |server: &Server| server.ask("GET /history?format=csv", "").1;
-    let (before, address) = (history(&server), server.address.clone());
+    let before = history(&server);
+    let address = server.address.clone();
     assert_eq!(before.lines().count(), 1 + (PHONES * runs(6, 360)) as usize);
     drop(server);
 

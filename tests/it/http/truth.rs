@@ -35,7 +35,8 @@ fn meddle(server: &Server, lot: &mut RandomStream) {
 
 /// Has a client do one operation, and writes down what it saw, as Jepsen would.
 fn operate(server: &Server, lot: &mut RandomStream, levels: &[&str], value: usize) -> String {
-    let (process, at) = (lot.index(4), any(lot, &["oslo", "lima", "tokyo"]));
+    let process = lot.index(4);
+    let at = any(lot, &["oslo", "lima", "tokyo"]);
     let level = any(lot, levels);
     let place = format!("/kv/x?client=c{process}&at={at}&level={level}");
     let writes = lot.index(3) == 0;
@@ -106,7 +107,8 @@ fn who_sees_only_the_answers_finds_the_same_violations() {
             .iter()
             .find(|it| it["judged"] == "linearizable (each key)")
             .expect("a verdict");
-        let (outside, inside) = (judged(&history), &own["verdict"]);
+        let outside = judged(&history);
+        let inside = &own["verdict"];
         assert_eq!(*inside, *outside, "session {seed}: {own}\n{history}");
         violated += u64::from(outside == "violated");
     }

@@ -32,7 +32,8 @@ fn entry(key: &str, value: &str, revision: u64) -> Value {
 /// Requests with their responses, one after another; `slack` lets neighbours overlap.
 fn report(calls: &[(Value, Value)], slack: u64) -> String {
     let call = |(n, (input, output)): (u64, &(Value, Value))| {
-        let (start, end) = (100 * n - slack * (n % 3), 100 * n + 1 + slack * (n % 4));
+        let start = 100 * n - slack * (n % 3);
+        let end = 100 * n + 1 + slack * (n % 4);
         format!(
             "{:#}\n",
             json!({"ClientId": n, "Input": input, "Call": start, "Output": output, "Return": end})
@@ -134,7 +135,8 @@ fn a_correct_store_is_never_accused() {
         for n in 0..200 {
             let first = below(3);
             let [key, other] = [first, (first + 1) % 3].map(|key| format!("k{key}"));
-            let (value, lease) = (n.to_string(), below(3));
+            let value = n.to_string();
+            let lease = below(3);
             let holds =
                 [json!({"Key": key, "ExpectedRevision": store.revision_of(&key) * below(2)})];
             let get = json!({"Type": "range-operation", "Range": {"Start": key}});

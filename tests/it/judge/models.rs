@@ -15,10 +15,8 @@ fn log(operations: &str) -> String {
         let end = [("?", "info"), ("!", "fail")]
             .into_iter()
             .find(|(mark, _)| process.ends_with(mark));
-        let (process, end) = (
-            process.trim_end_matches(['?', '!']),
-            end.map_or("ok", |(_, end)| end),
-        );
+        let process = process.trim_end_matches(['?', '!']);
+        let end = end.map_or("ok", |(_, end)| end);
         let _ = writeln!(text, "{process} :invoke :{rest}\n{process} :{end} :{rest}");
     }
     text
@@ -175,7 +173,8 @@ fn a_long_history_of_a_counter_with_many_timeouts_is_decided() {
     let mut operations = Vec::new();
     let mut sum = 0;
     for n in 0..1_500 {
-        let (amount, is_unknown) = (n % 5 + 1, n % 21 == 0);
+        let amount = n % 5 + 1;
+        let is_unknown = n % 21 == 0;
         sum += if is_unknown && n % 2 == 0 { 0 } else { amount };
         operations.push(format!(
             "0{} add {amount}; 1 read {sum}",

@@ -32,7 +32,8 @@ fn cure_lines(preset: &str, seeds: &str) -> Vec<CureLine> {
     let numbered = |number: usize| {
         let start = format!("{number}. ");
         let mut lines = text.lines().filter_map(|line| line.strip_prefix(&start));
-        let (row, options) = (lines.next()?, lines.next()?);
+        let row = lines.next()?;
+        let options = lines.next()?;
         let changes = options
             .split("--set ")
             .skip(1)
@@ -140,7 +141,8 @@ fn a_system_is_offered_only_what_it_has_in_its_own_words() {
         });
         lines.collect::<Vec<_>>().join("\n") + "\n"
     };
-    let (cassandra, redis) = (offered("cassandra-zombie"), offered("redis-failover"));
+    let cassandra = offered("cassandra-zombie");
+    let redis = offered("redis-failover");
     assert!(
         cassandra.contains("CONSISTENCY QUORUM")
             && !cassandra.contains("hlc")

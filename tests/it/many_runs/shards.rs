@@ -46,7 +46,8 @@ fn wait_for_part(child: &mut Child, folder: &str, bytes: usize) {
 
 #[test]
 fn killed_at_ten_moments_and_cut_into_seven_shards_a_sweep_has_the_same_bytes() {
-    let (folder, seeds) = (empty_folder("killed"), ["--seeds", "3..2000"]);
+    let folder = empty_folder("killed");
+    let seeds = ["--seeds", "3..2000"];
     let whole = printed(&[&SWEEP, &seeds, &["--format", "jsonl"]]);
     let mut dice = Seed(37).stream(RandomPurpose::Prediction, [0, 0]);
     // Counted from 1, as GNU parallel does. Each shard is killed ten times in its first four fifths.
@@ -107,10 +108,8 @@ fn an_attempt_keeps_the_whole_rows_of_the_longest_part_and_plays_the_rest() {
 
 #[test]
 fn attempts_at_the_same_time_all_succeed_and_leave_one_file() {
-    let (folder, shard) = (
-        empty_folder("rivals"),
-        ["--seeds", "1..400", "--shard", "1/2"],
-    );
+    let folder = empty_folder("rivals");
+    let shard = ["--seeds", "1..400", "--shard", "1/2"];
     let rivals: Vec<Child> = (0..4)
         .map(|_| start(&[&SWEEP, &shard, &["--out", &folder]]))
         .collect();

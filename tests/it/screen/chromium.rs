@@ -61,10 +61,8 @@ impl Browser {
             .stdout(Stdio::piped())
             .spawn()
             .expect("a shell");
-        let (orders, answers) = (
-            child.stdin.take().expect("a pipe"),
-            child.stdout.take().expect("a pipe"),
-        );
+        let orders = child.stdin.take().expect("a pipe");
+        let answers = child.stdout.take().expect("a pipe");
         let answers = BufReader::new(answers);
         let mut browser = Self {
             child,

@@ -127,7 +127,8 @@ fn a_command_on_a_full_disk_leaves_no_file_and_keeps_the_old_one() {
         .map(String::as_str)
         .chain(["handout quorum -o"]);
     for command in replacing.chain(["new"]) {
-        let (folder, arguments) = (folder("full-disk-command"), format!("{command} out.yaml"));
+        let folder = folder("full-disk-command");
+        let arguments = format!("{command} out.yaml");
         let fails = |blocks| {
             let output = run_with_room(&folder, blocks, &arguments);
             assert_eq!(output.status.code(), Some(2), "{command}: {output:?}");
@@ -160,7 +161,8 @@ fn a_replaced_file_keeps_its_permissions_and_a_link_or_a_pipe_stays_what_it_is()
             &format!("export quorum --format csv -o {to}"),
         )
     };
-    let (link, file) = (folder.join("link"), folder.join("file"));
+    let link = folder.join("link");
+    let file = folder.join("file");
     symlink("file", &link).expect("a link");
     symlink("/dev/stdout", folder.join("pipe")).expect("a link");
     assert!(export("link").status.success());

@@ -74,14 +74,16 @@ fn written(address: &str) -> BTreeSet<String> {
 
 #[test]
 fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
-    let (folder, address) = (folder("kills"), free_address(1));
+    let folder = folder("kills");
+    let address = free_address(1);
     let mut rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[34; 32]);
     let mut acknowledged = BTreeSet::new();
     let mut pty = start(command(&folder, &address, ""), 120, 36);
     for round in 0..runs(8, 200) {
         let (sender, answers) = mpsc::channel();
         for client in 0..4 {
-            let (sender, address) = (sender.clone(), address.clone());
+            let sender = sender.clone();
+            let address = address.clone();
             thread::spawn(move || {
                 for value in (0..).map(|number| format!("r{round}c{client}n{number}")) {
                     match request(
@@ -139,7 +141,8 @@ fn no_acknowledged_write_is_missing_after_a_kill_at_a_random_moment() {
 
 #[test]
 fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
-    let (folder, address) = (folder("kills-full-disk"), free_address(2));
+    let folder = folder("kills-full-disk");
+    let address = free_address(2);
     let pty = start(command(&folder, &address, "ulimit -f 128;"), 120, 36);
     let put = |number: usize| {
         request(&address, "PUT /kv/k", "", &format!("v{number}"))
@@ -165,7 +168,8 @@ fn a_full_disk_refuses_writes_and_keeps_all_that_were_confirmed() {
 
 #[test]
 fn names_votes_own_keys_and_the_story_come_back() {
-    let (folder, address) = (folder("kills-class"), free_address(3));
+    let folder = folder("kills-class");
+    let address = free_address(3);
     let mut pty = start(command(&folder, &address, ""), 120, 36);
     let join = |name: &str| {
         let (_, answer) = request(
@@ -194,7 +198,8 @@ fn names_votes_own_keys_and_the_story_come_back() {
         .expect("an answer")
         .0
     };
-    let (ada, ben) = (join("Ada"), join("Ben"));
+    let ada = join("Ada");
+    let ben = join("Ben");
     assert_eq!(
         request(&address, "POST /class", &ada, "{}")
             .expect("an answer")
@@ -234,14 +239,12 @@ fn names_votes_own_keys_and_the_story_come_back() {
 
 #[test]
 fn a_phone_stays_in_although_the_new_program_has_another_code() {
-    let (folder, port) = (
-        folder("kills-code"),
-        free_address(5)
-            .rsplit(':')
-            .next()
-            .map(str::to_owned)
-            .expect("a port"),
-    );
+    let folder = folder("kills-code");
+    let port = free_address(5)
+        .rsplit(':')
+        .next()
+        .map(str::to_owned)
+        .expect("a port");
     let address = format!("127.0.34.5:{port}");
     let open = |code: &str| {
         start(
@@ -286,7 +289,8 @@ fn a_phone_stays_in_although_the_new_program_has_another_code() {
 
 #[test]
 fn a_terminal_that_takes_no_output_stops_no_client() {
-    let (folder, address) = (folder("kills-stalled"), free_address(4));
+    let folder = folder("kills-stalled");
+    let address = free_address(4);
     let pty = start(command(&folder, &address, ""), 200, 55);
     // While the test looks at the terminal, nothing reads the program's output. New sizes make whole pictures, which fill it.
     let stalled = pty.look();

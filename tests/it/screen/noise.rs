@@ -133,10 +133,8 @@ fn sessions_of_noise_end_as_they_should_in_bounded_memory() {
         let mut command = with(&[preset]);
         command.cwd(&folder);
         command.env("XDG_STATE_HOME", folder.join("state"));
-        let (width, height) = (
-            80 + u16::from(noise.byte()) / 2,
-            24 + u16::from(noise.byte()) / 8,
-        );
+        let width = 80 + u16::from(noise.byte()) / 2;
+        let height = 24 + u16::from(noise.byte()) / 8;
         let mut pty = start(command, width, height);
         let but: &[u8] = if session % 2 == 0 { b"?:" } else { b"\r" };
         let keys: Vec<u8> = KEYS.bytes().filter(|key| !but.contains(key)).collect();

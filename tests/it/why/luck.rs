@@ -43,7 +43,8 @@ fn one_message(network: &str) -> String {
         (from..from + 15)
             .map(|it| format!("  - {{after: 50ms, write: {{by: eve, key: y, value: {it}}}}}\n"))
     };
-    let (before, between) = (noise(0).collect::<String>(), noise(15).collect::<String>());
+    let before = noise(0).collect::<String>();
+    let between = noise(15).collect::<String>();
     format!(
         "title: One message decides
 cluster: {{replicas: [a, b], replication: {{leaderless: {{n: 2, write: one, read: one, anti_entropy: off}}}}}}
@@ -171,7 +172,9 @@ script:
         },
     );
     line.advance_to(write.at.at + SimDuration::millis(2_001));
-    let (client, key, action) = (ClientId(1), KeyId(0), KeyOperation::Read);
+    let client = ClientId(1);
+    let key = KeyId(0);
+    let action = KeyOperation::Read;
     give(
         &mut line,
         Command::Submit(ClientOperation {

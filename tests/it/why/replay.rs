@@ -20,7 +20,8 @@ fn perform(laboratory: &mut Laboratory, request: LaboratoryRequest) {
 
 /// The script is over, and the clock stands.
 fn played(scenario: &Arc<Scenario>, seed: Seed, change: &PresetChange) -> Laboratory {
-    let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
+    let first_stale_read = StaleReadAction::Ignore;
+    let clock = ClockState::Stopped;
     let mut laboratory = Laboratory::new(
         Arc::clone(scenario),
         LaboratoryOptions {
@@ -91,7 +92,8 @@ fn side_by_side_and_from_the_beginning_clients_get_the_same_answers_at_the_same_
         (TWO_CLIENTS, "title=The same"),
     ];
     for (preset, set) in cases {
-        let (scenario, change) = (scenario(preset), PresetChange::new(set, set));
+        let scenario = scenario(preset);
+        let change = PresetChange::new(set, set);
         for seed in seeds() {
             let mut laboratory = played(&scenario, seed, &change);
             perform(

@@ -141,7 +141,8 @@ fn every_replica_that_a_write_reached_holds_it_or_has_a_reason() {
         }
         let line = laggard_lab::run(&scenario, scenario.seed, |_, _| {}).timeline;
         for history in (0..6).filter_map(|write| WriteHistory::of(&line, WriteId(write))) {
-            let (mut reached, mut ended) = (Vec::new(), Vec::new());
+            let mut reached = Vec::new();
+            let mut ended = Vec::new();
             for finding in &history.findings {
                 match finding {
                     WriteFinding::Stored(places) => {

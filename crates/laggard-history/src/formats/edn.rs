@@ -70,7 +70,9 @@ fn parse_event(form: HistoryValue, position: LineColumn) -> ParseResult<Option<H
         HistoryValue::Map(pairs) => EdnFields::from_map(pairs).event(position),
         HistoryValue::List(members) if members.len() >= 4 => {
             let mut members = members.into_iter();
-            let (process, kind, function) = (members.next(), members.next(), members.next());
+            let process = members.next();
+            let kind = members.next();
+            let function = members.next();
             let value = members.next().unwrap_or_default();
             EdnFields {
                 process,

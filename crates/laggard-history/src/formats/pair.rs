@@ -127,13 +127,11 @@ impl EventPairing {
             return Err(position.error(message, "is a line missing, or out of order?"));
         }
         if let Some(key) = key.filter(|key| Some(key) != operation.key.as_ref()) {
-            let (key, invoked) = (
-                quoted(&key),
-                operation
-                    .key
-                    .as_ref()
-                    .map_or_else(|| quoted("none"), quoted),
-            );
+            let key = quoted(&key);
+            let invoked = operation
+                .key
+                .as_ref()
+                .map_or_else(|| quoted("none"), quoted);
             let message = format!(
                 "this operation returns with the key {key} and was invoked with {invoked} on line {line}"
             );

@@ -282,7 +282,8 @@ fn shuffled_and_cut_histories_say_where() {
     let event = |process: u32, kind: &str, rest: &str| {
         format!("{{:process {process} :type :{kind} :f :read :value nil{rest}}}\n")
     };
-    let (invoke, ok) = (event(0, "invoke", ""), event(0, "ok", ""));
+    let invoke = event(0, "invoke", "");
+    let ok = event(0, "ok", "");
     says(&ok, (1, 1), "it has not invoked");
     says(
         &format!("{invoke}{invoke}"),

@@ -166,7 +166,8 @@ fn split_tuple(tuple: HistoryValue) -> (Option<HistoryValue>, HistoryValue) {
 }
 
 fn key_mismatch(operation: &RecordedOperation, key: &HistoryValue) -> UnsupportedOperation {
-    let (shown, returned) = (key.short(), operation.result.short());
+    let shown = key.short();
+    let returned = operation.result.short();
     let message =
         format!("this operation was invoked with the key {shown} and returned {returned}");
     let help = match &operation.result {
@@ -193,7 +194,8 @@ fn completed(operation: &RecordedOperation, action: ObjectAction) -> Operation {
         lines,
         ..
     } = operation;
-    let (process, function) = (process.clone(), function.clone());
+    let process = process.clone();
+    let function = function.clone();
     Operation {
         process,
         function,
@@ -250,7 +252,8 @@ fn action(model: ObjectModel, operation: &RecordedOperation) -> ModelResult<Opti
             }
         },
         (_, other) => {
-            let (name, other) = (model.name(), shortened(&other.escape_debug().to_string()));
+            let name = model.name();
+            let other = shortened(&other.escape_debug().to_string());
             let help = format!("{name} has {}", model.functions().join(", "));
             return Err(unsupported(
                 operation,
@@ -359,7 +362,8 @@ mod tests {
 
     #[test]
     fn tuples_are_keys_only_if_every_operation_has_one() {
-        let (one, seven) = (|| HistoryValue::Integer(1), || HistoryValue::Integer(7));
+        let one = || HistoryValue::Integer(1);
+        let seven = || HistoryValue::Integer(7);
         let read = recorded("read", pair(one(), Nil), pair(one(), seven()));
         let write = recorded("write", pair(one(), seven()), pair(one(), seven()));
         assert!(has_keys_in_values(&[read.clone(), write.clone()]));

@@ -86,7 +86,8 @@ pub fn shortened_to(text: &str, max: usize) -> String {
     if letters.len() <= max {
         return text.to_owned();
     }
-    let (head, tail) = (&letters[..side], &letters[letters.len() - side..]);
+    let head = &letters[..side];
+    let tail = &letters[letters.len() - side..];
     format!(
         "{} ... {}",
         String::from_iter(head),
@@ -166,7 +167,8 @@ mod tests {
 
     #[test]
     fn a_number_and_its_text_are_two_things() {
-        let (one, text) = (HistoryValue::Integer(1), HistoryValue::text);
+        let one = HistoryValue::Integer(1);
+        let text = HistoryValue::text;
         assert_ne!(one, text("1"));
         assert!(one.is_same_number(&text("1")) && text("1.0").is_same_number(&one));
         assert!(!one.is_same_number(&one) && !one.is_same_number(&text("11")));

@@ -171,7 +171,8 @@ impl EncodedHistory {
     }
 
     fn of_set(object: &ObjectHistory, initial: &HistoryValue) -> Self {
-        let (mut members, mut reads) = (Interner::new(), Interner::new());
+        let mut members = Interner::new();
+        let mut reads = Interner::new();
         let all = |term: &HistoryValue, members: &mut Interner<HistoryValue>| match term {
             HistoryValue::Set(list) | HistoryValue::List(list) => {
                 let mut numbers: Vec<u32> =

@@ -185,7 +185,8 @@ mod tests {
     fn a_place_is_worth_trying_once_for_each_way_that_leaves_something_else_unused() {
         let mut sets = UsedOperationSets::new();
         let mut seen = VisitedStates::new(0);
-        let (a, b) = (sets.with(0, 1), sets.with(0, 2));
+        let a = sets.with(0, 1);
+        let b = sets.with(0, 2);
         let both = sets.with(a, 2);
         assert_eq!(both, sets.with(b, 1));
         assert!(seen.insert(&[7, 1], a, &sets).1);

@@ -221,7 +221,8 @@ fn may_explain(action: &ObjectAction, saw: &HistoryValue) -> bool {
 }
 
 pub(super) fn contradiction_text(culprit: &Operation) -> String {
-    let (process, action) = (&culprit.process, action_text(culprit));
+    let process = &culprit.process;
+    let action = action_text(culprit);
     format!("Process {process} {action}, and no order of the operations explains it.")
 }
 
@@ -277,7 +278,8 @@ impl Violation<'_> {
             .result
                 == LinearizationResult::Order
         })?;
-        let (process, action) = (&failed.process, action_text(&failed));
+        let process = &failed.process;
+        let action = action_text(&failed);
         Some(format!(
             "Process {process} {action} would explain it; but that failed, which means that it did not happen, \
              and yet it was read."
@@ -310,7 +312,8 @@ impl Violation<'_> {
         }
         match &**others {
             [] => {
-                let (saw, initial) = (saw.short(), self.initial?);
+                let saw = saw.short();
+                let initial = self.initial?;
                 let hint = self.number_format_hint().unwrap_or_default();
                 Some(format!(
                     "Nothing in this history can have left {saw}, and it began with {initial}.{hint}"
@@ -346,7 +349,8 @@ impl Violation<'_> {
                         brought,
                     ))
                 })?;
-        let (brought, seen) = (kind(brought), kind(seen));
+        let brought = kind(brought);
+        let seen = kind(seen);
         Some(format!(
             " There is {brought}, which is another value than {seen}: if both mean one number, write them alike."
         ))
@@ -361,7 +365,8 @@ impl Violation<'_> {
         } = *self;
         let written = other.action.as_ref().written_value();
         if is_before(culprit, other) && written == Some(saw) {
-            let (process, action) = (&other.process, action_text(other));
+            let process = &other.process;
+            let action = action_text(other);
             return Some(format!(
                 "{} was written only after that: process {process} {action}.",
                 saw.short()
@@ -389,7 +394,8 @@ impl Violation<'_> {
             && is_before(second, culprit)
             && value_after(second).is_some_and(|value| value != saw);
         is_stale.then(|| {
-            let (first, second) = (past_action_text(first), past_action_text(second));
+            let first = past_action_text(first);
+            let second = past_action_text(second);
             format!(
                 "{} was old by then: after {first}, {second}, all before it began.",
                 saw.short()
@@ -439,6 +445,7 @@ pub(super) fn action_text(operation: &Operation) -> String {
 
 /// `process 0 had written 1 on lines 3-4`.
 fn past_action_text(operation: &Operation) -> String {
-    let (process, past) = (&operation.process, shortened(&operation.to_past_text()));
+    let process = &operation.process;
+    let past = shortened(&operation.to_past_text());
     format!("process {process} had {past} on {}", operation.lines)
 }

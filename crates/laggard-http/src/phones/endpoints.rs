@@ -163,7 +163,8 @@ pub(crate) async fn read_or_write(service: ServiceState, parts: Parts, body: Byt
     let OperationRequest { write, own } =
         parse_body(&body, r#"{"write": "green"}, or {} to read"#)?;
     let participant = require_participant(&service.class, &parts.headers)?;
-    let (snapshot, class) = (service.snapshot(), service.class.state());
+    let snapshot = service.snapshot();
+    let class = service.class.state();
     let is_own_key = own || (write.is_some() && snapshot.script.phones == PhoneAccess::OwnKey);
     let shown = snapshot.key_or_focus(&class.screen.key);
     let kind = snapshot.view.settings.kind(shown);

@@ -32,11 +32,10 @@ pub(super) fn phone_state(
     participant: Option<&Participant>,
     service: &ClusterService,
 ) -> Json {
-    let (snapshot, copied) = (&*service.snapshot(), &service.copy_operations);
-    let (key, is_story) = (
-        snapshot.key_or_focus(&class.screen.key),
-        snapshot.script.phones == PhoneAccess::OwnKey,
-    );
+    let snapshot = &*service.snapshot();
+    let copied = &service.copy_operations;
+    let key = snapshot.key_or_focus(&class.screen.key);
+    let is_story = snapshot.script.phones == PhoneAccess::OwnKey;
     let offers: Vec<String> = match snapshot.view.settings.kind(key) {
         _ if is_story => OWN_KEY_OFFERS.map(str::to_owned).into(),
         ValueKind::GrowCounter => vec!["+1".into()],

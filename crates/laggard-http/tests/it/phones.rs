@@ -83,13 +83,15 @@ impl Class {
     }
 
     fn send(&self, request: &str, cookie: &str, body: &str) -> String {
-        let (address, length) = (self.address, body.len());
+        let address = self.address;
+        let length = body.len();
         let text = format!(
             "{request} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\nCookie: code=CLASS; {cookie}\r\n\
              Content-Length: {length}\r\n\r\n{body}"
         );
         let exchange = self.runtime.spawn_blocking(move || {
-            let (mut stream, mut answer) = (TcpStream::connect(address)?, String::new());
+            let mut stream = TcpStream::connect(address)?;
+            let mut answer = String::new();
             // An answer that waits for the paused clock fails the test.
             stream.set_read_timeout(Some(Duration::from_secs(60)))?;
             stream.write_all(text.as_bytes())?;
@@ -210,10 +212,8 @@ struct StepPicture {
 }
 
 fn picture(snapshot: &Snapshot) -> StepPicture {
-    let (script, told) = (
-        &snapshot.script,
-        &snapshot.scenario.script[..snapshot.script.next],
-    );
+    let script = &snapshot.script;
+    let told = &snapshot.scenario.script[..snapshot.script.next];
     let question = told
         .iter()
         .rposition(|step| matches!(step.action, StepAction::Predict { .. }));
@@ -325,8 +325,10 @@ fn the_stream_of_a_phone_repeats_its_own_vote_and_no_other() {
         text: "blue".into(),
     });
     class.classroom.ask(&"What?".into(), &choices);
-    let (ada, ben) = (&class.phones[0].1, &class.phones[1].1);
-    let (mut at_ada, mut at_ben) = (class.follow(ada), class.follow(ben));
+    let ada = &class.phones[0].1;
+    let ben = &class.phones[1].1;
+    let mut at_ada = class.follow(ada);
+    let mut at_ben = class.follow(ben);
     assert_eq!(
         [
             at_ada()["question"]["vote"].take(),
@@ -370,7 +372,8 @@ fn a_phone_reads_what_the_replicas_on_the_screen_hold_while_the_clock_is_paused(
 #[test]
 fn an_own_key_lags_and_fails_with_the_story_and_keeps_its_value_after_an_undo() {
     let class = Class::open(&story("own_key"), Seed(1), &["ada", "ben"]);
-    let (ada, ben) = (&class.phones[0].1, &class.phones[1].1);
+    let ada = &class.phones[0].1;
+    let ben = &class.phones[1].1;
     let read = |replica: &str| class.ask(&format!("GET /kv/@ada?at={replica}"), ada, "");
     class.run_to(1);
     assert_eq!(class.ask("PUT /kv/@ada?at=oslo", ada, "red"), ok("OK"));

@@ -111,7 +111,8 @@ impl ClassCopy {
                     .cluster
                     .get_or_insert_with(|| OwnKeyCluster::new(run, &class));
                 cluster.follow(run);
-                let (timeline, name) = (&mut cluster.timeline, unique_name(&owner));
+                let timeline = &mut cluster.timeline;
+                let name = unique_name(&owner);
                 let client = find_or_join(timeline, &name, owner.number as usize)?;
                 let key = find_or_add_key(timeline, name)?;
                 complete(

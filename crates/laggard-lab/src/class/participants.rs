@@ -264,7 +264,8 @@ impl Classroom {
 
     /// Asks a question in place of the one before.
     pub fn ask(&self, text: &Arc<str>, choices: &[PredictionChoice]) {
-        let (text, choices) = (Arc::clone(text), choices.into());
+        let text = Arc::clone(text);
+        let choices = choices.into();
         let question = ClassQuestion {
             text,
             choices,
@@ -332,7 +333,9 @@ impl Classroom {
     /// Forgets the question and everything revealed, because another preset begins.
     pub fn reset(&self) {
         self.change_for_phones(|class| {
-            (class.question, class.revealed, class.screen) = (None, None, ScreenSummary::default());
+            class.question = None;
+            class.revealed = None;
+            class.screen = ScreenSummary::default();
             class.run_version += 1;
             true
         });

@@ -44,7 +44,9 @@ impl TimedCommand {
     /// The timing of a command that comes after `previous` on `line`.
     pub(crate) fn new(line: &Timeline, logged: &LoggedCommand, previous: Option<&Self>) -> Self {
         let next_step = previous.map_or(0, |previous| previous.next_step);
-        let (original, not_before, gap) = (logged.clone(), logged.at.at, SimDuration::ZERO);
+        let original = logged.clone();
+        let not_before = logged.at.at;
+        let gap = SimDuration::ZERO;
         let fixed = Self {
             original,
             waits: Vec::new(),
@@ -60,10 +62,8 @@ impl TimedCommand {
         else {
             return fixed;
         };
-        let (before, steps) = (
-            script[..next_step].last(),
-            &script[next_step..=next_step + index],
-        );
+        let before = script[..next_step].last();
+        let steps = &script[next_step..=next_step + index];
         let mut timed = Self {
             next_step: next_step + index + 1,
             ..fixed
@@ -95,7 +95,8 @@ impl TimedCommand {
             // The time that the script waited for the client is no part of the gap.
             let paused =
                 paused_time(steps).filter(|paused| *paused < gap && follows_answer(line, logged));
-            (timed.gap, timed.not_before) = (paused.unwrap_or(gap), SimTime::ZERO);
+            timed.gap = paused.unwrap_or(gap);
+            timed.not_before = SimTime::ZERO;
         }
         timed
     }

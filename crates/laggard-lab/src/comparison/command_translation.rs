@@ -30,7 +30,8 @@ impl CommandTranslator {
             .iter()
             .map(|client| Arc::clone(&client.name))
             .collect();
-        let (mut keys, mut partitions) = (scenario.keys.clone(), Vec::new());
+        let mut keys = scenario.keys.clone();
+        let mut partitions = Vec::new();
         for logged in old.log() {
             match &logged.command {
                 Command::Join(client) => clients.push(Arc::clone(&client.name)),

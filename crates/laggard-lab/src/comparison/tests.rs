@@ -172,7 +172,8 @@ proptest! {
         for (number, deed) in (0..).zip(deeds) {
             perform(&mut line, deed, number);
             other.follow(&line, usize::MAX);
-            let (here, there) = (line.simulation().view(), other.replay.run.simulation().view());
+            let here = line.simulation().view();
+            let there = other.replay.run.simulation().view();
             prop_assert_eq!(here.position.step + own, there.position.step);
             prop_assert_eq!(format!("{:?}{:?}", here.replicas, here.messages), format!("{:?}{:?}", there.replicas, there.messages));
             prop_assert_eq!(line.ledger().tally, other.replay.run.ledger().tally);

@@ -26,9 +26,8 @@ pub(super) fn change_candidates(
     if target.kind == TargetKind::Overwrite {
         return conditional_writes(target).into_iter().collect();
     }
-    let (scenario, commands) = (&target.scenario, || {
-        target.log().map(|logged| &logged.command)
-    });
+    let scenario = &target.scenario;
+    let commands = || target.log().map(|logged| &logged.command);
     let mut changes = Vec::new();
     if target.kind == TargetKind::Anomaly(AnomalyKind::Unavailable)
         && scenario.settings.leaderless().is_some()
@@ -99,10 +98,8 @@ fn only_moves_reads(change: &PresetChange) -> bool {
 /// One standby for a client whose reads the balancer spreads, unless a command sets its route.
 fn sticky_route(target: &PreventionTarget) -> Option<PresetChange> {
     let client = target.scenario.client(target.client?)?;
-    let (name, follower) = (
-        &client.name,
-        target.scenario.settings.sql()?.follower_name(),
-    );
+    let name = &client.name;
+    let follower = target.scenario.settings.sql()?.follower_name();
     let description = format!("always the same {follower} for {name}");
     let change = PresetChange::new(format!("clients.{name}.route=sticky"), description);
     (is_spread(client) && !client_changes(target).any(|change| change.route.is_some()))
@@ -171,7 +168,8 @@ fn better_promotions(target: &PreventionTarget, timeline: &Timeline) -> Vec<Pres
         let Some(better) = holders().find(|holder| holder != primary) else {
             continue;
         };
-        let (old, new) = (name(node), name(better));
+        let old = name(node);
+        let new = name(better);
         let description = format!("promoting {new}, which had the write, instead of {verb} {old}");
         changes.push(PresetChange::new(
             format!("promote_instead_of.{old}={new}"),
@@ -199,7 +197,8 @@ fn missing_guarantee(target: &PreventionTarget) -> Option<PresetChange> {
         .filter(|client| !client.policy.promises(guarantee))?;
     let is_undone =
         client_changes(target).any(|it| it.guarantees.is_some() || it.when_unable.is_some());
-    let (name, promise) = (&client.name, guarantee_text(guarantee));
+    let name = &client.name;
+    let promise = guarantee_text(guarantee);
     let description =
         format!("{promise} promised to {name}, who waits for a replica that has caught up");
     let set = vec![

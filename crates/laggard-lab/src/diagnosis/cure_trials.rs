@@ -74,7 +74,8 @@ impl CureTrials {
             return self.ranking();
         };
         let steps = run.position().step + SETUP_STEPS;
-        (self.steps, *left) = (self.steps + steps, left.saturating_sub(steps));
+        self.steps += steps;
+        *left = left.saturating_sub(steps);
         let mut latencies = LatencyRecorder::default();
         run.journal()
             .facts()
@@ -107,7 +108,8 @@ impl CureTrials {
 /// Gives all commands of the target, goes on to its moment, and lets the run come to rest. `None` if that takes too long,
 /// or if the journal has dropped facts.
 fn replay(target: &PreventionTarget, change: &PresetChange, run: Timeline) -> Option<Timeline> {
-    let (mut replay, mut steps) = (CommandReplay::new(run), MAX_RUN_STEPS);
+    let mut replay = CommandReplay::new(run);
+    let mut steps = MAX_RUN_STEPS;
     for timed in &target.commands {
         let command = change.applied_to(&timed.original.command, &target.scenario);
         replay

@@ -69,7 +69,8 @@ impl MomentPair {
 
     /// The number of steps between them, and the one in the middle. `None` if there is none.
     fn gap(self) -> Option<(u64, u64)> {
-        let (from, to) = (self.0.step()?, self.1.step()?);
+        let from = self.0.step()?;
+        let to = self.1.step()?;
         (to - from > 1).then(|| (to - from, from.midpoint(to)))
     }
 }
@@ -81,7 +82,8 @@ impl LuckCurve {
             .first()
             .and_then(|first| first.at)
             .map(|at| at.at);
-        let (runs, total) = (self.runs, self.moments.iter().map(|_| self.runs).sum());
+        let runs = self.runs;
+        let total = self.moments.iter().map(|_| self.runs).sum();
         match self.state {
             SurveyState::Running => return LuckFinding::Trying { total },
             SurveyState::Unrepeatable => return LuckFinding::Unrepeatable,
@@ -185,7 +187,8 @@ mod tests {
             at: Some(at(step)),
             outcomes,
         });
-        let (kind, state) = (AnomalyKind::StaleRead, SurveyState::Complete);
+        let kind = AnomalyKind::StaleRead;
+        let state = SurveyState::Complete;
         let curve = LuckCurve {
             kind,
             anomaly_at: at(9),

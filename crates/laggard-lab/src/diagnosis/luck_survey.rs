@@ -65,7 +65,8 @@ struct MomentInProgress {
 impl LuckSurvey {
     /// The anomaly lies before the playhead of `line`. Fails if the line has forgotten that time.
     pub fn new(line: &Timeline, anomaly: &Anomaly) -> Result<Self, CannotTravel> {
-        let (pattern, end) = (AnomalyPattern::new(line, anomaly), anomaly.at.step);
+        let pattern = AnomalyPattern::new(line, anomaly);
+        let end = anomaly.at.step;
         line.check_reachable(RunPosition {
             step: end.saturating_sub(1),
             ..anomaly.at
@@ -78,7 +79,8 @@ impl LuckSurvey {
         let runs = u32::try_from(MOMENT_STEPS / (end - start).max(1))
             .unwrap_or(0)
             .clamp(RUNS.0, RUNS.1);
-        let (kind, state) = (anomaly.kind, SurveyState::Running);
+        let kind = anomaly.kind;
+        let state = SurveyState::Running;
         Ok(Self {
             curve: LuckCurve {
                 kind,
@@ -115,7 +117,8 @@ impl LuckSurvey {
 
     /// True if `line` still leads to the anomaly in the same way.
     pub fn belongs_to(&self, line: &Timeline) -> bool {
-        let (own, at) = (&self.line.run, self.curve.anomaly_at);
+        let own = &self.line.run;
+        let at = self.curve.anomaly_at;
         own.generation() == line.generation() || line.fork_point(own.log(), at).step >= at.step
     }
 
@@ -188,7 +191,8 @@ impl LuckSurvey {
     }
 
     fn advance_moment(&mut self, moment: &mut MomentInProgress, left: &mut usize) {
-        let (line, step) = (&mut self.line.run, moment.step.unwrap_or(0));
+        let line = &mut self.line.run;
+        let step = moment.step.unwrap_or(0);
         let has_begun = moment.finished > 0 || moment.trial.is_some();
         // The clock stays at the time of the step.
         if !has_begun
@@ -219,7 +223,8 @@ impl LuckSurvey {
             None if returns => {}
             None => self.curve.state = SurveyState::Unrepeatable,
         }
-        (moment.finished, moment.trial) = (moment.finished + 1, None);
+        moment.finished += 1;
+        moment.trial = None;
     }
 
     /// A run from the playhead of the line, or from before its beginning. Number 0 is the control.

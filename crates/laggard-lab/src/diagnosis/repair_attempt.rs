@@ -41,7 +41,8 @@ impl DiagnosisSubject {
     /// An anomaly at `node` in the step of the playhead, else a lost write or split brain at any replica in the same
     /// instant, else the state of `key`.
     pub fn at(timeline: &Timeline, node: NodeId, key: KeyId) -> Self {
-        let (log, now) = (timeline.ledger().anomalies(), timeline.position());
+        let log = timeline.ledger().anomalies();
+        let now = timeline.position();
         let concerns_all = |anomaly: &Arc<Anomaly>| {
             matches!(
                 anomaly.kind,
@@ -76,7 +77,8 @@ pub(super) struct SimulationFork {
 
 impl SimulationFork {
     pub(super) fn of(timeline: &Timeline) -> Self {
-        let (simulation, ledger) = (timeline.simulation().clone(), timeline.ledger().clone());
+        let simulation = timeline.simulation().clone();
+        let ledger = timeline.ledger().clone();
         Self {
             simulation,
             ledger,

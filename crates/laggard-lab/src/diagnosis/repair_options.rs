@@ -46,7 +46,8 @@ pub(super) fn repair_candidates(
         .collect();
     let is_partitioned = !simulation.partitions().active().is_empty();
     let no_loss = LinkChange::Loss(Probability::NEVER);
-    let (nodes, network) = (|| simulation.node_ids(), simulation.network());
+    let nodes = || simulation.node_ids();
+    let network = simulation.network();
     let loses = |a, b| a != b && network.profile(a, b).loss != Probability::NEVER;
     let loses_messages = nodes().any(|a| nodes().any(|b| loses(a, b)));
     // A replica that follows a leader takes its data from there, so nobody can repair it by hand.
@@ -62,7 +63,8 @@ pub(super) fn repair_candidates(
         best_successor(simulation).map(|node| Command::Promote(node, PromotionMethod::Hand)),
     ];
     let [heal, repair, repair_all, stop_loss, promote] = single.each_ref().map(Option::as_slice);
-    let (deliver, recover) = (&*deliveries, &*recoveries);
+    let deliver = &*deliveries;
+    let recover = &*recoveries;
     let mut candidates = vec![Vec::new()];
     for commands in [deliver, heal, recover, repair, stop_loss] {
         candidates.extend(

@@ -116,7 +116,8 @@ impl PreventionTarget {
                     op: replacing,
                     must_succeed: false,
                 };
-                let (operations, client) = (vec![as_on_line(replaced), replacing], Some(client));
+                let operations = vec![as_on_line(replaced), replacing];
+                let client = Some(client);
                 Some(Self {
                     operations,
                     client,
@@ -131,7 +132,8 @@ impl PreventionTarget {
                 let writes = [conflict.here.id, conflict.there.id].into_iter();
                 let operations =
                     writes.map(|write| writing_operation(timeline, write).map(as_on_line));
-                let (operations, now) = (operations.collect::<Option<_>>()?, timeline.position());
+                let operations = operations.collect::<Option<_>>()?;
+                let now = timeline.position();
                 Some(Self {
                     operations,
                     ..Self::new(timeline, TargetKind::Conflict, *key, now)
@@ -142,9 +144,11 @@ impl PreventionTarget {
 
     /// Without operations, client and write.
     fn new(timeline: &Timeline, kind: TargetKind, key: KeyId, at: RunPosition) -> Self {
-        let (operations, commands) = (Vec::new(), TimedCommand::all_before(timeline, at.step));
+        let operations = Vec::new();
+        let commands = TimedCommand::all_before(timeline, at.step);
         let tally = timeline.ledger().tally;
-        let (failed, seed) = (tally.refused + tally.timed_out, timeline.seed());
+        let failed = tally.refused + tally.timed_out;
+        let seed = timeline.seed();
         let scenario = Arc::clone(timeline.simulation().scenario());
         let costs = OperationCosts::of(timeline);
         Self {
@@ -166,11 +170,9 @@ impl PreventionTarget {
     /// The target is a read that would be stale now.
     fn for_stale_replica(timeline: &Timeline, node: NodeId, key: KeyId) -> Option<Self> {
         let (read, op) = stale_read_here(timeline, node, key)?;
-        let (at, client, cause) = (
-            timeline.position(),
-            Some(read.client),
-            CommandSource::Program,
-        );
+        let at = timeline.position();
+        let client = Some(read.client);
+        let cause = CommandSource::Program;
         let mut target = Self {
             client,
             ..Self::new(
@@ -231,7 +233,8 @@ fn stale_read_here(
     let (_, client) = clients
         .filter(|(_, id)| simulation.has_client(*id) && !simulation.is_waiting(*id))
         .min()?;
-    let (action, node) = (KeyOperation::Read, Some(node));
+    let action = KeyOperation::Read;
+    let node = Some(node);
     let read = ClientOperation {
         client,
         node,
@@ -240,7 +243,8 @@ fn stale_read_here(
         level: None,
         wait: None,
     };
-    let (mut copy, op) = (SimulationFork::of(timeline), simulation.next_op());
+    let mut copy = SimulationFork::of(timeline);
+    let op = simulation.next_op();
     let until = simulation.position().at + TIME_LIMIT;
     copy.apply(&Command::Submit(read.clone())).then_some(())?;
     while copy.ledger.answered(op).is_none() && copy.step(until) {}

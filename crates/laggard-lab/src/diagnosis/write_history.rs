@@ -94,7 +94,8 @@ fn replay<T>(
     line: &Timeline,
     mut find: impl FnMut(&Simulation, &[&Fact]) -> Option<T>,
 ) -> Option<T> {
-    let (mut run, mut seen) = (line.restarted(), 0);
+    let mut run = line.restarted();
+    let mut seen = 0;
     loop {
         let mut facts: Vec<_> = run
             .journal()
@@ -366,7 +367,8 @@ impl WriteObserver {
             })?;
         let (version, other, arrived) = self.writes.get(&replacing)?;
         (other.client != own.client && other.has_read != Some(true)).then_some(())?;
-        let (client, key) = (other.client, self.version.key);
+        let client = other.client;
+        let key = self.version.key;
         let was_overtaken = other.at < own.at && *arrived > accepted;
         let finding = WriteFinding::Unseen {
             client,
@@ -425,7 +427,8 @@ impl WriteObserver {
 
     /// The first replica that is stale for lack of this write.
     fn stale_replica(&self, timeline: &Timeline) -> Option<DiagnosisSubject> {
-        let (simulation, key) = (timeline.simulation(), self.version.key);
+        let simulation = timeline.simulation();
+        let key = self.version.key;
         let misses = |node: &NodeId| {
             let staleness =
                 timeline

@@ -63,10 +63,8 @@ impl Explanation {
 
 /// Tries each of the first messages on their way: what would it do if it arrived now?
 pub(crate) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryPreviews {
-    let (names, mut messages) = (
-        timeline.simulation().names(),
-        timeline.simulation().view().messages,
-    );
+    let names = timeline.simulation().names();
+    let mut messages = timeline.simulation().view().messages;
     messages.retain(|message| !message.is_lost() && !message.is_blocked());
     messages.sort_by_key(|message| (message.arrives, message.id));
     let preview = |id| (id, delivery_text(&effect(timeline, id), focus, &names));
@@ -175,8 +173,10 @@ impl Narrator<'_> {
 
     /// How a replica stands, then where the copies of the writes are that it misses.
     fn staleness_lines(self, story: &StalenessExplanation) -> Vec<String> {
-        let (simulation, now) = (self.timeline.simulation(), self.timeline.position().at);
-        let (node, names) = (story.node, simulation.names());
+        let simulation = self.timeline.simulation();
+        let now = self.timeline.position().at;
+        let node = story.node;
+        let names = simulation.names();
         let owners: Vec<NodeId> = simulation.owners(story.key).collect();
         let conflicts = find_conflicts(self.timeline, story.key);
         let text = |finding: ReplicaFinding| finding.text((node, story.key), &names);
@@ -206,13 +206,12 @@ impl Narrator<'_> {
             let state = lost_disk.unwrap_or_else(|| text(ReplicaFinding::Fresh));
             return [state].into_iter().chain(leader.map(text)).collect();
         };
-        let (versions, time) = (staleness.versions, now.since(staleness.since));
+        let versions = staleness.versions;
+        let time = now.since(staleness.since);
         let mut lines = vec![text(ReplicaFinding::Stale { versions, time })];
         lines.extend(lost_disk);
-        let (stranded, newest) = (
-            self.timeline.ledger().stranded_writes(simulation),
-            simulation.newest_primary(),
-        );
+        let stranded = self.timeline.ledger().stranded_writes(simulation);
+        let newest = simulation.newest_primary();
         for trace in &story.traces {
             lines.push(missing_write_text(node, trace, now, &names));
             if let Some(newest) = newest.filter(|_| stranded.iter().any(|it| it.id == trace.write))
@@ -252,8 +251,10 @@ impl Narrator<'_> {
 
     /// Why a script that waits until replicas agree would wait for ever, and which steps before that would help.
     pub(crate) fn endless_wait_text(self, helps: &[Command]) -> String {
-        let (simulation, ledger) = (self.timeline.simulation(), self.timeline.ledger());
-        let (names, now) = (simulation.names(), self.timeline.position().at);
+        let simulation = self.timeline.simulation();
+        let ledger = self.timeline.ledger();
+        let names = simulation.names();
+        let now = self.timeline.position().at;
         let copies = simulation
             .key_ids()
             .flat_map(|key| simulation.owners(key).map(move |node| (node, key)));

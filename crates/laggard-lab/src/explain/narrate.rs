@@ -83,10 +83,8 @@ impl Narrator<'_> {
 
     pub(crate) fn line_without_text(self, fact: &Fact) -> Option<EventLine> {
         let category = self.category(fact)?;
-        let (cause, value) = (
-            self.cause(fact, operation_of(&fact.kind)),
-            self.shown_value(&fact.kind),
-        );
+        let cause = self.cause(fact, operation_of(&fact.kind));
+        let value = self.shown_value(&fact.kind);
         Some(EventLine {
             at: fact.at,
             category,
@@ -282,10 +280,8 @@ impl Narrator<'_> {
             } => (*winner, *write, *relation),
             _ => return OverwriteReason::Same,
         };
-        let (settings, ledger) = (
-            self.timeline.simulation().settings(),
-            self.timeline.ledger(),
-        );
+        let settings = self.timeline.simulation().settings();
+        let ledger = self.timeline.ledger();
         if settings.conflicts.uses_log_order() {
             return OverwriteReason::LogOrder(settings.protocol.order_description().0);
         }

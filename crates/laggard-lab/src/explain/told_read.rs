@@ -40,10 +40,8 @@ impl ToldRead {
         timeline
             .logged_op(logged.op)
             .filter(|submitted| submitted.at == logged.at)?;
-        let (operation, now) = (
-            timeline.history().operation(logged.op)?,
-            timeline.position(),
-        );
+        let operation = timeline.history().operation(logged.op)?;
+        let now = timeline.position();
         let is_kept =
             matches!(logged.cause, CommandSource::Script(_)) && operation.staleness.is_some();
         let has_other_news = operation.returned?.at.step < now.step

@@ -15,7 +15,8 @@ pub(super) fn text(
     key: Option<KeyId>,
     run: &Simulation,
 ) -> Result<String, Unmodelled> {
-    let (modelled, names) = (history.modelled(key, run)?, &run.names());
+    let modelled = history.modelled(key, run)?;
+    let names = &run.names();
     let mut lines = Vec::new();
     let mut faults = history.faults.iter().peekable();
     for event in &modelled.events {
@@ -74,10 +75,8 @@ fn fault_fields(fault: &Fault, names: &DisplayNames) -> [String; 2] {
         FaultKind::Turned(command) if matches!(**command, Command::Skew { .. }) => "bump-clock",
         FaultKind::Turned(_) => "set",
     };
-    let (time, value) = (
-        fault.at.at.at.0,
-        HistoryValue::Text(words::describe_fault(&fault.kind, names).1),
-    );
+    let time = fault.at.at.at.0;
+    let value = HistoryValue::Text(words::describe_fault(&fault.kind, names).1);
     let fields =
         format!(":time {time}, :process :nemesis, :type :info, :f :{function}, :value {value}");
     [fields.clone(), fields]

@@ -19,7 +19,8 @@ pub(super) fn text(
     key: Option<KeyId>,
     simulation: &Simulation,
 ) -> String {
-    let (scenario, names) = (simulation.scenario(), &simulation.names());
+    let scenario = simulation.scenario();
+    let names = &simulation.names();
     let operations: Vec<Value> = words::operations_on(history, key)
         .map(|one| operation(one, names))
         .collect();

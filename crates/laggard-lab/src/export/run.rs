@@ -63,11 +63,10 @@ impl ExportedRun {
             .commands_so_far()
             .map_err(ExportError::CannotReplay)?
             .to_vec();
-        let (scenario, seed) = (&snapshot.scenario, snapshot.seed);
-        let (timeline, end) = (
-            Timeline::new(Arc::clone(scenario), seed),
-            snapshot.view.position,
-        );
+        let scenario = &snapshot.scenario;
+        let seed = snapshot.seed;
+        let timeline = Timeline::new(Arc::clone(scenario), seed);
+        let end = snapshot.view.position;
         Ok(Self::record(scenario, format, |each| {
             laggard_run::replay(timeline, (&log, end), each)
         }))

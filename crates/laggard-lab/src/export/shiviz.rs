@@ -252,7 +252,8 @@ impl ShivizLog {
         let Some(ask) = self.pending.get(&op) else {
             return;
         };
-        let (client, node) = (self.client_host(ask.client), ask.node);
+        let client = self.client_host(ask.client);
+        let node = ask.node;
         let text = match outcome {
             OperationOutcome::Found(held) => {
                 let versions = held.versions().iter();

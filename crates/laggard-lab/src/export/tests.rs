@@ -191,7 +191,8 @@ fn verdicts(
 
 #[test]
 fn a_run_read_back_from_edn_is_judged_as_the_run_itself() {
-    let (mut judged, mut violated) = (0, 0);
+    let mut judged = 0;
+    let mut violated = 0;
     for (name, scenario) in presets() {
         let run = ExportedRun::from_scenario(&scenario, scenario.seed, ExportFormat::Edn);
         let keys = run.timeline.simulation().keys().to_vec();

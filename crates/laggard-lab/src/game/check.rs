@@ -62,7 +62,8 @@ fn least_moves_mistake(start: &GameRun, search: &LevelSearch) -> Option<String> 
             "move {number} of `allow` is possible at no turn; see its `at`, and `turns`"
         ));
     }
-    let (claimed, best) = (start.level.least_moves, search.wins.first());
+    let claimed = start.level.least_moves;
+    let best = search.wins.first();
     match best {
         Some(moves) if moves.is_empty() => {
             Some("the story reaches the goal without any move".into())
@@ -133,10 +134,8 @@ pub fn solution_text(scenario: &Arc<Scenario>) -> Option<String> {
 }
 
 fn search_text(start: &GameRun, search: &LevelSearch) -> String {
-    let (games, moves) = (
-        pluralize(search.games, "game"),
-        pluralize(start.level.max_moves as u64, "move"),
-    );
+    let games = pluralize(search.games, "game");
+    let moves = pluralize(start.level.max_moves as u64, "move");
     let extent = if search.is_complete() {
         "complete"
     } else {

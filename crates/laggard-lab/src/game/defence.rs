@@ -67,13 +67,11 @@ pub(super) fn repeat_attack(start: &GameRun, attack: &[PlayedMove]) -> GamePosit
             run.make(played.game_move, upcoming);
             continue;
         }
-        let (mut later, before) = (
-            run.clone(),
-            UpcomingEvent {
-                message: None,
-                ..played.before
-            },
-        );
+        let mut later = run.clone();
+        let before = UpcomingEvent {
+            message: None,
+            ..played.before
+        };
         if later.run_until(played.at.at) && later.commands(played.game_move, before).is_some() {
             run = later;
             run.make(played.game_move, before);
@@ -86,7 +84,8 @@ pub(super) fn repeat_attack(start: &GameRun, attack: &[PlayedMove]) -> GamePosit
 fn find_turn(from: &GameRun, played: &PlayedMove) -> Option<(GameRun, UpcomingEvent)> {
     let mut position = GamePosition::next(from.clone());
     loop {
-        let (turn, subject) = (position.turn.as_ref()?, played.before.subject);
+        let turn = position.turn.as_ref()?;
+        let subject = played.before.subject;
         // Only their times tell timers apart.
         let is_same = turn.upcoming.subject == subject
             && position.run.repetition(subject) == played.repetition

@@ -36,7 +36,8 @@ pub enum LogKind {
 /// The oldest line comes first. The lines of an earlier turn are the beginning of it, unless the journal has dropped old facts.
 pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
     let timeline = &run.timeline;
-    let (mut lines, mut steps): (Vec<LogLine>, Vec<u64>) = (Vec::new(), Vec::new());
+    let mut lines: Vec<LogLine> = Vec::new();
+    let mut steps: Vec<u64> = Vec::new();
     for fact in timeline
         .journal()
         .facts()
@@ -203,11 +204,9 @@ fn event_line(fact: &Fact, timeline: &Timeline) -> Option<LogLine> {
             why,
             ..
         } => {
-            let (node, key, value) = (
-                names.node(node),
-                names.key(key),
-                write_value(write, timeline)?,
-            );
+            let node = names.node(node);
+            let key = names.key(key);
+            let value = write_value(write, timeline)?;
             if why == DiscardReason::Crashed {
                 format!("{node} lost {key}={value} in the crash")
             } else {

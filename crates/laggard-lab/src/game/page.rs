@@ -267,13 +267,11 @@ impl GameSession {
     }
 
     fn debrief<'a>(&self, run: &'a GameRun, proof: Option<u64>) -> GamePage<'a> {
-        let (level, mut page) = (
-            &run.level,
-            GamePage {
-                run: None,
-                ..self.level_page(run)
-            },
-        );
+        let level = &run.level;
+        let mut page = GamePage {
+            run: None,
+            ..self.level_page(run)
+        };
         page.text.retain(|_| proof.is_some());
         page.text.push(match proof {
             Some(games) => {

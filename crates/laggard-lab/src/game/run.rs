@@ -141,7 +141,8 @@ impl GameRun {
             .then(|| self.runner.next());
         let is_open =
             !self.endings.is_empty() || self.timeline.simulation().operations_with_timeout() > 0;
-        let (place, commands) = (self.runner.position, self.timeline.applied_commands());
+        let place = self.runner.position;
+        let commands = self.timeline.applied_commands();
         let poll = self.runner.poll(&mut self.timeline);
         if self.timeline.applied_commands() > commands {
             self.forget_overtaken_ending();
@@ -218,7 +219,8 @@ impl GameRun {
         let Some(commands) = self.commands(game_move, before) else {
             return;
         };
-        let (at, repetition) = (self.timeline.position(), self.repetition(before.subject));
+        let at = self.timeline.position();
+        let repetition = self.repetition(before.subject);
         self.moves.push(PlayedMove {
             at,
             before,

@@ -111,7 +111,9 @@ impl GameSession {
             GameChoice::Levels => self.stage = GameStage::Levels,
             GameChoice::Level(index) => {
                 self.start = Some(GameRun::new(&self.levels.get(index)?.scenario)?);
-                (self.current, self.stage, self.hints_shown) = (index, GameStage::Briefing, 0);
+                self.current = index;
+                self.stage = GameStage::Briefing;
+                self.hints_shown = 0;
                 self.positions.clear();
             }
             GameChoice::Begin => {
@@ -173,10 +175,8 @@ impl GameSession {
     /// The author's hints, then the engine's solution, then the first hint again.
     fn next_hint(&mut self) -> Option<String> {
         let start = self.start.as_ref()?;
-        let (hints, index) = (
-            &start.level.hints,
-            self.hints_shown % (start.level.hints.len() + 1),
-        );
+        let hints = &start.level.hints;
+        let index = self.hints_shown % (start.level.hints.len() + 1);
         self.hints_shown += 1;
         if let Some(hint) = hints.get(index) {
             let then = if index + 1 == hints.len() {
@@ -215,7 +215,8 @@ impl GameSession {
 
     /// The time from which the story went on; `None` if the cure cannot be tried.
     fn try_cure(&mut self, index: usize) -> Option<SimTime> {
-        let (start, won) = (self.start.as_ref()?, self.positions.last()?);
+        let start = self.start.as_ref()?;
+        let won = self.positions.last()?;
         let cured = with_cure(start, start.level.cures.get(index)?);
         let cured = cured
             .map_err(|why| self.note = Some(format!("This setting cannot be used: {why}.")))

@@ -47,8 +47,10 @@ impl UpcomingEvent {
         facts: impl Iterator<Item = &'a Fact>,
         history: &RunHistory,
     ) -> Option<Self> {
-        let (mut arrival, mut changes_data, mut answers, mut has_news) =
-            (None, false, false, false);
+        let mut arrival = None;
+        let mut changes_data = false;
+        let mut answers = false;
+        let mut has_news = false;
         for fact in facts {
             match fact.kind {
                 EventKind::Delivered {

@@ -132,7 +132,8 @@ pub(super) fn subject_text(subject: TurnSubject, run: &GameRun) -> String {
                     .act
                     .argument()
                     .map_or_else(String::new, |value| format!("={value}"));
-                let (client, key) = (names.client(operation.client), names.key(operation.key));
+                let client = names.client(operation.client);
+                let key = names.key(operation.key);
                 format!(
                     "{client}'s request to {} {key}{value}",
                     operation.act.verb()

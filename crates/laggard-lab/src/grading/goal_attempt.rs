@@ -115,11 +115,9 @@ impl GoalAttempt {
 
     /// The attempt up to the playhead. After an undo of the last command, the goal is not reached any more.
     pub(crate) fn at_playhead(&mut self, timeline: &Timeline) -> Self {
-        let (here, given, line) = (
-            timeline.position(),
-            timeline.applied_commands(),
-            timeline.generation(),
-        );
+        let here = timeline.position();
+        let given = timeline.applied_commands();
+        let line = timeline.generation();
         self.outlook = self
             .outlook
             .filter(|(known, _)| *known == line && given == self.commands_given);
@@ -205,7 +203,8 @@ pub(crate) fn play_to_goal(goal: &Goal, timeline: &mut Timeline) -> Result<(), M
     /// The same for the checks of the goal. Their cost is the teacher's choice, so it may be higher.
     const MAX_GOAL_COST: u64 = 100 * MAX_COST;
     let mut runner = ScriptRunner::new(Arc::clone(timeline.simulation().scenario()));
-    let (mut cost, mut goal_cost) = (0, 0);
+    let mut cost = 0;
+    let mut goal_cost = 0;
     while !timeline.meets(&goal.reached) {
         match runner.poll(timeline) {
             RunnerPoll::Pending(_) if cost > MAX_COST || goal_cost > MAX_GOAL_COST => {

@@ -133,10 +133,8 @@ impl SubmissionReader {
                 text: NO_STEPS.into(),
             });
         }
-        let (document, root) = (
-            DocumentTree::new("the submission", bytes)?,
-            DocumentPath::root(),
-        );
+        let document = DocumentTree::new("the submission", bytes)?;
+        let root = DocumentPath::root();
         let script = if document.is_map() {
             root.key("script")
         } else {

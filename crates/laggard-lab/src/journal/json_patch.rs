@@ -73,7 +73,8 @@ mod tests {
             .iter()
             .flat_map(|old| documents.iter().map(move |new| (old, new)))
         {
-            let (mut patched, mut changes) = (old.clone(), Vec::new());
+            let mut patched = old.clone();
+            let mut changes = Vec::new();
             diff(Some(old), new, &mut Vec::new(), &mut changes);
             assert_eq!(changes.is_empty(), old == new);
             changes

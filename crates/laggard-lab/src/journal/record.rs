@@ -94,7 +94,8 @@ pub enum JournalReadError {
 
 impl JournalRecord {
     pub(super) fn start(scenario: &Scenario, seed: Seed) -> Self {
-        let (title, preset) = (scenario.title.clone(), Arc::clone(&scenario.text));
+        let title = scenario.title.clone();
+        let preset = Arc::clone(&scenario.text);
         Self::Start(JournalHeader {
             version: VERSION.into(),
             title,

@@ -155,7 +155,9 @@ impl JournalWriter {
             .restore(run.state(StatePart::Class).unwrap_or_default());
         // The screen sends its state again when it has taken over the saved one.
         self.parts.remove(&StatePart::Screen);
-        let (commands, end, state) = (run.commands.len(), run.end, run.state.clone());
+        let commands = run.commands.len();
+        let end = run.end;
+        let state = run.state.clone();
         let mut journal = RunJournal {
             file: Some(file),
             commands,
@@ -194,7 +196,8 @@ impl JournalWriter {
         };
         let timeline = laboratory.timeline();
         let has_changed_past = journal.record_commands(timeline, first_change);
-        let (end, was_answered) = (timeline.end(), journal.take_answers(timeline));
+        let end = timeline.end();
+        let was_answered = journal.take_answers(timeline);
         let is_due = !laboratory.is_running() || end.at >= journal.end.at + END_INTERVAL;
         if has_changed_past || end != journal.end && (was_answered || is_due) {
             journal.end = end;
@@ -205,7 +208,8 @@ impl JournalWriter {
             journal.set_state(StatePart::Story, &story);
             journal.story = story;
         }
-        let (class, clients) = (self.class.state(), timeline.simulation().clients().len());
+        let class = self.class.state();
+        let clients = timeline.simulation().clients().len();
         if journal
             .class
             .as_ref()
@@ -249,7 +253,8 @@ impl JournalWriter {
         };
         self.failure = Some(format!("{consequence}: {why} ({})", folder.0.display()).into());
         if gives_up {
-            (self.folder, self.journal) = (None, None);
+            self.folder = None;
+            self.journal = None;
             return Ok(());
         }
         Err(why)

@@ -107,11 +107,9 @@ impl Laboratory {
         self.cache.forget_past();
         self.runner.go_to(0, SimTime::ZERO);
         self.performed_steps.clear();
-        (
-            self.steps_before_playhead,
-            self.run_until,
-            self.script.focus,
-        ) = (0, None, None);
+        self.steps_before_playhead = 0;
+        self.run_until = None;
+        self.script.focus = None;
         self.refresh_script_view();
         self.set_clock(self.clock);
     }
@@ -158,7 +156,8 @@ impl Laboratory {
         } else {
             self.timeline.seek(RunPosition::default());
             self.finish_travel();
-            (self.steps_before_playhead, self.script.said) = (0, None);
+            self.steps_before_playhead = 0;
+            self.script.said = None;
             self.refresh_script_view();
         }
     }
@@ -235,7 +234,8 @@ impl Laboratory {
                 .retain(|performed| performed.step < step);
             self.steps_before_playhead = self.performed_steps.len();
             self.run_until = None;
-            (self.script.focus, self.script.said) = (None, None);
+            self.script.focus = None;
+            self.script.said = None;
             self.refresh_script_view();
         }
     }
@@ -360,13 +360,16 @@ impl Laboratory {
             });
         }
         let is_silent = said.is_none() && failing.is_none() && failure.is_none();
-        let (at, generation) = (self.timeline.position(), self.timeline.generation());
+        let at = self.timeline.position();
+        let generation = self.timeline.generation();
         let view = ScriptView {
             said,
             ..self.script.clone()
         };
         self.performed_steps.truncate(self.steps_before_playhead);
-        let (step, began, has_failed) = (result.step, result.began, failure.is_some());
+        let step = result.step;
+        let began = result.began;
+        let has_failed = failure.is_some();
         self.performed_steps.push(PerformedStep {
             step,
             began,
@@ -408,7 +411,8 @@ impl Laboratory {
 
     /// The time to go to as fast as possible, if the user should not wait for the target.
     fn fast_forward_for(&self, target: &RunTarget) -> Option<SimTime> {
-        let (now, limit) = (self.timeline.position().at, target.limit());
+        let now = self.timeline.position().at;
+        let limit = target.limit();
         match (self.script_advance, target) {
             (ScriptAdvance::To(_), RunTarget::Answer { .. }) => Some(now + DEFAULT_LIMIT),
             (ScriptAdvance::To(_), _) => Some(limit),
@@ -470,7 +474,8 @@ impl Laboratory {
     /// A sentence may be true only at its own moment. It disappears when time or the script goes on, or when the user
     /// does more than read. A question stays until its answer, also if the user gives commands.
     pub(super) fn still_says(&self, said: &LessonPrompt) -> bool {
-        let (here, said_at) = (self.timeline.position(), self.said_at);
+        let here = self.timeline.position();
+        let said_at = self.said_at;
         if here.at != said_at.at {
             return false;
         }
@@ -491,7 +496,8 @@ impl Laboratory {
     pub(super) fn refresh_script_view(&mut self) {
         let script = &self.scenario.script;
         let repeated = self.performed_steps.get(self.steps_before_playhead);
-        (self.script.steps, self.script.performed) = (script.len(), self.performed_steps.len());
+        self.script.steps = script.len();
+        self.script.performed = self.performed_steps.len();
         self.script.next = repeated.map_or(self.runner.next(), |performed| performed.step);
         let (before, after) = script.split_at(self.script.next.min(script.len()));
         let said = before.iter().filter(|step| is_prompt(step)).count();

@@ -78,7 +78,8 @@ impl Laboratory {
     /// The steps, the playhead and the end of the line, in their order.
     fn story_waypoints(&self, steps: &[PerformedStep], new: &Scenario) -> Vec<Waypoint> {
         use WaypointAction::{BeginStep, End, FinishStep, Playhead, PlayheadInStep};
-        let (playhead, end) = (self.timeline.position(), self.timeline.end());
+        let playhead = self.timeline.position();
+        let end = self.timeline.end();
         if new.is_saved_session() {
             // A command of the user in the past has cut off the rest of the session.
             let given = self
@@ -241,7 +242,8 @@ impl Laboratory {
     pub(super) fn finish_reload(&mut self, old: &Self, plan: ReloadPlan) {
         if self.scenario.is_saved_session() {
             self.runner = ScriptRunner::finished(Arc::clone(&self.scenario));
-            (self.performed_steps, self.steps_before_playhead) = (Vec::new(), 0);
+            self.performed_steps = Vec::new();
+            self.steps_before_playhead = 0;
             self.script = ScriptView::default();
         }
         self.continue_script_at(self.runner.position);
@@ -254,9 +256,11 @@ impl Laboratory {
 
     /// The clock, the stops, the lane and the comparison are as the user left them in `old`.
     fn take_over_controls(&mut self, old: &Self, script_end: usize) {
-        (self.speed, self.chosen_clock, self.script_advance) =
-            (old.speed, old.chosen_clock, old.script_advance);
-        (self.first_stale_read, self.step_result) = (old.first_stale_read, None);
+        self.speed = old.speed;
+        self.chosen_clock = old.chosen_clock;
+        self.script_advance = old.script_advance;
+        self.first_stale_read = old.first_stale_read;
+        self.step_result = None;
         let ledger = self.timeline.ledger();
         if ledger.tally.stale_reads == 0 {
             self.stale_read_awaited = old.stale_read_awaited;

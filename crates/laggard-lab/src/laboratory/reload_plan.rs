@@ -62,10 +62,8 @@ impl ReloadPlan {
     /// The moment of the new run that stands for one of the old run.
     pub(crate) fn shifted(&self, moment: RunPosition) -> RunPosition {
         let (old, new) = self.anchor;
-        let (steps, time) = (
-            moment.step.saturating_sub(old.step),
-            moment.at.since(old.at),
-        );
+        let steps = moment.step.saturating_sub(old.step);
+        let time = moment.at.since(old.at);
         RunPosition {
             step: new.step + steps,
             at: new.at + time,

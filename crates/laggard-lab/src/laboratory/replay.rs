@@ -353,7 +353,8 @@ impl Laboratory {
     }
 
     fn for_replay(scenario: Arc<Scenario>, seed: Seed) -> Self {
-        let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
+        let first_stale_read = StaleReadAction::Ignore;
+        let clock = ClockState::Stopped;
         Self::new(
             scenario,
             LaboratoryOptions {
@@ -369,7 +370,8 @@ impl Laboratory {
         let Some(goal) = self.scenario.goal.clone() else {
             return;
         };
-        let (seed, first_stale_read) = (self.timeline.seed(), self.first_stale_read);
+        let seed = self.timeline.seed();
+        let first_stale_read = self.first_stale_read;
         let start = LaboratoryOptions {
             seed,
             first_stale_read,

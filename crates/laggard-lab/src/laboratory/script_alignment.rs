@@ -39,12 +39,15 @@ fn best_pairs(old: &[ScriptStep], new: &[ScriptStep]) -> Vec<Option<usize>> {
             best[a][b] = paired.max(best[a + 1][b]).max(best[a][b + 1]);
         }
     }
-    let (mut pairs, mut a, mut b) = (vec![None; old.len()], 0, 0);
+    let mut pairs = vec![None; old.len()];
+    let mut a = 0;
+    let mut b = 0;
     while a < old.len() && b < new.len() {
         let similarity = similarity(&old[a], &new[b]);
         if similarity > 0 && best[a][b] == similarity + best[a + 1][b + 1] {
             pairs[a] = Some(b);
-            (a, b) = (a + 1, b + 1);
+            a += 1;
+            b += 1;
         } else if best[a][b] == best[a + 1][b] {
             a += 1;
         } else {
@@ -62,7 +65,8 @@ fn similarity(old: &ScriptStep, new: &ScriptStep) -> usize {
         (None, None) => 1,
         _ => return 0,
     };
-    let (old, new) = (words(old).as_bytes(), words(new).as_bytes());
+    let old = words(old).as_bytes();
+    let new = words(new).as_bytes();
     let head = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let tail = old[head..]
         .iter()

@@ -84,7 +84,8 @@ fn picture(laboratory: &Laboratory) -> String {
 
 #[test]
 fn an_undo_that_takes_long_can_be_stopped_and_changes_nothing_until_it_is_done() {
-    let (mut sliced, mut whole) = (busy(sliced()), busy(Laboratory::new(scenario(), start())));
+    let mut sliced = busy(sliced());
+    let mut whole = busy(Laboratory::new(scenario(), start()));
     let before = picture(&sliced);
     assert_eq!(
         sliced.handle(LaboratoryRequest::Undo),
@@ -149,7 +150,8 @@ fn another_run_is_shown_once_it_has_come_to_where_the_line_is() {
 #[test]
 fn a_saved_session_is_opened_once_it_has_been_played() {
     let played = busy(Laboratory::new(scenario(), start()));
-    let (log, end) = (played.timeline().log(), played.timeline().position());
+    let log = played.timeline().log();
+    let end = played.timeline().position();
     let text = encode_session(&scenario(), Seed(1), log, end).expect("it has words");
     let session = Arc::new(laggard_preset::parse("a session", text.as_bytes()).expect("a preset"));
     let mut laboratory = sliced();
@@ -170,10 +172,8 @@ fn a_saved_session_is_opened_once_it_has_been_played() {
 #[test]
 fn a_long_reload_comes_to_the_same_in_slices_and_can_be_stopped() {
     let mut laboratory = busy(sliced());
-    let (before, log) = (
-        laboratory.timeline().position(),
-        laboratory.timeline().log().to_vec(),
-    );
+    let before = laboratory.timeline().position();
+    let log = laboratory.timeline().log().to_vec();
     for (request, runs) in [
         (LaboratoryRequest::CancelReplay, 0),
         (LaboratoryRequest::Frame, 1),

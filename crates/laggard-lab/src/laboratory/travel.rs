@@ -110,7 +110,8 @@ impl Laboratory {
             count,
             deadline,
         };
-        let (description, clock_after) = ("the next anomaly".into(), ClockState::Stopped);
+        let description = "the next anomaly".into();
+        let clock_after = ClockState::Stopped;
         self.run_until = Some(RunUntil {
             target,
             description,
@@ -223,7 +224,8 @@ impl Laboratory {
                 count,
                 deadline,
             };
-            let (description, clock_after) = (goal.to_string(), ClockState::Stopped);
+            let description = goal.to_string();
+            let clock_after = ClockState::Stopped;
             self.run_until = Some(RunUntil {
                 target,
                 description,
@@ -443,7 +445,9 @@ fn anomalies_text(timeline: &Timeline, step: u64) -> Option<String> {
     let known = timeline.known_anomalies();
     let here: Vec<&Arc<Anomaly>> = known.in_step(step).collect();
     let (first, others) = here.split_first()?;
-    let (number, total, text) = (first.number, known.count(), first.told());
+    let number = first.number;
+    let total = known.count();
+    let text = first.told();
     if others.is_empty() {
         return Some(format!("{number}/{total} {text}"));
     }

@@ -196,10 +196,8 @@ impl<'a> ScriptEncoder<'a> {
                         replicas: Some(wait.replicas.into()),
                         timeout: Some(wait.timeout),
                     });
-                let (value, stamp) = (
-                    literal(&value)?,
-                    stamp.map(|stamp| SignedDuration(stamp.time)),
-                );
+                let value = literal(&value)?;
+                let stamp = stamp.map(|stamp| SignedDuration(stamp.time));
                 let write = WriteStep {
                     by,
                     at,
@@ -290,19 +288,22 @@ impl<'a> ScriptEncoder<'a> {
             PartitionShape::Isolate(node) => config.around = Some(self.node(node)),
             PartitionShape::Link(a, b) => config.between = Some([self.node(a), self.node(b)]),
             PartitionShape::OneWay { from, to } => {
-                (config.from, config.to) = (Some(self.node(from)), Some(self.node(to)));
+                config.from = Some(self.node(from));
+                config.to = Some(self.node(to));
             }
         }
         step.partition = Some(file::PartitionStep::Described(config));
     }
 
     fn link(&self, scope: LinkSelector, change: LinkChange) -> SettingsStep {
-        let (mut link, mut settings) = (file::LinkEndpoints::default(), SettingsStep::default());
+        let mut link = file::LinkEndpoints::default();
+        let mut settings = SettingsStep::default();
         match scope {
             LinkSelector::All => {}
             LinkSelector::Between(a, b) => link.between = Some([self.node(a), self.node(b)]),
             LinkSelector::OneWay { from, to } => {
-                (link.from, link.to) = (Some(self.node(from)), Some(self.node(to)));
+                link.from = Some(self.node(from));
+                link.to = Some(self.node(to));
             }
         }
         settings.link = (scope != LinkSelector::All).then_some(link);
@@ -350,8 +351,8 @@ impl<'a> ScriptEncoder<'a> {
                 step.anti_entropy = Some(rules.map_or(AntiEntropyConfig::Off(OffKeyword::Off), on));
             }
             SettingChange::Apply { standby, delay } => {
-                (step.apply, step.standby) =
-                    (Some(latency(delay)), standby.map(|node| self.node(node)));
+                step.apply = Some(latency(delay));
+                step.standby = standby.map(|node| self.node(node));
             }
             SettingChange::StandbyNames(names) => {
                 step.synchronous_standby_names =
@@ -376,7 +377,8 @@ impl<'a> ScriptEncoder<'a> {
             when_unable,
             route,
         } = change;
-        let (client, at) = (Some(self.client(client)?), node.map(|node| self.node(node)));
+        let client = Some(self.client(client)?);
+        let at = node.map(|node| self.node(node));
         Some(SettingsStep {
             client,
             guarantees,

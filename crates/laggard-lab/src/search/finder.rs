@@ -106,7 +106,8 @@ impl ScriptSearch {
             "title: search\nseed: {}\n{sections}",
             options.seed.0
         ))?);
-        let (written, goal) = (quoted(goal), SearchGoal::parse(goal, &cluster)?);
+        let written = quoted(goal);
+        let goal = SearchGoal::parse(goal, &cluster)?;
         let start = Timeline::new(Arc::clone(&cluster), options.seed);
         if goal.is_reached(&start) || goal.is_promise() {
             return Err(format!(
@@ -164,7 +165,8 @@ impl ScriptSearch {
     /// # Errors
     /// A sentence, if the written preset does not repeat the run. That is a bug.
     pub fn run(&self, on_progress: &(dyn Fn(u64) + Sync)) -> Result<SearchOutcome, String> {
-        let (runs, faults) = (self.options.runs, self.options.faults.clone());
+        let runs = self.options.runs;
+        let faults = self.options.faults.clone();
         let round = SearchRound {
             number: 0,
             runs,
@@ -229,11 +231,9 @@ impl ScriptSearch {
         round: &SearchRound,
         on_progress: &(dyn Fn(u64) + Sync),
     ) -> Result<(u64, Schedule), u64> {
-        let (next, first, cut_off) = (
-            AtomicU64::new(0),
-            AtomicU64::new(round.runs),
-            AtomicU64::new(0),
-        );
+        let next = AtomicU64::new(0);
+        let first = AtomicU64::new(round.runs);
+        let cut_off = AtomicU64::new(0);
         let work = || {
             while let run = next.fetch_add(1, Relaxed)
                 && run < first.load(Relaxed)

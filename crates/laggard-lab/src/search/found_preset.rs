@@ -22,7 +22,8 @@ impl ScriptSearch {
         };
         let steps: Option<Vec<String>> =
             schedule.steps.iter().map(|step| self.line(step)).collect();
-        let (steps, claim) = (steps.ok_or_else(failure)?, self.goal.claim(&reached));
+        let steps = steps.ok_or_else(failure)?;
+        let claim = self.goal.claim(&reached);
         let evidence = self.goal.evidence(&reached);
         let sentence = evidence
             .clone()
@@ -30,7 +31,8 @@ impl ScriptSearch {
         let mut script: Vec<String> = steps.iter().map(|step| format!("  - {step}\n")).collect();
         script.push(format!("  - say: {}\n", to_inline_yaml(&sentence)));
         script.extend(claim.iter().map(|claim| format!("    claim: {claim}\n")));
-        let (script, head) = (script.concat(), self.head(schedule));
+        let script = script.concat();
+        let head = self.head(schedule);
         // Some goals hold only for a moment.
         let lasting = claim.filter(|_| !self.goal.is_split_brain());
         let endings = [

@@ -78,7 +78,8 @@ impl ScheduleGenerator {
         let cluster = Arc::clone(simulation.scenario());
         let keys = distinct(goal.keys.iter().copied().chain([KeyId(0), KeyId(1)]));
         let owners = distinct(keys.iter().flat_map(|key| simulation.owners(*key)));
-        let (settings, network) = (&cluster.settings, &cluster.network);
+        let settings = &cluster.settings;
+        let network = &cluster.network;
         let links = network.profiles().into_iter().map(|link| &link.delay);
         let applies = settings.sql().into_iter().flat_map(|policy| &policy.apply);
         let short = links.chain(applies).map(LatencyDistribution::typical);
@@ -148,7 +149,8 @@ impl ScheduleGenerator {
     ) -> Vec<ScheduleStep> {
         let mut draft = ScheduleDraft::new(self, random, faults);
         let commands = commands.start() + draft.random.index(commands.end() - commands.start() + 1);
-        let (fault_share, pause_share) = (draft.pick(&[5, 25, 50]), draft.pick(&[15, 50, 85]));
+        let fault_share = draft.pick(&[5, 25, 50]);
+        let pause_share = draft.pick(&[15, 50, 85]);
         let long_share = draft.pick(&[0, 0, 20]);
         // A failover takes long, and so does the repair after a fault.
         let failover_share = if draft.faults.is_empty() {
@@ -199,7 +201,8 @@ impl<'a> ScheduleDraft<'a> {
         mut random: RandomStream,
         faults: &[FaultKind],
     ) -> Self {
-        let (cluster, goal) = (&generator.cluster, &generator.goal);
+        let cluster = &generator.cluster;
+        let goal = &generator.goal;
         let mut clients = goal.clients.clone();
         for _ in 0..=random.index(MAX_ACTORS) {
             clients.push(ClientId::at(random.index(cluster.clients.len())));
@@ -228,11 +231,10 @@ impl<'a> ScheduleDraft<'a> {
             .copied()
             .filter(|_| faults.len() == 1 || random.below(5) < 2)
             .collect();
-        let (reads, deletes) = (
-            [0, 35, 50, 65][random.index(4)],
-            [0, 0, 0, 30][random.index(4)],
-        );
-        let (writes, recoveries) = (0, Vec::new());
+        let reads = [0, 35, 50, 65][random.index(4)];
+        let deletes = [0, 0, 0, 30][random.index(4)];
+        let writes = 0;
+        let recoveries = Vec::new();
         Self {
             generator,
             random,
@@ -265,10 +267,8 @@ impl<'a> ScheduleDraft<'a> {
     }
 
     fn operation(&mut self) -> Command {
-        let (client, key) = (
-            self.clients[self.random.index(self.clients.len())],
-            self.pick(self.keys),
-        );
+        let client = self.clients[self.random.index(self.clients.len())];
+        let key = self.pick(self.keys);
         let action = if self.chance(self.reads) {
             KeyOperation::Read
         } else {
@@ -290,7 +290,8 @@ impl<'a> ScheduleDraft<'a> {
     }
 
     fn write(&mut self, key: KeyId) -> KeyOperation {
-        let (generator, removes) = (self.generator, self.chance(self.deletes));
+        let generator = self.generator;
+        let removes = self.chance(self.deletes);
         let wanted = &generator.goal.values;
         let value = if !wanted.is_empty() && self.chance(50) {
             wanted[self.random.index(wanted.len())].clone()
@@ -353,7 +354,8 @@ impl<'a> ScheduleDraft<'a> {
     }
 
     fn partition(&mut self, node: NodeId) -> Command {
-        let (cluster, other) = (&self.generator.cluster, self.node());
+        let cluster = &self.generator.cluster;
+        let other = self.node();
         let zone = |node: NodeId| &cluster.replicas[node.index()].zone;
         let shape = match self.random.below(6) {
             0 if other != node => PartitionShape::Link(node, other),

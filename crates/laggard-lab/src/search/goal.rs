@@ -128,7 +128,8 @@ impl SearchGoal {
         if let Some((_, yaml)) = &self.condition {
             return Some(yaml.clone());
         }
-        let (simulation, names) = (reached.simulation(), reached.simulation().names());
+        let simulation = reached.simulation();
+        let names = reached.simulation().names();
         let claim = |node| format!("{{primary: {}}}", to_inline_yaml(&names.node(node)));
         let primaries: Vec<String> = simulation.primaries().map(claim).collect();
         (primaries.len() > 1).then(|| format!("{{all: [{}]}}", primaries.join(", ")))

@@ -188,7 +188,8 @@ impl ScriptSearch {
 
     /// The writes get the generator's values in order, without gaps.
     fn with_usual_values(&self, steps: &[ScheduleStep]) -> Vec<ScheduleStep> {
-        let (mut steps, mut writes) = (steps.to_vec(), 0);
+        let mut steps = steps.to_vec();
+        let mut writes = 0;
         for step in &mut steps {
             if let Do(Command::Submit(ClientOperation { key, action, .. })) = step
                 && let KeyOperation::Write { value, .. } = action

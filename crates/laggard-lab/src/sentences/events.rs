@@ -133,11 +133,10 @@ impl EventContext<'_> {
 
 #[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
 pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
-    let (names, client) = (ctx.names, ctx.client());
-    let (name, write) = (
-        |node: &NodeId| names.node(*node),
-        |write: &WriteId| ctx.write(*write),
-    );
+    let names = ctx.names;
+    let client = ctx.client();
+    let name = |node: &NodeId| names.node(*node);
+    let write = |write: &WriteId| ctx.write(*write);
     match event {
         Accepted { node, version, .. } => {
             format!("{client} {} at {}", write_text(version, ctx), name(node))
@@ -146,7 +145,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
         CoordinatorActed {
             node, key, effort, ..
         } => {
-            let (node, key) = (name(node), names.key(*key));
+            let node = name(node);
+            let key = names.key(*key);
             match effort {
                 Forwarded { to } => {
                     format!("{node} passed the request for {key} on to {}", name(to))
@@ -227,17 +227,22 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             guarantee,
             ..
         } => {
-            let (from, to, guarantee) = (name(from), name(to), guarantee_text(*guarantee));
+            let from = name(from);
+            let to = name(to);
+            let guarantee = guarantee_text(*guarantee);
             format!("{from} may not serve {client} ({guarantee}): the request goes to {to}")
         }
         Deferred {
             node, guarantee, ..
         } => {
-            let (node, guarantee) = (name(node), guarantee_text(*guarantee));
+            let node = name(node);
+            let guarantee = guarantee_text(*guarantee);
             format!("{node} may not serve {client} yet ({guarantee}): the request waits")
         }
         SessionMoved { client, from, to } => {
-            let (client, from, to) = (names.client(*client), name(from), name(to));
+            let client = names.client(*client);
+            let from = name(from);
+            let to = name(to);
             format!("session of {client}: {from} is down, {to} serves it now")
         }
         Discarded {
@@ -247,7 +252,9 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             instead,
             ..
         } => {
-            let (node, gone, others) = (name(node), write(gone), ctx.others);
+            let node = name(node);
+            let gone = write(gone);
+            let others = ctx.others;
             let now = instead.as_ref().map_or_else(|| "nothing".to_owned(), write);
             match why {
                 DiscardReason::Resynced => {
@@ -297,7 +304,9 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             key,
             write,
         } => {
-            let (holder, target, write) = (name(holder), name(target), ctx.write_of(*key, *write));
+            let holder = name(holder);
+            let target = name(target);
+            let write = ctx.write_of(*key, *write);
             format!("{holder} threw away {write}, kept for {target}: it was too old to be safe")
         }
         LivenessChanged { by, about, belief } => {
@@ -309,7 +318,8 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             format!("{} believes {} {belief}", name(by), name(about))
         }
         Purged { node, key, write } => {
-            let (node, key) = (name(node), names.key(*key));
+            let node = name(node);
+            let key = names.key(*key);
             let number = ctx.number(*write);
             format!("{node} forgot the deletion of {key} ({number}): the grace period is over")
         }
@@ -384,7 +394,8 @@ fn write_text(version: &Version, ctx: &EventContext<'_>) -> String {
 }
 
 fn answered_text(outcome: &OperationOutcome, ctx: &EventContext<'_>) -> String {
-    let (client, names) = (ctx.client(), ctx.names);
+    let client = ctx.client();
+    let names = ctx.names;
     let place = ctx
         .operation
         .map_or("a replica", |operation| names.node(operation.node));

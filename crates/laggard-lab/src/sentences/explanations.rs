@@ -38,7 +38,8 @@ pub enum ReplicaFinding<'a> {
 
 impl ReplicaFinding<'_> {
     pub fn text(&self, (node, key): (NodeId, KeyId), names: &DisplayNames) -> String {
-        let (node, key) = (names.node(node), names.key(key));
+        let node = names.node(node);
+        let key = names.key(key);
         match self {
             Self::NoCopy { owners } => {
                 format!(

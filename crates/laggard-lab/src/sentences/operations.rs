@@ -30,12 +30,10 @@ pub fn request_text(operation: &RunOperation, names: &DisplayNames) -> String {
         Some([]) | None => String::new(),
         Some(onward) => format!("; redirected to {}", names.nodes(onward).join(" ")),
     };
-    let (client, at, verb, key) = (
-        names.client(*client),
-        invoked.at.at,
-        act.verb(),
-        names.key(*key),
-    );
+    let client = names.client(*client);
+    let at = invoked.at.at;
+    let verb = act.verb();
+    let key = names.key(*key);
     let level = format!("level {level} ({required} must answer)");
     format!("{client} asked {first} at {at} to {verb}{argument}, key {key}, {level}{onward}.")
 }
@@ -98,7 +96,8 @@ pub fn standing_text(
                     join_or_nothing(some.iter().copied().map(name_of), ", ")
                 ),
             };
-            let (versions, since) = (pluralize(staleness.versions, "version"), staleness.since);
+            let versions = pluralize(staleness.versions, "version");
+            let since = staleness.since;
             format!("STALE by {versions}{missing}; the first of it was acknowledged at {since}.")
         }
         Standing::Fresh => "Fresh: it misses nothing that was acknowledged before it began.".into(),

@@ -307,10 +307,8 @@ pub fn level_error_text(level: ConsistencyLevel, error: LevelError) -> String {
 /// What both levels and N promise together, to coordinators in zone `local`.
 pub fn overlap_text(settings: &ClusterSettings, local: Option<ZoneId>) -> String {
     let copies = settings.copies;
-    let (write, read) = (
-        settings.block_for(settings.write_level, local),
-        settings.block_for(settings.read_level, local),
-    );
+    let write = settings.block_for(settings.write_level, local);
+    let read = settings.block_for(settings.read_level, local);
     let sum = format!("W{} + R{}", write.count, read.count);
     if settings.propagation == WritePropagation::Gossip {
         return format!(

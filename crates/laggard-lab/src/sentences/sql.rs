@@ -182,8 +182,11 @@ pub fn fault_text(fault: ReplicationFault, names: &DisplayNames) -> String {
 /// An order as advice, and as the past action of the user.
 pub(super) fn order_text(node: &str, order: AdminOrder, names: &DisplayNames) -> (String, String) {
     let primary = order.primary.map_or("", |primary| names.node(primary));
-    let (tell, run, start) = (("tell", "told"), ("run", "ran"), ("start", "started"));
-    let (kill, stop) = (("kill", "killed"), ("stop", "began to stop"));
+    let tell = ("tell", "told");
+    let run = ("run", "ran");
+    let start = ("start", "started");
+    let kill = ("kill", "killed");
+    let stop = ("stop", "began to stop");
     let ((advice, past), object) = match order.task {
         Task::Follow => (tell, format!("{node} to follow {primary}")),
         Task::Rewind => (
@@ -253,7 +256,8 @@ pub fn standby_lines(
     newest: Option<NodeId>,
     names: &DisplayNames,
 ) -> Vec<String> {
-    let (own, name) = (names.node(node), |node| names.node(node));
+    let own = names.node(node);
+    let name = |node| names.node(node);
     let source = match (view.role, view.follows, newest) {
         (SqlRole::Primary, _, Some(newest)) if newest != node => Some(format!(
             "{own} is still configured as a primary, but {} was promoted after it.",

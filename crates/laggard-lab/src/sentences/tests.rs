@@ -139,7 +139,8 @@ fn outcomes() -> Vec<OperationOutcome> {
 }
 
 fn answered(act: KeyOperation, staleness: Option<Staleness>) -> FinishedOperation {
-    let (at, answered) = (SimTime(0), SimTime(1));
+    let at = SimTime(0);
+    let answered = SimTime(1);
     let staleness = staleness.map(Arc::new);
     FinishedOperation {
         op: OP,
@@ -182,7 +183,8 @@ fn event(kind: &EventKind, operation: &FinishedOperation, overwrite: OverwriteRe
 
 fn settings() -> Vec<Setting> {
     use Setting as S;
-    let (level, share) = (ConsistencyLevel::Quorum, Some(Probability::percent(5)));
+    let level = ConsistencyLevel::Quorum;
+    let share = Some(Probability::percent(5));
     let overlap = overlap_text(&scenario().settings, None);
     let bounds = [
         ReadConsistency::Strong,

@@ -87,7 +87,8 @@ impl WriteFinding {
                 version_of_named_key(write)
             ),
             Self::Written { client, node, at } => {
-                let (client, node) = (names.client(*client), names.node(*node));
+                let client = names.client(*client);
+                let node = names.node(*node);
                 let did = if write.value.is_tombstone() {
                     format!("deleted {key} (v{})", write.number)
                 } else {
@@ -140,7 +141,8 @@ impl WriteFinding {
                 sent,
                 was_overtaken,
             } => {
-                let (client, other) = (names.client(*client), version_text(version, names));
+                let client = names.client(*client);
+                let other = version_text(version, names);
                 if *was_overtaken {
                     format!(
                         "{client} had sent {other} earlier, at {sent}, but it arrived later and won."

@@ -122,7 +122,8 @@ mod tests {
         let mut timeline = Timeline::new(Arc::new(Scenario::with_replicas(3)), Seed(1));
         let mut cache = SnapshotCache::default();
         let contents = |run: &Timeline| {
-            let (facts, branches) = (run.journal().facts().collect::<Vec<_>>(), run.branches());
+            let facts = run.journal().facts().collect::<Vec<_>>();
+            let branches = run.branches();
             format!(
                 "{:?}",
                 (
@@ -150,7 +151,8 @@ mod tests {
             if round % 3 > 0 {
                 timeline.share_state();
             }
-            let (copy, expected) = (cache.copy_of(&timeline), contents(&timeline));
+            let copy = cache.copy_of(&timeline);
+            let expected = contents(&timeline);
             assert!(contents(&copy) == expected, "round {round}");
             in_use.extend((round % 7 < 2).then_some((copy, expected)));
         }

@@ -31,7 +31,8 @@ pub enum ReplicaFreshness<'a> {
 
 /// By replica of a key: how far it is behind.
 pub(crate) fn staleness(timeline: &Timeline, key: KeyId) -> Vec<Option<Staleness>> {
-    let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
+    let simulation = timeline.simulation();
+    let ledger = timeline.ledger();
     let mut behind = vec![None; simulation.scenario().replicas.len()];
     for node in simulation.owners(key) {
         behind[node.index()] = ledger.staleness(key, simulation.held(node, key), simulation);
@@ -82,7 +83,8 @@ pub(crate) fn conflicts_in(
         return conflicts;
     }
     let conflict = |a: NodeId, b: NodeId| {
-        let (here, there) = (simulation.held(a, key), simulation.held(b, key));
+        let here = simulation.held(a, key);
+        let there = simulation.held(b, key);
         // Both replicas have seen the siblings that both hold.
         let own = here
             .all_versions()
@@ -167,7 +169,8 @@ pub(crate) struct ForecastCache(Option<(ClusterSettings, Network, KeyId, Arc<For
 impl ForecastCache {
     pub(crate) fn of(&mut self, timeline: &Timeline, key: KeyId) -> Arc<ForecastResult> {
         let simulation = timeline.simulation();
-        let (settings, network) = (simulation.settings(), simulation.network());
+        let settings = simulation.settings();
+        let network = simulation.network();
         self.0.take_if(|(known, links, of, _)| {
             *of != key || known != settings || !links.has_same_delays(network)
         });

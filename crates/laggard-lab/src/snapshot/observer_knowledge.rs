@@ -191,7 +191,8 @@ mod tests {
 
     fn write(timeline: &mut Timeline, at: u16, value: &str) {
         let act = KeyOperation::write(Value::text(value));
-        let (client, at) = (ClientId(0), Some(NodeId(at)));
+        let client = ClientId(0);
+        let at = Some(NodeId(at));
         give(
             timeline,
             Command::Submit(ClientOperation {

@@ -48,7 +48,8 @@ impl StepFocus {
                 .iter()
                 .find_map(|other| request(scenario, other))
         };
-        let (mut awaited, mut comparison) = (None, None);
+        let mut awaited = None;
+        let mut comparison = None;
         let (key, endpoints) = match &this.action {
             StepAction::Do(_) | StepAction::Request { .. } => request(scenario, this).unzip(),
             StepAction::Predict { .. } if judges(script.get(step + 1)).is_some() => {

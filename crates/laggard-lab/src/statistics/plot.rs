@@ -79,11 +79,13 @@ impl<'a> BarPlot<'a> {
     /// Lines of about `width` columns.
     pub fn text(&self, width: usize) -> String {
         const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
-        let (mut text, names) = (format!("{}\n", self.figure.title()), self.name_width());
+        let mut text = format!("{}\n", self.figure.title());
+        let names = self.name_width();
         let full = width.saturating_sub(names + 22).clamp(10, 50);
         for (name, bar) in &self.bars {
             let eighths = bar.map_or(0, |bar| self.length(bar.value, 8 * full));
-            let (gap, blocks) = (" ".repeat(names - name.width()), "█".repeat(eighths / 8));
+            let gap = " ".repeat(names - name.width());
+            let blocks = "█".repeat(eighths / 8);
             let _ = writeln!(
                 text,
                 "{name}{gap} │{blocks}{} {}",
@@ -99,17 +101,21 @@ impl<'a> BarPlot<'a> {
         let title = format!("{}: {subject}", self.figure.title());
         let left = 24 + LETTER_WIDTH * self.name_width();
         let width = (left + BAR_WIDTH + 22 * LETTER_WIDTH).max(24 + LETTER_WIDTH * title.width());
-        let (height, title) = (ROW_HEIGHT * (self.bars.len() + 2), escape_xml(&title));
+        let height = ROW_HEIGHT * (self.bars.len() + 2);
+        let title = escape_xml(&title);
         let mut svg = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
              font-family=\"monospace\" font-size=\"14\">\n<title>{title}</title>\n\
              <rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n<text x=\"12\" y=\"24\" font-weight=\"bold\">{title}</text>\n"
         );
         for (row, (name, bar)) in self.bars.iter().enumerate() {
-            let (y, name, label) = (ROW_HEIGHT * (row + 2), escape_xml(name), self.label(*bar));
+            let y = ROW_HEIGHT * (row + 2);
+            let name = escape_xml(name);
+            let label = self.label(*bar);
             let ends = bar.map_or([0.0; 3], |bar| [bar.value, bar.low, bar.high]);
             let [value, low, high] = ends.map(|end| left + self.length(end, BAR_WIDTH));
-            let (baseline, after) = (y + 5, high + 8);
+            let baseline = y + 5;
+            let after = high + 8;
             let _ = writeln!(
                 svg,
                 "<text x=\"12\" y=\"{baseline}\">{name}</text><path d=\"M{left} {y}H{value}\" stroke=\"#56b4e9\" stroke-width=\"18\"/>\

@@ -149,7 +149,8 @@ impl PooledFigures {
 
     /// `None` if the whole is zero.
     fn ratio(&self, part: &BatchSums, whole: &BatchSums) -> Option<IntervalEstimate> {
-        let (parts, wholes) = (total(part), Some(total(whole)).filter(|sum| *sum > 0)?);
+        let parts = total(part);
+        let wholes = Some(total(whole)).filter(|sum| *sum > 0)?;
         let batches = self.runs.iter().filter(|runs| **runs > 0).count();
         // The products are exact, so runs that are all alike have an interval without width.
         let residual = |(part, whole): (&u64, &u64)| {

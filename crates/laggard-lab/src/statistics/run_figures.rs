@@ -138,7 +138,9 @@ impl LatencyRecorder {
 
     /// The figures of the run at its playhead. The counts about the script are left to the caller.
     pub fn finish(self, run: &Timeline) -> RunFigures {
-        let (ledger, simulation, mut figures) = (run.ledger(), run.simulation(), self.figures);
+        let ledger = run.ledger();
+        let simulation = run.simulation();
+        let mut figures = self.figures;
         let anomalies = |kind| {
             ledger
                 .anomalies()

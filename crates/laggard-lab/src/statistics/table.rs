@@ -60,8 +60,10 @@ impl FigureTable {
 
     fn abridged(rows: &[&FigureEstimates], level: Abridgement) -> Self {
         let mut lines = vec![String::new(); rows.len() + 2];
-        let (mut zero, mut equal, mut columns, mut is_cut) =
-            (Vec::new(), Vec::new(), Vec::new(), false);
+        let mut zero = Vec::new();
+        let mut equal = Vec::new();
+        let mut columns = Vec::new();
+        let mut is_cut = false;
         for figure in Figure::all() {
             let full = cells(figure, rows, Abridgement::Nothing);
             if full.iter().all(|cell| cell == "-") {

@@ -123,7 +123,8 @@ impl FromStr for SweepAxis {
         if path == "seed" {
             return Err("seeds have an option of their own: --seeds 1..1000".into());
         }
-        let (mut depth, mut is_quoted) = (0_usize, false);
+        let mut depth = 0_usize;
+        let mut is_quoted = false;
         let values = list.split(|c| {
             match c {
                 '"' => is_quoted = !is_quoted,
@@ -239,7 +240,8 @@ impl SweepPlan {
         }
         let (row, steps) = self.play_one(first);
         consume(&[row])?;
-        let (first, size) = (first + 1, (BLOCK_STEPS / steps.max(1)).clamp(1, MAX_BLOCK));
+        let first = first + 1;
+        let size = (BLOCK_STEPS / steps.max(1)).clamp(1, MAX_BLOCK);
         let blocks: Range<u64> = 0..(end - first).div_ceil(size);
         let play_block = |plan: &Self, block: u64| -> Vec<SweepRow> {
             let runs = first + block * size..end.min(first + (block + 1) * size);

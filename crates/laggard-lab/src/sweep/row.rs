@@ -138,7 +138,8 @@ impl RowFormat {
 
 /// Exact, and without an exponent. A whole number ends with `whole_ending`.
 fn write_millis(text: &mut String, time: SimDuration, whole_ending: &str) {
-    let (whole, nanos) = (time.0 / 1_000_000, time.0 % 1_000_000);
+    let whole = time.0 / 1_000_000;
+    let nanos = time.0 % 1_000_000;
     let _ = match nanos {
         0 => write!(text, "{whole}{whole_ending}"),
         _ => write!(
@@ -214,7 +215,8 @@ mod tests {
             seed: u64,
             cut: prop::sample::Index,
         ) {
-            let (mut row, settings) = (SweepRow { seed: Seed(seed), variant: 0, figures: RunFigures::default() }, VariantSettings(settings));
+            let mut row = SweepRow { seed: Seed(seed), variant: 0, figures: RunFigures::default() };
+            let settings = VariantSettings(settings);
             row.figures[RunCount::Messages] = seed / 3;
             for (nanos, shift, count) in latencies {
                 row.figures.writes.add(SimDuration(nanos >> shift), count);

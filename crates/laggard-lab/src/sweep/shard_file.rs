@@ -196,7 +196,10 @@ fn longest_part(plan: &SweepPlan, complete: &Path) -> io::Result<Option<ValidPar
 }
 
 fn valid_part(plan: &SweepPlan, file: File) -> ValidPart {
-    let (mut reader, mut line, mut runs, mut bytes) = (BufReader::new(file), Vec::new(), 0, 0);
+    let mut reader = BufReader::new(file);
+    let mut line = Vec::new();
+    let mut runs = 0;
+    let mut bytes = 0;
     while runs < plan.runs()
         && reader
             .by_ref()
@@ -211,7 +214,8 @@ fn valid_part(plan: &SweepPlan, file: File) -> ValidPart {
         {
             break;
         }
-        (runs, bytes) = (runs + 1, bytes + line.len() as u64);
+        runs += 1;
+        bytes += line.len() as u64;
         line.clear();
     }
     ValidPart {

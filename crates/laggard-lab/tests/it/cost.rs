@@ -80,7 +80,8 @@ fn join_and_submit(timeline: &mut Timeline, node: NodeId, key: KeyId, action: Ke
 /// Four times the work may take six times the bytes, because lists grow in steps. A square takes sixteen times.
 #[track_caller]
 fn assert_linear(size: usize, cost: impl Fn(usize) -> AllocationInfo) {
-    let (small, large) = (cost(size), cost(4 * size));
+    let small = cost(size);
+    let large = cost(4 * size);
     assert!(
         small.count_total > size as u64,
         "the work was done on this thread"
@@ -98,7 +99,8 @@ fn assert_linear(size: usize, cost: impl Fn(usize) -> AllocationInfo) {
 #[test]
 fn a_call_for_a_new_key_costs_the_same_however_many_keys_there_are() {
     let calls = async |keys| {
-        let (first_stale_read, clock) = (StaleReadAction::Ignore, ClockState::Stopped);
+        let first_stale_read = StaleReadAction::Ignore;
+        let clock = ClockState::Stopped;
         let (handle, _) = spawn(
             slow_cluster(""),
             LaboratoryOptions {
@@ -164,7 +166,8 @@ fn a_client_pays_nothing_for_keys_that_it_never_touches() {
         write_last_key();
         measure(|| (0..60).for_each(|_| write_last_key())).bytes_total
     };
-    let (few, many) = (bytes(100), bytes(1_500));
+    let few = bytes(100);
+    let many = bytes(1_500);
     assert!(
         many < 2 * few,
         "a class takes {few} bytes beside 100 keys, and {many} beside 1,500"

@@ -243,7 +243,8 @@ fn steps_come_at_their_times() {
 
 fn with_workload(count: usize, gap: SimDuration, stop: Option<SimTime>) -> Scenario {
     let mut scenario = Scenario::with_replicas(count);
-    let (reads, keys) = (Probability::percent(50), vec![KeyId(0)]);
+    let reads = Probability::percent(50);
+    let keys = vec![KeyId(0)];
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval: gap,
@@ -306,7 +307,9 @@ fn an_operation_that_nobody_answers_times_out_before_the_end() {
 fn facts_are_those_of_a_timeline(scenario: Scenario) -> usize {
     let (report, facts) = run_all(scenario.clone());
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(42));
-    let (end, mut expected, mut seen) = (report.timeline.position(), Vec::new(), 0);
+    let end = report.timeline.position();
+    let mut expected = Vec::new();
+    let mut seen = 0;
     let mut commands = report.timeline.log().iter().peekable();
     while timeline.position().step < end.step {
         match commands.next_if(|logged| logged.at.step == timeline.position().step) {

@@ -518,7 +518,8 @@ fn knobs() {
         (Command::Workload(WorkloadSwitch::Stop), "workload stopped"),
     ];
     let mut scenario = three();
-    let (reads, keys) = (Probability::NEVER, vec![KeyId(0)]);
+    let reads = Probability::NEVER;
+    let keys = vec![KeyId(0)];
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval: SimDuration::secs(9),

@@ -41,7 +41,8 @@ fn preset(text: &str) -> Arc<Scenario> {
 }
 
 fn open(text: &str) -> Laboratory {
-    let (scenario, first_stale_read) = (preset(text), StaleReadAction::Ignore);
+    let scenario = preset(text);
+    let first_stale_read = StaleReadAction::Ignore;
     let start = LaboratoryOptions {
         seed: scenario.seed,
         first_stale_read,
@@ -66,7 +67,9 @@ fn by_hand(command: Command) -> Request {
 }
 
 fn operation(client: usize, node: usize, key: usize, action: KeyOperation) -> Request {
-    let (client, node, key) = (ClientId::at(client), Some(NodeId::at(node)), KeyId::at(key));
+    let client = ClientId::at(client);
+    let node = Some(NodeId::at(node));
+    let key = KeyId::at(key);
     by_hand(Command::Submit(ClientOperation {
         client,
         node,
@@ -145,9 +148,11 @@ fn state(snapshot: &Snapshot) -> String {
 fn a_new_comment_changes_nothing_wherever_the_user_stands() {
     for name in laggard_testkit::preset_names() {
         let text = laggard_testkit::preset_text(name);
-        let (mut plain, mut reloaded) = (open(text), open(text));
+        let mut plain = open(text);
+        let mut reloaded = open(text);
         let read = || operation(0, 0, 0, KeyOperation::Read);
-        let (next, back) = (|| Request::NextSentence, || Request::PreviousSentence);
+        let next = || Request::NextSentence;
+        let back = || Request::PreviousSentence;
         let requests = [
             next(),
             next(),
@@ -222,12 +227,12 @@ fn the_author_stays_at_the_sentence_whatever_changes_around_it() {
 
 #[test]
 fn a_read_at_a_sentence_moves_with_the_sentence() {
-    let (text, read) = (format!("{WORLD}{STORY}"), || {
-        operation(1, 2, 0, KeyOperation::Read)
-    });
+    let text = format!("{WORLD}{STORY}");
+    let read = || operation(1, 2, 0, KeyOperation::Read);
     for latency in [50, 900] {
         let changed = text.replace("200ms", &format!("{latency}ms"));
-        let (mut laboratory, mut expected) = (at_sentence(&text, 3), at_sentence(&changed, 3));
+        let mut laboratory = at_sentence(&text, 3);
+        let mut expected = at_sentence(&changed, 3);
         for request in [read(), wait(20), read(), wait(10)] {
             ask(&mut laboratory, request.clone());
             ask(&mut expected, request);
@@ -414,10 +419,10 @@ fn commands_after_the_playhead_stay_in_the_future_and_branches_are_told() {
 
 #[test]
 fn after_a_switch_of_branches_the_run_has_the_commands_of_that_branch() {
-    let (text, tom) = (format!("{WORLD}{STORY}"), || {
-        operation(1, 1, 0, write("tom"))
-    });
-    let (next, back) = (|| Request::NextSentence, || Request::PreviousSentence);
+    let text = format!("{WORLD}{STORY}");
+    let tom = || operation(1, 1, 0, write("tom"));
+    let next = || Request::NextSentence;
+    let back = || Request::PreviousSentence;
     for requests in [
         vec![tom(), wait(900), next(), next(), next()],
         vec![next(), next(), back(), tom()],
@@ -429,10 +434,8 @@ fn after_a_switch_of_branches_the_run_has_the_commands_of_that_branch() {
         {
             ask(&mut laboratory, request);
         }
-        let (before, after) = (
-            laboratory.snapshot().run,
-            reload(&mut laboratory, &text).run,
-        );
+        let before = laboratory.snapshot().run;
+        let after = reload(&mut laboratory, &text).run;
         assert_eq!(
             (after.log().len(), after.log(), after.position()),
             (1, before.log(), before.position())
@@ -538,10 +541,8 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
         wait: None,
     };
     let mut progress = Vec::new();
-    let (wait, home) = (
-        Request::Wait(SimDuration::secs(1)),
-        Request::Seek(RunPosition::default()),
-    );
+    let wait = Request::Wait(SimDuration::secs(1));
+    let home = Request::Seek(RunPosition::default());
     for request in [
         Request::Try,
         by_hand(Command::Submit(write)),
@@ -558,6 +559,7 @@ fn a_goal_that_held_for_a_moment_is_still_reached_after_a_seek_back_and_forth() 
                 .map(|attempt| attempt.progress()),
         );
     }
-    let (open, reached) = (GoalProgress::ActionsLeft(1), GoalProgress::Reached(1));
+    let open = GoalProgress::ActionsLeft(1);
+    let reached = GoalProgress::Reached(1);
     assert_eq!(progress, [open, reached, reached, open, reached, open]);
 }

@@ -26,7 +26,8 @@ type BucketCounts = BTreeMap<(u64, u64), u64>;
 )]
 pub(super) fn read_log(text: &str) -> ReadResult {
     let mut tags: BTreeMap<&str, BucketCounts> = BTreeMap::new();
-    let (mut bytes, mut buckets) = (0, 0);
+    let mut bytes = 0;
+    let mut buckets = 0;
     for (number, line) in data_lines(text) {
         let Some(start) = line.find(LOG_MARK) else {
             continue;
@@ -36,13 +37,12 @@ pub(super) fn read_log(text: &str) -> ReadResult {
             .and_then(|rest| rest.split(',').next())
             .unwrap_or("untagged");
         let damaged = || format!("the histogram in line {number} is damaged");
-        let (counts, interval) = (
-            tags.entry(tag).or_default(),
-            unpack(&line[start..]).ok_or_else(damaged)?,
-        );
+        let counts = tags.entry(tag).or_default();
+        let interval = unpack(&line[start..]).ok_or_else(damaged)?;
         let before = counts.len();
         add_interval(&interval, counts).ok_or_else(damaged)?;
-        (bytes, buckets) = (bytes + interval.len(), buckets + counts.len() - before);
+        bytes += interval.len();
+        buckets = buckets + counts.len() - before;
         if bytes > MAX_LOG_BYTES || buckets > MAX_BUCKETS {
             return Err(format!(
                 "it unpacks to too much; take the lines before line {number}"
@@ -97,7 +97,8 @@ fn add_interval(bytes: &[u8], counts: &mut BucketCounts) -> Option<()> {
     let mut index = 0_u64;
     while body.peek().is_some() {
         let zigzag = read_varint(&mut body)?;
-        let (amount, is_gap) = (zigzag.div_ceil(2), zigzag % 2 == 1);
+        let amount = zigzag.div_ceil(2);
+        let is_gap = zigzag % 2 == 1;
         if !is_gap && amount > 0 {
             let doublings = (index / half).saturating_sub(1);
             let width =
@@ -128,14 +129,16 @@ fn read_varint(bytes: &mut impl Iterator<Item = u8>) -> Option<u64> {
 
 /// Rows of a value, its share, and the count up to it. Only vegeta names the unit.
 pub(super) fn read_table(text: &str) -> ReadResult {
-    let (mut quantiles, mut count) = (Vec::new(), 0.0);
+    let mut quantiles = Vec::new();
+    let mut count = 0.0;
     let rows = data_lines(text)
         .skip_while(|(_, line)| !line.contains("TotalCount"))
         .skip(1);
     for (number, line) in rows {
         let mut cells = line.split([' ', '\t', ',']).filter(|cell| !cell.is_empty());
         let mut next = || parse_amount(cells.next().unwrap_or_default(), number);
-        let (value, share) = (next()?, next()?);
+        let value = next()?;
+        let share = next()?;
         quantiles.push((share, value));
         count = next()?;
     }

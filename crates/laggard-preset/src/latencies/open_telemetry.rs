@@ -65,10 +65,8 @@ fn explicit_buckets(point: &Value) -> Vec<LatencyBucket> {
 
 /// Bucket i begins at 2^((offset + i) / 2^scale).
 fn exponential_buckets(point: &Value) -> Vec<LatencyBucket> {
-    let (offset, steps) = (
-        number(&point["positive"]["offset"]),
-        libm::exp2(number(&point["scale"])),
-    );
+    let offset = number(&point["positive"]["offset"]);
+    let steps = libm::exp2(number(&point["scale"]));
     let edge = |index: u32| libm::exp2((offset + f64::from(index)) / steps);
     let counts = (0..).zip(json_items(&point["positive"]["bucketCounts"]));
     let buckets = counts
@@ -90,6 +88,7 @@ fn narrow_ends(buckets: &mut [LatencyBucket], point: &Value) {
     if let Some(last) = buckets.last_mut()
         && let Some(max) = within(last, "max")
     {
-        (last.range.high, last.reaches_edge) = (max, true);
+        last.range.high = max;
+        last.reaches_edge = true;
     }
 }

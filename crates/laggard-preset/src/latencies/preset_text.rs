@@ -95,7 +95,9 @@ fn expand(
         .map(|path| (document.key_range(&path).start, path))
         .collect();
     let source = &document.source().text;
-    let (mut text, mut notes, mut copied) = (String::new(), Vec::new(), 0);
+    let mut text = String::new();
+    let mut notes = Vec::new();
+    let mut copied = 0;
     for (start, path) in places {
         // A link's file holds round trips. The time that a replica takes to apply a write has no way back.
         let usual_share = Probability::percent(if is_apply(&path) { 100 } else { 50 });

@@ -30,7 +30,8 @@ pub(super) fn read_text(text: &str) -> ReadResult {
 
 /// Parses `job="web",le="0.5"} 400` into the other labels, the edge and the count.
 fn parse_bucket(mut rest: &str) -> Option<(Vec<String>, (f64, f64))> {
-    let (mut labels, mut edge) = (Vec::new(), None);
+    let mut labels = Vec::new();
+    let mut edge = None;
     loop {
         rest = rest.trim_start_matches([',', ' ']);
         if let Some(count) = rest.strip_prefix('}') {
@@ -59,7 +60,8 @@ pub(super) fn read_json(text: &str) -> ReadResult {
     if answer["data"]["resultType"] != "vector" {
         return Err("its result is no vector; ask /api/v1/query for one instant".into());
     }
-    let (mut classic, mut series) = (ClassicHistograms::new(), Vec::new());
+    let mut classic = ClassicHistograms::new();
+    let mut series = Vec::new();
     for result in json_items(&answer["data"]["result"]) {
         let metric = &result["metric"];
         let labels = metric.as_object().into_iter().flatten();
@@ -104,7 +106,9 @@ fn classic_series(histograms: ClassicHistograms) -> ReadResult {
                 quoted(&name)
             ));
         }
-        let (mut buckets, mut low, mut below) = (Vec::new(), 0.0, 0.0);
+        let mut buckets = Vec::new();
+        let mut low = 0.0;
+        let mut below = 0.0;
         for (high, count) in points {
             // Rates are rounded, so a count may fall by a little.
             if count < below * 0.999 {

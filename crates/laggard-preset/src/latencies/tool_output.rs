@@ -75,7 +75,9 @@ pub(super) fn read_fping(text: &str) -> ReadResult {
 
 /// Column 3 is the time of a transaction. With `--rate` it includes column 7, the time in pgbench's own queue.
 pub(super) fn read_pgbench(text: &str) -> ReadResult {
-    let (mut whole, mut without_queue, mut left_out) = (Vec::new(), Vec::new(), 0);
+    let mut whole = Vec::new();
+    let mut without_queue = Vec::new();
+    let mut left_out = 0;
     for (number, line) in data_lines(text) {
         let columns: Vec<&str> = line.split_whitespace().collect();
         if !(6..=8).contains(&columns.len()) {

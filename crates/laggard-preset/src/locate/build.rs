@@ -99,7 +99,8 @@ impl DocumentBuilder {
     }
 
     fn syntax_error(&self, error: &ScanError) -> ParseError {
-        let (at, why) = (self.offset(error.marker().index()), error.info());
+        let at = self.offset(error.marker().index());
+        let why = error.info();
         // The scanner looks ahead and meets a limit of its own before the nesting is counted here.
         if why == "recursion limit exceeded" {
             return self.too_deep_error((at, at + 1));
@@ -221,7 +222,8 @@ impl DocumentBuilder {
     }
 
     fn add_node(&mut self, node: DocumentNode, anchor: usize) -> Result<(), ParseError> {
-        let (index, range) = (self.nodes.len(), node.range);
+        let index = self.nodes.len();
+        let range = node.range;
         self.nodes.push(node);
         if anchor != 0 {
             self.anchors.insert(anchor, index);

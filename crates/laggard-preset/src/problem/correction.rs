@@ -70,7 +70,8 @@ impl Corrections {
             .iter()
             .find(|example| trial(example).is_none())
             .map(|it| it.help.clone());
-        let (list, kinds) = (choices.join(", "), self.other_kinds.join(" or "));
+        let list = choices.join(", ");
+        let kinds = self.other_kinds.join(" or ");
         Some(match (choices.len(), example) {
             (0, example) => return refusal.or(example).or_else(|| self.otherwise.clone()),
             (_, Some(example)) => format!("the choices here are {list}; or {example}"),

@@ -75,11 +75,10 @@ fn snippet<'a>(
     other: Option<&'a (SourceRange, String)>,
 ) -> Snippet<'a, annotate_snippets::Annotation<'a>> {
     let second = other.map_or(place, |(place, _)| *place);
-    let (own, others) = (
-        line_around(&source.text, place),
-        line_around(&source.text, second),
-    );
-    let (start, end) = (own.0.min(others.0), own.1.max(others.1));
+    let own = line_around(&source.text, place);
+    let others = line_around(&source.text, second);
+    let start = own.0.min(others.0);
+    let end = own.1.max(others.1);
     let within = |place: SourceRange, line_end: usize| {
         place.start - start..place.end.min(line_end).max(place.start) - start
     };

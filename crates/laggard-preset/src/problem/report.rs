@@ -39,7 +39,8 @@ impl<'a> ErrorCollector<'a> {
     }
 
     fn add(&mut self, path: DocumentPath, message: String, locate: LocateFn) -> &mut DocumentError {
-        let (index, range) = (self.problems.len(), locate(self.document, &path));
+        let index = self.problems.len();
+        let range = locate(self.document, &path);
         self.problems
             .push(DocumentError::new(path, message).at(range));
         &mut self.problems[index]

@@ -105,11 +105,10 @@ impl ProtocolConfig for LeaderlessConfig {
             None | Some(ConsistencyLevelConfig::Count(1)) => ConsistencyLevel::One,
             Some(level) => resolver.level(level, used, &at.key(key)),
         };
-        let (write, read) = (
-            level(self.write, LevelUsage::Write, "write"),
-            level(self.read, LevelUsage::Read, "read"),
-        );
-        (resolver.settings.write_level, resolver.settings.read_level) = (write, read);
+        let write = level(self.write, LevelUsage::Write, "write");
+        let read = level(self.read, LevelUsage::Read, "read");
+        resolver.settings.write_level = write;
+        resolver.settings.read_level = read;
         resolver.settings.timeout = resolver.timeout(self.timeout, at);
         None
     }

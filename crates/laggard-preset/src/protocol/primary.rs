@@ -146,7 +146,8 @@ impl ProtocolConfig for PrimaryConfig {
         let replicas_answer = policy.reads_from == ReadPreference::Any;
         // One late acknowledgement must not stop the writes.
         let lag = SimDuration(policy.ack_every.0.saturating_mul(2));
-        let (all, time) = (format!("acks={}", replicas - 1), duration_text(lag));
+        let all = format!("acks={}", replicas - 1);
+        let time = duration_text(lag);
         let changes = [
             Some(own("acks=majority", "writes acknowledged by a majority")),
             (replicas > 2).then(|| own(&all, "writes acknowledged by every replica")),

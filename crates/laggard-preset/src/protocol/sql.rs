@@ -259,10 +259,8 @@ impl PostgresConfig {
         resolver: &mut PresetResolver,
         at: PathRef,
     ) -> PostgresRules {
-        let (usual, names_at) = (
-            PostgresRules::default(),
-            at.key("synchronous_standby_names"),
-        );
+        let usual = PostgresRules::default();
+        let names_at = at.key("synchronous_standby_names");
         let names = self
             .synchronous_standby_names
             .as_deref()
@@ -322,7 +320,8 @@ impl ProtocolConfig for PostgresConfig {
     fn apply_to(&self, resolver: &mut PresetResolver, at: PathRef) -> Option<ErrorText> {
         let usual = self.shared_policy(SqlDialect::Postgres, resolver, at);
         let patroni = resolver.patroni((self.failover, self.patroni.as_ref()), at);
-        let (timeout, timeout_at) = (self.wal_receiver_timeout, at.key("wal_receiver_timeout"));
+        let timeout = self.wal_receiver_timeout;
+        let timeout_at = at.key("wal_receiver_timeout");
         let policy = SqlPolicy {
             receiver_timeout: resolver.server_timeout(timeout, usual.receiver_timeout, &timeout_at),
             synchronous_commit: self.synchronous_commit.unwrap_or(usual.synchronous_commit),

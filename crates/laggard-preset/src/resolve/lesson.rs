@@ -70,7 +70,8 @@ impl PresetResolver<'_> {
 
     fn check_sentences(&mut self, steps: &[StepConfig]) {
         let script = BorrowedPath::Root.key("script");
-        let (mut said, mut asides) = (0, Vec::new());
+        let mut said = 0;
+        let mut asides = Vec::new();
         for (index, step) in steps.iter().enumerate() {
             let Some(text) = &step.say else { continue };
             said += 1;

@@ -44,7 +44,9 @@ impl PresetResolver<'_> {
         let mut named = 0;
         for (index, link) in self.up_to(&network.links, MAX_LINKS, "links", &at) {
             let at = at.index(index);
-            let (between, from, to) = (link.between.clone(), link.from.clone(), link.to.clone());
+            let between = link.between.clone();
+            let from = link.from.clone();
+            let to = link.to.clone();
             let pairs = self.directed_links(&LinkEndpoints { between, from, to }, &at);
             let changes = self.link_changes(
                 link.latency.as_ref(),
@@ -250,7 +252,8 @@ impl PresetResolver<'_> {
         let mut points: BTreeMap<Probability, SimDuration> = BTreeMap::new();
         for (index, quantile) in self.points(quantiles, "quantile", at) {
             let at = at.index(index);
-            let (share, span) = (quantile.at, self.span(quantile.is, &at.key("is")));
+            let share = quantile.at;
+            let span = self.span(quantile.is, &at.key("is"));
             if let Some((last_share, last)) = points.iter().next_back() {
                 if share <= *last_share {
                     let message = format!("{share} comes after {last_share}");

@@ -27,8 +27,10 @@ const DEFAULT_AMOUNT: SignedDuration = SignedDuration(5_000_000_000);
 impl PresetResolver<'_> {
     /// `None` if the preset is no challenge.
     pub(super) fn challenge(&mut self, preset: &Preset, replicas: &[ReplicaSpec]) -> Option<Goal> {
-        let (play, top) = (preset.play.as_ref()?, BorrowedPath::Root);
-        let (actions, at) = (play.actions.as_ref()?, top.key("play"));
+        let play = preset.play.as_ref()?;
+        let top = BorrowedPath::Root;
+        let actions = play.actions.as_ref()?;
+        let at = top.key("play");
         let known = command_actions();
         for (index, name) in actions
             .iter()
@@ -60,8 +62,10 @@ impl PresetResolver<'_> {
 
     /// `None` if the preset is no level.
     pub(super) fn game_level(&mut self, preset: &Preset) -> Option<GameLevel> {
-        let (play, top) = (preset.play.as_ref()?, BorrowedPath::Root);
-        let (allowed, at) = (play.allow.as_ref()?, top.key("play"));
+        let play = preset.play.as_ref()?;
+        let top = BorrowedPath::Root;
+        let allowed = play.allow.as_ref()?;
+        let at = top.key("play");
         self.check_play(play, (preset, MAX_MOVES), &at);
         self.check_max(
             self.replicas.list().len(),

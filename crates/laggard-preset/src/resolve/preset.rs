@@ -111,7 +111,8 @@ impl PresetResolver<'_> {
         let initial = self.initial_values(&preset.data, &top.key("data"));
         self.regions_hold_values(&top.key("data"));
         self.check_sibling_tracking();
-        let (settings, keys) = (self.settings.clone(), self.keys.list().to_vec());
+        let settings = self.settings.clone();
+        let keys = self.keys.list().to_vec();
         // An attempt begins without the keys and clients that the script adds.
         let goal = preset
             .lesson

@@ -372,7 +372,8 @@ impl PresetResolver<'_> {
             );
         }
         let fan_out = u16::try_from(fan_out.clamp(1, MAX_REPLICAS)).unwrap_or(1);
-        let (style, digest) = (style.unwrap_or_default(), digest.unwrap_or_default());
+        let style = style.unwrap_or_default();
+        let digest = digest.unwrap_or_default();
         Some(AntiEntropy {
             every,
             style,
@@ -450,7 +451,8 @@ impl PresetResolver<'_> {
         let most = self.versions?.truncate_at?;
         if most == 0 {
             let at = BorrowedPath::Root.key("cluster");
-            let (at, help) = (at.key("versions"), "write 1 or more; Dynamo used 10");
+            let at = at.key("versions");
+            let help = "write 1 or more; Dynamo used 10";
             self.add_error(&at.key("truncate_at"), "a vector needs an entry", help);
         }
         Some(u16::try_from(most.max(1)).unwrap_or(u16::MAX))

@@ -220,7 +220,8 @@ fn what_a_preset_says_stands() {
     let slower = settings_of(
         "{title: T, system: dynamo, cluster: {replication: {leaderless: {anti_entropy: {every: 7s}}}}}",
     );
-    let (slower, usual) = (slower.anti_entropy.unwrap(), dynamo.anti_entropy.unwrap());
+    let slower = slower.anti_entropy.unwrap();
+    let usual = dynamo.anti_entropy.unwrap();
     assert_eq!(slower.every, laggard_sim::SimDuration::secs(7));
     assert_eq!(slower.style, usual.style);
     let lww = settings_of("{title: T, system: dynamo, cluster: {conflicts: last_write_wins}}");

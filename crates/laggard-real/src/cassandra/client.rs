@@ -47,7 +47,8 @@ pub(super) fn select(scenario: &Scenario, key: KeyId) -> String {
 
 /// `stamp`: in microseconds; `None`: the node's clock.
 pub(super) fn write(scenario: &Scenario, key: KeyId, value: &Value, stamp: Option<i64>) -> String {
-    let (column, key) = (column(scenario, key), name(scenario, key));
+    let column = column(scenario, key);
+    let key = name(scenario, key);
     let stamp = stamp.map_or(String::new(), |stamp| format!(" USING TIMESTAMP {stamp}"));
     if value.is_tombstone() {
         return format!("DELETE FROM lab.data{stamp} WHERE key = {key}");

@@ -116,7 +116,8 @@ fn first_cell(answer: &mut ResponseReader) -> io::Result<CellValue> {
     if answer.int()? != ROWS {
         return Ok(None);
     }
-    let (flags, columns) = (answer.int()?, answer.int()?);
+    let flags = answer.int()?;
+    let columns = answer.int()?;
     let one_table = flags & 1 != 0;
     if one_table {
         answer.skip_strings(2)?;

@@ -24,10 +24,8 @@ pub(super) fn write(
     let zone = format!("dc={}\nrack=rack\n", zone(scenario, node));
     fs::write(folder.join("cassandra-rackdc.properties"), zone)?;
     let policy = scenario.settings.leaderless().cloned().unwrap_or_default();
-    let (own, told) = (
-        environment.server_address(node, 0).ip(),
-        environment.proxy_address(node, 0).ip(),
-    );
+    let own = environment.server_address(node, 0).ip();
+    let told = environment.proxy_address(node, 0).ip();
     let nodes = scenario.replicas.len();
     let seeds: Vec<_> = (0..nodes)
         .map(|node| {

@@ -22,18 +22,14 @@ pub(super) fn write(
     let place = folder.join("sentinel");
     fs::create_dir_all(&place)?;
     let common = |port: u16, folder: &Path| {
-        let (ip, folder) = (
-            environment.server_address(node, port).ip(),
-            folder.display(),
-        );
+        let ip = environment.server_address(node, port).ip();
+        let folder = folder.display();
         format!(
             "port {port}\nbind {ip}\nbind-source-addr {ip}\nprotected-mode no\ndir \"{folder}\"\n"
         )
     };
-    let (told, primary) = (
-        environment.proxy_address(node, PORT).ip(),
-        policy.groups[0].initial_primary,
-    );
+    let told = environment.proxy_address(node, PORT).ip();
+    let primary = policy.groups[0].initial_primary;
     let first = environment.proxy_address(primary, PORT).ip();
     let server = format!(
         "{}{}{}replica-announce-ip {told}\nreplica-announce-port {PORT}\n\

@@ -35,7 +35,8 @@ pub(super) fn check(
 }
 
 fn settings_error(scenario: &Scenario, policy: &SqlPolicy) -> Option<&'static str> {
-    let (rules, usual) = (&policy.postgres, PostgresRules::default());
+    let rules = &policy.postgres;
+    let usual = PostgresRules::default();
     let has_small_log = rules
         .max_wal_size
         .is_some_and(|size| Some(size) < usual.max_wal_size);

@@ -211,7 +211,8 @@ impl SqlDatabase for Mariadb {
     }
 
     fn configure(&self, host: &SqlHost, policy: &SqlPolicy) -> io::Result<()> {
-        let (rules, is_replica) = (&policy.mariadb, host.follows.is_some());
+        let rules = &policy.mariadb;
+        let is_replica = host.follows.is_some();
         host.query(&format!(
             "USE lab; {}; SET GLOBAL read_only = {}, GLOBAL rpl_semi_sync_master_timeout = {}, \
              GLOBAL rpl_semi_sync_master_wait_point = {}, GLOBAL rpl_semi_sync_master_enabled = {}",

@@ -124,7 +124,8 @@ impl<'a> Patroni<'a> {
     }
 
     fn settings(&self, host: &SqlHost, policy: &SqlPolicy) -> String {
-        let (rules, seconds) = (self.rules, |span: SimDuration| to_duration(span).as_secs());
+        let rules = self.rules;
+        let seconds = |span: SimDuration| to_duration(span).as_secs();
         let (mode, is_strict) = match rules.synchronous_mode {
             PatroniSyncMode::Off => ("false", false),
             PatroniSyncMode::On => ("true", false),

@@ -282,7 +282,8 @@ impl SqlDatabase for Postgres {
     }
 
     fn status(&self, host: &SqlHost) -> io::Result<ReplicationStatus> {
-        let (mut row, log) = (host.query(STATUS_QUERY)?, host.log());
+        let mut row = host.query(STATUS_QUERY)?;
+        let log = host.log();
         let is_stranded =
             host.follows.is_some() && STRANDED_SIGNS.iter().any(|sign| log.contains(sign));
         let activity = match row.get("activity").map(String::as_str) {

@@ -112,7 +112,8 @@ impl SqlSession {
             line.split_once(": ")
                 .map(|(name, value)| (name.trim().to_owned(), value.to_owned()))
         };
-        let (since, mut lines) = (now(), Vec::new());
+        let since = now();
+        let mut lines = Vec::new();
         loop {
             match self
                 .lines

@@ -23,10 +23,8 @@ fn postgres_and_the_model_strand_the_same_server() {
         return;
     };
     let output = command.output().expect("it runs");
-    let (table, log) = (
-        String::from_utf8_lossy(&output.stdout),
-        String::from_utf8_lossy(&output.stderr),
-    );
+    let table = String::from_utf8_lossy(&output.stdout);
+    let log = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{table}{log}");
     for result in ["25006", "stranded: lost, stranded", "standby: new, nothing"] {
         assert_eq!(table.matches(result).count(), 2, "{result}\n{table}");
@@ -66,7 +64,8 @@ fn killed_with_a_frozen_server_it_leaves_nothing_behind() {
         .path();
     let lock_file = fs::read_to_string(folder.join("1/data/postmaster.pid")).expect("db2 runs");
     let lines: Vec<&str> = lock_file.lines().collect();
-    let (server, segment) = (lines[0], lines[6].split_whitespace().nth(1));
+    let server = lines[0];
+    let segment = lines[6].split_whitespace().nth(1);
     let children =
         || fs::read_to_string(format!("/proc/{server}/task/{server}/children")).expect("Linux");
     wait("db2 is frozen", || {

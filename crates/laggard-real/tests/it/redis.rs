@@ -24,10 +24,8 @@ fn play() -> Option<Command> {
 fn redis_and_the_model_lose_the_same_write() {
     let Some(mut command) = play() else { return };
     let output = command.output().expect("it runs");
-    let (told, warned) = (
-        String::from_utf8_lossy(&output.stdout),
-        String::from_utf8_lossy(&output.stderr),
-    );
+    let told = String::from_utf8_lossy(&output.stdout);
+    let warned = String::from_utf8_lossy(&output.stderr);
     // Which way a replica is brought up to date may be luck; what clients are told is not.
     let about_clients = ["write: ", "read: ", "lost in the end"];
     let all = told

@@ -95,7 +95,8 @@ impl AnomalyChunk {
     }
 
     fn describe(&self, index: usize) -> Arc<Anomaly> {
-        let (note, names) = (self.notes[index].clone(), Arc::clone(&self.names));
+        let note = self.notes[index].clone();
+        let names = Arc::clone(&self.names);
         let AnomalyNote {
             at,
             key,
@@ -104,7 +105,9 @@ impl AnomalyChunk {
             op,
             ..
         } = note;
-        let (number, kind, write) = (self.first_number + index as u64, note.kind(), note.write());
+        let number = self.first_number + index as u64;
+        let kind = note.kind();
+        let write = note.write();
         let evidence = LazyValue::new(move || note.evidence(&names));
         Arc::new(Anomaly {
             number,
@@ -293,17 +296,15 @@ mod tests {
     }
 
     fn at(step: u64, kind: AnomalyKind) -> AnomalyNote {
-        let (at, detail) = (
-            RunPosition {
-                step,
-                at: SimTime(step),
-            },
-            AnomalyDetail::Described {
-                kind,
-                write: None,
-                evidence: Vec::new(),
-            },
-        );
+        let at = RunPosition {
+            step,
+            at: SimTime(step),
+        };
+        let detail = AnomalyDetail::Described {
+            kind,
+            write: None,
+            evidence: Vec::new(),
+        };
         AnomalyNote {
             at,
             key: KeyId(0),

@@ -114,7 +114,8 @@ impl AnomalyNote {
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of anomaly")]
     pub(super) fn evidence(&self, names: &DisplayNames) -> Vec<Evidence> {
         let id = self.client.unwrap_or_default();
-        let (client, node) = (names.client(id), names.node(self.node));
+        let client = names.client(id);
+        let node = names.node(self.node);
         let read = |asked: &SimTime, found: &KeyState| {
             let found = match found.versions() {
                 [] => sentence!("nothing of {}", names.key(self.key)),
@@ -203,7 +204,8 @@ impl AnomalyNote {
                     .map_or_else(String::new, |(winner, first)| {
                         sentence!(": it gave way to {}, first at {first}", names.write(winner))
                     });
-                let (write, why) = (names.write(&loss.origin.version), &loss.why);
+                let write = names.write(&loss.origin.version);
+                let why = &loss.why;
                 let text =
                     sentence!("no replica holds {write} any more, and none will{winner} ({why})");
                 (
@@ -217,7 +219,8 @@ impl AnomalyNote {
                 may_have_happened,
                 why,
             } => {
-                let (key, verb) = (names.key(self.key), verb_of(action));
+                let key = names.key(self.key);
+                let verb = verb_of(action);
                 let text = if *may_have_happened {
                     sentence!(
                         "{node} could not tell {client} that it had written {key}, which may have happened: {why}"

@@ -148,11 +148,10 @@ impl<'a> ConditionJudge<'a> {
     fn judge_replica(&self, node: NodeId, key: KeyId, expected: &ReplicaCondition) -> Verdict {
         let held = self.simulation.held(node, key);
         let other = || {
-            let (names, found) = (
-                self.simulation.names(),
-                format_versions(held.all_versions()),
-            );
-            let (node, key) = (names.node(node), names.key(key));
+            let names = self.simulation.names();
+            let found = format_versions(held.all_versions());
+            let node = names.node(node);
+            let key = names.key(key);
             format!(
                 "{node} holds {key} = {found}, expected {}",
                 format_expected(expected)
@@ -235,10 +234,8 @@ impl<'a> ConditionJudge<'a> {
         match condition {
             ReadCondition::Returns(values) => {
                 let other = || {
-                    let (found, wanted) = (
-                        format_versions(read.found.versions()),
-                        list_values(values.iter()),
-                    );
+                    let found = format_versions(read.found.versions());
+                    let wanted = list_values(values.iter());
                     format!("the last read returned {found}, expected {wanted}")
                 };
                 self.verdict(
@@ -332,7 +329,9 @@ impl<'a> ConditionJudge<'a> {
 
     /// True if some part holds; with the evidence against the others, and the first reason for an unknown verdict.
     fn judge_parts(&self, parts: &[Condition]) -> (bool, Option<Vec<Evidence>>, Option<String>) {
-        let (mut holds, mut evidence, mut unknown) = (false, None, None);
+        let mut holds = false;
+        let mut evidence = None;
+        let mut unknown = None;
         for part in parts {
             match self.judge(part) {
                 Verdict::Holds => holds = true,

@@ -315,7 +315,8 @@ mod tests {
 
     #[test]
     fn a_time_without_facts_keeps_the_last_level() {
-        let (mut ledger, mut meters) = (ledger(), Meters::default());
+        let mut ledger = ledger();
+        let mut meters = Meters::default();
         for (bucket, sent) in [(1, 2), (4, 0), (6, 1)] {
             ledger.tally.sent = sent;
             meters.end_step(SimTime(bucket * FIRST_WIDTH), &ledger);

@@ -125,7 +125,8 @@ impl<'a> CoordinatorModel<'a> {
         let network = self.simulation.network();
         let placement = Placement::new(self.simulation.topology(), self.simulation.settings());
         let (writer, reader) = self.coordinators(seed, trial);
-        let (from, by) = (&self.quorums[writer.index()], &self.quorums[reader.index()]);
+        let from = &self.quorums[writer.index()];
+        let by = &self.quorums[reader.index()];
         let draw = |node: &NodeId| {
             let stream =
                 &mut seed.stream(RandomPurpose::Prediction, [trial, u64::from(node.0) + 1]);
@@ -138,8 +139,10 @@ impl<'a> CoordinatorModel<'a> {
                 // Messages from a node to itself take no time.
                 if from == to { SimDuration::ZERO } else { drawn }
             };
-            let (write, acknowledgement) = (delay(writer, *node), delay(*node, writer));
-            let (read, answer) = (delay(reader, *node), delay(*node, reader));
+            let write = delay(writer, *node);
+            let acknowledgement = delay(*node, writer);
+            let read = delay(reader, *node);
+            let answer = delay(*node, reader);
             (
                 *node,
                 WarsDelays {
@@ -380,7 +383,8 @@ mod tests {
             LinkProfile::plain(LatencyDistribution::Fixed(SimDuration::millis(1))),
         );
         scenario.settings.set_copies(&ReplicationFactor::InAll(3));
-        (scenario.settings.write_level, scenario.settings.read_level) = (One, One);
+        scenario.settings.write_level = One;
+        scenario.settings.read_level = One;
         let copies: Vec<NodeId> = Simulation::new(Arc::new(scenario.clone()), Seed(1))
             .owners(KeyId(0))
             .collect();
@@ -464,7 +468,10 @@ mod tests {
                     let stream =
                         &mut Seed(7).stream(RandomPurpose::Prediction, [trial, u64::from(node.0)]);
                     let mut draw = || delay.sample(stream);
-                    let (write, acknowledgement, read, answer) = (draw(), draw(), draw(), draw());
+                    let write = draw();
+                    let acknowledgement = draw();
+                    let read = draw();
+                    let answer = draw();
                     (
                         *node,
                         WarsDelays {

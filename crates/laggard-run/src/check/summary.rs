@@ -173,7 +173,8 @@ impl Ledger {
     }
 
     fn stale_reads_verdict(&self) -> PropertyVerdict {
-        let (stale, reads) = (self.tally.stale_reads, self.tally.reads);
+        let stale = self.tally.stale_reads;
+        let reads = self.tally.reads;
         let first = self.first_anomaly(AnomalyKind::StaleRead);
         let (versions, time) = self.worst_staleness;
         let says = if stale > 0 {
@@ -192,7 +193,8 @@ impl Ledger {
         keys.sort_by_key(|key| (std::cmp::Reverse(self.atomicity(*key).k), *key));
         keys.truncate(MAX_KEYS);
         let judge = |key: KeyId| {
-            let (subject, seen) = (VerdictSubject::Atomicity(key), self.atomicity(key));
+            let subject = VerdictSubject::Atomicity(key);
+            let seen = self.atomicity(key);
             let skipped = skipped_text(seen.unjudged);
             if seen.k <= 1 {
                 let reads = pluralize(seen.judged, "read");
@@ -200,7 +202,9 @@ impl Ledger {
                     sentence!("no read by itself needs more than k = 1, of {reads}{skipped}");
                 return PropertyVerdict::new(subject, Verdict::Holds, says);
             }
-            let (k, at, writes) = (seen.k, seen.at.at, pluralize(seen.k - 1, "write"));
+            let k = seen.k;
+            let at = seen.at.at;
+            let writes = pluralize(seen.k - 1, "write");
             let says = sentence!(
                 "k ≥ {k}: a read at {at} missed {writes} that had begun after what it returned was acknowledged, and \
                  were over before it began{skipped}"
@@ -246,7 +250,8 @@ impl Ledger {
             .iter()
             .map(|&outcome| (counts.of(outcome), outcome.name()))
             .chain([(counts.unfollowed, "no longer followed")]);
-        let (mut says, mut separator) = (sentence!("of {}", counts.total()), ":");
+        let mut says = sentence!("of {}", counts.total());
+        let mut separator = ":";
         for (count, name) in parts.filter(|(count, _)| *count > 0) {
             _ = write!(
                 says,

@@ -176,10 +176,8 @@ impl<'a> WarsSampler<'a> {
                 .for_each(|(lag, earlier)| *lag = lesser(*lag, *earlier));
         }
         for (sizes, histogram) in &mut self.visible_after {
-            let (lag, acknowledged) = (
-                &self.lag[sizes.read - 1],
-                &self.acknowledged[sizes.write - 1],
-            );
+            let lag = &self.lag[sizes.read - 1];
+            let acknowledged = &self.acknowledged[sizes.write - 1];
             histogram.record_all::<WARS_BATCH>(|trial| lag[trial] - acknowledged[trial]);
         }
         let reads = self.read_latency.iter_mut().zip(&self.answered);
@@ -225,7 +223,8 @@ impl<'a> WarsSampler<'a> {
                     .map(|at| ((((bits >> at) & 0xFFFF) * *replicas as u64) >> 16) as u16);
             }
         }
-        let (mut legs, mut next_tail) = ([[0.0; WARS_BATCH]; 4], draws_before_tail(stream));
+        let mut legs = [[0.0; WARS_BATCH]; 4];
+        let mut next_tail = draws_before_tail(stream);
         for replica in 0..*replicas {
             for (table, column) in tables.iter().zip(&mut legs) {
                 table.fill(column, &mut next_tail, stream);
@@ -238,11 +237,12 @@ impl<'a> WarsSampler<'a> {
                     distance.0 as f32
                 }
             };
-            let (acknowledged, answered) =
-                (&mut self.acknowledged[replica], &mut self.answered[replica]);
+            let acknowledged = &mut self.acknowledged[replica];
+            let answered = &mut self.answered[replica];
             let lag = &mut self.lag[replica];
             for trial in 0..WARS_BATCH {
-                let (writer, reader) = (away(0), away(readers[trial]));
+                let writer = away(0);
+                let reader = away(readers[trial]);
                 acknowledged[trial] = write[trial] + acknowledgement[trial] + 2.0 * writer;
                 answered[trial] = read[trial] + answer[trial] + 2.0 * reader;
                 lag[trial] = write[trial] - read[trial] + (writer - reader);
@@ -260,9 +260,12 @@ impl<'a> WarsSampler<'a> {
             let (first, second) = neighbours(&mut self.answered, replica);
             let (first_lag, second_lag) = neighbours(&mut self.lag, replica);
             for trial in 0..WARS_BATCH {
-                let (one, other) = (first[trial], second[trial]);
-                (first[trial], second[trial]) = (lesser(one, other), greater(one, other));
-                let (lag, other_lag) = (first_lag[trial].to_bits(), second_lag[trial].to_bits());
+                let one = first[trial];
+                let other = second[trial];
+                first[trial] = lesser(one, other);
+                second[trial] = greater(one, other);
+                let lag = first_lag[trial].to_bits();
+                let other_lag = second_lag[trial].to_bits();
                 let swap = (lag ^ other_lag) & u32::from(other < one).wrapping_neg();
                 first_lag[trial] = f32::from_bits(lag ^ swap);
                 second_lag[trial] = f32::from_bits(other_lag ^ swap);
@@ -294,14 +297,12 @@ mod tests {
     #[test]
     fn trials_that_share_a_window_vary_like_independent_ones() {
         let legs = [(); 4].map(|()| DelayTable::new(&|share| share * share * 1e7));
-        let (model, sizes) = (
-            WarsModel {
-                replicas: 2,
-                legs,
-                distance: SimDuration::ZERO,
-            },
-            QuorumSizes { read: 1, write: 1 },
-        );
+        let model = WarsModel {
+            replicas: 2,
+            legs,
+            distance: SimDuration::ZERO,
+        };
+        let sizes = QuorumSizes { read: 1, write: 1 };
         let fresh_share = |batch| {
             let mut sampler = WarsSampler::new(&model, &[sizes]);
             sampler.run_batch(Seed(1), batch);

@@ -335,7 +335,8 @@ impl Timeline {
 
     /// Performs a command at the playhead. In the past this starts a branch.
     pub fn apply(&mut self, command: Command, cause: CommandSource) -> Result<(), CommandError> {
-        let (at, op) = (self.position(), self.live.simulation.next_op());
+        let at = self.position();
+        let op = self.live.simulation.next_op();
         let overlaps =
             matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
         let start = self.journal.page().len();

@@ -48,7 +48,8 @@ const MIN_FRAMES: usize = 3;
 impl Keyframe {
     #[inline(never)]
     pub(super) fn new(state: RunState, journal: &FactJournal, cursor: usize) -> Self {
-        let (at, weight) = (state.simulation.position(), state.weight());
+        let at = state.simulation.position();
+        let weight = state.weight();
         let journal = journal.since_step(at.step.saturating_sub(LOOKBACK));
         Self {
             state: KeptState::Copy(Arc::new((state, journal))),
@@ -116,13 +117,15 @@ impl Keyframes {
 
     #[inline(never)]
     fn is_due(&mut self, state: &RunState, end: u64) -> bool {
-        let (step, weight) = (state.simulation.position().step, state.weight());
+        let step = state.simulation.position().step;
+        let weight = state.weight();
         let sparse = if step < end {
             weight / 8
         } else {
             MAX_INTERVAL.min(4 * weight).max(weight / 2)
         };
-        let (interval, before) = (sparse.max(INTERVAL), self.index_at_step(step));
+        let interval = sparse.max(INTERVAL);
+        let before = self.index_at_step(step);
         self.next = self.frames[before].step() + interval;
         if let Some(after) = self
             .frames
@@ -265,7 +268,8 @@ mod tests {
         }
         assert!(frames.frames.len() <= MAX_FRAMES);
         for pair in frames.frames.windows(2) {
-            let (gap, age) = (pair[1].step() - pair[0].step(), 200_000 - pair[0].step());
+            let gap = pair[1].step() - pair[0].step();
+            let age = 200_000 - pair[0].step();
             assert!(
                 gap <= INTERVAL.max(age / 3),
                 "a gap of {gap} at an age of {age}"

@@ -25,7 +25,8 @@ impl Timeline {
     ) -> Result<bool, &'a LoggedCommand> {
         let next = log.get(self.pruned_commands + self.log.len());
         let next = next.filter(|next| next.at.by_time() < to.by_time());
-        let (here, stop) = (self.position(), next.map_or(to, |next| next.at));
+        let here = self.position();
+        let stop = next.map_or(to, |next| next.at);
         let is_there = here.step >= stop.step && self.next_at().is_none_or(|at| at >= stop.at);
         if is_there || !self.step_within(stop.at) {
             self.rest_until(stop.at);

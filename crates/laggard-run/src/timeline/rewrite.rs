@@ -39,10 +39,8 @@ impl TimelineRewrite {
 
     /// In percent of the simulated time.
     pub fn progress(&self) -> u64 {
-        let (done, all) = (
-            self.line.position().at.since(self.began),
-            self.to.at.since(self.began),
-        );
+        let done = self.line.position().at.since(self.began);
+        let all = self.to.at.since(self.began);
         (u128::from(done.0) * 100 / u128::from(all.0.max(1)))
             .try_into()
             .unwrap_or(100)
@@ -180,7 +178,8 @@ impl Timeline {
     pub fn replace_with(&mut self, rewrite: TimelineRewrite) -> RewriteKind {
         let TimelineRewrite { line, kind, .. } = rewrite;
         self.note_change(self.shared_commands(&line.log));
-        let (here, mut undone) = (self.position(), std::mem::take(&mut self.undone));
+        let here = self.position();
+        let mut undone = std::mem::take(&mut self.undone);
         match &kind {
             RewriteKind::Undone(taken) => {
                 if self.is_in_past() {
@@ -207,7 +206,8 @@ impl Timeline {
                 };
             }
         }
-        let (branches, generation) = (std::mem::take(&mut self.branches), self.generation + 1);
+        let branches = std::mem::take(&mut self.branches);
+        let generation = self.generation + 1;
         let Self {
             max_commands,
             pruned_commands,

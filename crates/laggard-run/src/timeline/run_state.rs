@@ -64,7 +64,8 @@ fn unshare(shared: Option<Arc<RunState>>) -> Box<RunState> {
 
 impl RunState {
     pub fn new(simulation: Simulation) -> Self {
-        let (meters, recorder) = (Meters::default(), Recorder::of_newest());
+        let meters = Meters::default();
+        let recorder = Recorder::of_newest();
         Self {
             ledger: Ledger::new(&simulation),
             simulation,

@@ -154,7 +154,8 @@ impl Timeline {
             return None;
         }
         let frame = self.keyframes.index_at_time(from);
-        let (first, end) = (self.keyframes.get(frame).step(), to.min(self.end.at));
+        let first = self.keyframes.get(frame).step();
+        let end = to.min(self.end.at);
         let mut replay = self.copy(None);
         // Mostly only the steps after the playhead are missing.
         if !(has_past && self.position().at <= end && replay.repeat_until(end, first + steps)) {
@@ -189,7 +190,8 @@ impl Timeline {
         let frame = self.keyframes.resume_at(index);
         self.live = LiveState::new(frame.restore());
         self.cursor = frame.cursor;
-        let (own, step) = (self.journal.complete_since(), frame.step());
+        let own = self.journal.complete_since();
+        let step = frame.step();
         match frame.journal() {
             Some(kept) if journal_end < step || kept.complete_since() < own => {
                 self.journal = kept.clone();

@@ -65,7 +65,8 @@ impl Cluster {
             &KeyState::One(Arc::new(version)),
             ConflictResolution::LastWriteWins,
         );
-        let (up, since) = (vec![true; size], vec![SimDuration::ZERO; size]);
+        let up = vec![true; size];
+        let since = vec![SimDuration::ZERO; size];
         let topology = scenario.topology();
         Self {
             scenario,

@@ -65,7 +65,8 @@ fn isolate(node: u16) -> Command {
 }
 
 fn one_way(from: u16, to: u16) -> Command {
-    let (from, to) = (NodeId(from), NodeId(to));
+    let from = NodeId(from);
+    let to = NodeId(to);
     Command::Partition {
         name: None,
         shape: PartitionShape::OneWay { from, to },
@@ -112,7 +113,8 @@ fn with_read_repair() -> Scenario {
 
 fn with_anti_entropy() -> Scenario {
     let mut scenario = three();
-    let (every, style) = (SimDuration::millis(100), AntiEntropyMode::PushPull);
+    let every = SimDuration::millis(100);
+    let style = AntiEntropyMode::PushPull;
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every,
         style,
@@ -124,7 +126,8 @@ fn with_anti_entropy() -> Scenario {
 
 /// Key x has two replicas. The coordinator keeps hints for them.
 fn with_hints() -> Scenario {
-    let (window, replay_every) = (SimDuration::secs(600), SimDuration::millis(500));
+    let window = SimDuration::secs(600);
+    let replay_every = SimDuration::millis(500);
     let hints = HintRules {
         window,
         holder: HintHolder::Coordinator,

@@ -58,7 +58,8 @@ fn played(writes: usize, most: usize) -> Timeline {
 }
 
 fn picture(timeline: &Timeline) -> String {
-    let (view, history) = (timeline.simulation().view(), timeline.history());
+    let view = timeline.simulation().view();
+    let history = timeline.history();
     format!(
         "{view:?} {:?} {history:?} {:?}",
         timeline.ledger(),
@@ -69,7 +70,8 @@ fn picture(timeline: &Timeline) -> String {
 #[test]
 fn a_very_long_log_forgets_its_beginning_and_nothing_else() {
     const WRITES: usize = 700;
-    let (mut long, mut whole) = (played(WRITES, 300), played(WRITES, usize::MAX));
+    let mut long = played(WRITES, 300);
+    let mut whole = played(WRITES, usize::MAX);
     assert_eq!(picture(&long), picture(&whole));
     assert!(
         long.log().len() <= 300 + 1 && long.log().len() >= 100,
@@ -148,7 +150,8 @@ fn branches_stay_where_they_part_from_what_is_kept() {
 #[test]
 fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
     let mut timeline = played(2_000, usize::MAX);
-    let (there, head) = (picture(&timeline), timeline.end());
+    let there = picture(&timeline);
+    let head = timeline.end();
     timeline.seek(timeline.beginning());
     let mut steps = usize::try_from(head.step / 2).expect("few");
     assert!(
@@ -161,7 +164,8 @@ fn a_jump_ahead_to_what_is_known_does_not_run_all_the_way() {
 
 #[test]
 fn a_revision_in_slices_is_the_same_as_one_at_once() {
-    let (mut slices, mut once) = (played(40, usize::MAX), played(40, usize::MAX));
+    let mut slices = played(40, usize::MAX);
+    let mut once = played(40, usize::MAX);
     let before = picture(&slices);
     for revision in [
         Timeline::prepare_undo,
@@ -195,7 +199,9 @@ fn comparisons_for_siblings(versions: &str, writes: usize) -> u64 {
     let mut timeline = Timeline::new(Arc::new(scenario), Seed(1));
     let read_everywhere = |timeline: &mut Timeline| {
         for node in (0..3).map(|node| Some(NodeId(node))) {
-            let (client, key, action) = (ClientId(0), KeyId(0), KeyOperation::Read);
+            let client = ClientId(0);
+            let key = KeyId(0);
+            let action = KeyOperation::Read;
             give(
                 timeline,
                 Command::Submit(ClientOperation {

@@ -14,7 +14,8 @@ const BITS: usize = 64;
 impl NodeSet {
     /// True if the node is new.
     pub fn insert(&mut self, node: NodeId) -> bool {
-        let (word, bit) = (node.index() / BITS, 1 << (node.index() % BITS));
+        let word = node.index() / BITS;
+        let bit = 1 << (node.index() % BITS);
         let word = if word == 0 {
             &mut self.first
         } else {
@@ -29,7 +30,8 @@ impl NodeSet {
     }
 
     pub fn contains(&self, node: NodeId) -> bool {
-        let (word, bit) = (node.index() / BITS, 1 << (node.index() % BITS));
+        let word = node.index() / BITS;
+        let bit = 1 << (node.index() % BITS);
         let word = if word == 0 {
             Some(&self.first)
         } else {

@@ -46,7 +46,8 @@ impl Probability {
 
 impl fmt::Display for Probability {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (whole, rest) = (self.0 / 10_000, self.0 % 10_000);
+        let whole = self.0 / 10_000;
+        let rest = self.0 % 10_000;
         if rest == 0 {
             return write!(f, "{whole}%");
         }

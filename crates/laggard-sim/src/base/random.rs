@@ -162,7 +162,8 @@ mod tests {
 
     #[test]
     fn a_skipped_draw_is_a_draw() {
-        let (mut drawn, mut skipped) = (RandomStream(1), RandomStream(1));
+        let mut drawn = RandomStream(1);
+        let mut skipped = RandomStream(1);
         drawn.bits();
         drawn.bits();
         drawn.bits();

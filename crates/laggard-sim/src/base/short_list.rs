@@ -65,9 +65,11 @@ mod tests {
 
     #[test]
     fn it_behaves_as_a_plain_list_and_leaves_its_clones_alone() {
-        let (mut list, mut plain) = (ShortList::Empty, Vec::new());
+        let mut list = ShortList::Empty;
+        let mut plain = Vec::new();
         for new in [2, 4, 3, 5, 7, 11, 12, 4_620, 13] {
-            let (clone, before) = (list.clone(), plain.clone());
+            let clone = list.clone();
+            let before = plain.clone();
             list.push_replacing(new, |old| new % old == 0, 4);
             plain.retain(|old| new % old != 0);
             plain.push(new);

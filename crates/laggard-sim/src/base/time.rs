@@ -118,7 +118,8 @@ impl fmt::Display for SimTime {
     /// `{:#}`, shows milliseconds.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const HOUR: u64 = 3_600;
-        let (seconds, nanos) = (self.0 / 1_000_000_000, self.0 % 1_000_000_000);
+        let seconds = self.0 / 1_000_000_000;
+        let nanos = self.0 % 1_000_000_000;
         let (rest, digits) = if f.alternate() {
             (nanos / 1_000_000, 3)
         } else {

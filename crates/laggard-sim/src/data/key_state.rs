@@ -350,7 +350,8 @@ impl KeyState {
         let (Self::One(version), Self::One(incoming)) = (&mut *self, other) else {
             return self.merge_several(other, conflicts);
         };
-        let (winner, relation) = (version.id, incoming.relation(version));
+        let winner = version.id;
+        let relation = incoming.relation(version);
         let wins = match conflicts {
             ConflictResolution::VectorSiblings => return self.merge_sets(other),
             ConflictResolution::LastWriteWins => incoming.last_write_order(version).is_gt(),
@@ -472,7 +473,8 @@ impl KeyState {
     /// Compares the vectors of the two sets. If neither includes the other, all versions stay.
     #[inline(never)]
     fn merge_sets(&mut self, other: &Self) -> MergeOutcome {
-        let (mut vector, incoming) = (self.history(), other.history());
+        let mut vector = self.history();
+        let incoming = other.history();
         match (vector.includes(&incoming), incoming.includes(&vector)) {
             (true, false) => return MergeOutcome::Unchanged,
             (false, true) => {

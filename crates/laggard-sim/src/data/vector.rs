@@ -310,7 +310,8 @@ impl VersionVector {
 
     /// True if this vector covers every entry of `other`.
     pub fn includes(&self, other: &Self) -> bool {
-        let (own, others) = (self.counters(), other.counters());
+        let own = self.counters();
+        let others = other.counters();
         others.len() <= own.len() && others.iter().zip(own).all(|(other, own)| other <= own)
     }
 

@@ -78,7 +78,8 @@ pub struct Network {
 
 impl LinkProfile {
     pub fn plain(delay: LatencyDistribution) -> Self {
-        let (loss, duplicate) = (Probability::NEVER, Probability::NEVER);
+        let loss = Probability::NEVER;
+        let duplicate = Probability::NEVER;
         Self {
             delay,
             loss,
@@ -257,7 +258,8 @@ impl Network {
         name: MessageSeedKey,
         now: SimTime,
     ) -> DeliveryPlan {
-        let (identity, profile) = (name.identity(from, to), self.profile(from, to));
+        let identity = name.identity(from, to);
+        let profile = self.profile(from, to);
         if !profile.only_delays() {
             return self.plan_with_faults(seed, (from, to), identity, now);
         }
@@ -334,7 +336,8 @@ impl Network {
         let delay = profile.delay.sample(&mut stream).scaled(percent);
         let mut retransmissions = seed.stream(RandomPurpose::Retransmission, identity);
         let mut timeout = SimDuration(delay.0.saturating_mul(2).saturating_add(MIN_RTO.0));
-        let (mut waited, mut tries) = (SimDuration::ZERO, 0);
+        let mut waited = SimDuration::ZERO;
+        let mut tries = 0;
         while lost && tries < MAX_RETRANSMISSIONS {
             waited = SimDuration(waited.0.saturating_add(timeout.0.min(MAX_RTO.0)));
             timeout = SimDuration(timeout.0.saturating_mul(2));

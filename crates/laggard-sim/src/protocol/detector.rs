@@ -33,7 +33,8 @@ impl FailureDetector {
         let Some(rules) = ctx.inputs.settings.protocol.failure_detector() else {
             return;
         };
-        let (nodes, now) = (usize::from(ctx.inputs.placement.nodes), ctx.now());
+        let nodes = usize::from(ctx.inputs.placement.nodes);
+        let now = ctx.now();
         let own = self.last_heartbeat(ctx.me);
         *self = Self {
             counters: vec![0; nodes],
@@ -53,7 +54,8 @@ impl FailureDetector {
             return;
         };
         ctx.set_timer(Timer::Heartbeat, rules.gossip_every);
-        let (own, now) = (ctx.me.index(), ctx.now());
+        let own = ctx.me.index();
+        let now = ctx.now();
         let was_paused = now.since(self.last_round).0 > rules.gossip_every.0.saturating_mul(2);
         self.last_round = now;
         if was_paused {

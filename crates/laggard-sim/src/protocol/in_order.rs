@@ -15,7 +15,8 @@ use super::{
 
 /// Replaces the contents of a key by `version`.
 pub(super) fn put(version: &Arc<Version>, ctx: &mut ReplicaContext) {
-    let (key, write) = (version.key, version.id);
+    let key = version.key;
+    let write = version.id;
     let over = ctx
         .store
         .held(key)
@@ -36,8 +37,10 @@ pub(super) fn put(version: &Arc<Version>, ctx: &mut ReplicaContext) {
 /// Reports that the replica gave `version` up. The store must already hold the contents that replace it.
 pub(super) fn discard(version: &Version, why: DiscardReason, ctx: &mut ReplicaContext) {
     let held = ctx.store.held(version.key);
-    let (content, instead) = (held.digest(), held.newest());
-    let (key, write) = (version.key, version.id);
+    let content = held.digest();
+    let instead = held.newest();
+    let key = version.key;
+    let write = version.id;
     ctx.report(EventKind::Discarded {
         node: ctx.me,
         key,

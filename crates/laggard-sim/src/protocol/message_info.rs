@@ -59,7 +59,12 @@ impl MessageHeader<'_> {
     }
 
     pub(super) fn of(kind: MessageKind) -> Self {
-        let (channel, attempt, own_cause, carries, op, asks) = (None, 0, None, None, None, None);
+        let channel = None;
+        let attempt = 0;
+        let own_cause = None;
+        let carries = None;
+        let op = None;
+        let asks = None;
         Self {
             kind,
             channel,

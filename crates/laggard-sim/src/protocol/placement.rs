@@ -201,7 +201,8 @@ impl<'a> Placement<'a> {
 /// The replicas of `key` in their order of preference, zone by zone if each zone has a ring.
 pub fn owners(placement: Placement<'_>, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + '_ {
     // Nested iterators would cost several times as much, for each operation.
-    let (mut ring, mut nodes) = (0, placement.walk(0, key));
+    let mut ring = 0;
+    let mut nodes = placement.walk(0, key);
     std::iter::from_fn(move || {
         loop {
             if let Some((node, true)) = nodes.next() {

@@ -113,7 +113,8 @@ impl Replica {
             detector,
             protocol,
         } = self;
-        let (protocol, clocks) = (protocol.as_protocol_mut(), inputs.settings.clocks);
+        let protocol = protocol.as_protocol_mut();
+        let clocks = inputs.settings.clocks;
         if let ReplicaEvent::Request {
             stamp: Some(stamp), ..
         }

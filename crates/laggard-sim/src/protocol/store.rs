@@ -92,7 +92,8 @@ impl Store {
     /// Stores a version in place of one version or none. Returns that one, and the relation of the new version to it.
     #[inline]
     pub(super) fn overwrite(&mut self, version: Arc<Version>) -> Option<(WriteId, CausalOrder)> {
-        let (key, after) = (version.key, KeyState::digest_of_write(version.id));
+        let key = version.key;
+        let after = KeyState::digest_of_write(version.id);
         let held = &mut self.slot(key).held;
         let over = if let KeyState::One(old) = held {
             let over = (old.id, version.relation(old));
@@ -192,7 +193,8 @@ impl Store {
     pub(super) fn wipe(&mut self) {
         self.slots.clear();
         self.disks_lost += 1;
-        (self.digest, self.shared) = (0, None);
+        self.digest = 0;
+        self.shared = None;
     }
 
     /// The depth of a binary tree that has a leaf for each key.

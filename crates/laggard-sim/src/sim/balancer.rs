@@ -134,7 +134,8 @@ impl Simulation {
 
     /// The SQL server for an operation; `None` if the balancer offers none.
     pub(super) fn balance(&mut self, request: &ClientOperation) -> Option<NodeId> {
-        let (client, is_read) = (request.client, request.action == KeyOperation::Read);
+        let client = request.client;
+        let is_read = request.action == KeyOperation::Read;
         let state = &self.clients[client.index()];
         let route = state.policy.effective_route();
         let direct = request
@@ -201,7 +202,8 @@ impl Simulation {
         standbys: &[NodeId],
     ) -> NodeId {
         let state = &mut self.clients[client.index()];
-        let (home, turn) = (state.node, state.routing_turn);
+        let home = state.node;
+        let turn = state.routing_turn;
         state.routing_turn += 1;
         let nth =
             |number: u64| standbys[usize::try_from(number % standbys.len() as u64).unwrap_or(0)];

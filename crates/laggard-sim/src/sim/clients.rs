@@ -61,7 +61,8 @@ impl Simulation {
             self.give_up(op, |_, _| OperationOutcome::ClientLeft);
         }
         let state = &mut self.clients[client.index()];
-        (state.has_left, state.session) = (true, Session::default());
+        state.has_left = true;
+        state.session = Session::default();
     }
 
     /// The id of the next operation.
@@ -205,7 +206,8 @@ impl Simulation {
             wait,
             ..
         } = *open;
-        let (action, dependencies) = (open.action.clone(), open.dependencies.clone());
+        let action = open.action.clone();
+        let dependencies = open.dependencies.clone();
         let freshness = level.freshness();
         let mut block_for = self.block_for(level, node);
         if !self.settings.protocol.has_no_leader() {
@@ -334,10 +336,8 @@ impl Simulation {
                 .open
                 .get(op)
                 .is_none_or(|open| open.waits_for.is_some());
-            let (down, crashed) = (
-                OperationOutcome::CoordinatorDown,
-                OperationOutcome::CoordinatorCrashed,
-            );
+            let down = OperationOutcome::CoordinatorDown;
+            let crashed = OperationOutcome::CoordinatorCrashed;
             self.finish(op, if was_waiting { down } else { crashed });
         }
     }
@@ -404,7 +404,8 @@ impl Simulation {
 
     /// No application writes to a standby by lot. Nor does a client of Redis: it asks for the primary first.
     fn workload_node(&self, request: &ClientOperation) -> Option<NodeId> {
-        let (mut node, kind) = (request.node, request.action.kind());
+        let mut node = request.node;
+        let kind = request.action.kind();
         if self.settings.sql().is_some() && node.is_some() && kind == OperationKind::Write {
             node = self.offered(ServerPool::Primary).first().copied();
         }

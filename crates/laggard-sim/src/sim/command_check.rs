@@ -225,7 +225,8 @@ impl Simulation {
     }
 
     fn check_setting(&self, setting: &SettingChange) -> Result<(), CommandError> {
-        let (protocol, needs_a_primary) = (&self.settings.protocol, setting.needs_a_primary());
+        let protocol = &self.settings.protocol;
+        let needs_a_primary = setting.needs_a_primary();
         let error = match (needs_a_primary, protocol.group_of(NodeId(0))) {
             (false, _) => CommandError::LeaderlessOnly,
             (true, None) => CommandError::NoPrimary,
@@ -394,7 +395,8 @@ impl Simulation {
 
     fn check_fault(&self, fault: NodeFault, node: NodeId) -> Result<(), CommandError> {
         self.check_node(node)?;
-        let (info, status) = (fault.info(), self.status(node));
+        let info = fault.info();
+        let status = self.status(node);
         if !info.applies_to.contains(&status) {
             return Err(match info.applies_to[0] {
                 NodeStatus::Up if status == info.status_after => {

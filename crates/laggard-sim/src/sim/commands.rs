@@ -135,7 +135,8 @@ impl Simulation {
     fn set_client(&mut self, client: ClientId, change: &ClientChange) {
         let state = &mut self.clients[client.index()];
         if let Some(node) = change.node {
-            (state.node, state.bound_to) = (node, node);
+            state.node = node;
+            state.bound_to = node;
         }
         state.policy.apply(change);
         // Operations that waited for a dropped guarantee can go on.

@@ -97,8 +97,8 @@ impl StalledConnections {
         let stalled = &mut self.0[index];
         if partitions.blocks(message.from, message.to) {
             if stalled.next == now {
-                (stalled.last, stalled.next) =
-                    (now, StalledConnection::next_retry(stalled.since, now));
+                stalled.last = now;
+                stalled.next = StalledConnection::next_retry(stalled.since, now);
             }
             let is_tried_again =
                 stalled.last == now && message.sent < now && now.since(stalled.since) <= patience;

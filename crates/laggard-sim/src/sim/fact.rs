@@ -170,7 +170,8 @@ impl StepRecord {
                 ack_arrives: arrives,
                 ..
             }) => {
-                let (op, kind) = (Some(op), MessageKind::WriteAck);
+                let op = Some(op);
+                let kind = MessageKind::WriteAck;
                 add(Delivered {
                     message,
                     from,

@@ -53,7 +53,8 @@ impl Simulation {
             return;
         }
         for about in self.node_ids() {
-            let (mut open, mut unreached) = (vec![about], self.node_ids().collect::<Vec<_>>());
+            let mut open = vec![about];
+            let mut unreached = self.node_ids().collect::<Vec<_>>();
             while let Some(by) = open.pop() {
                 if !self.believes_up(by, about) {
                     self.set_liveness(by, about, Liveness::Up);

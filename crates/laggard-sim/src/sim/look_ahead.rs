@@ -125,7 +125,8 @@ impl Simulation {
 
     /// Runs this copy until `end`, or until it finds the change or can rule it out.
     fn finds_change(&mut self, awaited: AwaitedChange, end: RunPosition) -> bool {
-        let (start, mut records) = (self.step, mem::take(&mut self.records));
+        let start = self.step;
+        let mut records = mem::take(&mut self.records);
         while !records.drain(..).any(|record| awaited.matches(&record)) {
             let is_due = self.step < end.step && self.next_at().is_some_and(|at| at <= end.at);
             // The check may cost as much as many steps.

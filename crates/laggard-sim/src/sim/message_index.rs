@@ -57,7 +57,8 @@ impl MessageIndex {
             .filter_map(|(slot, message)| IndexEntry::of(slot, message))
             .collect();
         let capacity = (2 * all.len()).max(64).next_power_of_two();
-        let (entries, buckets) = (Vec::with_capacity(capacity), vec![0; capacity]);
+        let entries = Vec::with_capacity(capacity);
+        let buckets = vec![0; capacity];
         let mut index = Self {
             entries,
             buckets,
@@ -177,7 +178,9 @@ mod tests {
             stop_at: None,
         });
         let mut simulation = Simulation::new(Arc::new(scenario), Seed(5));
-        let (mut facts, mut newest, mut found) = (Vec::new(), VecDeque::new(), 0);
+        let mut facts = Vec::new();
+        let mut newest = VecDeque::new();
+        let mut found = 0;
         for step in 0..6_000 {
             simulation.step(&mut facts);
             newest.extend(facts.drain(..).filter_map(|fact| match fact.kind {

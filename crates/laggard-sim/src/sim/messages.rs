@@ -76,7 +76,8 @@ impl Simulation {
                 .network
                 .plan_delivery(self.seed, from, to, name, self.now),
         };
-        let (sent, stamp) = (self.now, self.nodes[from.index()].replica.last_timestamp());
+        let sent = self.now;
+        let stamp = self.nodes[from.index()].replica.last_timestamp();
         let message = move |id| NetworkMessage {
             id,
             from,
@@ -122,7 +123,8 @@ impl Simulation {
     }
 
     fn schedule_again(&mut self, message: NetworkMessage, arrives: SimTime) -> SentMessage {
-        let (id, sent) = (self.next_message_id(), self.now);
+        let id = self.next_message_id();
+        let sent = self.now;
         self.schedule_arrival(arrives, || NetworkMessage {
             id,
             sent,
@@ -178,7 +180,8 @@ impl Simulation {
             }
             Some(reason) => self.record_drop(message, reason),
             None if target.status.queues_messages() => {
-                let (id, to) = (message.id, message.to);
+                let id = message.id;
+                let to = message.to;
                 target.inbox.push(message.clone());
                 self.record(EventKind::Queued { message: id, to });
                 self.send_kernel_reply(message);
@@ -290,7 +293,8 @@ impl Simulation {
         let Some((mut message, due, held)) = self.take(id) else {
             return;
         };
-        let (now, ends) = (self.now, (message.from, message.to));
+        let now = self.now;
+        let ends = (message.from, message.to);
         if fault == MessageFault::Duplicate {
             self.send_again(message.clone(), due.max(now));
         }

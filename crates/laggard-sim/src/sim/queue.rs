@@ -134,7 +134,8 @@ impl TimingWheel {
     /// The first slot of the first list from `now` on that is not empty.
     #[inline]
     fn first(&self, now: usize) -> u32 {
-        let (mut list, mut bits) = (now, self.filled[now / 64] >> (now % 64));
+        let mut list = now;
+        let mut bits = self.filled[now / 64] >> (now % 64);
         while bits == 0 && self.len > 0 {
             list = (list / 64 + 1) * 64 % TICKS;
             bits = self.filled[list / 64];
@@ -162,8 +163,10 @@ fn insert_after<T>(mut before: u32, key: QueueKey, slots: &mut [QueueSlot<T>]) -
 
 impl<T> Default for EventQueue<T> {
     fn default() -> Self {
-        let (heap, slots) = (BinaryHeap::with_capacity(12), Vec::with_capacity(12));
-        let (first, pages) = (NO_KEY, BTreeMap::new());
+        let heap = BinaryHeap::with_capacity(12);
+        let slots = Vec::with_capacity(12);
+        let first = NO_KEY;
+        let pages = BTreeMap::new();
         Self {
             first,
             wheel: None,
@@ -195,14 +198,17 @@ impl<T> EventQueue<T> {
         };
         let low = self.pushed << SLOT_BITS | u64::from(index);
         let key = QueueKey(u128::from(at.0.min(MAX_TIME)) << 64 | u128::from(low));
-        (self.first, self.pushed) = (earlier(self.first, key), self.pushed + 1);
+        self.first = earlier(self.first, key);
+        self.pushed += 1;
         let next = self
             .wheel
             .as_mut()
             .and_then(|wheel| wheel.insert(key, &mut self.slots));
         let next = next.unwrap_or_else(|| self.push_far(key));
         let slot = &mut self.slots[index as usize];
-        (self.free, slot.next, slot.key) = (slot.next, next, key);
+        self.free = slot.next;
+        slot.next = next;
+        slot.key = key;
         slot.payload.get_or_insert_with(payload);
         index
     }
@@ -219,7 +225,9 @@ impl<T> EventQueue<T> {
         });
         if self.slots.len() == SLOTS_WITHOUT_WHEEL {
             // No key fits before the next event leaves.
-            let (tick, heads, filled) = (u64::MAX / 2, [NO_SLOT; TICKS], [0; TICKS / 64]);
+            let tick = u64::MAX / 2;
+            let heads = [NO_SLOT; TICKS];
+            let filled = [0; TICKS / 64];
             self.wheel = Some(Box::new(TimingWheel {
                 tick,
                 heads,
@@ -260,9 +268,11 @@ impl<T> EventQueue<T> {
     #[expect(clippy::inline_always, reason = "every step begins with it")]
     #[inline(always)]
     pub(crate) fn pop_slot(&mut self) -> Option<(SimTime, u32)> {
-        let (key, at) = (self.first, self.next_at()?);
+        let key = self.first;
+        let at = self.next_at()?;
         let next = std::mem::replace(&mut self.slots[key.slot() as usize].next, self.free);
-        (self.free, self.popped) = (key.slot(), self.popped + 1);
+        self.free = key.slot();
+        self.popped += 1;
         if !self
             .wheel
             .as_mut()
@@ -306,9 +316,12 @@ impl<T> EventQueue<T> {
             .filter(|slot| slot.payload.is_some())
             .map(|slot| Reverse(slot.key))
             .collect();
-        (self.first, self.pages) = (self.first_in_heap(), BTreeMap::new());
+        self.first = self.first_in_heap();
+        self.pages = BTreeMap::new();
         if let Some(wheel) = &mut self.wheel {
-            (wheel.heads, wheel.filled, wheel.len) = ([NO_SLOT; TICKS], [0; TICKS / 64], 0);
+            wheel.heads = [NO_SLOT; TICKS];
+            wheel.filled = [0; TICKS / 64];
+            wheel.len = 0;
         }
         Some(taken)
     }
@@ -357,7 +370,8 @@ mod tests {
             steps in prop::collection::vec((0..9_usize, prop_oneof![0..6_u64, 0..500_u64, 0..1_u64 << 17, 0..1_u64 << 25, 0..1_u64 << 29, Just(u64::MAX)], 0..12_usize), 0..120),
         ) {
             let mut queue = EventQueue::default();
-            let (mut now, mut count) = (SimTime::ZERO, 0);
+            let mut now = SimTime::ZERO;
+            let mut count = 0;
             let mut pending: Vec<(SimTime, usize)> = Vec::new();
             for (pushed, after, left) in steps {
                 for _ in 0..pushed {

@@ -30,7 +30,8 @@ impl Simulation {
     pub(super) fn route(&mut self, client: ClientId) -> NodeId {
         let index = client.index();
         let state = &mut self.clients[index];
-        let (at, bound) = (state.node, state.bound_to);
+        let at = state.node;
+        let bound = state.bound_to;
         let turn = state.routing_turn;
         match state.policy.effective_route() {
             RoutingPolicy::Fixed => at,
@@ -190,13 +191,16 @@ impl Simulation {
         let Some(open) = self.open.get_mut(op) else {
             return;
         };
-        let (node, key, action) = (open.node, open.key, open.action.clone());
+        let node = open.node;
+        let key = open.key;
+        let action = open.action.clone();
         let client = &self.clients[open.client.index()];
         match client.policy.when_unable {
             GuaranteeFallback::Fail => self.finish(op, OperationOutcome::NotFresh(guarantee)),
             GuaranteeFallback::Redirect => {
                 open.tried.push(node);
-                let (at, mut tried) = (client.node, open.tried.clone());
+                let at = client.node;
+                let mut tried = open.tried.clone();
                 tried.extend(self.never_redirected_to(&action));
                 let Some(to) = self.nearest_up(at, &tried) else {
                     return self.finish(op, OperationOutcome::NotFresh(guarantee));

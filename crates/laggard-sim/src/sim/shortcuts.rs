@@ -150,11 +150,9 @@ impl Simulation {
         };
         let body = || LeaderlessMessage::WriteAck { op, attempt }.into();
         let (ack, ack_arrives) = self.transmit((to, from, None), label, (cause, attempt), body);
-        let (at, write, over) = (
-            self.position(),
-            version.id,
-            self.nodes[to.index()].replica.overwrite(version),
-        );
+        let at = self.position();
+        let write = version.id;
+        let over = self.nodes[to.index()].replica.overwrite(version);
         records.push_with(|| {
             StepRecord::Copy(StoredCopy {
                 at,
@@ -228,10 +226,8 @@ impl Simulation {
             return false;
         };
         self.next_op.0 = read.op.0.wrapping_add(1);
-        let (replica, session) = (
-            &self.nodes[node.index()].replica,
-            &mut self.clients[client.index()].session,
-        );
+        let replica = &self.nodes[node.index()].replica;
+        let session = &mut self.clients[client.index()].session;
         let found = replica.held(key);
         session.observe_clock(replica.last_timestamp());
         session.record_read(key, found, || self.settings.conflict_resolution(key));
@@ -254,11 +250,10 @@ impl Simulation {
         else {
             return false;
         };
-        (self.next_op.0, self.next_write.0) = (op.0.wrapping_add(1), id.0 + 1);
-        let (replica, session) = (
-            &mut self.nodes[node.index()].replica,
-            &mut self.clients[client.index()].session,
-        );
+        self.next_op.0 = op.0.wrapping_add(1);
+        self.next_write.0 = id.0 + 1;
+        let replica = &mut self.nodes[node.index()].replica;
+        let session = &mut self.clients[client.index()].session;
         let version = Arc::new(replica.next_plain_version(
             (id, self.version_counts.count_next(key), value.clone()),
             session.context(key),
@@ -303,10 +298,8 @@ impl Simulation {
     /// Opens a round of anti-entropy. Returns false if it needs the general way.
     pub(super) fn gossip_at_once(&mut self, node: NodeId, settings: AntiEntropy) -> bool {
         let is_plain = self.allows(ShortcutKind::Messages) && settings.digest == DigestKind::Full;
-        let (nodes, parts) = (
-            self.placement().nodes,
-            self.nodes[node.index()].replica.leaderless_parts(),
-        );
+        let nodes = self.placement().nodes;
+        let parts = self.nodes[node.index()].replica.leaderless_parts();
         let Some((replica, store)) = parts.filter(|_| is_plain) else {
             return false;
         };

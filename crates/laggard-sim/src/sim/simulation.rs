@@ -236,14 +236,14 @@ impl Simulation {
     }
 
     pub(super) fn initial_version(&mut self, key: KeyId, value: &Value) -> Arc<Version> {
-        let (id, value, context) = (self.next_write, value.clone(), VersionVector::EMPTY);
-        let (mut dot, mut revisions) = (
-            Dot {
-                node: NodeId(0),
-                counter: 0,
-            },
-            RevisionPath::NONE,
-        );
+        let id = self.next_write;
+        let value = value.clone();
+        let context = VersionVector::EMPTY;
+        let mut dot = Dot {
+            node: NodeId(0),
+            counter: 0,
+        };
+        let mut revisions = RevisionPath::NONE;
         if self.settings.conflict_resolution(key).keeps_revisions() && !self.settings.is_crdt(key) {
             // A first revision like any other: a write on an empty replica does not come after it.
             dot = Dot {
@@ -360,7 +360,8 @@ impl Simulation {
         let Some((at, slot)) = self.queue.pop_slot() else {
             return false;
         };
-        (self.now, self.step) = (at, self.step + 1);
+        self.now = at;
+        self.step += 1;
         if !self.take_shortcut(slot, records) {
             self.recording(records, |simulation| simulation.perform_event(slot));
         }
@@ -479,7 +480,8 @@ impl Simulation {
     /// its messages and their answers inherit it.
     pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
         let mut outputs = mem::take(&mut self.scratch);
-        let (clock, monotonic) = (self.clock(node), self.monotonic());
+        let clock = self.clock(node);
+        let monotonic = self.monotonic();
         let SimulatedNode {
             replica, liveness, ..
         } = &mut self.nodes[node.index()];

@@ -56,11 +56,9 @@ impl WorkloadGenerator {
         scenario: &Scenario,
         clients: &[ClientState],
     ) -> Option<DrawnOperation> {
-        let (spec, count, stream) = (
-            scenario.workload.as_ref()?,
-            scenario.clients.len(),
-            &mut self.stream,
-        );
+        let spec = scenario.workload.as_ref()?;
+        let count = scenario.clients.len();
+        let stream = &mut self.stream;
         self.submitted += 1;
         let kind = if stream.hits(spec.reads) {
             OperationKind::Read

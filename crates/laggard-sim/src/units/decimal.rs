@@ -29,10 +29,8 @@ impl<'a> Decimal<'a> {
         if whole.is_empty() || fraction.is_empty() {
             return Err(quantity.malformed(text));
         }
-        let (whole, fraction) = (
-            whole.trim_start_matches('0'),
-            fraction.trim_end_matches('0'),
-        );
+        let whole = whole.trim_start_matches('0');
+        let fraction = fraction.trim_end_matches('0');
         Ok(Self {
             quantity,
             text,

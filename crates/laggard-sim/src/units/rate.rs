@@ -43,10 +43,8 @@ pub fn parse_rate(text: &str) -> Result<Rate, UnitError> {
 }
 
 fn exact(decimal: &Decimal<'_>, per: u64) -> Option<Rate> {
-    let (events, per) = (
-        decimal.numerator()?,
-        decimal.denominator()?.checked_mul(per.into())?,
-    );
+    let events = decimal.numerator()?;
+    let per = decimal.denominator()?.checked_mul(per.into())?;
     let common = common_divisor(events, per);
     Some(Rate {
         events: (events / common).try_into().ok()?,

@@ -14,10 +14,8 @@ pub fn nearest<'a>(written: &str, valid: impl IntoIterator<Item = &'a str>) -> O
     }
     let rank = |name: &'a str| {
         let candidate = normalized(name);
-        let (distance, length) = (
-            damerau_levenshtein(&folded, &candidate),
-            candidate.chars().count(),
-        );
+        let distance = damerau_levenshtein(&folded, &candidate);
+        let length = candidate.chars().count();
         let near = distance <= (length / 3).max(1) && distance < length;
         let begins = folded.chars().count() >= 3
             && (candidate.starts_with(&folded)

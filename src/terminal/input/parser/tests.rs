@@ -273,7 +273,8 @@ fn events_survive_being_spelled() {
         assert_eq!(parser.timeout(), None, "{event:?} is not whole");
         parser.events.into_iter().collect::<Vec<_>>()
     };
-    let (none, shift) = (KeyModifiers::NONE, KeyModifiers::SHIFT);
+    let none = KeyModifiers::NONE;
+    let shift = KeyModifiers::SHIFT;
     let codes = [
         Backspace,
         Char(' '),

@@ -42,7 +42,8 @@ impl<'a> CounterState<'a> {
         ops: &[EncodedOperation],
         read: usize,
     ) -> RangeInclusive<i128> {
-        let (mut least, mut most) = (self.initial, self.initial);
+        let mut least = self.initial;
+        let mut most = self.initial;
         for op in ops.iter().filter(|op| !ops[read].precedes(op)) {
             let amount = i128::from(op.action.amount(self.numbers).unwrap_or(0));
             let is_certain = op.precedes(&ops[read]);

@@ -7,12 +7,15 @@ use super::*;
 /// A small history: sessions that do one thing after the other, or now and then two at a time; short intervals on few
 /// moments, so that endpoints meet; some outcomes unknown.
 fn history(dice: &mut Dice) -> Vec<RegisterOperation> {
-    let (sessions, keys, count) = (2 + dice.number(3), 1 + dice.number(2), 2 + dice.below(7));
+    let sessions = 2 + dice.number(3);
+    let keys = 1 + dice.number(2);
+    let count = 2 + dice.below(7);
     let overlapping = dice.below(4) == 0;
     let mut free = [0_u64; 4];
     let mut calls: Vec<RegisterOperation> = Vec::new();
     for _ in 0..count {
-        let (session, key) = (dice.number(sessions), dice.number(keys));
+        let session = dice.number(sessions);
+        let key = dice.number(keys);
         let own = &mut free[session as usize];
         let invoked = *own + dice.below(3);
         let returned = (dice.below(6) != 0).then(|| invoked + dice.below(4));

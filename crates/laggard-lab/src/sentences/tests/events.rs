@@ -16,8 +16,14 @@ pub(super) fn write_events() -> Vec<EventKind> {
         key: X,
         effort,
     };
-    let (node, from, to, guarantee) = (LON, LON, NYC, SessionGuarantee::ReadYourWrites);
-    let (holder, target, key, write) = (AMS, NYC, X, WriteId(1));
+    let node = LON;
+    let from = LON;
+    let to = NYC;
+    let guarantee = SessionGuarantee::ReadYourWrites;
+    let holder = AMS;
+    let target = NYC;
+    let key = X;
+    let write = WriteId(1);
     let discarded = |why, instead| E::Discarded {
         node,
         key,
@@ -105,7 +111,9 @@ pub(super) fn write_events() -> Vec<EventKind> {
 
 pub(super) fn fault_events() -> Vec<EventKind> {
     use EventKind as E;
-    let (from, to, id) = (AMS, NYC, PartitionId(0));
+    let from = AMS;
+    let to = NYC;
+    let id = PartitionId(0);
     let dropped = |kind, carries, reason| E::Dropped {
         message: laggard_sim::MessageId(0),
         from,
@@ -114,7 +122,8 @@ pub(super) fn fault_events() -> Vec<EventKind> {
         carries,
         reason,
     };
-    let (write, message) = (Some(WriteId(1)), laggard_sim::MessageId(0));
+    let write = Some(WriteId(1));
+    let message = laggard_sim::MessageId(0);
     let mut events = vec![
         E::PartitionStarted { id },
         E::PartitionHealed { id, dropped: 1 },
@@ -157,7 +166,10 @@ pub(super) fn fault_events() -> Vec<EventKind> {
 
 pub(super) fn replication_events() -> Vec<EventKind> {
     use ReplicationEvent as R;
-    let (term, offset, from, node) = (3, 400, AMS, AMS);
+    let term = 3;
+    let offset = 400;
+    let from = AMS;
+    let node = AMS;
     let became = |how| R::BecamePrimary {
         term,
         replid: ReplicationId(0),

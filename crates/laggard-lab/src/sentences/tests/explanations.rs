@@ -6,10 +6,8 @@ use laggard_sim::RunPosition;
 use super::*;
 
 pub(super) fn findings() -> Vec<String> {
-    let (jam, fig) = (
-        version(1, Value::text("jam")),
-        version(2, Value::text("fig")),
-    );
+    let jam = version(1, Value::text("jam"));
+    let fig = version(2, Value::text("fig"));
     let findings = [
         ReplicaFinding::NoCopy {
             owners: vec![AMS, LON],
@@ -52,7 +50,8 @@ pub(super) fn missing_writes() -> Vec<String> {
         waits_for: None,
         is_overridden: false,
     };
-    let (arrives, partition) = (SimTime(1_000_000_000), PartitionId(0));
+    let arrives = SimTime(1_000_000_000);
+    let partition = PartitionId(0);
     let flying = |obstacle| MissingWriteTrace {
         in_flight: vec![(laggard_sim::MessageId(0), arrives, obstacle)],
         ..trace()
@@ -154,11 +153,11 @@ pub(super) fn repairs() -> Vec<String> {
 }
 
 pub(super) fn write_findings() -> Vec<String> {
-    let (jam, fig) = (
-        version(1, Value::text("jam")),
-        version(2, Value::text("fig")),
-    );
-    let (client, node, at) = (ALICE, AMS, SimTime(SECOND.0));
+    let jam = version(1, Value::text("jam"));
+    let fig = version(2, Value::text("fig"));
+    let client = ALICE;
+    let node = AMS;
+    let at = SimTime(SECOND.0);
     let answer = |outcome: Option<_>| WriteFinding::Answer {
         client,
         node,
@@ -239,14 +238,12 @@ pub(super) fn deliveries() -> Vec<String> {
 }
 
 pub(super) fn luck_findings() -> Vec<String> {
-    let (at, runs, total) = (
-        RunPosition {
-            step: 7,
-            at: SimTime(SECOND.0 * 2),
-        },
-        100,
-        1_200,
-    );
+    let at = RunPosition {
+        step: 7,
+        at: SimTime(SECOND.0 * 2),
+    };
+    let runs = 100;
+    let total = 1_200;
     let found = [None, Some(SimTime(SECOND.0))]
         .into_iter()
         .flat_map(|since| {

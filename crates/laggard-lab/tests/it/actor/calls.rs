@@ -20,12 +20,11 @@ use crate::actor::stage::{Stage, held, scripted, three, wall_ms, write};
 type Answer = Result<RunOperation, CallError>;
 
 fn call(at: u16, key: &str, act: KeyOperation, level: ConsistencyLevel) -> ExternalCall {
-    let (client, at, level) = (
-        ClientSpec::new("you", NodeId(0)),
-        Some(NodeId(at)),
-        Some(level),
-    );
-    let (patience, cause) = (PausedClockPolicy::Reject, CommandSource::Key("GET".into()));
+    let client = ClientSpec::new("you", NodeId(0));
+    let at = Some(NodeId(at));
+    let level = Some(level);
+    let patience = PausedClockPolicy::Reject;
+    let cause = CommandSource::Key("GET".into());
     ExternalCall {
         client,
         participant: None,
@@ -274,10 +273,8 @@ async fn who_takes_a_name_is_never_taken_for_whoever_had_it() {
     let mut stage = Stage::new(three());
     let people: [Arc<ParticipantClients>; 2] = Default::default();
     let asked_by = async |stage: &Stage, person: usize| {
-        let (client, participant) = (
-            ClientSpec::new("@ann", NodeId(0)),
-            Some(Arc::clone(&people[person])),
-        );
+        let client = ClientSpec::new("@ann", NodeId(0));
+        let participant = Some(Arc::clone(&people[person]));
         let read = ExternalCall {
             client,
             participant,
@@ -331,7 +328,8 @@ fn who_has_an_answer_on_another_thread_finds_it_in_the_picture() {
             .build()
             .expect("a runtime")
     };
-    let (cluster, asker) = (runtime(), runtime());
+    let cluster = runtime();
+    let asker = runtime();
     let (handle, task) = {
         let _here = cluster.enter();
         let start = LaboratoryOptions {

@@ -176,7 +176,8 @@ async fn a_busy_actor_ends_when_its_last_handle_is_dropped() {
         let stage = Stage::new(scenario);
         let second = stage.handle.clone();
         tokio::time::sleep(wall_ms(10)).await;
-        let (handle, task) = (stage.handle, stage.task);
+        let handle = stage.handle;
+        let task = stage.task;
         drop(handle);
         tokio::time::sleep(wall_ms(10)).await;
         assert!(!task.is_finished(), "one handle is left");
@@ -235,7 +236,8 @@ async fn a_session() -> Vec<String> {
 
 #[tokio::test(start_paused = true)]
 async fn the_same_requests_at_the_same_instants_give_the_same_snapshots() {
-    let (first, second) = (a_session().await, a_session().await);
+    let first = a_session().await;
+    let second = a_session().await;
     for (index, (one, other)) in first.iter().zip(&second).enumerate() {
         assert!(one == other, "snapshot {index} differs");
     }

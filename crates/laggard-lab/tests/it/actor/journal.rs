@@ -78,7 +78,8 @@ fn run_of(snapshot: &Snapshot) -> String {
 #[tokio::test(start_paused = true)]
 async fn the_run_comes_back_after_commands_undos_and_branches() {
     for seed in 0..40 {
-        let (folder, class) = (folder("random"), Arc::default());
+        let folder = folder("random");
+        let class = Arc::default();
         let mut stage = Stage::with_journal(preset("split-brain"), &folder, &class);
         let mut rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
         stage.give(latency(90)).await;
@@ -135,9 +136,10 @@ async fn next_sentence(stage: &mut Stage) -> Arc<Snapshot> {
 #[tokio::test(start_paused = true)]
 async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_same() {
     for name in laggard_testkit::lesson_names() {
-        let (folder, class) = (folder("lessons"), Arc::default());
-        let mut calm = Stage::new(preset(&name));
-        let mut killed = Stage::with_journal(preset(&name), &folder, &class);
+        let folder = folder("lessons");
+        let class = Arc::default();
+        let mut calm = Stage::new(preset(name));
+        let mut killed = Stage::with_journal(preset(name), &folder, &class);
         loop {
             let expected = next_sentence(&mut calm).await;
             if killed.ask(Request::NextSentence).await.run_until.is_some()
@@ -157,10 +159,8 @@ async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_sa
             }
         }
         // The earlier sentences are there to go back to.
-        let (calm, killed) = (
-            calm.ask(Request::PreviousSentence).await,
-            killed.ask(Request::PreviousSentence).await,
-        );
+        let calm = calm.ask(Request::PreviousSentence).await;
+        let killed = killed.ask(Request::PreviousSentence).await;
         assert_eq!(
             killed.script.said.as_ref().map(LessonPrompt::text),
             calm.script.said.as_ref().map(LessonPrompt::text)
@@ -170,7 +170,8 @@ async fn a_lesson_that_is_killed_at_every_sentence_and_between_them_tells_the_sa
 
 #[tokio::test(start_paused = true)]
 async fn an_attempt_at_a_goal_goes_on() {
-    let (folder, class) = (folder("attempt"), Arc::default());
+    let folder = folder("attempt");
+    let class = Arc::default();
     let mut stage = Stage::with_journal(preset("lesson-quorum"), &folder, &class);
     stage.ask(Request::Try).await;
     let before = stage
@@ -244,7 +245,8 @@ async fn a_text_is_refused_at_the_door_or_a_preset_can_say_it() {
 
 #[tokio::test(start_paused = true)]
 async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() {
-    let (folder, class) = (folder("torn"), Arc::default());
+    let folder = folder("torn");
+    let class = Arc::default();
     let mut stage = Stage::with_journal(preset("quorum"), &folder, &class);
     for value in ["a", "b", "c"] {
         stage.give(write(0, value)).await;
@@ -283,7 +285,8 @@ async fn a_journal_that_ends_anywhere_or_is_damaged_gives_the_commands_before() 
 
 #[tokio::test(start_paused = true)]
 async fn old_journals_make_room_and_a_running_one_stays() {
-    let (folder, class) = (folder("many"), Arc::default());
+    let folder = folder("many");
+    let class = Arc::default();
     let mut running = Stage::with_journal(preset("quorum"), &folder, &class);
     running.after(5_000).await;
     assert_eq!(

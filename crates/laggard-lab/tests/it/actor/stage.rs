@@ -74,7 +74,8 @@ impl Stage {
         folder: &JournalFolder,
         class: &Arc<Classroom>,
     ) -> Self {
-        let (seed, first_stale_read) = (Seed(42), StaleReadAction::Ignore);
+        let seed = Seed(42);
+        let first_stale_read = StaleReadAction::Ignore;
         let start = LaboratoryOptions {
             seed,
             first_stale_read,

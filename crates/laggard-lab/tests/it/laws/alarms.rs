@@ -128,7 +128,9 @@ impl Sum {
     )]
     /// Something happened in them: so many answers and faults in each, on average.
     fn told(&self, answers: usize, faults: usize) {
-        let (runs, answered, befell) = (self.runs.get(), self.answered.get(), self.faults.get());
+        let runs = self.runs.get();
+        let answered = self.answered.get();
+        let befell = self.faults.get();
         assert!(
             answered > answers * runs as usize,
             "{answered} answers in {runs} runs"
@@ -232,8 +234,8 @@ fn busy_majorities(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut plan = plain(&mut dice);
     let count = plan.scenario.replicas.len();
     let settings = &mut plan.scenario.settings;
-    (settings.write_level, settings.read_level) =
-        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
+    settings.write_level = ConsistencyLevel::Quorum;
+    settings.read_level = ConsistencyLevel::Quorum;
     settings.copies = u16::try_from(1 + dice.below(count)).expect("few").max(2);
     settings.anti_entropy = (dice.below(3) == 0).then_some(GOSSIP);
     let hints = HintRules {
@@ -350,7 +352,8 @@ fn ones(scenario: &[u16], moves: &[Vec<u16>]) -> Plan {
     let mut plan = plain(&mut dice);
     let count = plan.scenario.replicas.len();
     let settings = &mut plan.scenario.settings;
-    (settings.write_level, settings.read_level) = (ConsistencyLevel::One, ConsistencyLevel::One);
+    settings.write_level = ConsistencyLevel::One;
+    settings.read_level = ConsistencyLevel::One;
     // Who coordinates need not hold the key, so that there is something to wait for.
     settings.copies = u16::try_from(1 + dice.below(count)).expect("few");
     befall(&mut plan, moves, Faults::Partitions);

@@ -234,7 +234,8 @@ fn what_is_in_the_log_happened_and_a_lost_write_never_comes_back() {
 /// What a hand holds may come yet: nothing is lost that it brings, and it comes only when it is let go.
 #[test]
 fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
-    let (held, quiet) = (std::cell::Cell::new(0_u32), std::cell::Cell::new(0_u32));
+    let held = std::cell::Cell::new(0_u32);
+    let quiet = std::cell::Cell::new(0_u32);
     let cases = runs(40, 200);
     for_plans(cases, 417, 50, |plan| {
         let plan = durable(plan);
@@ -268,7 +269,8 @@ fn what_a_hand_holds_is_not_lost_and_stays_until_it_is_let_go() {
                 && watched.simulation.open_operations() == 0
             {
                 quiet.set(quiet.get() + 1);
-                let (mut copy, mut facts) = (watched.simulation.clone(), Vec::new());
+                let mut copy = watched.simulation.clone();
+                let mut facts = Vec::new();
                 copy.advance_to(copy.position().at + SimDuration::secs(60), &mut facts);
                 let changed = facts.iter().find(|fact| fact.kind.changes_data());
                 prop_assert!(changed.is_none(), "settled, yet: {changed:?}");
@@ -356,17 +358,16 @@ fn what_is_still_sent_again_is_not_lost() {
 fn what_only_an_expired_hint_had_is_lost() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.set_copies(&ReplicationFactor::InAll(2));
-    let (window, holder, replay_every) = (
-        SimDuration::secs(600),
-        HintHolder::Coordinator,
-        SimDuration::millis(500),
-    );
+    let window = SimDuration::secs(600);
+    let holder = HintHolder::Coordinator;
+    let replay_every = SimDuration::millis(500);
     rules(&mut scenario).hints = Some(HintRules {
         window,
         holder,
         replay_every,
     });
-    let (gc_grace, compact_every) = (SimDuration::secs(2), SimDuration::secs(1));
+    let gc_grace = SimDuration::secs(2);
+    let compact_every = SimDuration::secs(1);
     rules(&mut scenario).tombstones = Some(TombstoneRules {
         gc_grace,
         compact_every,
@@ -444,7 +445,8 @@ fn every_write_that_is_lost_when_all_is_quiet_is_in_the_log() {
     for_plans(150, 93, 60, |plan| {
         let mut watched = Watched::new(&plan);
         watched.make(&plan.moves);
-        let (every, style) = (SimDuration::millis(100), AntiEntropyMode::PushPull);
+        let every = SimDuration::millis(100);
+        let style = AntiEntropyMode::PushPull;
         let gossip = AntiEntropy {
             every,
             style,

@@ -128,7 +128,9 @@ fn peace(count: u16) -> Vec<Move> {
 
 #[test]
 fn a_chain_is_linearizable_whatever_dies_and_ends_alike() {
-    let (reads, writes, joined) = (Cell::new(0), Cell::new(0), Cell::new(0));
+    let reads = Cell::new(0);
+    let writes = Cell::new(0);
+    let joined = Cell::new(0);
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 60);
     for_draws(
         runs(300, 300),
@@ -183,7 +185,8 @@ fn held(simulation: &Simulation) -> Vec<String> {
 /// `settled` is no promise that is broken, and none that never comes.
 #[test]
 fn a_settled_chain_stays_as_it_is() {
-    let (settled, not) = (Cell::new(0), Cell::new(0));
+    let settled = Cell::new(0);
+    let not = Cell::new(0);
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 6), 40);
     for_draws(runs(150, 150), 62, &(2_u16..=5, draws), |(count, draws)| {
         let plan = plan_of(on_bad_links(chain(count)), schedule(&draws, count));

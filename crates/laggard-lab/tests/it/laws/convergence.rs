@@ -200,7 +200,8 @@ fn comes_to_agree(simulation: &mut Simulation, seconds: u64) -> Result<(), TestC
             return Ok(());
         }
     }
-    let (converged, settled) = (simulation.converged(), simulation.settled());
+    let converged = simulation.converged();
+    let settled = simulation.settled();
     let replicas: Vec<_> = simulation
         .view()
         .replicas

@@ -132,7 +132,8 @@ fn try_the_laws(kind: ValueKind, seed: u64) {
                     ab.history().includes(&a.history()) && ab.history().includes(&b.history())
                 );
                 for c in all.iter().take(20).step_by(3) {
-                    let (left, right) = (merged(&ab, c, any), merged(a, &merged(b, c, any), any));
+                    let left = merged(&ab, c, any);
+                    let right = merged(a, &merged(b, c, any), any);
                     prop_assert!(
                         same(&left, &right),
                         "associative: {:?}, {:?} and {:?}",
@@ -268,7 +269,8 @@ fn by_the_book(held: &KeyState, updates: &[(CrdtUpdate, Arc<Version>)]) -> BTree
 
 #[test]
 fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
-    let (mut concurrent_adds_won, mut compared) = (0, 0);
+    let mut concurrent_adds_won = 0;
+    let mut compared = 0;
     let counts = std::cell::RefCell::new((&mut concurrent_adds_won, &mut compared));
     for_plans(80, 95, 60, |plan| {
         let plan = only(ValueKind::Set, durable(plan));
@@ -298,7 +300,8 @@ fn a_set_holds_what_was_added_and_not_seen_by_a_remove() {
         prop_assert!(wrong.is_none(), "{}", wrong.unwrap_or_default());
         let (simulation, facts) = come_to_rest(&plan);
         prop_assert!(simulation.converged());
-        let (all, end) = (updates(&facts), simulation.held(NodeId(0), KEY));
+        let all = updates(&facts);
+        let end = simulation.held(NodeId(0), KEY);
         for (add, added) in &all {
             let CrdtUpdate::Add(element) = add else {
                 continue;

@@ -41,7 +41,8 @@ struct Apart {
 
 impl Apart {
     fn of(timeline: &Timeline) -> Self {
-        let (simulation, ledger) = (timeline.simulation().clone(), timeline.ledger().clone());
+        let simulation = timeline.simulation().clone();
+        let ledger = timeline.ledger().clone();
         let mut apart = Self { simulation, ledger };
         if apart.simulation.workload_running() {
             apart.give(&Command::Workload(WorkloadSwitch::Stop));
@@ -183,7 +184,8 @@ fn what_is_said_to_mend_a_replica_mends_it_and_nothing_less_does() {
                 };
                 let mut apart = Apart::of(&timeline);
                 let about = (node, KeyId(0));
-                let (held, simulation) = (apart.simulation.held(node, KeyId(0)), &apart.simulation);
+                let held = apart.simulation.held(node, KeyId(0));
+                let simulation = &apart.simulation;
                 let behind = apart
                     .ledger
                     .staleness(KeyId(0), held, simulation)

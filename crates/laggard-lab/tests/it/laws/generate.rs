@@ -260,7 +260,8 @@ pub(crate) fn durable(mut plan: Plan) -> Plan {
 /// write for its earlier one, and no promise to the client can help that (SEMANTICS §9).
 pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
     for replica in &mut plan.scenario.replicas {
-        (replica.skew, replica.drift) = (0, 0);
+        replica.skew = 0;
+        replica.drift = 0;
     }
     plan.moves
         .retain(|step| !matches!(step, Move::Give(Command::Skew { .. })));

@@ -117,7 +117,9 @@ fn what_a_replica_holds_never_becomes_older() {
 /// The exceptions, on the same schedules with nothing taken out: every step back is one that says what was lost.
 #[test]
 fn a_replica_goes_back_only_where_it_says_that_it_forgot() {
-    let (purges, crashes, disks) = (Cell::new(0), Cell::new(0), Cell::new(0));
+    let purges = Cell::new(0);
+    let crashes = Cell::new(0);
+    let disks = Cell::new(0);
     let count = |which: &Cell<u32>| which.set(which.get() + 1);
     for_plans(250, 28, 70, |plan| {
         for StepBack {

@@ -45,7 +45,9 @@ impl Watched {
     }
 
     fn make(&mut self, moves: &[Move]) {
-        let (ledger, oracle, mistakes) = (&mut self.ledger, &mut self.oracle, &mut self.mistakes);
+        let ledger = &mut self.ledger;
+        let oracle = &mut self.oracle;
+        let mistakes = &mut self.mistakes;
         run_on(&mut self.simulation, moves, |simulation, new| {
             for fact in new {
                 ledger.observe(fact, simulation);
@@ -109,7 +111,8 @@ fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_m
         let mut watched = Watched::new(&plan);
         for step in &plan.moves {
             watched.make(std::slice::from_ref(step));
-            let (simulation, ledger) = (&watched.simulation, &watched.ledger);
+            let simulation = &watched.simulation;
+            let ledger = &watched.ledger;
             if !simulation.converged() {
                 continue;
             }
@@ -295,7 +298,9 @@ fn no_answer_breaks_a_guarantee_that_is_enforced() {
 fn left_alone(simulation: &Simulation, span: SimDuration) -> (bool, bool) {
     let mut copy = simulation.clone();
     let end = copy.position().at + span;
-    let (mut facts, mut stored, mut lost) = (Vec::new(), false, false);
+    let mut facts = Vec::new();
+    let mut stored = false;
+    let mut lost = false;
     while !stored && copy.next_at().is_some_and(|at| at <= end) {
         copy.step(&mut facts);
         for fact in facts.drain(..) {
@@ -372,7 +377,9 @@ fn submit(client: u16, at: u16, value: Option<&str>, context: CausalContext) -> 
         context,
         stamp: None,
     });
-    let (client, at, key) = (ClientId(client), Some(NodeId(at)), KeyId(0));
+    let client = ClientId(client);
+    let at = Some(NodeId(at));
+    let key = KeyId(0);
     Move::Give(Command::Submit(ClientOperation {
         client,
         node: at,

@@ -45,14 +45,17 @@ fn a_write_is_concurrent_with_what_other_clients_end_at_its_instant_and_a_read_i
         94,
         &prop::collection::vec((0..3_u16, 0..3_u8, 0..4_u8), 3..8),
         |draws| {
-            let (mut all, mut script, mut instant) = (Vec::new(), Vec::new(), 0);
+            let mut all = Vec::new();
+            let mut script = Vec::new();
+            let mut instant = 0;
             for (number, (client, kind, pause)) in (1..).zip(draws) {
                 if pause == 0 || kind == 0 && pause < 3 {
                     script.push("pause: 1s".to_owned());
                     instant += 1;
                 }
                 // Of equal timestamps the larger value wins: that must be the earlier write as often as the later one.
-                let (is_write, value) = (kind > 0, number + 10 * usize::from(kind));
+                let is_write = kind > 0;
+                let value = number + 10 * usize::from(kind);
                 script.push(if is_write {
                     format!("write: {{by: c{client}, key: x, value: {value}}}")
                 } else {

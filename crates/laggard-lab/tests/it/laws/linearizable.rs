@@ -153,8 +153,8 @@ fn the_search_knows_what_is_linearizable() {
 fn three() -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
-    (scenario.settings.write_level, scenario.settings.read_level) =
-        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
+    scenario.settings.write_level = ConsistencyLevel::Quorum;
+    scenario.settings.read_level = ConsistencyLevel::Quorum;
     scenario
 }
 
@@ -167,8 +167,8 @@ fn primary() -> Scenario {
     };
     scenario.settings.protocol = Protocol::Primary(Box::new(policy));
     scenario.settings.conflicts = ConflictResolution::LogOrder;
-    (scenario.settings.write_level, scenario.settings.read_level) =
-        (ConsistencyLevel::One, ConsistencyLevel::One);
+    scenario.settings.write_level = ConsistencyLevel::One;
+    scenario.settings.read_level = ConsistencyLevel::One;
     scenario
 }
 
@@ -235,7 +235,8 @@ enum Promotions {
 /// Over fixed random schedules: how many reads were answered, and how many histories no order explains. It stops at
 /// `enough` of those.
 fn tried(scenario: &Scenario, promotions: Promotions, cases: u32, enough: usize) -> (usize, usize) {
-    let (reads, wrong) = (Cell::new(0), Cell::new(0));
+    let reads = Cell::new(0);
+    let wrong = Cell::new(0);
     let mut scenario = scenario.clone();
     scenario.settings.timeout = SimDuration::millis(400);
     scenario.network.change(
@@ -354,7 +355,8 @@ fn rules_are_strict(scenario: &Scenario) -> bool {
 /// SEMANTICS §14, "Observers": an outside client knows a longer interval of each operation than the simulation does.
 #[test]
 fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
-    let (both, only_inside) = (Cell::new(0), Cell::new(0));
+    let both = Cell::new(0);
+    let only_inside = Cell::new(0);
     let mut scenario = primary();
     policy(&mut scenario).reads_from = ReadPreference::Any;
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 8), 50);
@@ -530,8 +532,8 @@ pub(crate) fn majorities(plan: Plan, repair: ReadRepair) -> Plan {
     let settings = &mut plan.scenario.settings;
     settings.conflicts = ConflictResolution::LastWriteWins;
     settings.kinds = [].into();
-    (settings.write_level, settings.read_level) =
-        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
+    settings.write_level = ConsistencyLevel::Quorum;
+    settings.read_level = ConsistencyLevel::Quorum;
     rules(&mut plan.scenario).read_repair = repair;
     plan.scenario
         .clients

@@ -28,7 +28,8 @@ fn merged(a: &KeyState, b: &KeyState, conflicts: ConflictResolution) -> KeyState
 
 /// Every different holding that occurs in a run, by key, and every version.
 fn histories(plan: &Plan) -> (Vec<Vec<KeyState>>, Vec<Vec<Arc<Version>>>) {
-    let (mut holdings, mut versions) = (vec![Vec::new(); 12], vec![Vec::new(); 12]);
+    let mut holdings = vec![Vec::new(); 12];
+    let mut versions = vec![Vec::new(); 12];
     run(plan, |simulation, new| {
         for fact in new {
             if let EventKind::Accepted { version, .. } = &fact.kind {
@@ -51,10 +52,8 @@ fn conflicting(plan: Plan, conflicts: ConflictResolution) -> Plan {
     plan.scenario.settings.conflicts = conflicts;
     plan.scenario.settings.propagation = WritePropagation::Direct;
     plan.scenario.initial.clear();
-    (
-        plan.scenario.settings.kinds,
-        plan.scenario.settings.truncate_at,
-    ) = ([].into(), None);
+    plan.scenario.settings.kinds = [].into();
+    plan.scenario.settings.truncate_at = None;
     plan
 }
 
@@ -139,7 +138,8 @@ fn a_loser_is_kept_until_something_is_written_on_top_of_it() {
         let length = |mut write: WriteId| {
             let mut length = 0;
             while let Some(parent) = tree[&write].0 {
-                (write, length) = (parent, length + 1);
+                write = parent;
+                length += 1;
             }
             length
         };
@@ -277,10 +277,8 @@ fn equal_stamps_are_decided_by_a_total_order_of_values() {
 #[test]
 fn of_equal_stamps_a_tombstone_wins_then_the_larger_value() {
     let check = |loser: Value, winner: Value| {
-        let (a, b) = (
-            KeyState::One(tied(1, loser.clone())),
-            KeyState::One(tied(0, winner.clone())),
-        );
+        let a = KeyState::One(tied(1, loser.clone()));
+        let b = KeyState::One(tied(0, winner.clone()));
         for held in [
             merged(&a, &b, ConflictResolution::LastWriteWins),
             merged(&b, &a, ConflictResolution::LastWriteWins),

@@ -80,14 +80,13 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
             scenario.settings.conflicts = ConflictResolution::Siblings;
             scenario.settings.set_copies(&ReplicationFactor::InAll(2));
             let one = ConsistencyLevel::One;
-            (scenario.settings.write_level, scenario.settings.read_level) = (one, one);
+            scenario.settings.write_level = one;
+            scenario.settings.read_level = one;
             scenario.workload = None;
             scenario.clients.iter_mut().for_each(|client| {
-                (
-                    client.write_level,
-                    client.read_level,
-                    client.policy.guarantees,
-                ) = (None, None, Vec::new());
+                client.write_level = None;
+                client.read_level = None;
+                client.policy.guarantees = Vec::new();
             });
             let mut dice = Dice::new(&draws[64..]);
             let mut moves = Vec::new();
@@ -104,7 +103,9 @@ fn an_acknowledged_write_gives_way_only_to_who_has_seen_it() {
                         stamp: None,
                     }
                 };
-                let (key, level, wait) = (KeyId(0), None, None);
+                let key = KeyId(0);
+                let level = None;
+                let wait = None;
                 let operation = ClientOperation {
                     client,
                     node,

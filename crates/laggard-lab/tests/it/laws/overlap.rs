@@ -44,7 +44,8 @@ pub(crate) fn judge(
     scenario: &Scenario,
     counts: impl Fn(&Operation, &Operation) -> bool,
 ) -> Judged {
-    let (settings, topology) = (&scenario.settings, scenario.topology());
+    let settings = &scenario.settings;
+    let topology = scenario.topology();
     let operations = operations_of(facts, |level, node| {
         settings.block_for(level, topology.zone_of(node))
     });
@@ -98,7 +99,8 @@ pub(crate) fn exact(mut plan: Plan) -> Plan {
         .quorum = Quorum::Strict;
     plan.scenario.settings.clocks = ClockKind::Physical;
     for replica in &mut plan.scenario.replicas {
-        (replica.skew, replica.drift) = (0, 0);
+        replica.skew = 0;
+        replica.drift = 0;
     }
     let mut moves = Vec::new();
     for step in plan.moves {
@@ -314,8 +316,8 @@ fn r_and_w_changed_live_break_overlap() {
     let with = |then: [ConsistencyLevel; 2]| {
         let mut scenario = Scenario::with_replicas(3);
         scenario.initial = vec![(KeyId(0), Value::text("old"))];
-        (scenario.settings.write_level, scenario.settings.read_level) =
-            (ConsistencyLevel::One, ConsistencyLevel::All);
+        scenario.settings.write_level = ConsistencyLevel::One;
+        scenario.settings.read_level = ConsistencyLevel::All;
         let moves = vec![
             isolate(0),
             Move::Give(as_set(write(0, "new", ConsistencyLevel::One))),

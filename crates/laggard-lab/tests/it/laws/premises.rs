@@ -54,8 +54,8 @@ const REPLICAS: usize = 5;
 fn cluster(without: Option<Premise>) -> Scenario {
     let mut scenario = Scenario::with_replicas(REPLICAS);
     scenario.settings.set_copies(&ReplicationFactor::InAll(3));
-    (scenario.settings.write_level, scenario.settings.read_level) =
-        (ConsistencyLevel::Quorum, ConsistencyLevel::Quorum);
+    scenario.settings.write_level = ConsistencyLevel::Quorum;
+    scenario.settings.read_level = ConsistencyLevel::Quorum;
     scenario.settings.timeout = SimDuration::millis(300);
     scenario.initial = vec![(KeyId(0), Value::text("old"))];
     scenario.network.change(
@@ -176,7 +176,8 @@ fn judged(facts: &[Fact], scenario: &Scenario) -> (usize, usize) {
 
 /// Over fixed random schedules without this premise: pairs that were judged, and those that were missed.
 fn tried(without: Option<Premise>, cases: u32) -> (usize, usize) {
-    let (pairs, missed) = (Cell::new(0), Cell::new(0));
+    let pairs = Cell::new(0);
+    let missed = Cell::new(0);
     let draws = prop::collection::vec(prop::collection::vec(any::<u16>(), 5), 60);
     for_draws(cases, 40, &draws, |draws| {
         let scenario = cluster(without);

@@ -290,8 +290,8 @@ fn everything_leaderless(asks: ReadTargets) -> Scenario {
     scenario.replicas = Scenario::with_replicas(5).replicas;
     scenario.network = Network::new(5, profile);
     scenario.settings.set_copies(&ReplicationFactor::InAll(3));
-    (scenario.settings.write_level, scenario.settings.read_level) =
-        (ConsistencyLevel::One, ConsistencyLevel::Two);
+    scenario.settings.write_level = ConsistencyLevel::One;
+    scenario.settings.read_level = ConsistencyLevel::Two;
     let policy = rules(&mut scenario);
     policy.hints = Some(HintRules {
         replay_every: SimDuration::millis(700),
@@ -412,7 +412,8 @@ fn no_two_messages_of_a_run_share_a_name() {
 
 #[test]
 fn no_kind_of_leaderless_message_moves_when_the_loss_is_raised_or_another_key_is_written() {
-    let (mut kinds, mut met) = (BTreeSet::new(), BTreeSet::new());
+    let mut kinds = BTreeSet::new();
+    let mut met = BTreeSet::new();
     let mut both = Vec::new();
     for (mine, other) in work(0).into_iter().zip(work(1)) {
         both.push(mine);

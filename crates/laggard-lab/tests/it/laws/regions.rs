@@ -338,7 +338,8 @@ impl Watched {
                 .map(|v| v.id)
                 .collect()
         };
-        let (missed, own) = (lacks(&read.acknowledged), lacks(&read.own));
+        let missed = lacks(&read.acknowledged);
+        let own = lacks(&read.own);
         *self.judged.entry(read.level.name()).or_default() += 1;
         let broken = match read.level {
             ReadConsistency::Strong => !missed.is_empty(),
@@ -347,7 +348,8 @@ impl Watched {
             ReadConsistency::Prefix | ReadConsistency::Eventual => false,
         };
         if broken {
-            let (level, key) = (read.level, read.key);
+            let level = read.level;
+            let key = read.key;
             self.mistakes.push(format!(
                 "{op} {level} of {key} lacks {missed:?}, of its own {own:?}"
             ));
@@ -487,7 +489,8 @@ fn a_replica_shows_a_prefix_of_the_one_log() {
 #[test]
 fn weak_reads_miss_what_strong_ones_may_not() {
     use std::cell::Cell;
-    let (missing, strong) = (Cell::new(0_u64), Cell::new(0_u64));
+    let missing = Cell::new(0_u64);
+    let strong = Cell::new(0_u64);
     for_tables(
         60,
         612,

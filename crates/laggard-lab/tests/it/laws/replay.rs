@@ -80,7 +80,8 @@ fn the_log_replayed_in_a_fresh_timeline_is_the_same_run() {
 #[test]
 fn a_replay_passes_every_moment_of_the_run_and_knows_no_later_command() {
     for_plans(60, 11, 60, |plan| {
-        let (mut live, whole) = (start(&plan), played(&plan));
+        let mut live = start(&plan);
+        let whole = played(&plan);
         let mut again = whole.restarted();
         for step in &plan.moves {
             make(&mut live, step);
@@ -115,7 +116,8 @@ fn a_replay_stops_at_a_command_that_is_refused_or_out_of_place() {
         ..crash.clone()
     };
     for log in [[refused], [misplaced]] {
-        let (mut again, end) = (line.restarted(), RunPosition::end_of_instant(crash.at.at));
+        let mut again = line.restarted();
+        let end = RunPosition::end_of_instant(crash.at.at);
         while again.replay_step(&log, end) == Ok(true) {}
         assert_eq!(again.replay_step(&log, end), Err(&log[0]));
         assert_eq!((again.position(), again.log().len()), (crash.at, 0));
@@ -136,7 +138,8 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
                 timeline.journal().len(),
             ));
         }
-        let (end, all) = (timeline.position(), facts(&timeline));
+        let end = timeline.position();
+        let all = facts(&timeline);
         let order = (0..seen.len()).map(|i| (i * 7_919) % seen.len());
         for (place, shown, known) in order.map(|i| &seen[i]) {
             timeline.seek(*place);
@@ -157,7 +160,9 @@ fn seeking_anywhere_shows_what_was_there_and_coming_back_loses_nothing() {
 fn stepping_back_and_forth_loses_nothing() {
     for_plans(60, 3, 50, |plan| {
         let mut timeline = played(&plan);
-        let (end, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
+        let end = timeline.position();
+        let shown = picture(&timeline);
+        let all = facts(&timeline);
         for _ in 0..25 {
             let before = timeline.position();
             if timeline.step_back().is_err() {
@@ -184,7 +189,9 @@ fn stepping_back_and_forth_loses_nothing() {
 fn going_to_another_branch_and_back_restores_both() {
     for_plans(60, 4, 50, |plan| {
         let mut timeline = played(&plan);
-        let (end, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
+        let end = timeline.position();
+        let shown = picture(&timeline);
+        let all = facts(&timeline);
         let half = timeline
             .log()
             .get(timeline.log().len() / 2)
@@ -206,7 +213,8 @@ fn going_to_another_branch_and_back_restores_both() {
             .apply(other, CommandSource::Program)
             .expect("always possible");
         timeline.advance_to(half.at + SimDuration::millis(700));
-        let (other_end, other_shown) = (timeline.position(), picture(&timeline));
+        let other_end = timeline.position();
+        let other_shown = picture(&timeline);
         let other_facts = facts(&timeline);
         if end.step == half.step {
             return Ok(());
@@ -261,11 +269,9 @@ fn undoing_is_never_having_given_and_redoing_is_having_given() {
         let mut without = played(&plan);
         let given = give_some(&mut timeline, &commands);
         without.advance_to(timeline.position().at);
-        let (shown, all, log) = (
-            picture(&timeline),
-            facts(&timeline),
-            timeline.log().to_vec(),
-        );
+        let shown = picture(&timeline);
+        let all = facts(&timeline);
+        let log = timeline.log().to_vec();
         for _ in 0..given {
             timeline.undo().expect("it was given");
         }
@@ -289,7 +295,9 @@ fn undoing_at_once_restores_the_very_step_even_amid_an_instant() {
     for_plans(100, 6, 40, |plan| {
         let mut timeline = played(&plan);
         make(&mut timeline, &Move::Steps(7));
-        let (place, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
+        let place = timeline.position();
+        let shown = picture(&timeline);
+        let all = facts(&timeline);
         let write = any_command(&mut Dice::new(&[0, 1, 0, 0, 0, 0]), &plan.scenario);
         timeline
             .apply(write, CommandSource::Program)
@@ -337,7 +345,8 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                     )),
                     _ => drop(timeline.switch(dice.below(branches + 1))),
                 }
-                let (place, given) = (timeline.position(), timeline.applied_commands());
+                let place = timeline.position();
+                let given = timeline.applied_commands();
                 let again = fresh(&scenario, Seed(3), &timeline.log()[..given], place);
                 prop_assert_eq!(picture(&again), picture(&timeline), "after deed {}", deed);
                 same_facts(&facts(&timeline), &facts(&again))?;
@@ -348,7 +357,8 @@ fn a_timeline_always_shows_what_its_log_says_whatever_was_done_to_it() {
                         .all(|later| later.at.step >= place.step)
                 );
             }
-            let (log, head) = (timeline.log().to_vec(), timeline.end());
+            let log = timeline.log().to_vec();
+            let head = timeline.end();
             timeline.seek(head);
             prop_assert_eq!(
                 timeline.applied_commands(),
@@ -393,7 +403,9 @@ fn a_long_run_with_many_keyframes_is_travelled_exactly() {
         ));
     }
     timeline.advance_to(SimTime(SimDuration::secs(4).0));
-    let (end, shown, all) = (timeline.position(), picture(&timeline), facts(&timeline));
+    let end = timeline.position();
+    let shown = picture(&timeline);
+    let all = facts(&timeline);
     assert!(end.step > 6 * 1_024, "many keyframes: {end}");
     for i in 0..40_u64 {
         let step = (i * 6_151) % end.step;
@@ -524,7 +536,8 @@ fn a_changed_past_is_travelled_by_its_own_keyframes() {
                 step,
                 at: SimTime::ZERO,
             });
-            let (place, given) = (timeline.position(), timeline.applied_commands());
+            let place = timeline.position();
+            let given = timeline.applied_commands();
             let due = timeline
                 .log()
                 .iter()

@@ -234,7 +234,8 @@ impl Watched {
     fn new(plan: &Plan) -> Self {
         let simulation = Simulation::new(Arc::new(plan.scenario.clone()), plan.seed);
         let ledger = Ledger::new(&simulation);
-        let (offsets, asked) = (BTreeMap::new(), BTreeMap::new());
+        let offsets = BTreeMap::new();
+        let asked = BTreeMap::new();
         Self {
             simulation,
             ledger,
@@ -469,7 +470,8 @@ fn what_one_member_acknowledged_may_be_lost() {
             context: CausalContext::Last,
             stamp: None,
         };
-        let (client, key) = (ClientId(0), KeyId(0));
+        let client = ClientId(0);
+        let key = KeyId(0);
         let ask = ClientOperation {
             client,
             node: Some(NodeId(0)),
@@ -511,7 +513,8 @@ fn a_primary_that_shuts_down_hands_over_its_lead_and_its_last_write() {
             context: CausalContext::Last,
             stamp: None,
         };
-        let (client, key) = (ClientId(0), KeyId(0));
+        let client = ClientId(0);
+        let key = KeyId(0);
         let ask = ClientOperation {
             client,
             node: Some(NodeId(0)),

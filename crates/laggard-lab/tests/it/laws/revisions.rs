@@ -73,10 +73,8 @@ fn databases_keep_the_leaves_of_the_tree_of_revisions_and_show_the_best() {
             );
             let scenario = laggard_preset::parse("test.yaml", yaml.as_bytes()).expect("a preset");
             let run = laggard_lab::run(&Arc::new(scenario), Seed(1), |_, _| {}).timeline;
-            let (tree, held) = (
-                &trees[0] | &trees[1],
-                run.simulation().held(NodeId(0), KeyId(0)),
-            );
+            let tree = &trees[0] | &trees[1];
+            let held = run.simulation().held(NodeId(0), KeyId(0));
             let mut kept: Vec<String> = held
                 .all_versions()
                 .iter()

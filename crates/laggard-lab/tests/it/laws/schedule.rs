@@ -52,7 +52,9 @@ pub(crate) fn operations_of(
                 node,
                 ..
             } => {
-                let (key, block_for, asked) = (*key, block_for(*level, *node), at.step);
+                let key = *key;
+                let block_for = block_for(*level, *node);
+                let asked = at.step;
                 let operation = Operation {
                     key,
                     block_for,
@@ -66,7 +68,8 @@ pub(crate) fn operations_of(
             }
             EventKind::Accepted { op, version, .. } => {
                 let operation = operations.get_mut(op).expect("asked before");
-                (operation.version, operation.stamped) = (Some(Arc::clone(version)), at.step);
+                operation.version = Some(Arc::clone(version));
+                operation.stamped = at.step;
             }
             EventKind::Answered {
                 op,

@@ -51,8 +51,10 @@ fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
 /// holds, nor by what a read returns.
 #[test]
 fn a_guarantee_that_is_asked_for_is_never_broken() {
-    let (refused, held_back, moved, waited) =
-        (Cell::new(0), Cell::new(0), Cell::new(0), Cell::new(0));
+    let refused = Cell::new(0);
+    let held_back = Cell::new(0);
+    let moved = Cell::new(0);
+    let waited = Cell::new(0);
     for (conflicts, seed) in [
         (ConflictResolution::LastWriteWins, 130),
         (ConflictResolution::Siblings, 131),
@@ -195,7 +197,8 @@ impl Causes {
                     dot,
                     ..
                 } = **version;
-                let (value, context) = (version.value.clone(), version.context.clone());
+                let value = version.value.clone();
+                let context = version.context.clone();
                 let copy = Version {
                     id,
                     key,
@@ -250,7 +253,8 @@ fn disorder(clocks: ClockKind, seed: u64) -> Disorder {
         let plan = stamped(plan, clocks);
         let mut causes = Causes::default();
         judged(&plan, |fact| causes.follow(fact));
-        let (sum, new) = (total.get(), causes.disorder);
+        let sum = total.get();
+        let new = causes.disorder;
         total.set(Disorder {
             ordered: sum.ordered + new.ordered,
             stamped_backwards: sum.stamped_backwards + new.stamped_backwards,
@@ -370,7 +374,8 @@ fn what_waits_where_n_has_shrunk_is_neither_shown_nor_awaited() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.keys = (0..12).map(|key| format!("k{key}").into()).collect();
     scenario.clients[0].policy.guarantees = vec![SessionGuarantee::MonotonicWrites];
-    let (every, style) = (SimDuration::millis(100), AntiEntropyMode::PushPull);
+    let every = SimDuration::millis(100);
+    let style = AntiEntropyMode::PushPull;
     let gossip = AntiEntropy {
         every,
         style,
@@ -393,7 +398,9 @@ fn what_waits_where_n_has_shrunk_is_neither_shown_nor_awaited() {
             context: CausalContext::Last,
             stamp: None,
         };
-        let (client, at, key) = (ClientId(0), Some(NodeId(0)), KeyId(key));
+        let client = ClientId(0);
+        let at = Some(NodeId(0));
+        let key = KeyId(key);
         Command::Submit(ClientOperation {
             client,
             node: at,

@@ -103,7 +103,8 @@ fn order(node: NodeId, task: Task, primary: NodeId) -> Command {
 }
 
 fn submit(client: usize, node: Option<NodeId>, key: usize, action: KeyOperation) -> Command {
-    let (client, key) = (ClientId::at(client), KeyId::at(key));
+    let client = ClientId::at(client);
+    let key = KeyId::at(key);
     Command::Submit(ClientOperation {
         client,
         node,
@@ -147,11 +148,9 @@ fn schedule(draws: &[Vec<u16>], faults: FaultSet) -> Vec<Move> {
         moves.push(millis(scale * dice.below(16) as u64));
         let node = NodeId::at(dice.below(SERVERS.into()));
         let other = NodeId((node.0 + 1 + u16::from(dice.below(2) == 0)) % SERVERS);
-        let (client, key, direct) = (
-            dice.below(2),
-            dice.below(2),
-            Some(node).filter(|_| dice.below(3) == 0),
-        );
+        let client = dice.below(2);
+        let key = dice.below(2);
+        let direct = Some(node).filter(|_| dice.below(3) == 0);
         let fault = |fault| vec![Command::Fault(fault, node)];
         let partition = |shape| vec![Command::Partition { name: None, shape }];
         let commands = match dice.below(if faults == FaultSet::All { 34 } else { 26 }) {
@@ -207,7 +206,8 @@ fn for_runs(
         |(index, seed, draws)| {
             let mut timeline = Timeline::new(Arc::clone(&clusters[index]), Seed(seed.into()));
             play(&mut timeline, &schedule(&draws, faults));
-            let (log, end) = (timeline.log().to_vec(), timeline.position());
+            let log = timeline.log().to_vec();
+            let end = timeline.position();
             law(timeline).map_err(|error| {
                 let preset = encode_session(&clusters[index], Seed(seed.into()), &log, end);
                 TestCaseError::fail(format!("{error}\n{}", preset.unwrap_or_default()))
@@ -265,7 +265,8 @@ fn describe(simulation: &Simulation) -> String {
 
 #[test]
 fn new_copies_make_any_cluster_agree_and_the_ledger_counts_the_writes_that_are_gone() {
-    let (lost, judged) = (Cell::new(0), Cell::new(0));
+    let lost = Cell::new(0);
+    let judged = Cell::new(0);
     for_runs(
         (runs(200, 2_000), 71),
         (ANY_CLUSTER, FaultSet::All),
@@ -319,7 +320,8 @@ fn a_settled_cluster_stays_as_it_is() {
         (runs(200, 2_000), 72),
         (ANY_CLUSTER, FaultSet::All),
         |timeline| {
-            let (is_settled, mut changes) = (timeline.simulation().settled(), false);
+            let is_settled = timeline.simulation().settled();
+            let mut changes = false;
             let mut future = timeline.simulation().clone();
             run_on(&mut future, &[millis(2_000_000)], |_, facts| {
                 changes |= facts.iter().any(|it| it.kind.changes_data());
@@ -340,7 +342,8 @@ fn patroni_with_rewind_ends_with_one_primary_and_its_synchronous_modes_lose_noth
     let sections = ["off", "on", "strict", "quorum"].map(|mode| {
         format!("postgres: {{failover: patroni, patroni: {{use_pg_rewind: true, synchronous_mode: {mode}}}}}")
     });
-    let (lost, failovers) = (Cell::new(0), Cell::new(0));
+    let lost = Cell::new(0);
+    let failovers = Cell::new(0);
     for_runs(
         (runs(300, 3_000), 73),
         (&sections.each_ref().map(String::as_str), FaultSet::Safe),

@@ -27,8 +27,10 @@ impl Digest {
 /// What a run has come to: where it stands, what each replica holds of each key, what became of its messages and
 /// operations; and what of that was called wrong.
 fn take(simulated: &mut Digest, judged: &mut Digest, timeline: &Timeline) {
-    let (simulation, ledger) = (timeline.simulation(), timeline.ledger());
-    let (position, tally) = (timeline.position(), ledger.tally);
+    let simulation = timeline.simulation();
+    let ledger = timeline.ledger();
+    let position = timeline.position();
+    let tally = ledger.tally;
     simulated.take([
         position.step,
         position.at.0,
@@ -75,7 +77,8 @@ fn presets_and_random_sessions_go_as_they_went_before() {
             laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
                 .expect("built in"),
         );
-        let (mut simulated, mut judged) = (Digest::new(), Digest::new());
+        let mut simulated = Digest::new();
+        let mut judged = Digest::new();
         let report = laggard_lab::run(&scenario, scenario.seed, |timeline, fact| {
             simulated.take([fact.at.step, fact.at.at.0, timeline.position().step]);
         });
@@ -85,7 +88,8 @@ fn presets_and_random_sessions_go_as_they_went_before() {
     let number = std::cell::Cell::new(0);
     for_plans(100, 15, 60, |plan| {
         let mut timeline = Timeline::new(Arc::new(plan.scenario), plan.seed);
-        let (mut simulated, mut judged) = (Digest::new(), Digest::new());
+        let mut simulated = Digest::new();
+        let mut judged = Digest::new();
         for step in &plan.moves {
             make(&mut timeline, step);
             take(&mut simulated, &mut judged, &timeline);

@@ -238,7 +238,8 @@ fn going_back_before_a_violation_there_is_none_and_going_forth_it_is_there_again
 
 /// What every replica shows, and what the facts told, against the class of each acknowledged write.
 fn check_fates(timeline: &Timeline, met: &mut WriteOutcomeCounts) -> Result<(), TestCaseError> {
-    let (simulation, ledger): (&Simulation, &Ledger) = (timeline.simulation(), timeline.ledger());
+    let simulation: &Simulation = timeline.simulation();
+    let ledger: &Ledger = timeline.ledger();
     let write_outcomes = ledger.write_outcomes(simulation);
     let accepted: Vec<&Arc<Version>> = timeline
         .history()

@@ -168,7 +168,8 @@ fn tried(
                     1 + 1_000 * dice.below(300) as u64,
                 )));
                 let writer = EAST[dice.below(3)];
-                let (east, west) = (EAST[dice.below(3)], WEST[dice.below(3)]);
+                let east = EAST[dice.below(3)];
+                let west = WEST[dice.below(3)];
                 let either = [east, west][dice.below(2)];
                 let reader = match reader {
                     Reader::InTheEast => east,

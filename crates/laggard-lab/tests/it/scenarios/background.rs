@@ -315,7 +315,9 @@ data: {x: 0}
             context: CausalContext::Last,
             stamp: None,
         };
-        let (client, at, key) = (ClientId(0), Some(NodeId(0)), KeyId(0));
+        let client = ClientId(0);
+        let at = Some(NodeId(0));
+        let key = KeyId(0);
         let write = Command::Submit(ClientOperation {
             client,
             node: at,

@@ -109,7 +109,8 @@ fn of_two_overlapping_writes_the_one_acknowledged_later_makes_nobody_stale() {
 #[test]
 fn whoever_writes_again_loses_nothing_though_the_replicas_cannot_tell() {
     let report = play(case!("own-later-write-supersedes"));
-    let (ledger, simulation) = (report.timeline.ledger(), report.timeline.simulation());
+    let ledger = report.timeline.ledger();
+    let simulation = report.timeline.simulation();
     assert_eq!(
         ledger.write_outcomes(simulation),
         WriteOutcomeCounts {
@@ -183,7 +184,8 @@ expect: [{violated: monotonic_reads}, {violated: monotonic_writes}]
 #[test]
 fn what_a_deposed_primary_alone_took_is_rolled_back_for_good() {
     let report = play(case!("rolled-back-is-gone"));
-    let (ledger, simulation) = (report.timeline.ledger(), report.timeline.simulation());
+    let ledger = report.timeline.ledger();
+    let simulation = report.timeline.simulation();
     assert_eq!(reasons(&report), [("1".to_owned(), LossReason::RolledBack)]);
     assert_eq!(
         ledger.write_outcomes(simulation),
@@ -230,7 +232,8 @@ fn availability_is_counted_for_each_side_of_a_partition() {
 #[test]
 fn about_as_many_reads_are_stale_as_the_delays_from_all_coordinators_lead_one_to_expect() {
     let scenario = Arc::new(scenario(case!("prediction-any-coordinator")));
-    let (mut measured, mut predicted) = (0, 0);
+    let mut measured = 0;
+    let mut predicted = 0;
     for seed in (1..=4).map(Seed) {
         let headless = laggard_lab::run(&scenario, seed, |_, _| {}).timeline;
         let mut timeline = headless.restarted();

@@ -37,7 +37,8 @@ type Draw = (usize, usize, u64);
 fn with_one_stamp(writes: &[Draw], latencies: [u64; 3], seed: u64) -> RunReport {
     const VALUES: [&str; 6] = ["apple", "banana", "zebra", "'1a'", "9", "10"];
     let step = |(index, (value, at, pause)): (usize, &Draw)| {
-        let (at, value) = (["a", "b", "c"][at % 3], VALUES[value % VALUES.len()]);
+        let at = ["a", "b", "c"][at % 3];
+        let value = VALUES[value % VALUES.len()];
         format!(
             "  - pause: {pause}ms\n  - write: {{by: c{index}, at: {at}, key: x, value: {value}, stamp: 5s}}\n"
         )

@@ -77,10 +77,8 @@ fn a_far_reader_sees_what_the_level_promises() {
     let mut run = Run::of(&one_log("level: strong"));
     let write = run.write("u1", 7, CausalContext::Last);
     run.pass(50);
-    let (strong, eventual) = (
-        run.read("e2", ReadConsistency::Strong),
-        run.read("e3", ReadConsistency::Eventual),
-    );
+    let strong = run.read("e2", ReadConsistency::Strong);
+    let eventual = run.read("e3", ReadConsistency::Eventual);
     while run.outcome(write).is_none() {
         run.pass(1);
     }

@@ -66,7 +66,8 @@ fn resyncs(report: &RunReport, node: NodeId) -> Vec<Resync> {
 
 #[test]
 fn redis_sends_everything_where_offsets_have_moved_on_and_nothing_where_the_connection_lives() {
-    let (r1, r2) = (NodeId(0), NodeId(1));
+    let r1 = NodeId(0);
+    let r2 = NodeId(1);
     for (preset, node, expected) in [
         (
             include_str!("../../../../../tests/cases/append-only-restart.yaml"),

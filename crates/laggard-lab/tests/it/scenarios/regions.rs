@@ -244,10 +244,8 @@ fn a_strong_read_sees_its_own_region_only() {
     let mut run = Run::of(TABLES);
     run.write("u1", 7, CausalContext::Last);
     run.pass(10);
-    let (strong, far) = (
-        run.read("u2", ReadConsistency::Strong),
-        run.read("e2", ReadConsistency::Strong),
-    );
+    let strong = run.read("u2", ReadConsistency::Strong);
+    let far = run.read("e2", ReadConsistency::Strong);
     run.pass(10);
     assert_eq!(run.found(strong).expect("answered"), ["7"]);
     assert_eq!(run.found(far).expect("answered"), ["old"]);

@@ -73,7 +73,8 @@ fn each_case_passes_and_its_saved_session_has_the_same_outcomes() {
         SLOW_RESYNC,
     ];
     for report in cases.into_iter().flat_map(passing_runs) {
-        let (timeline, seed) = (&report.timeline, report.timeline.seed());
+        let timeline = &report.timeline;
+        let seed = report.timeline.seed();
         let saved = laggard_lab::encode_session(
             timeline.simulation().scenario(),
             seed,
@@ -129,10 +130,8 @@ fn steps_that_cannot_be_meant_are_errors() {
 
 #[test]
 fn only_the_choices_that_describe_the_outcome_are_right_answers() {
-    let (read, write) = (
-        "read: {key: x, level: all}",
-        "write: {key: x, value: 2, level: all}",
-    );
+    let read = "read: {key: x, level: all}";
+    let write = "write: {key: x, value: 2, level: all}";
     let count = "increment: {key: likes, level: all}";
     for (fault, operation, right) in [
         ("pause: 0", read, &["1"][..]),
@@ -273,10 +272,8 @@ fn a_dropped_request_is_never_written_and_a_held_one_is_written_after_its_timeou
             "{head}  - message: {{number: 0, do: drop}}\n{times_out}{}",
             end("plan-100")
         ));
-        let (hold, deliver) = (
-            "  - message: {number: 0, do: hold}\n",
-            "  - message: {number: 0, do: deliver}\n",
-        );
+        let hold = "  - message: {number: 0, do: hold}\n";
+        let deliver = "  - message: {number: 0, do: deliver}\n";
         passing_runs(&format!(
             "{head}{hold}{times_out}{deliver}  - pause: 1s\n{}",
             end("plan-101")

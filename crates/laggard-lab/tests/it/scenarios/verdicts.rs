@@ -99,7 +99,8 @@ fn monotonic_reads_break_as_often_as_a_read_returns_less_than_an_earlier_one() {
             script.join(", ")
         );
         for run in runs(&preset) {
-            let (mut newest, mut went_back) = (Value::Number(0), 0);
+            let mut newest = Value::Number(0);
+            let mut went_back = 0;
             for operation in run.history().operations.iter() {
                 let Some(OperationOutcome::Found(held)) = &operation.answer else {
                     continue;
@@ -133,7 +134,8 @@ fn a_replica_without_the_initial_value_misses_it() {
 
 /// What a run says about staleness, guarantees and models.
 fn judgement(run: &Timeline) -> (Vec<u64>, Vec<bool>) {
-    let (ledger, simulation) = (run.ledger(), run.simulation());
+    let ledger = run.ledger();
+    let simulation = run.simulation();
     let behind = |node| {
         ledger
             .staleness(X, simulation.held(node, X), simulation)
@@ -189,10 +191,8 @@ fn an_initial_value_is_judged_like_a_write_that_every_replica_has() {
                  script: [{first} pause: 1s, {script}, {reads}]"
             )
         };
-        let (given, written) = (
-            preset("data: {x: old}", ""),
-            preset("", "write: {by: bob, key: x, value: old},"),
-        );
+        let given = preset("data: {x: old}", "");
+        let written = preset("", "write: {by: bob, key: x, value: old},");
         for (given, written) in runs(&given).zip(runs(&written)) {
             assert!(
                 is_violated(&given, VerdictSubject::Linearizable),

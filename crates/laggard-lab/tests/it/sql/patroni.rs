@@ -265,7 +265,8 @@ fn patroni_08_the_isolated_primary_returns_as_a_standby_of_nobody_with_its_lost_
     over_seeds(|seed| {
         let mut cluster = isolate_primary(REWIND, seed);
         let dropped = lost_writes(&cluster);
-        let (first, last) = (dropped[0], dropped[dropped.len() - 1]);
+        let first = dropped[0];
+        let last = dropped[dropped.len() - 1];
         assert_within(last.at - first.at, 10.0 - 2.0 * INTERVAL..=25.0);
         assert_all_within(
             &cluster.times_of(DB1, "ready"),
@@ -304,7 +305,8 @@ fn patroni_09_the_check_of_the_lag_needs_etcd() {
         cluster.wait(23.2);
         cluster.run.offered(ServerPool::Replica).contains(&DB3)
     };
-    let (lag, link) = ("replica_lag: 1MB", || PartitionShape::Link(DB1, DB3));
+    let lag = "replica_lag: 1MB";
+    let link = || PartitionShape::Link(DB1, DB3);
     assert_eq!(over_seeds(|seed| is_offered(seed, "", link())), [true; 12]);
     assert_eq!(
         over_seeds(|seed| is_offered(seed, lag, link())),
@@ -445,10 +447,8 @@ fn patroni_14_with_a_rewind_the_old_primary_returns_without_its_lost_writes() {
 #[test]
 fn patroni_15_without_a_rewind_the_old_primary_shows_lost_writes_until_a_new_copy() {
     let mut cluster = isolate_primary("", 1);
-    let (lost, leader) = (
-        lost_writes(&cluster)[0],
-        successor(&cluster).expect("a failover"),
-    );
+    let lost = lost_writes(&cluster)[0];
+    let leader = successor(&cluster).expect("a failover");
     cluster.stop_writing();
     cluster.heal();
     let new = cluster.insert(leader);

@@ -280,7 +280,8 @@ fn postgres_13_two_readers_can_see_two_asynchronous_writes_in_opposite_orders() 
 fn postgres_14_by_lot_read_your_writes_breaks_more_often_than_monotonic_reads() {
     let mut cluster = postgres("", 1);
     let row = cluster.new_row();
-    let (mut stale, mut backwards) = (0.0, 0.0);
+    let mut stale = 0.0;
+    let mut backwards = 0.0;
     for _ in 0..2_000 {
         cluster.wait(0.05);
         let write = cluster.write_as(BALANCED, None, row);
@@ -359,7 +360,8 @@ fn postgres_17_a_waiting_commit_shows_only_at_standbys_and_holds_its_row() {
     let mut cluster = postgres(&format!("{ONLY_DB2}, lock_timeout: 10s"), 1);
     let old = cluster.insert_everywhere();
     cluster.isolate(DB2);
-    let (first, second) = (cluster.write(DB1, old.row), cluster.write(DB1, old.row));
+    let first = cluster.write(DB1, old.row);
+    let second = cluster.write(DB1, old.row);
     cluster.wait(9.9);
     assert_eq!(
         (cluster.answer(first.op), cluster.answer(second.op)),
@@ -379,10 +381,8 @@ fn postgres_18_a_cancel_makes_a_waiting_commit_a_success_and_a_time_limit_does_n
     let mut cluster = postgres(ONLY_DB2, 1);
     cluster.isolate(DB2);
     let row = cluster.new_row();
-    let (abandoned, cancelled) = (
-        cluster.write_as(IMPATIENT, Some(DB1), row),
-        cluster.insert(DB1),
-    );
+    let abandoned = cluster.write_as(IMPATIENT, Some(DB1), row);
+    let cancelled = cluster.insert(DB1);
     cluster.wait(10.0);
     assert!(matches!(
         cluster.answer(abandoned.op),

@@ -366,7 +366,8 @@ impl TestCluster {
     /// Runs until `condition` holds, which must be within five minutes. Returns how long that took.
     #[track_caller]
     pub(crate) fn until(&mut self, mut condition: impl FnMut(&Self) -> bool) -> f64 {
-        let (start, limit) = (self.now(), self.run.position().at + duration(300.0));
+        let start = self.now();
+        let limit = self.run.position().at + duration(300.0);
         while !condition(self) {
             assert!(self.step(limit), "it never happened: {:?}", self.events);
         }
@@ -535,7 +536,8 @@ pub(crate) fn check_retransmissions(system: &str) {
 pub(crate) fn check_statement_limit(mut cluster: TestCluster, code: &str) {
     let row = cluster.insert_everywhere().row;
     cluster.isolate(DB1);
-    let (commit, blocked) = (cluster.write(DB1, row), cluster.write(DB1, row));
+    let commit = cluster.write(DB1, row);
+    let blocked = cluster.write(DB1, row);
     assert_within(
         cluster.until(|it| it.answer(blocked.op).is_some()),
         2.99..=3.01,

@@ -74,7 +74,8 @@ fn routing_cures(policy: &SqlPolicy) -> Vec<Option<PresetChange>> {
 }
 
 fn postgres_cures(policy: &SqlPolicy) -> Vec<Option<PresetChange>> {
-    let (rules, standbys) = (&policy.postgres, policy.servers.members.len() - 1);
+    let rules = &policy.postgres;
+    let standbys = policy.servers.members.len() - 1;
     let names = |count| format!("synchronous_standby_names=ANY {count} (*)");
     let wait_for = |count| {
         let words = format!("synchronous_standby_names = 'ANY {count} (*)'");
@@ -138,7 +139,8 @@ fn patroni_cures(rules: &PatroniRules) -> Vec<Option<PresetChange>> {
 }
 
 fn mariadb_cures(policy: &SqlPolicy) -> Vec<Option<PresetChange>> {
-    let (mode, rules) = (policy.semi_sync, policy.mariadb);
+    let mode = policy.semi_sync;
+    let rules = policy.mariadb;
     vec![
         (mode != SemiSyncMode::AfterSync).then(|| {
             cure(

@@ -69,10 +69,8 @@ impl PresetResolver<'_> {
         let mut time = |written, usual, key| {
             self.server_timeout(written, SimDuration::secs(usual), &at.key(key))
         };
-        let (ttl, loop_wait) = (
-            time(config.ttl, 30, "ttl"),
-            time(config.loop_wait, 10, "loop_wait"),
-        );
+        let ttl = time(config.ttl, 30, "ttl");
+        let loop_wait = time(config.loop_wait, 10, "loop_wait");
         let retry_timeout = time(config.retry_timeout, 10, "retry_timeout");
         let least = SimDuration(loop_wait.0 + 2 * retry_timeout.0);
         if ttl < least {

@@ -25,7 +25,8 @@ impl Atomicity {
         };
         self.judged += 1;
         if missed + 1 > self.k {
-            (self.k, self.at) = (missed + 1, at);
+            self.k = missed + 1;
+            self.at = at;
         }
     }
 }

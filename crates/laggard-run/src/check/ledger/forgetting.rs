@@ -35,7 +35,8 @@ impl KeyHistory {
     #[inline(never)]
     fn forget_beyond(&mut self, limit: usize, simulation: &Simulation) {
         // What all replicas have merged into a counter or a set is held for good.
-        let (key, is_crdt) = (self.key, self.is_crdt);
+        let key = self.key;
+        let is_crdt = self.is_crdt;
         let states = || {
             simulation
                 .node_ids()
@@ -74,8 +75,10 @@ impl KeyHistory {
         let mut too_many_settled =
             (self.writes.len() - self.spreading - candidates).saturating_sub(MAX_WRITES);
         let leaving = candidates + too_many_spreading + too_many_settled;
-        let (mut writes, first_active) = (std::mem::take(&mut self.writes), self.first_active);
-        let (index, is_candidate) = (Cell::new(0), Cell::new(false));
+        let mut writes = std::mem::take(&mut self.writes);
+        let first_active = self.first_active;
+        let index = Cell::new(0);
+        let is_candidate = Cell::new(false);
         let goes = |record: &mut WriteRecord| {
             index.set(index.get() + 1);
             is_candidate.set(quotas[class(record)] > 0 && may_go(record));

@@ -41,7 +41,8 @@ impl ForgottenWrites {
 
     /// Adds the dot of a survivor that lives on in later writes.
     pub(super) fn add_dot(&mut self, version: &Version) {
-        let (actor, counter) = (version.dot.node, version.dot.counter);
+        let actor = version.dot.node;
+        let counter = version.dot.counter;
         if let Some((.., last)) = self
             .dots
             .iter_mut()

@@ -78,10 +78,8 @@ impl Ledger {
         versions: &[Arc<Version>],
         at: RunPosition,
     ) {
-        let (key, client) = (
-            request.key.index(),
-            &mut self.clients[request.client.index()],
-        );
+        let key = request.key.index();
+        let client = &mut self.clients[request.client.index()];
         let index = self.keys[key]
             .session_index(request.client)
             .unwrap_or_else(|index| {
@@ -95,7 +93,8 @@ impl Ledger {
                 );
                 index
             });
-        let (past, conflicts) = (&mut client.pasts[kind as usize], self.keys[key].conflicts);
+        let past = &mut client.pasts[kind as usize];
+        let conflicts = self.keys[key].conflicts;
         for version in versions {
             if !is_known(
                 &self.keys[key].sessions[index].known[kind as usize],
@@ -177,10 +176,8 @@ impl Ledger {
         let purged = found
             .is_empty()
             .then(|| simulation.with_purged_tombstone(request.key, found));
-        let (shown, newer) = (
-            purged.as_ref().unwrap_or(found),
-            self.newer_than_found(request, found),
-        );
+        let shown = purged.as_ref().unwrap_or(found);
+        let newer = self.newer_than_found(request, found);
         let is_missing = |known: &&KnownVersion| !shown.reflects(&known.version, history.conflicts);
         for kind in PASTS
             .into_iter()
@@ -215,7 +212,9 @@ impl Ledger {
             } else {
                 accepted()
             };
-            let (asked, found, missed) = (request.at.at, found.clone(), Arc::clone(missed));
+            let asked = request.at.at;
+            let found = found.clone();
+            let missed = Arc::clone(missed);
             self.anomalies.push(request.note(
                 at,
                 AnomalyDetail::BrokenRead {
@@ -306,7 +305,8 @@ impl Ledger {
         ) else {
             return;
         };
-        let (guarantee, write) = (SessionGuarantee::MonotonicWrites, Some(earlier.id));
+        let guarantee = SessionGuarantee::MonotonicWrites;
+        let write = Some(earlier.id);
         let kind = AnomalyKind::Broken(guarantee);
         let is_reported = |anomaly: &Arc<Anomaly>| {
             (anomaly.kind, anomaly.write, anomaly.node) == (kind, write, node)
@@ -467,8 +467,10 @@ impl Ledger {
             return;
         };
         let names = simulation.names();
-        let (reader, node) = (names.client(reader), names.node(node));
-        let (shown, lacked) = (names.write(shown), names.write(&lacked.version));
+        let reader = names.client(reader);
+        let node = names.node(node);
+        let shown = names.write(shown);
+        let lacked = names.write(&lacked.version);
         let text = format!("{reader} was shown {shown} at {node}, which does not show {lacked}");
         self.clients[writer.index()].checks[kind.write_guarantee() as usize]
             .evidence

@@ -170,7 +170,8 @@ impl KeyHistory {
         );
         self.supersede(version, request.as_ref());
         let mut reflected = ReflectionTimes::never(self.digests.len());
-        let (mut missing, mut last) = (0, (0, false));
+        let mut missing = 0;
+        let mut last = (0, false);
         for node in self.owners.iter() {
             let held = simulation.held(*node, self.key);
             let has_it = held.single_write() == Some(version.id);
@@ -253,7 +254,8 @@ impl KeyHistory {
             .record_mut(write)
             .filter(|record| record.acked.is_none())
         {
-            (record.acked, record.reply) = (Some((place, at)), WriteReply::Acknowledged);
+            record.acked = Some((place, at));
+            record.reply = WriteReply::Acknowledged;
             self.acks.0 = place;
         }
     }
@@ -290,7 +292,8 @@ impl KeyHistory {
             CausalOrder::Concurrent => reason().or(Some(LossReason::Concurrent)),
         };
         let record = &mut self.writes[index];
-        (record.dropped_for, record.overwrite_reason) = (Some((winner, relation, at)), reason);
+        record.dropped_for = Some((winner, relation, at));
+        record.overwrite_reason = reason;
         // It seemed to have vanished when the winner was made, but a hint or a message still had it.
         record.superseded |= reason.is_none()
             && self.conflicts.uses_timestamps()
@@ -426,8 +429,9 @@ impl KeyHistory {
             |node: &&NodeId| !self.owner_set.contains(**node) && !self.wiped.contains(node);
         self.wiped
             .extend(owners.iter().filter(is_new).collect::<Vec<_>>());
-        (self.owner_set, self.owners, self.first_active) =
-            (owners.iter().copied().collect(), owners, 0);
+        self.owner_set = owners.iter().copied().collect();
+        self.owners = owners;
+        self.first_active = 0;
         let held = |node: &NodeId| simulation.held(*node, self.key);
         self.owners
             .iter()

@@ -110,10 +110,8 @@ impl KeyHistory {
             dropped_for,
             ..
         } = *record;
-        let (value, why) = (
-            record.version.value.to_string(),
-            self.loss_text(record, simulation),
-        );
+        let value = record.version.value.to_string();
+        let why = self.loss_text(record, simulation);
         Loss {
             key: self.key,
             write,

@@ -266,7 +266,8 @@ impl Ledger {
     fn on_owners_changed(&mut self, at: SimTime, simulation: &Simulation) {
         // A hint for a replica that has left its key keeps nothing.
         self.suspect_all();
-        (self.disturbed, self.pasts_are_incomplete) = (at, true);
+        self.disturbed = at;
+        self.pasts_are_incomplete = true;
         for key in &mut self.keys {
             key.change_owners(at, simulation, &mut self.times_to_consistency);
         }
@@ -364,10 +365,8 @@ impl Ledger {
             at.at,
             &mut self.times_to_consistency,
         );
-        let (is_diverged, may_resurrect) = (
-            history.replicas_differ(),
-            history.purged_tombstone.is_some(),
-        );
+        let is_diverged = history.replicas_differ();
+        let may_resurrect = history.purged_tombstone.is_some();
         self.count_diverged([was_diverged, is_diverged], at.at);
         if may_resurrect {
             self.suspect_where(key, WriteRecord::is_purged);

@@ -102,10 +102,8 @@ impl Ledger {
             .pasts
             .each_ref()
             .map(|past| past.length);
-        let (side, acks) = (
-            side_index(node, &mut self.sides, simulation),
-            self.keys[key.index()].acks,
-        );
+        let side = side_index(node, &mut self.sides, simulation);
+        let acks = self.keys[key.index()].acks;
         OperationRequest {
             op,
             client,
@@ -377,7 +375,8 @@ impl Ledger {
             at,
         ));
         self.judge_order_of_read(request, found, at, simulation);
-        let (found, age) = (found.clone(), last_ack.map(|acked| asked.at.since(acked)));
+        let found = found.clone();
+        let age = last_ack.map(|acked| asked.at.since(acked));
         self.last_read = Some(ReadRecord {
             op,
             node,

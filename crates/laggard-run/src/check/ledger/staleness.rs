@@ -237,11 +237,13 @@ fn includes(held: &KeyState, record: &WriteRecord) -> bool {
 
 /// Concurrent versions count as one step.
 fn count_steps<'a, I: Iterator<Item = &'a Arc<Version>>>(versions: impl Fn() -> I) -> u64 {
-    let (mut steps, mut first_of_step) = (0, 0);
+    let mut steps = 0;
+    let mut first_of_step = 0;
     for (index, version) in versions().enumerate() {
         let mut step = versions().take(index).skip(first_of_step);
         if index == 0 || step.any(|earlier| version.context.covers(earlier.dot)) {
-            (steps, first_of_step) = (steps + 1, index);
+            steps += 1;
+            first_of_step = index;
         }
     }
     steps

@@ -102,7 +102,9 @@ impl<'a> CheckableHistory<'a> {
 
     pub(super) fn of(history: &'a RunHistory, simulation: &'a Simulation) -> Self {
         let forgotten = history.operations.forgotten();
-        let (calls, operations, numbers) = (Vec::new(), Vec::new(), Vec::new());
+        let calls = Vec::new();
+        let operations = Vec::new();
+        let numbers = Vec::new();
         let mut checkable = Self {
             simulation,
             calls,

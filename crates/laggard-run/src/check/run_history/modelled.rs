@@ -107,8 +107,9 @@ impl RunHistory {
         let mut events = Vec::with_capacity(2 * (first.len() + operations.len()));
         for (id, function, value) in first {
             for kind in [Phase::Invoke, Phase::Return(HistoryOutcome::Ok)] {
-                let (process, value, at) =
-                    (threads - 1, in_pairs(id, value.clone()), SimTime::ZERO);
+                let process = threads - 1;
+                let value = in_pairs(id, value.clone());
+                let at = SimTime::ZERO;
                 events.push(Event {
                     order: None,
                     at,
@@ -325,7 +326,8 @@ fn invocations(
         );
     }
     let invocation = |operation: &&RunOperation| {
-        let (client, earliest) = (operation.client, first.earliest(operation));
+        let client = operation.client;
+        let earliest = first.earliest(operation);
         let writer = writer_at(operation, simulation);
         let mut own = returns.range((client, earliest)..(client, operation.invoked.order));
         own.rfind(|(_, other)| other.is_none() || **other == writer)

@@ -206,7 +206,8 @@ impl Recorder {
                     .iter()
                     .find(|partition| partition.id == *id);
                 if let Some(partition) = standing {
-                    let (name, shape) = (partition.name.clone(), partition.shape.clone());
+                    let name = partition.name.clone();
+                    let shape = partition.shape.clone();
                     self.befell(
                         at,
                         FaultKind::Partition {

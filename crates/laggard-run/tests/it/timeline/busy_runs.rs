@@ -13,10 +13,8 @@ use laggard_sim::{
 };
 
 fn with_workload(mut scenario: Scenario, mean_interval: SimDuration) -> Arc<Scenario> {
-    let (keys, reads) = (
-        (0..scenario.keys.len()).map(KeyId::at).collect(),
-        Probability::percent(70),
-    );
+    let keys = (0..scenario.keys.len()).map(KeyId::at).collect();
+    let reads = Probability::percent(70);
     scenario.workload = Some(WorkloadSpec {
         max_operations: None,
         mean_interval,
@@ -151,10 +149,8 @@ fn a_seek_to_a_time_has_the_facts_of_the_steps_before_it() {
     for round in 1..60 {
         // Far apart, so that the journal begins anew.
         timeline.seek_time(SimTime(end / 200 * (round + round % 2 * 140)));
-        let (since, here) = (
-            timeline.journal().complete_since().step,
-            timeline.position().step,
-        );
+        let since = timeline.journal().complete_since().step;
+        let here = timeline.position().step;
         assert!(
             since == 0 || since + KEYFRAME_LOOKBACK <= here,
             "facts since step {since} at step {here}"
@@ -177,7 +173,8 @@ fn a_seek_leaves_keyframes_for_the_next_one() {
         timeline.seek_within(to, &mut left);
         (usize::MAX - left, picture(&timeline))
     };
-    let (mut first, mut second) = (0, 0);
+    let mut first = 0;
+    let mut second = 0;
     for (position, before) in seen.iter().rev() {
         let (steps, there) = steps_to(*position);
         assert!(there == *before, "at {position}");
@@ -220,7 +217,8 @@ fn the_fog_knows_what_a_run_would_have_kept() {
     let mut timeline = Timeline::new(busy_cluster(), Seed(3));
     let mut tracking = timeline.simulation().clone();
     tracking.track_knowledge();
-    let (mut replay, mut seen) = (KnowledgeReplay::default(), Vec::new());
+    let mut replay = KnowledgeReplay::default();
+    let mut seen = Vec::new();
     for step in 0..2_500 {
         step_with_faults(&mut timeline);
         match fault(step) {

@@ -94,7 +94,8 @@ impl ChainReplica {
     /// Every action begins here: the master learns that this replica is alive, and the replica learns of
     /// changes to the chain.
     pub(super) fn sync_with_master(&mut self, ctx: &mut ReplicaContext) {
-        let (now, timeout) = (ctx.now(), timeout(ctx));
+        let now = ctx.now();
+        let timeout = timeout(ctx);
         ctx.inputs.master.on_heartbeat(ctx.me, now, timeout);
         if self.configuration != ctx.inputs.master.configuration() {
             self.configuration = ctx.inputs.master.configuration();
@@ -364,7 +365,8 @@ impl ChainReplica {
         self.applied_count = writes;
         self.unacknowledged.clear();
         self.disk = DiskState::Intact;
-        (self.join.has_prefix, self.made_progress) = (true, true);
+        self.join.has_prefix = true;
+        self.made_progress = true;
         self.send(from, None, Body::Acknowledge { writes }, ctx);
     }
 

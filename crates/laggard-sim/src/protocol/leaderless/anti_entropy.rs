@@ -61,7 +61,8 @@ impl LeaderlessReplica {
         // peers.
         let round = (u64::from(me.0) << 40) | self.round;
         self.round += 1;
-        let (others, mut selected) = (usize::from(nodes - 1), NodeSet::default());
+        let others = usize::from(nodes - 1);
+        let mut selected = NodeSet::default();
         let mut stream = seed.stream(RandomPurpose::GossipPeers, [u64::from(me.0), round]);
         let draws = std::iter::repeat_with(move || stream.index(others));
         let peers = draws.map(move |other| NodeId::at(other + usize::from(other >= me.index())));
@@ -168,7 +169,8 @@ fn send_reply(
     ctx: &mut ReplicaContext,
 ) {
     if wanted.is_some() || !contents.is_empty() {
-        let (contents, wanted) = (contents.into(), wanted.map(Box::new));
+        let contents = contents.into();
+        let wanted = wanted.map(Box::new);
         ctx.send(
             to,
             Message::SyncReply {
@@ -191,7 +193,9 @@ fn send_digests(to: NodeId, (round, exchange): Round, digests: Digests, ctx: &mu
 
 /// Opens a comparison of the digests of single keys.
 fn compare_keys(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
-    let (me, placement, exchange) = (ctx.me, ctx.inputs.placement, round.1);
+    let me = ctx.me;
+    let placement = ctx.inputs.placement;
+    let exchange = round.1;
     let concerns = |key| {
         exchange.pushes() && placement.is_owner(to, key)
             || exchange.pulls() && placement.is_owner(me, key)
@@ -201,7 +205,9 @@ fn compare_keys(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
 
 /// Opens a comparison of Merkle trees.
 fn compare_trees(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
-    let (me, placement, exchange) = (ctx.me, ctx.inputs.placement, round.1);
+    let me = ctx.me;
+    let placement = ctx.inputs.placement;
+    let exchange = round.1;
     let is_shared = |(key, held): (KeyId, &KeyState)| {
         !held.is_empty() && both_replicate((me, to), key, placement)
     };
@@ -226,7 +232,8 @@ fn compare_trees(to: NodeId, round: Round, ctx: &mut ReplicaContext) {
 
 /// Sends `to` the digests of keys that this replica holds although only `to` replicates them.
 fn offer_foreign_keys(to: NodeId, round: u64, ctx: &mut ReplicaContext) {
-    let (me, placement) = (ctx.me, ctx.inputs.placement);
+    let me = ctx.me;
+    let placement = ctx.inputs.placement;
     let is_foreign = |key| placement.is_owner(to, key) && !placement.is_owner(me, key);
     // A round of its own, so that its messages have other seed keys than the comparison of trees.
     send_key_digests(
@@ -272,7 +279,8 @@ fn on_compare(from: NodeId, comparison: &DigestComparison, ctx: &mut ReplicaCont
             level,
             nodes,
         } if level < depth => {
-            let (depth, level) = (*depth, *level + 1);
+            let depth = *depth;
+            let level = *level + 1;
             let own = ctx.store.tree_level(from, (depth, level), placement);
             let children = nodes.iter().flat_map(|node| [2 * node, 2 * node + 1]);
             let hashes = children.map(|node| (node, own[node as usize])).collect();

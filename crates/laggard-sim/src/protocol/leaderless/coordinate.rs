@@ -84,7 +84,9 @@ impl LeaderlessReplica {
         version: Version,
         ctx: &mut ReplicaContext,
     ) {
-        let (key, id, version) = (request.key, version.id, ctx.accept(request.op, version));
+        let key = request.key;
+        let id = version.id;
+        let version = ctx.accept(request.op, version);
         let conflicts = ctx.conflicts(key);
         let mut held = ctx
             .store
@@ -165,7 +167,8 @@ impl LeaderlessReplica {
     /// Sends a write to the other replicas of its key.
     fn send_write(&mut self, request: &ClientRequest, held: &KeyState, ctx: &mut ReplicaContext) {
         let ClientRequest { op, cause, key, .. } = *request;
-        let (me, stand_ins) = (ctx.me, stand_ins(key, ctx));
+        let me = ctx.me;
+        let stand_ins = stand_ins(key, ctx);
         let rules = &ctx.inputs.settings.protocol;
         let is_tracked = rules.hints().is_some() || rules.retransmit().is_some();
         let mut sent_to = Vec::new();
@@ -214,7 +217,8 @@ impl LeaderlessReplica {
         {
             ctx.record_action(op, key, CoordinatorAction::StoodIn { node, instead_of });
             if node != ctx.me {
-                let (held, instead_of) = (held.clone(), Some(instead_of));
+                let held = held.clone();
+                let instead_of = Some(instead_of);
                 ctx.send(
                     node,
                     LeaderlessMessage::Write {

@@ -54,7 +54,9 @@ impl ReplicaProtocol for LeaderlessReplica {
                 attempt,
             } => {
                 if ctx.owns(*key) && self.apply_version(*key, held, ctx) {
-                    let (op, content, attempt) = (*op, held.digest(), *attempt);
+                    let op = *op;
+                    let content = held.digest();
+                    let attempt = *attempt;
                     ctx.send(
                         from,
                         Message::RepairAck {

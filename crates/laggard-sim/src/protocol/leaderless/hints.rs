@@ -51,7 +51,8 @@ impl LeaderlessReplica {
         });
         let conflicts = ctx.conflicts(key);
         if let MergeOutcome::Stored { over } = hint.held.merge(held, conflicts) {
-            (hint.cause, hint.attempt) = (cause, 0);
+            hint.cause = cause;
+            hint.attempt = 0;
             if conflicts.uses_timestamps() {
                 // Siblings stay beside the new write, and the age of the oldest one counts.
                 hint.since = since;
@@ -65,7 +66,8 @@ impl LeaderlessReplica {
             });
         }
         if rules.holder == HintHolder::Next {
-            (hint.on_disk, hint.is_file_closed) = (hint.held.clone(), true);
+            hint.on_disk = hint.held.clone();
+            hint.is_file_closed = true;
         }
         self.schedule_replay(ctx);
         true
@@ -88,7 +90,9 @@ impl LeaderlessReplica {
             if ctx.inputs.believed_up[target.index()]
                 && std::mem::replace(&mut hint.is_file_closed, true)
             {
-                let (cause, held, attempt) = (hint.cause, hint.held.clone(), hint.attempt);
+                let cause = hint.cause;
+                let held = hint.held.clone();
+                let attempt = hint.attempt;
                 hint.attempt += 1;
                 ctx.send(
                     *target,

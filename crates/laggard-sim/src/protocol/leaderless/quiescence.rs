@@ -151,7 +151,8 @@ impl Simulation {
     /// frozen replica included; in a write or hint that a replica will send; or held back until its
     /// dependencies come. Anti-entropy does not count.
     pub fn may_still_spread(&self, write: &Version) -> bool {
-        let (settings, rules) = (self.settings(), &self.settings().protocol);
+        let settings = self.settings();
+        let rules = &self.settings().protocol;
         // Mostly later writes have beaten it everywhere. That needs no search of the messages.
         let is_later = |held: &Version| held.last_write_order(write).is_gt();
         let has_beaten =
@@ -250,7 +251,8 @@ impl Simulation {
 
     /// True if a replica keeps `write` as a hint for a target that lacks it. The holder may be down.
     pub fn is_hinted(&self, write: &Version) -> bool {
-        let (now, rules) = (self.position().at, self.settings().protocol.tombstones());
+        let now = self.position().at;
+        let rules = self.settings().protocol.tombstones();
         let mut hints = self
             .nodes
             .iter()

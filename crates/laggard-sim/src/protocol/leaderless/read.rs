@@ -66,7 +66,8 @@ impl LeaderlessReplica {
         for to in asked.iter().copied() {
             if to == ctx.me {
                 merged = self.visible_state(key, ctx).into_owned();
-                let (content, kind) = (merged.digest(), ReadKind::Contents);
+                let content = merged.digest();
+                let kind = ReadKind::Contents;
                 replies.push(ReadReply {
                     node: to,
                     content,
@@ -88,7 +89,8 @@ impl LeaderlessReplica {
                 want = ReadKind::Digest;
             }
         }
-        let (stage, since) = (ReadStage::Asking, ctx.now());
+        let stage = ReadStage::Asking;
+        let since = ctx.now();
         let read = PendingRead {
             key,
             cause,
@@ -237,7 +239,8 @@ impl LeaderlessReplica {
         };
         let reply = read.replies.iter_mut().find(|reply| reply.node == from);
         if let Some(reply) = reply.filter(|_| content == read.merged.digest()) {
-            (reply.content, reply.kind) = (content, ReadKind::Contents);
+            reply.content = content;
+            reply.kind = ReadKind::Contents;
         }
         self.continue_read(op, ctx);
     }
@@ -247,7 +250,8 @@ impl LeaderlessReplica {
         let Some(read) = self.pending_reads.get_mut(op) else {
             return;
         };
-        let (block_for, placement) = (read.block_for, ctx.inputs.placement);
+        let block_for = read.block_for;
+        let placement = ctx.inputs.placement;
         match read.stage {
             ReadStage::Asking => {
                 let is_enough = is_met(
@@ -346,7 +350,8 @@ impl LeaderlessReplica {
             since,
             ..
         } = *read;
-        let (found, is_complete) = (read.merged.clone(), read.replies.len() >= read.asked.len());
+        let found = read.merged.clone();
+        let is_complete = read.replies.len() >= read.asked.len();
         self.record_latency(since, ctx);
         reply(op, client, OperationOutcome::Found(found), ctx);
         self.repair_stale_replicas(op, ctx);
@@ -362,7 +367,9 @@ impl LeaderlessReplica {
         let Some(read) = self.pending_reads.get_mut(op) else {
             return;
         };
-        let (key, content, merged) = (read.key, read.merged.digest(), read.merged.clone());
+        let key = read.key;
+        let content = read.merged.digest();
+        let merged = read.merged.clone();
         let Some(write) = merged.newest() else { return };
         let mut stale = Vec::new();
         for reply in &mut read.replies {
@@ -403,7 +410,8 @@ impl LeaderlessReplica {
         if read.stage != ReadStage::Asking {
             return;
         }
-        let (key, topology) = (read.key, ctx.inputs.placement.topology());
+        let key = read.key;
+        let topology = ctx.inputs.placement.topology();
         let counts = |node: NodeId| match read.block_for.counted {
             CountedReplicas::Zone(zone) => topology.zone_of(node) == Some(zone),
             CountedReplicas::All | CountedReplicas::EachZone | CountedReplicas::AllAndHints => true,

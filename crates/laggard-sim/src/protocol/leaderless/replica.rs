@@ -259,7 +259,8 @@ impl PendingRead {
     /// The replicas that hold all data found so far, and all stand-ins: those are never repaired, as they
     /// hold no copy.
     pub(super) fn holders(&self, placement: Placement) -> impl Iterator<Item = NodeId> + Clone {
-        let (content, key) = (self.merged.digest(), self.key);
+        let content = self.merged.digest();
+        let key = self.key;
         self.nodes(move |reply| reply.content == content || !placement.is_owner(reply.node, key))
     }
 
@@ -286,7 +287,8 @@ impl LeaderlessReplica {
         write: UnacknowledgedWrite,
         ctx: &mut ReplicaContext,
     ) {
-        let (settings, cause) = (ctx.inputs.settings, write.cause);
+        let settings = ctx.inputs.settings;
+        let cause = write.cause;
         if settings.protocol.hints().is_some() {
             self.hints.candidates.insert(op, write.clone());
             ctx.set_timer(Timer::WriteTimeout { op, cause }, settings.timeout);

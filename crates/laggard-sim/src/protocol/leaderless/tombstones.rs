@@ -96,7 +96,8 @@ impl LeaderlessReplica {
         let mut has_lost_data = false;
         for (key, held) in before.contents() {
             let now = ctx.store.held(key);
-            let (content, instead) = (now.digest(), now.newest());
+            let content = now.digest();
+            let instead = now.newest();
             if content == held.digest() {
                 continue;
             }

@@ -84,7 +84,8 @@ impl ReplicaSetMember {
 
     /// Asks the others. In a set of one, the own vote is enough.
     fn request_votes(&mut self, kind: ElectionKind, ctx: &mut MemberContext) {
-        let (term, last) = (self.term, self.lineage.last_entry(self.log.end()));
+        let term = self.term;
+        let last = self.lineage.last_entry(self.log.end());
         for to in self.others(ctx.me) {
             ctx.send(
                 to,
@@ -176,7 +177,8 @@ impl ReplicaSetMember {
     fn cast_vote(&mut self, ctx: &MemberContext) -> bool {
         let has_vote = self.election.voted_term < self.term && !self.is_primary();
         if has_vote {
-            (self.election.voted_term, self.election.last_heard) = (self.term, ctx.now());
+            self.election.voted_term = self.term;
+            self.election.last_heard = ctx.now();
         }
         has_vote
     }
@@ -224,7 +226,8 @@ impl ReplicaSetMember {
         }
         let was_primary = self.is_primary();
         self.term = term;
-        (self.election.votes, self.election.pre_votes) = (None, None);
+        self.election.votes = None;
+        self.election.pre_votes = None;
         if was_primary {
             self.follow(None, term, ctx);
         } else {

@@ -146,7 +146,9 @@ mod tests {
             node: NodeId(0),
             counter: id,
         };
-        let (key, value, stamp) = (KeyId(0), Value::Number(1), Timestamp::at(0));
+        let key = KeyId(0);
+        let value = Value::Number(1);
+        let stamp = Timestamp::at(0);
         let version = Version {
             id: WriteId(id),
             number: id + 1,
@@ -168,7 +170,8 @@ mod tests {
         /// Against a plain list: pushes and pops in any order, and a bounded memory.
         #[test]
         fn keeps_what_a_plain_list_would(pushes in prop::collection::vec(any::<bool>(), 0..400), keep in 0..200_u64) {
-            let (mut log, mut plain) = (ReplicationLog::default(), Vec::new());
+            let mut log = ReplicationLog::default();
+            let mut plain = Vec::new();
             for (id, push) in (0..).zip(pushes) {
                 if push {
                     log.push(entry(id), keep * ENTRY_BYTES);

@@ -203,7 +203,8 @@ impl Monitor {
             self.epoch = self.epoch.max(report.term);
             self.forget_failover();
             for member in &mut self.members {
-                (member.last_role_check, member.claims_primary_since) = (None, None);
+                member.last_role_check = None;
+                member.claims_primary_since = None;
             }
         }
         self.check_role(from, index, report, ctx);
@@ -218,7 +219,8 @@ impl Monitor {
         report: MemberReport,
         ctx: &mut MemberContext,
     ) {
-        let (now, member) = (ctx.now(), &mut self.members[index]);
+        let now = ctx.now();
+        let member = &mut self.members[index];
         if member
             .last_role_check
             .is_some_and(|last| now.since(last) < ROLE_CHECK_PERIOD)
@@ -235,7 +237,9 @@ impl Monitor {
 
     /// Orders a member to follow the primary.
     fn send_follow(&self, member: NodeId, ctx: &mut MemberContext) {
-        let (term, primary, round) = (self.config_epoch, self.primary, self.round);
+        let term = self.config_epoch;
+        let primary = self.primary;
+        let round = self.round;
         ctx.send(
             member,
             Message::Follow {
@@ -251,7 +255,8 @@ impl Monitor {
         let Some(monitors) = ctx.policy.monitors() else {
             return;
         };
-        let (now, period) = (ctx.now(), monitors.period());
+        let now = ctx.now();
+        let period = monitors.period();
         // A monitor that waits for its next attempt wakes exactly then, and not at its next round. Otherwise
         // monitors with the same rounds would compete for ever. (Sentinel varies the period of its timer for
         // the same reason.)
@@ -392,10 +397,8 @@ impl Monitor {
         if attempt.promoted.is_some() || attempt.votes.len() < needed {
             return;
         }
-        let (term, votes) = (
-            attempt.term,
-            u16::try_from(attempt.votes.len()).unwrap_or(u16::MAX),
-        );
+        let term = attempt.term;
+        let votes = u16::try_from(attempt.votes.len()).unwrap_or(u16::MAX);
         ctx.emit(ReplicationEvent::Authorised { term, votes });
         attempt.promoted = candidate;
         if let Some(to) = candidate {

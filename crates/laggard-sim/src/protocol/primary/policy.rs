@@ -253,8 +253,9 @@ impl ProtocolPolicy for PrimaryPolicy {
                 "nobody promotes a replica but you (:promote)".into(),
             ),
             FailoverMode::Monitors(rules) => {
-                let (time, votes, all) =
-                    (rules.down_after, rules.required_votes(), rules.nodes.len());
+                let time = rules.down_after;
+                let votes = rules.required_votes();
+                let all = rules.nodes.len();
                 (
                     "monitors",
                     format!(

@@ -230,7 +230,8 @@ mod tests {
     #[test]
     fn two_logs_agree_as_far_as_their_eras_do() {
         let check = |a: &[(u16, u64)], a_end, b: &[(u16, u64)], b_end, common| {
-            let (a, b) = (lineage(a), lineage(b));
+            let a = lineage(a);
+            let b = lineage(b);
             assert_eq!(a.common_offset(a_end, &b, b_end), common);
             assert_eq!(
                 b.common_offset(b_end, &a, a_end),
@@ -250,7 +251,8 @@ mod tests {
 
     #[test]
     fn a_vote_compares_the_term_of_the_last_entry_first() {
-        let (old, new) = (lineage(&[(0, 0)]), lineage(&[(0, 0), (1, 300)]));
+        let old = lineage(&[(0, 0)]);
+        let new = lineage(&[(0, 0), (1, 300)]);
         assert!(
             new.last_entry(400) > old.last_entry(900),
             "a later term beats a longer log"

@@ -76,7 +76,8 @@ pub(crate) fn brings_new_data(
 
 impl Simulation {
     pub(crate) fn member_view(&self, node: NodeId) -> Option<MemberView> {
-        let (member, primary) = (self.member(node)?, self.follows(node));
+        let member = self.member(node)?;
+        let primary = self.follows(node);
         let follower = primary.and_then(|primary| self.follower(primary, node));
         Some(MemberView {
             role: member.role,
@@ -115,7 +116,8 @@ impl Simulation {
 
     /// Bytes that the log of `node` lacks of that of `primary`; `None` if it has other writes instead.
     pub fn behind(&self, node: NodeId, primary: NodeId) -> Option<u64> {
-        let (own, leading) = (self.member(node)?, self.member(primary)?);
+        let own = self.member(node)?;
+        let leading = self.member(primary)?;
         let common = own
             .lineage
             .common_offset(own.log.end(), &leading.lineage, leading.log.end());

@@ -69,7 +69,8 @@ impl RegionalState {
         };
         let leads = policy.groups[state.home].initial_primary == me;
         for (region, group) in policy.groups.iter().enumerate() {
-            let (node, mut upstream) = (group.initial_primary, UpstreamRegion::default());
+            let node = group.initial_primary;
+            let mut upstream = UpstreamRegion::default();
             upstream.contact = group
                 .members
                 .iter()

@@ -82,7 +82,9 @@ impl ReplicaSetMember {
             RegionMessage::GlobalOffset { offset } => self.on_global_offset(*offset, ctx),
             RegionMessage::Read { op, key, .. } => {
                 let everywhere = self.regional.global_offset;
-                let (op, held, offset) = (*op, ctx.store.held(*key).clone(), self.log.end());
+                let op = *op;
+                let held = ctx.store.held(*key).clone();
+                let offset = self.log.end();
                 ctx.send_to_region(
                     from,
                     RegionMessage::ReadReply {

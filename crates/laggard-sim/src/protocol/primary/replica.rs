@@ -104,10 +104,8 @@ impl ReplicaSetMember {
     /// A member at the start of a run: all hold the same data, and every replica is connected to the primary.
     pub fn new(me: NodeId, policy: &PrimaryPolicy, seed: Seed) -> Self {
         let group = &policy.groups[policy.group_index(me)];
-        let (primary, members) = (
-            group.initial_primary,
-            Arc::<[NodeId]>::from(group.members.as_slice()),
-        );
+        let primary = group.initial_primary;
+        let members = Arc::<[NodeId]>::from(group.members.as_slice());
         let is_primary = primary == me;
         let follower = |node| Follower {
             node,
@@ -297,8 +295,10 @@ impl ReplicaSetMember {
                 ctx.reply(*op, answer.clone());
             }
             Message::Probe { round } => {
-                let (role, term, offset, run_id) =
-                    (self.role, self.term, self.log.end(), self.run_id);
+                let role = self.role;
+                let term = self.term;
+                let offset = self.log.end();
+                let run_id = self.run_id;
                 let report = MemberReport {
                     role,
                     term,

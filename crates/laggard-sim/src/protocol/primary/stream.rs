@@ -42,7 +42,8 @@ impl ReplicaSetMember {
                 ConnectionState::Down => self.connect(ctx),
                 ConnectionState::Connecting { session } => self.send_psync(primary, session, ctx),
                 ConnectionState::Up { session } => {
-                    let (offset, round) = (self.log.end(), Some(self.cron_count));
+                    let offset = self.log.end();
+                    let round = Some(self.cron_count);
                     ctx.send(
                         primary,
                         Message::Ack {
@@ -92,7 +93,9 @@ impl ReplicaSetMember {
             let follower = self.followers.iter().find(|follower| follower.node == to);
             let session = follower.map(|follower| follower.session);
             if (session.is_some() || pings_all) && ctx.is_believed_up(to) {
-                let (term, offset, round) = (self.term, self.log.end(), self.cron_count);
+                let term = self.term;
+                let offset = self.log.end();
+                let round = self.cron_count;
                 ctx.send(
                     to,
                     Message::Ping {
@@ -276,7 +279,8 @@ impl ReplicaSetMember {
             self.install_snapshot(answer, ctx);
         }
         self.upstream = ConnectionState::Up { session };
-        let (replid, offset) = (self.identity.replid, self.log.end());
+        let replid = self.identity.replid;
+        let offset = self.log.end();
         ctx.emit(ReplicationEvent::Resynced {
             from,
             how: answer.how,
@@ -305,7 +309,8 @@ impl ReplicaSetMember {
 
     /// Appends a write to the primary's log, and sends it to the followers.
     pub(super) fn append_and_stream(&mut self, version: &Arc<Version>, ctx: &mut MemberContext) {
-        let (term, start) = (self.term, self.log.end());
+        let term = self.term;
+        let start = self.log.end();
         self.append(version, ctx);
         self.drop_crashed(ctx);
         for &Follower { node, session, .. } in &self.followers {

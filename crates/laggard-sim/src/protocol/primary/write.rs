@@ -81,7 +81,8 @@ impl ReplicaSetMember {
     }
 
     fn write(&mut self, request: &Arc<ClientRequest>, ctx: &mut MemberContext) {
-        let (op, required) = (request.op, ctx.policy.min_replicas);
+        let op = request.op;
+        let required = ctx.policy.min_replicas;
         if required > 0 {
             let good = self.good_replicas(ctx.policy.max_lag, ctx);
             if good < required {
@@ -104,7 +105,8 @@ impl ReplicaSetMember {
         }
         self.append_and_stream(&version, ctx);
         self.track_unreplicated(ctx);
-        let (offset, request) = (self.log.end(), Arc::clone(request));
+        let offset = self.log.end();
+        let request = Arc::clone(request);
         let write = ReplicatingWrite {
             write: version.id,
             offset,

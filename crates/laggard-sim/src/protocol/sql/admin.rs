@@ -21,10 +21,8 @@ impl SqlServer {
         order: AdminOrder,
         etcd_cut: &[NodeId],
     ) -> Option<&'static str> {
-        let (is_primary, has_patroni) = (
-            self.role == SqlRole::Primary,
-            self.patroni.round_at.is_some(),
-        );
+        let is_primary = self.role == SqlRole::Primary;
+        let has_patroni = self.patroni.round_at.is_some();
         match order.task {
             task if task.needs_primary() && order.primary.is_none_or(|primary| primary == me) => {
                 Some("name another server as its primary")
@@ -78,7 +76,8 @@ impl SqlServer {
 
     pub(super) fn carry_out(&mut self, order: AdminOrder, ctx: &mut SqlContext) {
         ctx.emit(SqlEvent::Ordered(order));
-        let (me, primary) = (ctx.me, order.primary.unwrap_or(ctx.me));
+        let me = ctx.me;
+        let primary = order.primary.unwrap_or(ctx.me);
         match order.task {
             Task::Follow => self.follow(primary, ctx),
             Task::Rewind => self.request_copy(primary, CopyKind::Rewind, ctx),

@@ -20,7 +20,8 @@ const NOTICEABLE_DELAY: SimDuration = SimDuration::millis(50);
 impl SqlServer {
     /// The log has grown beyond `from`: decides when the standby stores and applies the new entries.
     pub(super) fn queue_for_apply(&mut self, from: SqlPosition, ctx: &mut SqlContext) {
-        let (end, now) = (self.log.end(), ctx.now);
+        let end = self.log.end();
+        let now = ctx.now;
         let mut draws = ctx.draws(RandomPurpose::ApplyDelay, end.writes);
         let flush = SimDuration(DISK_FLUSH.0.0 + draws.below(DISK_FLUSH.1.0));
         let mut stored_at = if ctx.policy.is_postgres() {
@@ -38,10 +39,8 @@ impl SqlServer {
         let delay = newest.map(|_| ctx.policy.apply[ctx.me.index()].sample(&mut draws));
         let mut applied_at = stored_at + delay.unwrap_or(SimDuration::ZERO);
         if let Some(last) = self.replay.backlog.back() {
-            (stored_at, applied_at) = (
-                stored_at.max(last.stored_at),
-                applied_at.max(last.applied_at),
-            );
+            stored_at = stored_at.max(last.stored_at);
+            applied_at = applied_at.max(last.applied_at);
         }
         self.replay.backlog.push_back(ReceivedBatch {
             end,
@@ -84,7 +83,8 @@ impl SqlServer {
             && let Some(entry) = self.log.next(self.replay.applied).cloned()
             && self.apply_entry(&entry, batch.received_at, ctx)
         {
-            (self.replay.applied, written_at) = (entry.end, Some(entry.written_at));
+            self.replay.applied = entry.end;
+            written_at = Some(entry.written_at);
             if entry.version().is_some() {
                 self.replay.last_commit_at = written_at;
             }
@@ -145,10 +145,8 @@ impl SqlServer {
     /// Waits for a long query, then cancels it. The time counts from the receipt of the entry, not from the start of the
     /// query (PostgreSQL 33, 34). Returns true if no query is in the way any more.
     fn resolve_conflict(&mut self, received_at: SimTime, ctx: &mut SqlContext) -> bool {
-        let (query_until, deadline) = (
-            self.replay.query_until,
-            received_at + ctx.policy.postgres.max_standby_delay,
-        );
+        let query_until = self.replay.query_until;
+        let deadline = received_at + ctx.policy.postgres.max_standby_delay;
         if ctx.now < query_until.min(deadline) {
             if self.replay.state != ApplyState::BlockedByQuery {
                 self.replay.state = ApplyState::BlockedByQuery;

@@ -74,7 +74,8 @@ impl SqlServer {
     }
 
     fn defer(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
-        let (policy, is_read) = (ctx.policy, request.is_read());
+        let policy = ctx.policy;
+        let is_read = request.is_read();
         let awaits_position = is_read && self.lacks_position(request, ctx);
         let limits = [
             (
@@ -137,7 +138,8 @@ impl SqlServer {
     }
 
     fn execute(&mut self, request: &ClientRequest, ctx: &mut SqlContext) {
-        let (op, held) = (request.op, ctx.store.held(request.key).clone());
+        let op = request.op;
+        let held = ctx.store.held(request.key).clone();
         if let Some(answer) = failed_condition(request, &held) {
             return ctx.reply(op, answer);
         }
@@ -295,10 +297,8 @@ impl SqlServer {
                 usize::from(waits),
             );
         }
-        let (names, required) = (
-            &policy.postgres.standby_names,
-            policy.postgres.standby_names.count.into(),
-        );
+        let names = &policy.postgres.standby_names;
+        let required = policy.postgres.standby_names.count.into();
         let mut links: Vec<_> = streaming
             .filter(|link| required > 0 && names.rank(link.standby).is_some())
             .collect();
@@ -368,7 +368,8 @@ impl SqlServer {
     /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL 18, MariaDB 24).
     pub(super) fn end_commits(&mut self, failure: Option<SqlError>, ctx: &mut SqlContext) {
         while let Some(commit) = self.commits.pending.first() {
-            let (op, write) = (commit.op, commit.version.id);
+            let op = commit.op;
+            let write = commit.version.id;
             if failure.is_none() && commit.stage != CommitStage::Confirmed {
                 ctx.emit(SqlEvent::CommitCancelled { write });
             }

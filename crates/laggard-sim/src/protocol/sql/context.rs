@@ -51,7 +51,8 @@ impl<'c, 'd, 'a> SqlContext<'c, 'd, 'a> {
     }
 
     pub(super) fn emit(&mut self, event: SqlEvent) {
-        let (node, news) = (self.me, ReplicationEvent::Sql(event));
+        let node = self.me;
+        let news = ReplicationEvent::Sql(event);
         self.report(EventKind::Replication { node, news });
     }
 

@@ -193,7 +193,8 @@ impl SqlServer {
     /// A promotion begins. The standby first applies all that it has received.
     pub(super) fn promote(&mut self, ctx: &mut SqlContext) {
         self.disconnect(ctx);
-        (self.upstream.primary, self.upstream.state) = (None, ReceiverState::Idle);
+        self.upstream.primary = None;
+        self.upstream.state = ReceiverState::Idle;
         self.upstream.fault = None;
         let duration = if ctx.policy.patroni.is_some() {
             PATRONI_PROMOTION
@@ -243,14 +244,16 @@ impl SqlServer {
         }
         self.role = SqlRole::Standby;
         self.disconnect(ctx);
-        (self.upstream.primary, self.upstream.fault) = (None, None);
+        self.upstream.primary = None;
+        self.upstream.fault = None;
     }
 
     /// The server follows `primary` from now on. A database that is down stays down.
     pub(super) fn follow(&mut self, primary: NodeId, ctx: &mut SqlContext) {
         let was_up = !self.is_down();
         self.demote(ctx);
-        (self.upstream.primary, self.upstream.state) = (Some(primary), ReceiverState::Idle);
+        self.upstream.primary = Some(primary);
+        self.upstream.state = ReceiverState::Idle;
         if was_up && self.is_down() {
             self.start_database(ctx);
         } else if was_up {
@@ -313,10 +316,8 @@ impl SqlServer {
 
     /// Returns false if `pg_rewind` leaves the data as it is.
     fn try_rewind(&mut self, copy: &DataCopy, ctx: &mut SqlContext) -> bool {
-        let (rules, fork) = (
-            &ctx.policy.postgres,
-            self.log.history().common_prefix(copy.log.history()),
-        );
+        let rules = &ctx.policy.postgres;
+        let fork = self.log.history().common_prefix(copy.log.history());
         let extra_bytes = (self.log.end().writes - fork.writes).saturating_mul(rules.write_size);
         if fork == self.log.end() {
             ctx.emit(SqlEvent::RewindNeedless);
@@ -334,7 +335,9 @@ impl SqlServer {
     }
 
     fn reset_data(&mut self, log: SqlLog, applied: SqlPosition) {
-        (self.stored, self.log, self.commits) = (log.end(), log, CommitState::default());
+        self.stored = log.end();
+        self.log = log;
+        self.commits = CommitState::default();
         self.replay = ReplayState {
             applied,
             ..ReplayState::default()
@@ -345,6 +348,7 @@ impl SqlServer {
     pub(super) fn lose_data(&mut self) {
         self.reset_data(SqlLog::new(self.timeline), SqlPosition::default());
         self.role = SqlRole::Standby;
-        (self.upstream.needs, self.upstream.fault) = (Some(CopyKind::Full), None);
+        self.upstream.needs = Some(CopyKind::Full);
+        self.upstream.fault = None;
     }
 }

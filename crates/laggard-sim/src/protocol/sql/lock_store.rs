@@ -31,7 +31,8 @@ impl LockStore {
         else {
             return Self::default();
         };
-        let (leader, expires) = (policy.servers.initial_primary, SimTime::ZERO + rules.ttl);
+        let leader = policy.servers.initial_primary;
+        let expires = SimTime::ZERO + rules.ttl;
         Self {
             lock: Some((leader, expires)),
             member_keys: vec![expires; policy.servers.members.len()],

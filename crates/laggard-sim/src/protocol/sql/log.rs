@@ -187,7 +187,8 @@ impl SqlLog {
     /// Removes the entries after `end`.
     pub(super) fn truncate(&mut self, end: SqlPosition) {
         if end < self.start {
-            (self.start, self.dropped) = (end, end.entries);
+            self.start = end;
+            self.dropped = end.entries;
         }
         let kept = usize::try_from(end.entries - self.dropped).unwrap_or(usize::MAX);
         self.chunks.truncate(kept.div_ceil(CHUNK));

@@ -32,7 +32,8 @@ const CLEAN_STOP: SimDuration = SimDuration::millis(2_600);
 const RESTART_DELAY: SimDuration = SimDuration::secs(7);
 
 fn reaches_etcd(rules: &PatroniRules, ctx: &SqlContext) -> bool {
-    let (me, partitions) = (ctx.me, ctx.inputs.partitions);
+    let me = ctx.me;
+    let partitions = ctx.inputs.partitions;
     let side = 1 + ctx
         .peers()
         .filter(|peer| !partitions.blocks(me, *peer) && !partitions.blocks(*peer, me))
@@ -58,10 +59,8 @@ impl SqlServer {
         let Some((rules, next_round)) = ctx.policy.patroni.zip(self.patroni.round_at) else {
             return;
         };
-        let (me, expires) = (
-            ctx.me,
-            next_round + SimDuration(rules.ttl.0.saturating_sub(rules.loop_wait.0)),
-        );
+        let me = ctx.me;
+        let expires = next_round + SimDuration(rules.ttl.0.saturating_sub(rules.loop_wait.0));
         ctx.inputs.etcd.member_keys[me.index()] = expires;
         if self.patroni.holds_lock {
             ctx.inputs.etcd.lock = Some((me, expires));
@@ -70,12 +69,10 @@ impl SqlServer {
 
     pub(super) fn stop_patroni(&mut self) {
         let agent = &mut self.patroni;
-        (
-            agent.round_at,
-            agent.holds_lock,
-            agent.etcd_lost_at,
-            agent.poll,
-        ) = (None, false, None, None);
+        agent.round_at = None;
+        agent.holds_lock = false;
+        agent.etcd_lost_at = None;
+        agent.poll = None;
     }
 
     /// Patroni shuts down cleanly, and gives its lock back.
@@ -121,7 +118,8 @@ impl SqlServer {
         let Some(rules) = ctx.policy.patroni else {
             return;
         };
-        let (me, now) = (ctx.me, ctx.now);
+        let me = ctx.me;
+        let now = ctx.now;
         if !reaches_etcd(&rules, ctx) {
             let pause = if self.role == SqlRole::Standby {
                 ctx.task_duration(ETCD_RETRY)
@@ -133,7 +131,8 @@ impl SqlServer {
         }
         ctx.inputs.etcd.member_keys[me.index()] = now + rules.ttl;
         let etcd = &*ctx.inputs.etcd;
-        (self.patroni.etcd_lost_at, self.patroni.known_position) = (None, etcd.leader_position);
+        self.patroni.etcd_lost_at = None;
+        self.patroni.known_position = etcd.leader_position;
         self.patroni.known_members = ctx
             .peers()
             .filter(|peer| etcd.is_member(*peer, now))
@@ -211,7 +210,8 @@ impl SqlServer {
 
     /// Takes or renews the lock.
     fn lead(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
-        let (me, now) = (ctx.me, ctx.now);
+        let me = ctx.me;
+        let now = ctx.now;
         if ctx.inputs.etcd.leader(now).is_none() {
             ctx.emit(SqlEvent::TookLock);
             ctx.inputs.etcd.handed_over = None;
@@ -221,7 +221,8 @@ impl SqlServer {
         if matches!(self.process, ProcessState::Stopping(_)) {
             return;
         }
-        (self.patroni.holds_lock, self.patroni.poll) = (true, None);
+        self.patroni.holds_lock = true;
+        self.patroni.poll = None;
         self.restart_database(ctx);
         if !self.is_running() {
             return;
@@ -277,7 +278,8 @@ impl SqlServer {
                 first: chosen.first().copied(),
                 count,
             });
-            (self.patroni.standbys, self.patroni.standbys_since) = (chosen, self.log.end());
+            self.patroni.standbys = chosen;
+            self.patroni.standbys_since = self.log.end();
         }
         // Standbys may take over only once they have the commits that others confirmed before them.
         let has_all = |node: &NodeId| {
@@ -304,7 +306,8 @@ impl SqlServer {
 
     /// P4, P5, P14, P15.
     fn follow_leader(&mut self, leader: NodeId, rules: &PatroniRules, ctx: &mut SqlContext) {
-        (self.patroni.holds_lock, self.patroni.poll) = (false, None);
+        self.patroni.holds_lock = false;
+        self.patroni.poll = None;
         self.stop_deposed_primary(ctx);
         if matches!(self.process, ProcessState::Stopping(_)) {
             return;
@@ -334,7 +337,8 @@ impl SqlServer {
             self.restart_database(ctx);
             return self.schedule_round(SHORT_PAUSE, ctx);
         }
-        let (me, now) = (ctx.me, ctx.now);
+        let me = ctx.me;
+        let now = ctx.now;
         let etcd = &mut *ctx.inputs.etcd;
         let candidate = etcd.candidate.filter(|node| etcd.is_member(*node, now));
         etcd.candidate = candidate;
@@ -416,7 +420,8 @@ impl SqlServer {
             }
             return;
         }
-        let (me, synchronous) = (ctx.me, &ctx.inputs.etcd.synchronous);
+        let me = ctx.me;
+        let synchronous = &ctx.inputs.etcd.synchronous;
         let counts = |node: &NodeId| {
             rules.synchronous_mode == PatroniSyncMode::Off || synchronous.contains(node)
         };

@@ -210,8 +210,10 @@ impl Simulation {
 
     /// `None` under another protocol.
     pub fn sql_view(&self, node: NodeId) -> Option<SqlServerView> {
-        let (server, policy) = (self.sql_server(node)?, self.settings().sql()?);
-        let (agent, received) = (&server.patroni, server.log.end().writes);
+        let server = self.sql_server(node)?;
+        let policy = self.settings().sql()?;
+        let agent = &server.patroni;
+        let received = server.log.end().writes;
         let applied = match server.role {
             SqlRole::Primary => received - server.hidden_writes().count() as u64,
             SqlRole::Promoting(_) | SqlRole::Standby => server.replay.applied.writes,

@@ -64,14 +64,16 @@ impl SqlServer {
             && self.upstream.state == ReceiverState::Idle
         {
             self.upstream.connection += 1;
-            (self.upstream.state, self.upstream.since) = (ReceiverState::Connecting, ctx.now);
+            self.upstream.state = ReceiverState::Connecting;
+            self.upstream.since = ctx.now;
             self.upstream.last_packet = 0;
             self.request_connection(ctx);
         }
     }
 
     fn request_connection(&mut self, ctx: &mut SqlContext) {
-        let (policy, linear) = (ctx.policy, u64::from(ctx.policy.linear_syn_timeouts));
+        let policy = ctx.policy;
+        let linear = u64::from(ctx.policy.linear_syn_timeouts);
         let limit = if policy.is_postgres() {
             SimDuration::secs(linear + CONNECT_SECONDS)
         } else {
@@ -175,13 +177,15 @@ impl SqlServer {
         if self.upstream.state != ReceiverState::Connecting {
             return;
         }
-        (self.upstream.state, self.upstream.since) = (ReceiverState::Streaming, ctx.now);
+        self.upstream.state = ReceiverState::Streaming;
+        self.upstream.since = ctx.now;
         self.upstream.fault = None;
         if start < self.log.end() {
             // An old primary of MariaDB keeps the rows of its extra transactions.
             self.close_links(ctx);
             self.truncate_log(start, ctx.now);
-            (self.stored, self.replay.applied) = (start, start);
+            self.stored = start;
+            self.replay.applied = start;
             self.replay.backlog.clear();
             if ctx.policy.mariadb.rejoin == RejoinMode::GtidStrictMode {
                 self.replay.state = ApplyState::Ahead;
@@ -237,7 +241,8 @@ impl SqlServer {
                 self.send_status(None, ctx);
             };
         }
-        (self.upstream.since, self.upstream.last_packet) = (ctx.now, packet);
+        self.upstream.since = ctx.now;
+        self.upstream.last_packet = packet;
         for entry in entries.iter().filter(|entry| entry.end > end) {
             self.log.push(entry.clone());
         }

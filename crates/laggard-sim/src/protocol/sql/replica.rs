@@ -246,11 +246,9 @@ pub(super) struct MemberPoll {
 impl SqlServer {
     /// All standbys are connected before the run begins.
     pub(in crate::protocol) fn new(me: NodeId, policy: &SqlPolicy, _: Seed) -> Self {
-        let (primary, now, start) = (
-            policy.servers.initial_primary,
-            SimTime::ZERO,
-            SqlPosition::default(),
-        );
+        let primary = policy.servers.initial_primary;
+        let now = SimTime::ZERO;
+        let start = SqlPosition::default();
         let timeline = TimelineId {
             number: 1,
             primary,

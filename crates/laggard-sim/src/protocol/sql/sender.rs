@@ -178,7 +178,8 @@ impl SqlServer {
 
     /// Sends each standby the entries that it has not been sent, unless TCP has stalled.
     pub(super) fn stream(&mut self, ctx: &mut SqlContext) {
-        let (start, end) = (self.log.start(), self.served_end(ctx));
+        let start = self.log.start();
+        let end = self.served_end(ctx);
         let is_lost =
             |link: &mut StandbyLink| link.retries == 0 && link.sent < start && link.sent < end;
         for link in self.links.extract_if(.., is_lost).collect::<Vec<_>>() {
@@ -335,7 +336,8 @@ impl SqlServer {
         };
         let link = &mut self.links[index];
         if let Some(report) = report {
-            (link.report, link.last_heard) = (report, ctx.now);
+            link.report = report;
+            link.last_heard = ctx.now;
             link.replay_lag = report.lag_since.map(|since| ctx.now.since(since));
         }
         if link
@@ -344,7 +346,8 @@ impl SqlServer {
             .is_some_and(|(oldest, ..)| *oldest <= packet)
         {
             link.unacknowledged.retain(|(number, ..)| *number > packet);
-            (link.retries, link.blocked_since) = (0, None);
+            link.retries = 0;
+            link.blocked_since = None;
             self.schedule_retransmission(index, ctx);
         }
         if self.commits.is_semi_sync_suspended

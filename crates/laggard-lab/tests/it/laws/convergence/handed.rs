@@ -40,8 +40,11 @@ fn bare(mut plan: Plan) -> Plan {
     plan.scenario.settings.anti_entropy = None;
     plan.scenario.settings.truncate_at = None;
     let rules = rules(&mut plan.scenario);
-    (rules.hints, rules.retransmit, rules.tombstones) = (None, None, None);
-    (rules.read_repair, rules.quorum) = (ReadRepair::Off, Quorum::Strict);
+    rules.hints = None;
+    rules.retransmit = None;
+    rules.tombstones = None;
+    rules.read_repair = ReadRepair::Off;
+    rules.quorum = Quorum::Strict;
     plan
 }
 
@@ -117,8 +120,9 @@ fn every_hint_is_handed_back_while_the_disk_of_its_holder_lives() {
                 [HintHolder::Coordinator, HintHolder::Next][usize::from(plan.seed.0 % 2 == 1)];
             rules.hints = Some(HintRules { holder, ..HINTS });
             rules.durability = Durability::Journal;
-            (rules.quorum, rules.asks, rules.coordinator) =
-                (Quorum::Strict, ReadTargets::All, CoordinatorRule::Any);
+            rules.quorum = Quorum::Strict;
+            rules.asks = ReadTargets::All;
+            rules.coordinator = CoordinatorRule::Any;
             let mut versions: BTreeMap<WriteId, Arc<Version>> = BTreeMap::new();
             let mut hinted: Vec<(NodeId, KeyId, WriteId)> = Vec::new();
             let mut fresh: Vec<(SimTime, NodeId, WriteId)> = Vec::new();
@@ -316,7 +320,8 @@ fn what_waits_is_told_with_what_it_waits_for() {
         assert!(all_hold_the_same(timeline.simulation()));
     };
     let written = || Move::Give(write(0, "jam", ConsistencyLevel::One));
-    let (partition, heal) = (vec![isolate(2), written()], Command::Heal(HealTarget::All));
+    let partition = vec![isolate(2), written()];
+    let heal = Command::Heal(HealTarget::All);
     let hints = with_hints(HINTS);
     told(&hints, &partition, heal.clone());
     told(

@@ -22,7 +22,8 @@ use crate::laws::{
 
 fn with_push_gossip(every: SimDuration) -> Scenario {
     let mut scenario = Scenario::with_replicas(3);
-    let (style, digest) = (AntiEntropyMode::Push, DigestKind::Full);
+    let style = AntiEntropyMode::Push;
+    let digest = DigestKind::Full;
     scenario.settings.anti_entropy = Some(AntiEntropy {
         every,
         style,
@@ -148,7 +149,8 @@ fn a_hint_that_expires_in_ten_days_is_foreseen() {
     for tombstones in [None, Some(TombstoneRules::default())] {
         let mut scenario = Scenario::with_replicas(3);
         let rules = scenario.settings.leaderless_mut().expect("leaderless");
-        (rules.hints, rules.tombstones) = (Some(HintRules::default()), tombstones);
+        rules.hints = Some(HintRules::default());
+        rules.tombstones = tombstones;
         let simulation = after(
             scenario,
             missed_write().into_iter().chain([millis(60_000)]).collect(),

@@ -30,7 +30,8 @@ use crate::laws::{
 
 /// Whether all come to hold the same within this time, once these commands are given.
 fn agree(simulation: &Simulation, hands: &[Command], within: SimDuration) -> bool {
-    let (mut copy, mut facts) = (simulation.clone(), Vec::new());
+    let mut copy = simulation.clone();
+    let mut facts = Vec::new();
     for hand in hands {
         // What is not so cannot be undone.
         let _ = copy.apply(hand, &mut facts);

@@ -140,7 +140,8 @@ impl Oracle {
     ) -> Vec<(OperationId, Option<(u64, SimTime)>)> {
         let mut judged = Vec::new();
         for fact in new {
-            let (step, now) = (fact.at.step, fact.at.at);
+            let step = fact.at.step;
+            let now = fact.at.at;
             if let EventKind::Answered { op, .. } = &fact.kind {
                 self.answered.insert(*op);
             }
@@ -155,7 +156,9 @@ impl Oracle {
                     self.asked.insert(*op, (*client, now, step));
                     if **act == KeyOperation::Read {
                         let acks = self.acks.get(key).copied().unwrap_or(0);
-                        let (key, client, asked) = (*key, *client, step);
+                        let key = *key;
+                        let client = *client;
+                        let asked = step;
                         self.reads.insert(
                             *op,
                             Read {
@@ -317,7 +320,9 @@ impl Oracle {
         self.stale_reads += u64::from(stale.is_some());
         let held = &self.in_full(self.reads[&op].key, held);
         let read = &self.reads[&op];
-        let (client, key, asked) = (read.client, read.key, read.asked);
+        let client = read.client;
+        let key = read.key;
+        let asked = read.asked;
         let conflicts = simulation.settings().conflict_resolution(key);
         let own: Vec<bool> = self
             .writes

@@ -13,7 +13,9 @@ use super::{KEYS, Kind, Watched, for_sets, nodes};
 
 /// The version that a majority read would return at once, if any.
 fn majority_read(simulation: &Simulation, node: NodeId, key: KeyId) -> Option<Arc<Version>> {
-    let (client, node, level) = (ClientId(0), Some(node), Some(ConsistencyLevel::Majority));
+    let client = ClientId(0);
+    let node = Some(node);
+    let level = Some(ConsistencyLevel::Majority);
     let read = ClientOperation {
         client,
         node,

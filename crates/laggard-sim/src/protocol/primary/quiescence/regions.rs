@@ -25,8 +25,10 @@ pub struct UpstreamView {
 impl Simulation {
     /// `None` if there are no regions.
     pub(super) fn region_view(&self, node: NodeId) -> Option<RegionView> {
-        let (policy, member) = (self.settings().primary()?, self.member(node)?);
-        let (regions, home) = (policy.regions.as_ref()?, member.regional.home);
+        let policy = self.settings().primary()?;
+        let member = self.member(node)?;
+        let regions = policy.regions.as_ref()?;
+        let home = member.regional.home;
         let upstreams = member.regional.upstreams.iter().enumerate();
         let upstreams =
             upstreams.filter(|(region, _)| member.is_primary() && regions.feeds(*region, home));

@@ -41,10 +41,8 @@ impl ReplicaSetMember {
         let Some(regions) = &ctx.policy.regions else {
             return;
         };
-        let (op, level) = (
-            request.op,
-            request.freshness.unwrap_or(regions.default_level()),
-        );
+        let op = request.op;
+        let level = request.freshness.unwrap_or(regions.default_level());
         if level == ReadConsistency::Strong && regions.one_log.is_none() {
             return self.send_to_writer(request, ctx);
         }
@@ -54,7 +52,8 @@ impl ReplicaSetMember {
             candidates.swap(last, stream.index(last + 1));
         }
         let required = level.replicas_to_read(self.group.len());
-        let (request, answered) = (Arc::clone(request), Vec::new());
+        let request = Arc::clone(request);
+        let answered = Vec::new();
         let read = RegionalRead {
             request,
             level,
@@ -87,7 +86,8 @@ impl ReplicaSetMember {
         let Some(read) = self.regional.pending_reads.get_mut(op) else {
             return;
         };
-        let (key, attempt) = (read.request.key, read.attempt);
+        let key = read.request.key;
+        let attempt = read.attempt;
         match read.candidates.pop() {
             Some(to) if to == ctx.me => {
                 let held = ctx.store.held(key).clone();
@@ -193,11 +193,13 @@ impl ReplicaSetMember {
         request: &Arc<ClientRequest>,
         ctx: &mut MemberContext,
     ) {
-        let (op, term) = (request.op, self.term);
+        let op = request.op;
+        let term = self.term;
         for to in self.others(ctx.me) {
             ctx.send_to_region(to, RegionMessage::ConfirmLeader { op, term });
         }
-        let (held, offset) = (ctx.store.held(request.key).clone(), self.log.end());
+        let held = ctx.store.held(request.key).clone();
+        let offset = self.log.end();
         let is_committed = offset <= self.regional.committed;
         let read = StrongRead {
             request: Arc::clone(request),

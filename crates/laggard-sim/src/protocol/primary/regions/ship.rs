@@ -52,7 +52,8 @@ impl ReplicaSetMember {
     /// The periodic run of a region's leader: pings and acknowledges, and replaces silent connections.
     pub(in super::super) fn regions_cron(&mut self, ctx: &mut MemberContext) {
         self.advance_commit(ctx);
-        let (now, round) = (ctx.now(), self.cron_count);
+        let now = ctx.now();
+        let round = self.cron_count;
         for downstream in &mut self.regional.downstreams {
             let Some(DownstreamRegion {
                 node,
@@ -109,10 +110,8 @@ impl ReplicaSetMember {
         {
             return;
         }
-        let (members, upstream) = (
-            &ctx.policy.groups[region].members,
-            &mut self.regional.upstreams[region],
-        );
+        let members = &ctx.policy.groups[region].members;
+        let upstream = &mut self.regional.upstreams[region];
         let is_up = |i: &usize| ctx.is_believed_up(members[(upstream.contact + i) % members.len()]);
         let Some(next) = (0..members.len()).find(is_up) else {
             upstream.link = ConnectionState::Down;
@@ -202,7 +201,8 @@ impl ReplicaSetMember {
 
     /// Sends `region` the writes that it lacks and a majority of this region has.
     fn send_writes(&mut self, region: usize, empty: EmptyBatch, ctx: &mut MemberContext) {
-        let (home, committed) = (self.regional.home, self.regional.committed);
+        let home = self.regional.home;
+        let committed = self.regional.committed;
         let Some(downstream) = &mut self.regional.downstreams[region] else {
             return;
         };
@@ -357,10 +357,8 @@ impl ReplicaSetMember {
         ctx: &mut MemberContext,
     ) {
         let region = ctx.policy.group_index(link.node);
-        let (members, upstream) = (
-            &ctx.policy.groups[region].members,
-            &mut self.regional.upstreams[region],
-        );
+        let members = &ctx.policy.groups[region].members;
+        let upstream = &mut self.regional.upstreams[region];
         if upstream.link
             == (ConnectionState::Connecting {
                 session: link.session,
