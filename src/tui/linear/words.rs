@@ -87,11 +87,11 @@ impl<'a> ReplCommand<'a> {
             ("wait", "") => return Err("wait takes a time: wait 3s, wait 250ms".into()),
             ("wait", time) => Self::Wait(parse_duration(time, "wait 3s")?),
             ("run", "until") => Self::RunUntil(""),
-            ("run", words) if let Some(condition) = words.strip_prefix("until ") => {
+            ("run", words) => {
+                let condition = words
+                    .strip_prefix("until ")
+                    .ok_or("run until what? run until converged; run until lists them")?;
                 Self::RunUntil(condition.trim())
-            }
-            ("run", _) => {
-                return Err("run until what? run until converged; run until lists them".into());
             }
             ("back", "") => Self::Act(Action::StepBack, ""),
             ("why", "") => Self::Why(None),

@@ -133,15 +133,15 @@ impl CommandPlan {
         selection: &Selection,
         snapshot: &Snapshot,
     ) -> Self {
-        let promise = match method {
-            _ if let Some(policy) = snapshot.view.settings.sql() => match policy.patroni {
+        let promise = match (snapshot.view.settings.sql(), method) {
+            (Some(policy), _) => match policy.patroni {
                 Some(_) => "is to become the primary: Patroni tries a switchover",
                 None => "becomes a primary; the others follow it only if you tell them (f)",
             },
-            PromotionMethod::Hand | PromotionMethod::Sentinel => {
+            (None, PromotionMethod::Hand | PromotionMethod::Sentinel) => {
                 "takes itself for the primary from now on"
             }
-            PromotionMethod::Failover => "becomes the primary once it has every write",
+            (None, PromotionMethod::Failover) => "becomes the primary once it has every write",
         };
         let text = format!("{} {promise}", selection.replica_name(snapshot));
         Self::new(Command::Promote(selection.replica, method), text)
