@@ -179,8 +179,9 @@ impl Session {
         minimum
     }
 
-    /// The versions that must be visible before a write that is asked now, by the guarantees of its client (SEMANTICS §9): its
-    /// own acknowledged writes, and those that its reads returned, of all keys.
+    /// The versions that must be visible before a write that is asked now, by the guarantees of its client
+    /// (`docs/rules.md#session-guarantees`): its own acknowledged writes, and those that its reads returned, of all
+    /// keys.
     pub fn write_dependencies(&self, policy: &ClientPolicy) -> CausalDependencies {
         let monotonic_writes = policy.promises(SessionGuarantee::MonotonicWrites);
         let writes_follow_reads = policy.promises(SessionGuarantee::WritesFollowReads);
@@ -246,7 +247,8 @@ impl SessionToken {
         }
     }
 
-    /// The first version that is missing in `held`, so that returning it would break `guarantee` (SEMANTICS §9).
+    /// The first version that is missing in `held`, so that returning it would break `guarantee`
+    /// (`docs/rules.md#session-guarantees`).
     pub fn first_missing(
         &self,
         guarantee: SessionGuarantee,

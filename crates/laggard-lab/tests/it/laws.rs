@@ -1,6 +1,8 @@
 //! The laws of the simulation, tried on random clusters under random faults.
 //!
-//! # The laws of SEMANTICS §14, each with what breaks it
+//! # The laws, each with what breaks it
+//!
+//! `docs/rules.md#laws` states them in full.
 //!
 //! **Overlap.** Where R + W > N no read misses an acknowledged write.
 //!
@@ -92,7 +94,7 @@
 //! merging      commutative, associative, idempotent over versions that really occur
 //! sessions     guarantees that are asked for hold, and logical clocks keep cause before effect
 //! saved        a session saved as a preset is the same run
-//! scenarios    SEMANTICS §13, by number
+//! scenarios    the numbered stories of docs/rules.md#scenarios
 //! crdt         the laws of counters and sets, and what they promise
 //! digests      what replicas compare changes nothing about where they end
 //! honesty      what the ledger and `settled` say, against a naive reading of the facts

@@ -1,4 +1,4 @@
-//! The scenarios of SEMANTICS §13, run through the real simulation. Each test is named by its number, so
+//! The stories of `docs/rules.md#scenarios`, run through the real simulation. Each test is named by its number, so
 //! `cargo test --test scenarios scenario_05` runs what is said of the fifth.
 
 mod anomalies;

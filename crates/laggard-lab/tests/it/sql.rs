@@ -1,5 +1,6 @@
-//! The measured rules of PostgreSQL, Patroni and MariaDB, run through the real simulation. Each test has the number of
-//! its rule, so `cargo test --test sql patroni_06` runs P6. Expected figures come from real servers, never from the model.
+//! The measured rules of PostgreSQL, Patroni and MariaDB in `docs/rules.md`, run through the real simulation. Each test
+//! has the number of its rule, so `cargo test --test sql patroni_06` runs Patroni rule 6. Expected figures come from
+//! real servers, never from the model.
 
 mod mariadb;
 mod mariadb_writes;
@@ -10,16 +11,17 @@ mod support;
 
 /// Each system: its name in tests, its name in `docs/systems.md`, its last rule, and its last rule about read replicas.
 const SYSTEMS: [(&str, &str, u32, u32); 3] = [
-    ("postgres", "PostgreSQL ", 40, 37),
-    ("patroni", "P", 16, 16),
-    ("mariadb", "MariaDB ", 38, 32),
+    ("postgres", "PostgreSQL", 40, 37),
+    ("patroni", "Patroni", 16, 16),
+    ("mariadb", "MariaDB", 38, 32),
 ];
 
-/// The numbers of the lines that begin like `- **MariaDB 5.**` or `- **MariaDB 33 to 38.**`.
+/// The numbers of the lines that begin like `- **MariaDB rule 5.**` or `- **MariaDB rules 33 to 38.**`.
 fn simplified_rules(system: &str) -> Vec<u32> {
-    let start = format!("- **{system}");
+    let start = format!("- **{system} rule");
     let numbers = |line: &str| {
         let (rules, _) = line.strip_prefix(&start)?.split_once(".**")?;
+        let (_plural, rules) = rules.split_once(' ')?;
         let (first, last) = rules.split_once(" to ").unwrap_or((rules, rules));
         Some(first.parse::<u32>().ok()?..=last.parse().ok()?)
     };
@@ -47,12 +49,12 @@ fn every_rule_has_a_test_or_is_listed_as_simplified() {
             if number <= last_modelled {
                 assert!(
                     sources.iter().any(|source| source.contains(&name)),
-                    "{system}{number} has no test"
+                    "{system} rule {number} has no test"
                 );
             } else {
                 assert!(
                     simplified.contains(&number),
-                    "docs/systems.md does not list {system}{number}"
+                    "docs/systems.md does not list {system} rule {number}"
                 );
             }
         }

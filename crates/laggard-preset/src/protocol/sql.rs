@@ -27,10 +27,10 @@ mod steps;
 
 use patroni_config::{FailoverManager, PatroniConfig};
 
-/// The measured time of a healthy standby to apply a commit, as percent and microseconds (PostgreSQL 9, 10).
+/// The measured time of a healthy standby to apply a commit, as percent and microseconds (PostgreSQL rules 9 and 10).
 const POSTGRES_APPLY: [(u32, u64); 5] =
     [(0, 10), (90, 100), (97, 1_000), (99, 5_000), (100, 20_000)];
-/// MariaDB 15: two of three first reads are stale, one of seven after a semi-synchronous commit.
+/// MariaDB rule 15: two of three first reads are stale, one of seven after a semi-synchronous commit.
 const MARIADB_APPLY: [(u32, u64); 6] = [
     (0, 20),
     (36, 100),

@@ -5,7 +5,7 @@ use laggard_sim::action::SessionGuarantee;
 /// What kind of thing went wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AnomalyKind {
-    /// A read missed a write that was acknowledged before it began (SEMANTICS §1).
+    /// A read missed a write that was acknowledged before it began (`docs/verdicts.md#stale-lost-superseded`).
     StaleRead,
     /// A session guarantee did not hold (Terry et al. 1994).
     Broken(SessionGuarantee),

@@ -439,7 +439,8 @@ mod tests {
     }
 
     /// LNKD-SSD, N = 3, R = W = 1, everybody remote: 99.9 % of reads are fresh after 1.85 ms as published, 1.97 ms by an
-    /// unbiased recomputation with sixteen million trials (SEMANTICS §11).
+    /// unbiased recomputation with sixteen million trials (Bailis et al., VLDB 2012, §5;
+    /// `docs/staleness.md#the-model`).
     #[test]
     fn the_time_to_visibility_of_the_paper_comes_out() {
         let share = |millionths| Probability::new(millionths).expect("a share");

@@ -1,4 +1,4 @@
-//! Availability on each side of a partition (SEMANTICS §1).
+//! Availability on each side of a partition (`docs/verdicts.md#convergence-and-availability`).
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Verdicts, staleness, and the reasons why an acknowledged write can be lost (SEMANTICS §1).
+//! Verdicts, staleness, and the reasons why an acknowledged write can be lost
+//! (`docs/verdicts.md#stale-lost-superseded`).
 
 use std::{fmt, ops::Deref};
 
@@ -89,7 +90,7 @@ impl Verdict {
     }
 }
 
-/// How far behind a value is (SEMANTICS §1).
+/// How far behind a value is (`docs/verdicts.md#stale-lost-superseded`).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Staleness {
     /// Steps of acknowledged writes that are newer; concurrent ones count as one step.

@@ -16,7 +16,7 @@ pub enum AwaitedEvent {
     /// The link loses it, a partition stops it, or its receiver is down.
     #[error("a message is dropped")]
     MessageDropped,
-    /// This replica misses no acknowledged write of the key (SEMANTICS §1, staleness).
+    /// This replica misses no acknowledged write of the key (`docs/verdicts.md#stale-lost-superseded`).
     #[error("the replica is no longer stale")]
     Fresh(NodeId, KeyId),
 }

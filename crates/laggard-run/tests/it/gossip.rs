@@ -1,4 +1,4 @@
-//! The figures of SEMANTICS §12, from the real replicas: how many synchronous rounds of gossip it takes until
+//! The figures of `docs/rules.md#gossip`, from the real replicas: how many synchronous rounds of gossip it takes until
 //! all know (Demers et al. 1987; Pittel 1987; Karp et al. 2000).
 //!
 //! The setting stated there: zero delay, everyone acts on the state at the start of the round, each picks one

@@ -17,7 +17,7 @@ pub struct ClientPolicy {
 }
 
 /// By what a client gets its guarantees.
-// Terry et al. 1994, §4; SEMANTICS §9. Only with a token does anybody check anything.
+// Terry et al. 1994, §4; see `docs/rules.md#session-guarantees`. Only a token is checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]

@@ -13,7 +13,7 @@ use crate::{
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
-    /// No pending event can change any replica's data (SEMANTICS §1).
+    /// No pending event can change any replica's data (`docs/rules.md#terms`).
     Settled,
     /// All replicas of every key hold the same; `within` this span after the last heal, restart, thaw or write.
     Converged { within: Option<SimDuration> },
@@ -90,7 +90,7 @@ pub enum ReplicaCondition {
 pub enum ReadCondition {
     /// The last finished read returned exactly these values, in any order; none: it found nothing.
     Returns(Vec<Value>),
-    /// This number of versions behind (SEMANTICS §1, staleness).
+    /// This number of versions behind (`docs/verdicts.md#stale-lost-superseded`).
     Stale(CountRange),
 }
 
@@ -137,7 +137,7 @@ pub struct CountRange {
 }
 
 /// What a session may promise to its client.
-// The session guarantees of Terry et al. (SEMANTICS §9).
+// The session guarantees of Terry et al. 1994 (`docs/rules.md#session-guarantees`).
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
 )]

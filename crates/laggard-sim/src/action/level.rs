@@ -10,7 +10,7 @@ use super::ReadConsistency;
 use crate::base::ZoneId;
 
 /// A level's name.
-// As Cassandra has them (SEMANTICS §6).
+// The levels are Cassandra's (`docs/rules.md#consistency-levels`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]

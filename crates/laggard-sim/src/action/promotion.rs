@@ -1,4 +1,4 @@
-//! The ways in which an administrator makes a replica the primary (SEMANTICS §7).
+//! The ways in which an administrator makes a replica the primary (`docs/rules.md#promotion`).
 
 use serde::{Deserialize, Serialize};
 

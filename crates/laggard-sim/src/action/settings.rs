@@ -101,7 +101,8 @@ impl ClusterSettings {
         };
     }
 
-    /// The answers that an operation at `level` waits for; `local` is the zone of its coordinator (SEMANTICS §6).
+    /// The answers that an operation at `level` waits for; `local` is the zone of its coordinator
+    /// (`docs/rules.md#consistency-levels`).
     pub fn block_for(&self, level: ConsistencyLevel, local: Option<ZoneId>) -> RequiredResponses {
         let in_zone = |zone: ZoneId| self.per_zone.get(usize::from(zone.0)).copied().unwrap_or(0);
         if self.per_zone.is_empty() || !level.needs_zones() {
@@ -253,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn block_for_is_as_semantics_6_says() {
+    fn each_level_waits_for_as_many_replicas_as_in_cassandra() {
         let settings = two_zones_of_three();
         let count = |level| settings.block_for(level, Some(ZoneId(1))).count;
         let counts = ConsistencyLevel::NAMED.map(count);

@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn compares_as_the_table_of_semantics_3_says() {
+    fn vectors_compare_by_all_counters_and_an_absent_counter_is_zero() {
         let check =
             |a, b, expected| assert_eq!(vector(a).partial_cmp(&vector(b)), expected, "{a} vs {b}");
         check("", "A1", Some(Less));
@@ -367,7 +367,7 @@ mod tests {
         check("X3,Y1,Z1", "X2,Y1", Some(Greater));
     }
 
-    /// SEMANTICS §13.10: V = {n1..n10}; V' = V with n11, without n1.
+    /// Scenario 10 of `docs/rules.md#scenarios`: a vector of n1 to n10 gains n11 and loses n1.
     #[test]
     fn a_truncated_descendant_is_concurrent_with_its_ancestor() {
         let mut ancestor = VersionVector::EMPTY;

@@ -126,7 +126,7 @@ impl Version {
     }
 
     /// True if this version was written on top of `other`, as far as the contexts can tell. If they are
-    /// truncated, whole clocks are compared (Dynamo), and a descendant can look concurrent (SEMANTICS §5).
+    /// truncated, whole clocks are compared (Dynamo), and a descendant can look concurrent (`docs/rules.md#dynamo`).
     /// Of two writes that made the same revision, the later one stands for both.
     #[inline]
     pub fn descends_from(&self, other: &Self) -> bool {

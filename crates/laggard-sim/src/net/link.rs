@@ -313,7 +313,7 @@ impl Network {
         }
     }
 
-    /// As [`Self::plan_delivery`], for the `connection`-th TCP connection from `from` to `to` (SEMANTICS §2).
+    /// As [`Self::plan_delivery`], for the `connection`-th TCP connection from `from` to `to` (`docs/rules.md#tcp`).
     /// TCP sends lost messages again, so they are late; none arrives twice, and none overtakes an earlier one
     /// on the same connection, even if the link would let it.
     ///

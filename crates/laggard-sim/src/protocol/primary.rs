@@ -1,5 +1,5 @@
 //! A primary and its replicas: replication as in Redis with Sentinel, and as in MongoDB replica sets
-//! (SEMANTICS §7).
+//! (`docs/rules.md#redis`, `docs/rules.md#mongodb`).
 //!
 //! ```text
 //! handlers         the trait `ReplicaProtocol`

@@ -1,5 +1,6 @@
 //! A SQL primary and its read replicas: PostgreSQL's streaming replication, with or without Patroni, and MariaDB's
-//! binary log. Comments cite measured rules as "PostgreSQL 17" or "P4"; `tests/sql` has a test under each number.
+//! binary log. Comments cite measured rules by number, such as "PostgreSQL rule 17". The rules are in
+//! `docs/rules.md#postgresql`, `docs/rules.md#patroni` and `docs/rules.md#mariadb`.
 //!
 //! ```text
 //! a write ─► primary: log ── Entries ──► standby: received ─► stored ─► applied ─► a read

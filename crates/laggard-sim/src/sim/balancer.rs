@@ -2,7 +2,8 @@
 //!
 //! A client with `route: fixed`, or a step that names a server, has a direct connection. Any other route goes through
 //! the balancer: writes to the primary, reads to a standby. Without Patroni the balancer knows of a promotion as soon
-//! as it is complete. With Patroni it asks each server every 3 s, as HAProxy does with Patroni's own template (P2).
+//! as it is complete. With Patroni it asks each server every 3 s, as HAProxy does with Patroni's own template (Patroni
+//! rule 2).
 
 use super::{
     EventKind, NetworkMessage, NodeStatus, ScheduledEvent, Simulation, health_check::HealthCheck,
@@ -19,7 +20,7 @@ use crate::{
 
 /// HAProxy: `inter 3s`.
 const CHECK_INTERVAL: SimDuration = SimDuration::secs(3);
-/// HAProxy gives a silent server up after this time: `retries 2`, `timeout connect 4s` (P2).
+/// HAProxy gives a silent server up after this time: `retries 2`, `timeout connect 4s` (Patroni rule 2).
 const CONNECT_TIMEOUT: SimDuration = SimDuration::millis(12_500);
 const POOLS: [ServerPool; 2] = [ServerPool::Primary, ServerPool::Replica];
 

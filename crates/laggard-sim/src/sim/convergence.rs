@@ -1,4 +1,4 @@
-//! Convergence: whether anything can still change a replica's data (SEMANTICS §1, "settled" and "converged").
+//! Convergence: whether anything can still change a replica's data (`docs/rules.md#terms`).
 
 use super::{EventQueue, NetworkMessage, NodeStatus, ScheduledEvent, Simulation};
 use crate::{

@@ -4,7 +4,7 @@
 //! silent.
 //!
 //! Guarantees decide which replica may serve which client, and where an operation goes if its replica may not
-//! (Terry et al. 1994, §4; the table of SEMANTICS §9).
+//! (Terry et al. 1994, §4; `docs/rules.md#session-guarantees`).
 //!
 //! ```text
 //! read    of one copy: the coordinator's own; of several: their merged state              ─┐ reflects the

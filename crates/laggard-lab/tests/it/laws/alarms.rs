@@ -1,5 +1,5 @@
-//! The checkers on our own runs: silent in the linearizable settings (SEMANTICS §14), and loud where reads and writes
-//! ask one replica while partitions stand.
+//! The checkers on our own runs: silent in the linearizable settings (`docs/rules.md#linearizable-settings`), and loud
+//! where reads and writes ask one replica while partitions stand.
 //!
 //! `RUNS=10000 cargo test --test laws no_alarm` plays so many runs of each setting instead of a thousand.
 

@@ -1,5 +1,5 @@
-//! Once quiet, and with some repair on, all replicas of every key come to hold the same (SEMANTICS §14): under
-//! every policy, every anti-entropy style and digest, and in every system.
+//! Once quiet, and with some repair on, all replicas of every key come to hold the same (`docs/rules.md#convergence`):
+//! under every policy, every anti-entropy style and digest, and in every system.
 //!
 //! ```text
 //! handed     retransmission alone, hints alone: what each promises, and where its promise ends
@@ -132,7 +132,7 @@ fn settings_of(system: &Scenario, plan: &Plan) -> ClusterSettings {
     settings
 }
 
-/// What makes the cluster quiet (SEMANTICS §1) and leaves its rules as they are.
+/// What makes the cluster quiet (`docs/rules.md#terms`) and leaves its rules as they are.
 fn quiet(scenario: &Scenario, loss: Probability) -> Vec<Move> {
     let gossip = AntiEntropy {
         every: SimDuration::secs(1),

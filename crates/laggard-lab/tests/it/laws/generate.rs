@@ -245,7 +245,7 @@ pub(crate) fn run_on(
 }
 
 /// The same without the loss of a disk, with a journal, and with tombstones that are kept: replicas forget nothing
-/// (a premise of several laws of SEMANTICS §14).
+/// (a premise of several laws in `docs/rules.md#laws`).
 pub(crate) fn durable(mut plan: Plan) -> Plan {
     if let Some(rules) = plan.scenario.settings.leaderless_mut() {
         rules.tombstones = None;
@@ -257,7 +257,7 @@ pub(crate) fn durable(mut plan: Plan) -> Plan {
 }
 
 /// The same on clocks that are right, and with no stamp given by hand: otherwise last-write-wins may drop a client's later
-/// write for its earlier one, and no promise to the client can help that (SEMANTICS §9).
+/// write for its earlier one, and no promise to the client can help that (`docs/rules.md#session-guarantees`).
 pub(crate) fn on_right_clocks(mut plan: Plan) -> Plan {
     for replica in &mut plan.scenario.replicas {
         replica.skew = 0;
@@ -288,7 +288,7 @@ pub(crate) fn on_every_replica(mut plan: Plan) -> Plan {
     plan
 }
 
-/// What makes the cluster quiet (SEMANTICS §1), with anti-entropy of this style on.
+/// What makes the cluster quiet (`docs/rules.md#terms`), with anti-entropy of this style on.
 pub(crate) fn calm(scenario: &Scenario, anti_entropy: AntiEntropy, loss: Probability) -> Vec<Move> {
     let mut commands = vec![
         Command::Workload(WorkloadSwitch::Stop),

@@ -1,5 +1,5 @@
-//! No going back (SEMANTICS §14): hints, repair and anti-entropy never replace a version by one that it supersedes.
-//! What may: a tombstone that was forgotten, a crash that forgets, a lost disk; and each says so.
+//! No going back (`docs/rules.md#no-going-back`): hints, repair and anti-entropy never replace a version by one that it
+//! supersedes. What may: a tombstone that was forgotten, a crash that forgets, a lost disk; and each says so.
 
 use std::{
     cell::{Cell, RefCell},

@@ -103,7 +103,8 @@ fn the_ledger_counts_stale_reads_as_a_naive_reader_does() {
     });
 }
 
-/// Overlapping writes, wrong clocks, lost writes: nobody waits for what can never come (SEMANTICS §1).
+/// Overlapping writes, wrong clocks, lost writes: nobody waits for what can never come
+/// (`docs/verdicts.md#stale-lost-superseded`).
 #[test]
 fn nobody_is_stale_in_a_converged_cluster_unless_something_still_keeps_what_is_missing() {
     let converged = std::cell::Cell::new(0);
@@ -262,7 +263,7 @@ fn the_ledger_judges_sessions_as_a_naive_reader_does() {
     });
 }
 
-/// SEMANTICS §9: an enforced guarantee is never broken, whatever happens.
+/// No fault breaks a guarantee that is enforced (`docs/rules.md#session-guarantees`).
 #[test]
 fn no_answer_breaks_a_guarantee_that_is_enforced() {
     let refused = std::cell::Cell::new(0);

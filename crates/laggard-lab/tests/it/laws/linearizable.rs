@@ -1,4 +1,4 @@
-//! The settings that are linearizable (SEMANTICS §14, "Linearizable"), and what is not once a premise is given
+//! The settings that are linearizable (`docs/rules.md#linearizable-settings`), and what is not once a premise is given
 //! up. Judged by searching for an order (Wing and Gong), which knows nothing of stamps or logs; and, on larger
 //! random clusters, by the order of last-write-wins as the witness.
 
@@ -109,7 +109,7 @@ pub(crate) fn linearizable(facts: &[Fact]) -> bool {
     is_linearizable(&history(facts, KeyId(0)))
 }
 
-/// SEMANTICS §10, inline cases.
+/// The example of `docs/rules.md#linearizability`.
 #[test]
 fn the_search_knows_what_is_linearizable() {
     let put = |called, returned| Interval {
@@ -352,7 +352,7 @@ fn rules_are_strict(scenario: &Scenario) -> bool {
         .is_none_or(|rules| rules.quorum == Quorum::Strict)
 }
 
-/// SEMANTICS §14, "Observers": an outside client knows a longer interval of each operation than the simulation does.
+/// An outside client sees a longer interval of each operation than the simulation does (`docs/rules.md#observers`).
 #[test]
 fn a_violation_in_a_wider_view_is_one_in_the_simulators_and_not_the_reverse() {
     let both = Cell::new(0);

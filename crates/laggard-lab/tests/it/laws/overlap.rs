@@ -1,4 +1,4 @@
-//! The law of overlapping quorums (SEMANTICS §14, "Overlap"), and what breaks it once a premise is given up.
+//! The law of overlapping quorums (`docs/rules.md#quorum-overlap`), and what breaks it once a premise is given up.
 
 use laggard_sim::{
     EventKind, Fact, KeyId, NodeId, OperationOutcome, Probability, SimDuration, WriteId,

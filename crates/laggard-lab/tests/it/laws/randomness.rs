@@ -1,4 +1,5 @@
-//! The law of stable randomness (SEMANTICS §14): what a knob or a person does moves no other message.
+//! The law of stable randomness (`docs/rules.md#stable-randomness`): what a knob or a person does moves no other
+//! message.
 
 use std::collections::{BTreeMap, BTreeSet};
 

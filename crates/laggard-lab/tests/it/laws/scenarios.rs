@@ -1,4 +1,4 @@
-//! The scenarios of SEMANTICS §13 that this version can express, by their numbers.
+//! Some stories of `docs/rules.md#scenarios`, played with commands instead of presets.
 //! Replicas A, B, C; x = 1 everywhere.
 
 use std::sync::Arc;
@@ -105,7 +105,7 @@ fn held(timeline: &Timeline, at: u16) -> Vec<String> {
 }
 
 #[test]
-fn semantics_13_1_any_two_of_three_read_what_two_acknowledged() {
+fn scenario_01_any_two_of_three_read_what_two_acknowledged() {
     let mut timeline = start(abc());
     give(
         &mut timeline,
@@ -152,7 +152,7 @@ fn semantics_13_1_any_two_of_three_read_what_two_acknowledged() {
 }
 
 #[test]
-fn semantics_13_2_one_acknowledgement_leaves_the_others_stale() {
+fn scenario_02_one_acknowledgement_leaves_the_others_stale() {
     let mut timeline = start(abc());
     give(
         &mut timeline,
@@ -169,7 +169,7 @@ fn semantics_13_2_one_acknowledgement_leaves_the_others_stale() {
 }
 
 #[test]
-fn semantics_13_3_equal_stamps_agree_on_the_larger_value_in_every_order() {
+fn scenario_03_equal_stamps_agree_on_the_larger_value_in_every_order() {
     let check = |first: Value, second: Value, winner: &str| {
         for (at_first, at_second) in [(A, B), (B, A), (C, A), (A, C), (A, A)] {
             let mut timeline = start(abc());
@@ -204,7 +204,7 @@ fn semantics_13_3_equal_stamps_agree_on_the_larger_value_in_every_order() {
 
 /// Three values of one stamp must not beat each other in a circle, or replicas never agree.
 #[test]
-fn semantics_13_3_three_equal_stamps_agree_whatever_their_kinds() {
+fn scenario_03_three_equal_stamps_agree_whatever_their_kinds() {
     let values = [Value::Number(9), Value::Number(10), Value::text("1a")];
     for [a, b, c] in [
         [0, 1, 2],
@@ -233,7 +233,7 @@ fn semantics_13_3_three_equal_stamps_agree_whatever_their_kinds() {
 }
 
 #[test]
-fn semantics_13_4_a_quorum_that_is_known_to_be_down_is_refused_before_anything_is_written() {
+fn scenario_04_a_quorum_that_is_known_to_be_down_is_refused_before_anything_is_written() {
     let mut timeline = start(abc());
     give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(B)));
     give(&mut timeline, Command::Fault(NodeFault::Crash, NodeId(C)));
@@ -258,7 +258,7 @@ fn semantics_13_4_a_quorum_that_is_known_to_be_down_is_refused_before_anything_i
 }
 
 #[test]
-fn semantics_13_4_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() {
+fn scenario_04_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() {
     let mut timeline = start(abc());
     give(
         &mut timeline,
@@ -280,7 +280,7 @@ fn semantics_13_4_a_quorum_behind_a_silent_cut_times_out_and_leaves_its_write() 
 
 /// One server; v1 with nothing seen, v2 with nothing seen, v3 on top of v1, v4 on top of v2.
 #[test]
-fn semantics_13_9_dotted_version_vectors_do_not_explode() {
+fn scenario_09_dotted_version_vectors_do_not_explode() {
     let mut scenario = Scenario::with_replicas(3);
     scenario.settings.conflicts = ConflictResolution::Siblings;
     scenario.clients = ["one", "two"]
@@ -331,7 +331,7 @@ fn semantics_13_9_dotted_version_vectors_do_not_explode() {
 }
 
 #[test]
-fn semantics_13_9_the_whole_sequence_with_its_contexts() {
+fn scenario_09_the_whole_sequence_with_its_contexts() {
     use laggard_sim::{
         WriteId,
         data::{Dot, Version, VersionVector},
@@ -407,7 +407,7 @@ fn read_a_then_b(
 }
 
 #[test]
-fn semantics_13_13_reading_a_then_b_violates_monotonic_reads() {
+fn scenario_13_reading_a_then_b_violates_monotonic_reads() {
     let (first, second, timeline) = read_a_then_b(Vec::new());
     let found = |outcome| {
         if let OperationOutcome::Found(held) = outcome {
@@ -427,7 +427,7 @@ fn semantics_13_13_reading_a_then_b_violates_monotonic_reads() {
 }
 
 #[test]
-fn semantics_13_13_with_the_guarantee_b_may_not_answer() {
+fn scenario_13_with_the_guarantee_b_may_not_answer() {
     let (first, second, timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
     assert!(first.is_ok());
     assert_eq!(
@@ -442,7 +442,7 @@ fn semantics_13_13_with_the_guarantee_b_may_not_answer() {
 }
 
 #[test]
-fn semantics_13_13_the_guarantee_lets_b_answer_once_it_has_caught_up() {
+fn scenario_13_the_guarantee_lets_b_answer_once_it_has_caught_up() {
     let (_, _, mut timeline) = read_a_then_b(vec![SessionGuarantee::MonotonicReads]);
     give(
         &mut timeline,

@@ -1,4 +1,5 @@
-//! Session guarantees and the clocks that stamp writes, over random schedules with faults (SEMANTICS §3, §9).
+//! Session guarantees and the clocks that stamp writes, over random schedules with faults
+//! (`docs/rules.md#session-guarantees`, `docs/rules.md#clocks-and-versions`).
 
 use std::{cell::Cell, collections::BTreeMap, sync::Arc};
 
@@ -47,8 +48,7 @@ fn judged(plan: &Plan, mut each: impl FnMut(&Fact)) -> Ledger {
     ledger
 }
 
-/// SEMANTICS §9: where a session asks for all four, by token, none is ever broken: not by what a replica
-/// holds, nor by what a read returns.
+/// If a session asks for all four guarantees by token, no replica and no read ever breaks one of them.
 #[test]
 fn a_guarantee_that_is_asked_for_is_never_broken() {
     let refused = Cell::new(0);

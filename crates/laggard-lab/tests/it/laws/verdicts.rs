@@ -395,7 +395,7 @@ fn told(judged: &[PropertyVerdict], subject: VerdictSubject) -> String {
     format!("{}\n{}", judged.says, evidence.join("\n"))
 }
 
-/// SEMANTICS §13.16: each side of a partition has seen one write and not the other.
+/// Scenario 16 of `docs/rules.md#scenarios`: each side of a partition has seen one write and not the other.
 const IRIW: &str = "
 title: Independent reads of independent writes
 cluster: {replicas: [a, b], replication: {leaderless: {n: 2, write: one, read: one}}}

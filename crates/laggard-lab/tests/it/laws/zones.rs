@@ -1,5 +1,5 @@
-//! Overlap over zones (SEMANTICS §14 with the levels of §6): local quorums of one zone meet, each-quorums meet
-//! local ones anywhere, and local quorums of two zones need not.
+//! Overlap over zones (`docs/rules.md#quorum-overlap`, `docs/rules.md#consistency-levels`): local quorums of one zone
+//! meet, each-quorums meet local ones anywhere, and local quorums of two zones need not.
 
 use std::cell::Cell;
 

@@ -171,7 +171,7 @@ expect:
 }
 
 // Tombstones: a replica that missed the delete for longer than the grace resurrects the value unless repaired
-// first (SEMANTICS §6).
+// first (`docs/rules.md#tombstones`).
 
 #[test]
 fn a_delete_that_a_replica_missed_for_longer_than_the_grace_is_undone() {

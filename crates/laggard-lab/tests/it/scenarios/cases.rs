@@ -1,6 +1,7 @@
 //! The presets in `tests/cases`: one for each kind of mistake that the program once made about writes that are missing,
-//! gone or forgotten, and about promises (SEMANTICS §1 and §9). What a preset can claim and expect it says itself; the
-//! rest is asked here. What `--why` says of them is held in `tests/why.rs`.
+//! gone or forgotten, and about promises (`docs/verdicts.md#stale-lost-superseded`,
+//! `docs/rules.md#session-guarantees`). What a preset can claim and expect it says itself; the rest is asked here. What
+//! `--why` says of them is held in `tests/why.rs`.
 
 use std::sync::Arc;
 

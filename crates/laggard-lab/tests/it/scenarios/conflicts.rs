@@ -305,7 +305,7 @@ expect:
     );
 }
 
-// 9. The sibling sequence of §3: v1 with nothing seen, v2 with nothing seen, v3 on top of v1, v4 on top of v2. One
+// 9. Four writes in turn: v1 with nothing seen, v2 with nothing seen, v3 on top of v1, v4 on top of v2. One
 // server-side vector: 1, 2, 3, 4 siblings; dotted: {v1}, {v1,v2}, {v2,v3}, {v3,v4}.
 
 /// Two clients that write in turn at one server, each on top of what it had read before the other wrote, and what the

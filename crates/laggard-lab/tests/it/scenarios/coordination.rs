@@ -1,5 +1,5 @@
-//! Scenarios 1, 2, 4 and 5: which replicas answer, and what is refused before anything is sent. And the
-//! levels of SEMANTICS §6 over zones.
+//! Scenarios 1, 2, 4 and 5 of `docs/rules.md#scenarios`: which replicas answer, and what is refused before anything is
+//! sent. And the levels of `docs/rules.md#consistency-levels` over zones.
 
 use std::sync::Arc;
 

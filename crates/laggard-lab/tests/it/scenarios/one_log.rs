@@ -1,5 +1,5 @@
 //! Several regions with one log, of which one takes the writes: what each level of consistency costs and promises
-//! (SEMANTICS §8, Cosmos DB).
+//! (`docs/rules.md#cosmos-db`).
 
 use laggard_run::CommandSource;
 use laggard_sim::{

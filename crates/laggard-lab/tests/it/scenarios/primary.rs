@@ -1,4 +1,4 @@
-//! A primary and its replicas: SEMANTICS §13.11, 12 and 18, and what surrounds them.
+//! A primary and its replicas: scenarios 11, 12 and 18 of `docs/rules.md#scenarios`, and what surrounds them.
 //! Replicas a, b, c; a is primary at the start; the key x.
 
 mod monitors;

@@ -1,5 +1,5 @@
-//! What real servers did that many would have guessed otherwise (SEMANTICS §2, §6 and §7): each preset plays so under any seed,
-//! whatever the phase of a server's periodic work.
+//! What real servers did that many would have guessed otherwise (`docs/rules.md#tcp`, `docs/rules.md#cassandra`,
+//! `docs/rules.md#redis`): each preset plays so under any seed, whatever the phase of a server's periodic work.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! One table in several regions: SEMANTICS §13.17, and what surrounds it (§5 DynamoDB, §8 Cosmos DB).
+//! One table in several regions: scenario 17 of `docs/rules.md#scenarios`, and the other rules of
+//! `docs/rules.md#dynamodb` and `docs/rules.md#cosmos-db`.
 
 use std::sync::Arc;
 
@@ -41,7 +42,7 @@ pub(crate) fn with(yaml: &str, rest: &str) -> String {
     format!("{yaml}\n{rest}")
 }
 
-/// §13.17: a conditional put in two regions at once. Both succeed, and the later stamp survives.
+/// Scenario 17: a conditional put in two regions at once. Both succeed, and the later stamp survives.
 #[test]
 fn scenario_17_conditional_puts_in_two_regions_both_succeed_and_the_later_survives() {
     let yaml = with(
@@ -65,7 +66,7 @@ expect: [converged, {lost_writes: 1}, {refused: 0}]
     assert_eq!(everywhere(report.timeline.simulation(), "lock"), ["bob"]);
 }
 
-/// §13.17: in one region exactly one succeeds.
+/// Scenario 17: in one region exactly one succeeds.
 #[test]
 fn scenario_17_conditional_puts_in_one_region_only_one_succeeds() {
     let yaml = with(

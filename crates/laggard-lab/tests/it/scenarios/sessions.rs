@@ -1,4 +1,4 @@
-//! Scenarios 13 to 16 of SEMANTICS §13: each session guarantee broken where nobody asks for it, and kept
+//! Scenarios 13 to 16 of `docs/rules.md#scenarios`: each session guarantee broken where nobody asks for it, and kept
 //! where somebody does. Replicas a, b, c; x = 1 everywhere.
 
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! MariaDB 1 to 16: partitions and returns, monitoring, and clients.
+//! Rules 1 to 16 of `docs/rules.md#mariadb`: partitions and returns, monitoring, and clients.
 
 use laggard_sim::{
     action::{AdminTask, NodeFault},

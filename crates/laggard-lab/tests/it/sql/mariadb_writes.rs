@@ -1,4 +1,4 @@
-//! MariaDB 17 to 32: semi-synchronous commits, writes in the wrong place, failover, and order.
+//! Rules 17 to 32 of `docs/rules.md#mariadb`: semi-synchronous commits, writes in the wrong place, failover, and order.
 
 use laggard_sim::{
     NodeId,

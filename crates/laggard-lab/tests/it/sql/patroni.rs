@@ -1,4 +1,4 @@
-//! Patroni, P1 to P16. The real servers ran on busy cores, so their seconds are upper bounds.
+//! Rules 1 to 16 of `docs/rules.md#patroni`. The real servers ran on busy cores, so their seconds are upper bounds.
 
 use laggard_sim::{
     NodeId,

@@ -1,4 +1,4 @@
-//! PostgreSQL 1 to 23: the link, reading, and waiting for standbys.
+//! Rules 1 to 23 of `docs/rules.md#postgresql`: the link, reading, and waiting for standbys.
 
 use laggard_sim::{
     action::{AdminTask, Command, KeyOperation, NodeFault},

@@ -1,4 +1,5 @@
-//! PostgreSQL 24 to 37: losing writes, promotion, long queries, and the log that a standby needs.
+//! Rules 24 to 37 of `docs/rules.md#postgresql`: losing writes, promotion, long queries, and the log that a standby
+//! needs.
 
 use laggard_sim::{
     NodeId,

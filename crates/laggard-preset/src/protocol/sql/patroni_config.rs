@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use crate::{file::ByteSize, path::PathRef, resolve::PresetResolver};
 
-/// A rewind by Patroni keeps a server away for at least this long (P11).
+/// A rewind by Patroni keeps a server away for at least this long (Patroni rule 11).
 const REWIND_TIME: SimDuration = SimDuration::secs(15);
 
 /// What promotes a standby if the primary is gone.

@@ -1,4 +1,4 @@
-//! The session guarantees (Terry et al. 1994; SEMANTICS §9).
+//! The session guarantees (Terry et al. 1994; `docs/rules.md#session-guarantees`).
 //!
 //! Read your writes and monotonic reads are judged at each answer. Last write wins can drop the later of two writes on its
 //! arrival, so a read can go back although the stamps are in order. A write is newer than another if its writer had written or

@@ -90,8 +90,8 @@ impl KeyHistory {
         }
     }
 
-    /// True if a write is newer than the one shown (SEMANTICS §1): it happened later, or the two overlap in real time and
-    /// the replicas will agree on it. Clocks decide only where time itself does not.
+    /// True if a write is newer than the one shown (`docs/verdicts.md#stale-lost-superseded`): it happened later, or
+    /// the two overlap in real time and the replicas will agree on it. Clocks decide only where time itself does not.
     fn is_newer(&self, record: &WriteRecord, shown: &Version) -> bool {
         if record.version.covers(shown)
             || self

@@ -7,8 +7,8 @@
 //! ```
 //!
 //! A coordinator keeps new hints in memory and writes them to a file in its next round: a crash before that
-//! loses them. It closes the file in one round in which the target is up, and sends it in the next (SEMANTICS
-//! §6, measured). A stand-in has its hints on disk at once. A hint keeps stamp and context of its write, so a
+//! loses them. It closes the file in one round in which the target is up, and sends it in the next
+//! (`docs/rules.md#hints`). A stand-in has its hints on disk at once. A hint keeps stamp and context of its write, so a
 //! late or repeated hint replaces nothing newer. Hints for one key and target are merged, as the target would
 //! merge them. Cassandra keeps every mutation: the result is the same, and here the space is bounded.
 

@@ -1,5 +1,5 @@
-//! Counting: are these replicas enough for a request? (SEMANTICS §6.) And the replicas that a coordinator
-//! turns to: those of the key that it believes up, and stand-ins for the others.
+//! Counting: are these replicas enough for a request? (See `docs/rules.md#consistency-levels`.) And the replicas that a
+//! coordinator turns to: those of the key that it believes up, and stand-ins for the others.
 
 use super::{ClientRequest, Placement, ReplicaContext, ReplicaInputs, owners};
 use crate::{

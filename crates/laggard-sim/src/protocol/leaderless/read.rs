@@ -179,7 +179,7 @@ impl LeaderlessReplica {
     }
 
     /// The data of `key` that this replica shows to others. A stand-in includes its hints. A tombstone older
-    /// than its grace is hidden even before compaction (SEMANTICS §6).
+    /// than its grace is hidden even before compaction (`docs/rules.md#tombstones`).
     fn visible_state<'d>(&self, key: KeyId, ctx: &'d ReplicaContext<'_, '_>) -> Cow<'d, KeyState> {
         let held = ctx.store.held(key);
         if is_purgeable(held, ctx.inputs.clock, ctx.inputs.settings) {

@@ -11,7 +11,7 @@
 //! With a journal all data outlives a crash: each write is on disk before it is acknowledged. Cassandra by
 //! default syncs the disk only every 10 s (`commitlog_sync: periodic`). If the machine goes down, and not
 //! just the process, the writes since the last sync are lost. Then an acknowledgement speaks of memory only,
-//! and overlapping quorums promise nothing (SEMANTICS §14).
+//! and overlapping quorums promise nothing (`docs/rules.md#quorum-overlap`).
 //!
 //! ```text
 //!   synced ── w1 ── w2 ── crash      the synced state is left; w1, w2 and the

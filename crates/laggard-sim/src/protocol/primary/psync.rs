@@ -29,8 +29,8 @@ impl fmt::Display for ReplicationId {
     }
 }
 
-/// Redis's replid, replid2 and `second_replid_offset` (SEMANTICS §7; replication.c, `masterTryPartialResync`
-/// and `shiftReplicationId`).
+/// Redis's replid, replid2 and `second_replid_offset` (`docs/rules.md#partial-resynchronisation`; replication.c,
+/// `masterTryPartialResync` and `shiftReplicationId`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReplicationIdPair {
     pub replid: ReplicationId,
@@ -152,7 +152,7 @@ mod tests {
     const Y: ReplicationId = ReplicationId(2);
     const Z: ReplicationId = ReplicationId(3);
 
-    /// The table of SEMANTICS §7: the id must fit, and the offset must lie in the backlog.
+    /// The id must match, and the offset must lie in the backlog (`docs/rules.md#partial-resynchronisation`).
     #[test]
     fn psync_goes_on_only_where_id_and_offset_fit() {
         // Promoted at offset 300, now at 500; the backlog reaches back to 200.

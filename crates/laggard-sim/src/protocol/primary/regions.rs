@@ -1,6 +1,5 @@
 //! Several replica sets that hold one table, each in its own region: DynamoDB with global tables, and Azure
-//! Cosmos DB (SEMANTICS §5, §8; Elhemali et al., "Amazon DynamoDB", USENIX ATC 2022; Microsoft, "Consistency
-//! levels in Azure Cosmos DB").
+//! Cosmos DB. `docs/rules.md#dynamodb` and `docs/rules.md#cosmos-db` have the rules and their sources.
 //!
 //! ```text
 //! message   the messages between regions

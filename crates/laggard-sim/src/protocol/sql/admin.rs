@@ -10,7 +10,7 @@ use super::{
 };
 use crate::base::{NodeId, SimDuration};
 
-/// Patroni has looked at the lock 7 to 12 s after its start (P4).
+/// Patroni has looked at the lock 7 to 12 s after its start (Patroni rule 4).
 const PATRONI_START: (SimDuration, SimDuration) = (SimDuration::secs(7), SimDuration::secs(12));
 
 impl SqlServer {

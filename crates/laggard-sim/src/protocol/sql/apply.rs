@@ -12,7 +12,7 @@ use crate::{
     protocol::in_order::{has_value, put},
 };
 
-/// A PostgreSQL standby's disk has an entry after 0.2 to 0.6 ms (PostgreSQL 1).
+/// A PostgreSQL standby's disk has an entry after 0.2 to 0.6 ms (PostgreSQL rule 1).
 const DISK_FLUSH: (SimDuration, SimDuration) = (SimDuration::micros(200), SimDuration::micros(400));
 /// A shorter wait between receiving and applying is no event.
 const NOTICEABLE_DELAY: SimDuration = SimDuration::millis(50);
@@ -112,13 +112,13 @@ impl SqlServer {
             (ApplyState::Paused | ApplyState::Failed(_), _) => false,
             (ApplyState::Ahead, _) => self.fail(ReplicationFault::OutOfOrder, ctx),
             (_, LogRecord::Note) => true,
-            // The primary keeps the rows that the standby needs (PostgreSQL 35).
+            // The primary keeps the rows that the standby needs (PostgreSQL rule 35).
             (_, LogRecord::Cleanup) if ctx.policy.postgres.hot_standby_feedback => true,
             (_, LogRecord::Cleanup | LogRecord::Truncate) => {
                 self.resolve_conflict(received_at, ctx)
             }
             (_, LogRecord::Write(version, change)) => {
-                // Only a write on a MariaDB replica makes these differ from the primary (MariaDB 26 to 28).
+                // Only a write on a MariaDB replica makes these differ from the primary (MariaDB rules 26 to 28).
                 match (change, has_value(ctx.store.held(version.key))) {
                     (RowChange::Insert, true) => {
                         return self.fail(ReplicationFault::DuplicateKey, ctx);
@@ -143,7 +143,7 @@ impl SqlServer {
     }
 
     /// Waits for a long query, then cancels it. The time counts from the receipt of the entry, not from the start of the
-    /// query (PostgreSQL 33, 34). Returns true if no query is in the way any more.
+    /// query (PostgreSQL rules 33 and 34). Returns true if no query is in the way any more.
     fn resolve_conflict(&mut self, received_at: SimTime, ctx: &mut SqlContext) -> bool {
         let query_until = self.replay.query_until;
         let deadline = received_at + ctx.policy.postgres.max_standby_delay;

@@ -22,13 +22,14 @@ use crate::{
     },
 };
 
-/// PostgreSQL prunes the page of a row after this many updates: 5 s at ten a second (PostgreSQL 34).
+/// PostgreSQL prunes the page of a row after this many updates: 5 s at ten a second (PostgreSQL rule 34).
 const UPDATES_PER_CLEANUP: u32 = 50;
-/// With `synchronous_commit = off` the disk has a commit at the log writer's next turn, within 0.3 s (PostgreSQL 12, 24).
+/// With `synchronous_commit = off` the disk has a commit at the log writer's next turn, within 0.3 s (PostgreSQL
+/// rules 12 and 24).
 const LAZY_FLUSH: SimDuration = SimDuration::millis(300);
 /// PostgreSQL's log writer sleeps after this time without a record. The next commit wakes it, and is flushed at once.
 const WRITER_SLEEPS_AFTER: SimDuration = SimDuration::secs(10);
-/// One or two of 1,000 commits end at the boundary of a page (PostgreSQL 15).
+/// One or two of 1,000 commits end at the boundary of a page (PostgreSQL rule 15).
 const COMMITS_PER_BOUNDARY: u64 = 667;
 
 impl SqlServer {
@@ -66,8 +67,8 @@ impl SqlServer {
         is_table_locked || self.lacks_position(request, ctx)
     }
 
-    /// Only the numbers are compared, whoever wrote the entries (MariaDB 29). MariaDB counts only what a server has
-    /// applied as a replica (MariaDB 30).
+    /// Only the numbers are compared, whoever wrote the entries (MariaDB rule 29). MariaDB counts only what a server
+    /// has applied as a replica (MariaDB rule 30).
     fn lacks_position(&self, request: &ClientRequest, ctx: &SqlContext) -> bool {
         let is_exempt = self.role == SqlRole::Primary && ctx.policy.is_postgres();
         !is_exempt && self.replay.applied.entries < request.min_position
@@ -82,7 +83,7 @@ impl SqlServer {
                 Some(request.timeout).filter(|_| awaits_position),
                 SqlError::PositionNotReached,
             ),
-            // It ends no commit that waits for a standby (PostgreSQL 18, MariaDB 24).
+            // It ends no commit that waits for a standby (PostgreSQL rule 18, MariaDB rule 24).
             (
                 policy.statement_timeout.filter(|_| !awaits_position),
                 SqlError::StatementTimeout,
@@ -125,7 +126,8 @@ impl SqlServer {
     }
 
     /// The log position that a client remembers after a write, as a number of entries. If the commit ends a page, the
-    /// insert position lies after the next page's header. A standby gets there only with the next record (PostgreSQL 15).
+    /// insert position lies after the next page's header. A standby gets there only with the next record (PostgreSQL
+    /// rule 15).
     pub(crate) fn awaited_position(&self, policy: &SqlPolicy, seed: Seed) -> u64 {
         let end = self.log.end();
         let is_beyond = policy.postgres.awaited_position == AwaitedPosition::Insert
@@ -156,7 +158,7 @@ impl SqlServer {
         if self.role == SqlRole::Primary {
             self.commit(op, version, held, ctx);
         } else {
-            // A write on a replica by mistake stays there (MariaDB 25).
+            // A write on a replica by mistake stays there (MariaDB rule 25).
             put(&version, ctx);
             ctx.reply(op, OperationOutcome::Written(version.id));
         }
@@ -365,7 +367,7 @@ impl SqlServer {
         );
     }
 
-    /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL 18, MariaDB 24).
+    /// Ends all pending commits without their standbys. Their rows stay (PostgreSQL rule 18, MariaDB rule 24).
     pub(super) fn end_commits(&mut self, failure: Option<SqlError>, ctx: &mut SqlContext) {
         while let Some(commit) = self.commits.pending.first() {
             let op = commit.op;
@@ -377,7 +379,7 @@ impl SqlServer {
         }
     }
 
-    /// All waiting commits get OK together, and later ones do not wait (MariaDB 17, 18).
+    /// All waiting commits get OK together, and later ones do not wait (MariaDB rules 17 and 18).
     pub(super) fn on_semi_sync_timeout(&mut self, op: OperationId, ctx: &mut SqlContext) {
         if self.is_running() && self.commits.pending.iter().any(|commit| commit.op == op) {
             self.commits.is_semi_sync_suspended = true;

@@ -103,11 +103,11 @@ pub enum ReplicationFault {
     Diverged,
     /// The primary has removed entries that the standby needs (MariaDB: 1236).
     LogRemoved,
-    /// MariaDB 1062: the primary inserts a row that the replica has.
+    /// MariaDB error 1062: the primary inserts a row that the replica has.
     DuplicateKey,
-    /// MariaDB 1032: the primary changes a row that the replica lacks.
+    /// MariaDB error 1032: the primary changes a row that the replica lacks.
     MissingRow,
-    /// MariaDB 1950: the replica has used the number of the next transaction itself.
+    /// MariaDB error 1950: the replica has used the number of the next transaction itself.
     OutOfOrder,
 }
 

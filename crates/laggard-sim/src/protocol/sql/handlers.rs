@@ -16,9 +16,10 @@ use crate::{
     },
 };
 
-/// An active PostgreSQL primary writes a note of its own at this interval (PostgreSQL 3, 29).
+/// An active PostgreSQL primary writes a note of its own at this interval (PostgreSQL rules 3 and 29).
 const NOTE_INTERVAL: SimDuration = SimDuration::secs(15);
-/// Standbys notice that a virtual address has moved. They follow its new holder after 2.5 to 3.2 s (PostgreSQL 28).
+/// Standbys notice that a virtual address has moved. They follow its new holder after 2.5 to 3.2 s (PostgreSQL
+/// rule 28).
 const ADDRESS_MOVE: (SimDuration, SimDuration) = (SimDuration::millis(2_400), SimDuration::secs(3));
 
 impl SqlServer {

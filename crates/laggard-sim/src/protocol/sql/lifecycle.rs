@@ -15,30 +15,31 @@ use crate::{
     protocol::{OperationOutcome, in_order::replace_all, primary::DiscardReason},
 };
 
-/// PostgreSQL 8.
+/// The time that PostgreSQL needs to start after a clean stop (PostgreSQL rule 8).
 const CLEAN_START: SimDuration = SimDuration::millis(100);
 const CRASH_RECOVERY: (SimDuration, SimDuration) =
     (SimDuration::millis(200), SimDuration::millis(500));
-/// PostgreSQL 27.
+/// The duration of a promotion by hand (PostgreSQL rule 27).
 const PROMOTION: SimDuration = SimDuration::millis(150);
-/// P1.
+/// The duration of a promotion by Patroni (Patroni rule 1).
 const PATRONI_PROMOTION: SimDuration = SimDuration::millis(300);
-/// A running standby connects to a new primary after a reload (PostgreSQL 28).
+/// A running standby connects to a new primary after a reload (PostgreSQL rule 28).
 const RELOAD: (SimDuration, SimDuration) = (SimDuration::millis(100), SimDuration::millis(200));
 /// MariaDB stops its threads for that, and starts them again. Real ones mostly took this long.
 const CHANGE_MASTER: (SimDuration, SimDuration) =
     (SimDuration::millis(100), SimDuration::millis(400));
-/// A rewind took 1.3 to 2.0 s (PostgreSQL 32), and mostly 0.7 to 2.4 s under `laggard-real`. A copy of a small database
-/// takes as long here.
+/// A rewind took 1.3 to 2.0 s (PostgreSQL rule 32), and mostly 0.7 to 2.4 s under `laggard-real`. A copy of a small
+/// database takes as long here.
 const COPY_TIME: (SimDuration, SimDuration) =
     (SimDuration::millis(700), SimDuration::millis(2_400));
-/// A rewind by Patroni takes up to this much longer than its shortest time (P11).
+/// A rewind by Patroni takes up to this much longer than its shortest time (Patroni rule 11).
 const PATRONI_REWIND_SPREAD: SimDuration = SimDuration::secs(2);
-/// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL 32).
+/// Without `wal_keep_size`, a primary has dropped the last common checkpoint after this many bytes (PostgreSQL
+/// rule 32).
 const REWIND_REACH: u64 = 80_000_000;
 /// A primary is under load if it has written this many entries in this time.
 const HIGH_LOAD: (u64, SimDuration) = (20, SimDuration::millis(100));
-/// A primary that was killed under load had log that no standby had in 14 of 20 runs (PostgreSQL 31).
+/// A primary that was killed under load had log that no standby had in 14 of 20 runs (PostgreSQL rule 31).
 const UNSENT_LOG_PERCENT: u32 = 70;
 
 impl SqlServer {
@@ -65,7 +66,7 @@ impl SqlServer {
 
     fn boot(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
         self.process = ProcessState::Starting(ctx.wake_after(duration, SqlTimer::Transition));
-        // The log has the commits that waited, and recovery shows them (PostgreSQL 19, MariaDB 23).
+        // The log has the commits that waited, and recovery shows them (PostgreSQL rule 19, MariaDB rule 23).
         self.end_commits(Some(SqlError::SessionTerminated), ctx);
         if self.role == SqlRole::Primary {
             self.write_note(LogRecord::Note, ctx);
@@ -75,7 +76,7 @@ impl SqlServer {
         }
     }
 
-    /// A clean stop begins. It ends after `duration`, or later when the standbys have the log (PostgreSQL 23).
+    /// A clean stop begins. It ends after `duration`, or later when the standbys have the log (PostgreSQL rule 23).
     pub(super) fn begin_stop(&mut self, duration: SimDuration, ctx: &mut SqlContext) {
         self.process = ProcessState::Stopping(ctx.wake_after(duration, SqlTimer::Transition));
         self.away_since = ctx.now;

@@ -1,4 +1,5 @@
-//! Patroni: beside each PostgreSQL a process that keeps the leader lock in etcd, or competes for it (P1 to P16).
+//! Patroni: beside each PostgreSQL a process that keeps the leader lock in etcd, or competes for it
+//! (`docs/rules.md#patroni`).
 //!
 //! ```text
 //! every round ─┬─ no word from etcd ── the leader stops its database after `retry_timeout`
@@ -18,17 +19,17 @@ use super::{
 };
 use crate::base::{NodeId, SimDuration};
 
-/// Patroni waits this long for the answer of another member (P1).
+/// Patroni waits this long for the answer of another member (Patroni rule 1).
 const POLL_TIMEOUT: SimDuration = SimDuration::secs(2);
 /// The pause between a primary's attempts to reach etcd, and before the round that follows an action.
 const SHORT_PAUSE: SimDuration = SimDuration::secs(1);
 /// The pause between a standby's attempts to reach etcd. Real ones needed up to 2.5 s after its return.
 const ETCD_RETRY: (SimDuration, SimDuration) = (SHORT_PAUSE, SimDuration::millis(2_400));
-/// After a freeze, Patroni needs this long to look at the lock (P5).
+/// After a freeze, Patroni needs this long to look at the lock (Patroni rule 5).
 const WAKE_UP: SimDuration = SimDuration::millis(300);
-/// A clean stop takes at least this long (P16).
+/// A clean stop takes at least this long (Patroni rule 16).
 const CLEAN_STOP: SimDuration = SimDuration::millis(2_600);
-/// Patroni has a dead database running again no sooner than this (P3, P16).
+/// Patroni has a dead database running again no sooner than this (Patroni rules 3 and 16).
 const RESTART_DELAY: SimDuration = SimDuration::secs(7);
 
 fn reaches_etcd(rules: &PatroniRules, ctx: &SqlContext) -> bool {
@@ -158,7 +159,7 @@ impl SqlServer {
         }
     }
 
-    /// P6, P8, P13.
+    /// Runs a round in which etcd is unreachable (Patroni rules 6, 8 and 13).
     fn act_without_etcd(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         if self.patroni.etcd_lost_at.is_none() {
             ctx.emit(SqlEvent::LostEtcd);
@@ -249,7 +250,7 @@ impl SqlServer {
         }
     }
 
-    /// A standby counts while it is connected and has its key in etcd (P12).
+    /// A standby counts while it is connected and has its key in etcd (Patroni rule 12).
     fn choose_standbys(&mut self, mode: PatroniSyncMode, ctx: &mut SqlContext) {
         if mode == PatroniSyncMode::Off {
             return;
@@ -304,7 +305,7 @@ impl SqlServer {
         }
     }
 
-    /// P4, P5, P14, P15.
+    /// Runs a round in which another member holds the lock (Patroni rules 4, 5, 14 and 15).
     fn follow_leader(&mut self, leader: NodeId, rules: &PatroniRules, ctx: &mut SqlContext) {
         self.patroni.holds_lock = false;
         self.patroni.poll = None;
@@ -326,7 +327,7 @@ impl SqlServer {
         self.restart_database(ctx);
     }
 
-    /// The lock is free (P10, P11).
+    /// The lock is free (Patroni rules 10 and 11).
     fn compete(&mut self, rules: &PatroniRules, ctx: &mut SqlContext) {
         self.patroni.holds_lock = false;
         if self.role == SqlRole::Primary {
@@ -346,7 +347,7 @@ impl SqlServer {
             return;
         }
         if candidate.is_some() && etcd.handed_over.is_some_and(|end| self.log.end() != end) {
-            // A switchover loses nothing (P16). The members compete as after a failure.
+            // A switchover loses nothing (Patroni rule 16). The members compete as after a failure.
             etcd.candidate = None;
             ctx.emit(SqlEvent::SwitchoverRefused { candidate: me });
             self.broadcast(0, &Body::EtcdChanged, ctx);
@@ -452,7 +453,7 @@ impl SqlServer {
         }
     }
 
-    /// The answers of Patroni's checks `/primary` and `/replica` (P3, P9).
+    /// The answers of Patroni's checks `/primary` and `/replica` (Patroni rules 3 and 9).
     pub(crate) fn health(&self, policy: &SqlPolicy) -> [bool; 2] {
         let bound = policy.patroni.and_then(|rules| rules.replica_lag);
         let is_near = bound.is_none_or(|bound| {
@@ -460,7 +461,7 @@ impl SqlServer {
         });
         let is_standby =
             self.role == SqlRole::Standby && self.is_running() && self.patroni.round_at.is_some();
-        // In a switchover the old primary has the lock until its database has stopped (P2).
+        // In a switchover the old primary has the lock until its database has stopped (Patroni rule 2).
         let is_handing_over = self.role == SqlRole::Primary
             && matches!(self.process, ProcessState::Stopping(_))
             && self.patroni.round_at.is_some()

@@ -52,7 +52,7 @@ impl SqlServerView {
 }
 
 /// A standby's lag as operators see it: PostgreSQL's `replay_lag`, or MariaDB's `Seconds_Behind_Master`. Both are wrong
-/// during a partition (PostgreSQL 16, MariaDB 10 to 13).
+/// during a partition (PostgreSQL rule 16, MariaDB rules 10 to 13).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MonitoredLag {
     Of(SimDuration),

@@ -18,7 +18,7 @@ const CONNECT_SECONDS: u64 = 129;
 const STATUS_INTERVAL: SimDuration = SimDuration::secs(10);
 
 /// When Linux next repeats a request to connect that began `elapsed` ago: after 1, 2, 3, 4, 5, 7, 11 … 67 s with four
-/// linear timeouts, after 1, 3, 7 … 63 s with none (PostgreSQL 4, MariaDB 3).
+/// linear timeouts, after 1, 3, 7 … 63 s with none (PostgreSQL rule 4, MariaDB rule 3).
 fn next_syn(elapsed: SimDuration, linear: u64) -> Option<SimDuration> {
     let doubling = (1..=SYN_RETRIES).map(|retry| linear + (1 << retry) - 1);
     let seconds = elapsed.0 / SimDuration::secs(1).0;
@@ -97,7 +97,7 @@ impl SqlServer {
         self.upstream.check_at = ctx.wake_at(due, SqlTimer::CheckPrimary);
     }
 
-    /// Waits before the next attempt (PostgreSQL 5, MariaDB 3, 4).
+    /// Waits before the next attempt (PostgreSQL rule 5, MariaDB rules 3 and 4).
     fn rest(&mut self, ctx: &mut SqlContext) {
         self.rest_for(ctx.policy.connect_retry, ctx);
     }
@@ -199,7 +199,7 @@ impl SqlServer {
         self.send_status(None, ctx);
     }
 
-    /// PostgreSQL tries again for ever; MariaDB's IO thread stops (PostgreSQL 30, 36; MariaDB 9).
+    /// PostgreSQL tries again for ever; MariaDB's IO thread stops (PostgreSQL rules 30 and 36; MariaDB rule 9).
     pub(super) fn on_refusal(&mut self, fault: ReplicationFault, ctx: &mut SqlContext) {
         if self.upstream.fault.replace(fault) != Some(fault) {
             ctx.emit(SqlEvent::Failed(fault));

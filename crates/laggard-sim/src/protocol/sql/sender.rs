@@ -1,5 +1,5 @@
 //! The sending end of replication. A connection outlives a short partition: TCP sends the first lost packet again
-//! after 0.21 s × (2ⁿ − 1), and everything else waits behind it (PostgreSQL 2, MariaDB 1).
+//! after 0.21 s × (2ⁿ − 1), and everything else waits behind it (PostgreSQL rule 2, MariaDB rule 1).
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ const MAX_RTO: SimDuration = SimDuration::secs(120);
 /// Linux: `tcp_retries2`.
 const MAX_RETRIES: u32 = 15;
 /// MariaDB's send buffer holds this many small writes, or up to twice as many. In two of nine measured runs it was full
-/// before 3,600 (MariaDB 5).
+/// before 3,600 (MariaDB rule 5).
 const SEND_BUFFER_WRITES: u64 = 3_000;
 /// MariaDB: `net_write_timeout`.
 const WRITE_TIMEOUT: SimDuration = SimDuration::secs(60);
@@ -65,7 +65,7 @@ impl SqlServer {
         if !self.is_running() || is_behind_asker || self.upstream.needs.is_some() {
             return self.send(from, number, Body::CloseByPrimary, ctx);
         }
-        // An old primary of MariaDB asks only for what it has not applied as a replica (MariaDB 31).
+        // An old primary of MariaDB asks only for what it has not applied as a replica (MariaDB rule 31).
         let ignores_own_writes = !ctx.policy.is_postgres()
             && ctx.policy.mariadb.rejoin != RejoinMode::CurrentPos
             && log.last_timeline().primary == from;
@@ -94,7 +94,7 @@ impl SqlServer {
         };
         let old = &mut self.links[index];
         old.successor = Some((number, common));
-        // MariaDB first waits for the thread of the old connection (MariaDB 5, 6).
+        // MariaDB first waits for the thread of the old connection (MariaDB rules 5 and 6).
         let is_semi_sync = ctx.policy.semi_sync != SemiSyncMode::Off;
         if old.blocked_since.is_none() && !(is_semi_sync && old.retries > 0) {
             self.end_link(index, ctx);
@@ -356,7 +356,7 @@ impl SqlServer {
             self.commits.is_semi_sync_suspended = false;
             ctx.emit(SqlEvent::SemiSyncResumed);
         }
-        // Any acknowledgement lets the threads of old semi-synchronous connections end (MariaDB 6).
+        // Any acknowledgement lets the threads of old semi-synchronous connections end (MariaDB rule 6).
         while let Some(old) = self
             .links
             .iter()

@@ -422,8 +422,8 @@ impl Oracle {
         )
     }
 
-    /// SEMANTICS §1: how many steps of newer acknowledged writes, and since when. Who finds nothing finds what
-    /// a forgotten tombstone says.
+    /// Returns the staleness in steps of newer acknowledged writes and in time
+    /// (`docs/verdicts.md#stale-lost-superseded`). An empty result reflects a delete whose tombstone is forgotten.
     pub(super) fn staleness(
         &self,
         key: KeyId,
