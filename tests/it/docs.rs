@@ -1,6 +1,7 @@
 //! What the documents say is what the program says: where two say the same, one is made from the other.
 //! `UPDATE_DOCS=1 cargo test --test docs` writes the generated parts anew.
 
+mod citations;
 mod lessons;
 mod pictures;
 mod preset_reference;

@@ -1,5 +1,5 @@
 //! The stories of `docs/rules.md#scenarios`, run through the real simulation. Each test is named by its number, so
-//! `cargo test --test scenarios scenario_05` runs what is said of the fifth.
+//! `cargo test scenario_05` runs the tests of the fifth story.
 
 mod anomalies;
 mod background;

@@ -1,5 +1,5 @@
 //! The measured rules of PostgreSQL, Patroni and MariaDB in `docs/rules.md`, run through the real simulation. Each test
-//! has the number of its rule, so `cargo test --test sql patroni_06` runs Patroni rule 6. Expected figures come from
+//! has the number of its rule, so `cargo test patroni_06` runs Patroni rule 6. Expected figures come from
 //! real servers, never from the model.
 
 mod mariadb;
