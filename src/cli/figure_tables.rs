@@ -15,7 +15,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::{
     system::terminal_size,
-    terminal::paint::{cells, wrap},
+    terminal::paint::{cells, wrap, wrap_indented},
 };
 
 /// Names wrap down to this width before the figures lose detail.
@@ -141,21 +141,11 @@ fn row_text(name: &str, figures: &str, width: Option<usize>) -> String {
         return format!("{name}{}\n", figures.trim_end());
     };
     let mut text = String::new();
-    let mut lines = vec![name.to_owned()];
-    if name.width() > width {
-        let first = wrap(name, cells(width))
-            .into_iter()
-            .next()
-            .unwrap_or_default();
-        let rest: Vec<&str> = name
-            .split_whitespace()
-            .skip(first.split(' ').count())
-            .collect();
-        let later = wrap(&rest.join(" "), cells(width.saturating_sub(3)));
-        lines = std::iter::once(first)
-            .chain(later.iter().map(|line| format!("   {line}")))
-            .collect();
-    }
+    let mut lines = if name.width() > width {
+        wrap_indented(name, cells(width), "   ")
+    } else {
+        vec![name.to_owned()]
+    };
     let beside = lines
         .iter()
         .position(|line| line.width() <= width)

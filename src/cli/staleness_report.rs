@@ -5,10 +5,11 @@ use laggard_run::check::{DurationHistogram, QuorumHistograms, QuorumSizes};
 use laggard_sim::{Probability, SimDuration, units::group_digits};
 use serde::Serialize;
 use serde_json::{Value, json};
+use textwrap::{core::Word, wrap_algorithms::wrap_first_fit};
 
 use super::staleness_trials::ProbeCounts;
 
-const WIDTH: usize = 80;
+const WIDTH: u16 = 80;
 /// The values of k for which k-staleness is shown.
 const VERSIONS: [u8; 5] = [1, 2, 3, 5, 10];
 /// Model and simulation differ if they are more standard errors apart. Chance does that once in 16,000 times.
@@ -262,7 +263,10 @@ impl StalenessReport {
             let times = row.times(self.chance).map(|time| time.range(duration));
             rows.push(start.into_iter().chain(times).collect());
         }
-        if align(&rows).iter().any(|line| line.len() > WIDTH) {
+        if align(&rows)
+            .iter()
+            .any(|line| line.len() > usize::from(WIDTH))
+        {
             for row in &mut rows {
                 row.remove(6);
                 row.remove(4);
@@ -394,26 +398,26 @@ fn align(rows: &[Vec<String>]) -> Vec<String> {
 
 /// Breaks after a comma or a full stop if there is one, else between words. Later lines are indented.
 fn wrap(text: &str) -> Vec<String> {
-    let mut lines = vec![String::new()];
-    let parts = text
+    let indented_width = WIDTH - 2;
+    let clauses = text
         .split_inclusive(", ")
         .flat_map(|part| part.split_inclusive(". "));
-    let is_long = |part: &str| part.len() > WIDTH - 2;
-    for part in parts.flat_map(|it| {
-        if is_long(it) {
-            it.split_inclusive(' ').collect()
+    let mut parts = Vec::new();
+    for clause in clauses {
+        if clause.len() > usize::from(indented_width) {
+            parts.extend(clause.split_inclusive(' ').map(Word::from));
         } else {
-            vec![it]
-        }
-    }) {
-        let fits = |line: &str| line.chars().count() + part.trim_end().chars().count() <= WIDTH;
-        match lines.last_mut() {
-            Some(line) if line.is_empty() || fits(line) => line.push_str(part),
-            _ => lines.push(format!("  {part}")),
+            parts.push(Word::from(clause));
         }
     }
+    let mut lines = Vec::new();
+    for parts in wrap_first_fit(&parts, &[WIDTH.into(), indented_width.into()]) {
+        let indent = if lines.is_empty() { "" } else { "  " };
+        let line: String = parts
+            .iter()
+            .flat_map(|part| [part.word, part.whitespace])
+            .collect();
+        lines.push(format!("{indent}{}", line.trim_end()));
+    }
     lines
-        .iter()
-        .map(|line| line.trim_end().to_owned())
-        .collect()
 }

@@ -1,7 +1,9 @@
 //! Measures, shortens and wraps text for the cells of a terminal.
 
-use laggard_lab::text::fitting_bytes;
-use unicode_width::UnicodeWidthStr;
+use std::borrow::Cow;
+
+use laggard_lab::text::join;
+use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
 /// A count as a number of cells. No screen is wider than `u16::MAX`.
 pub(crate) fn cells(count: usize) -> u16 {
@@ -10,63 +12,74 @@ pub(crate) fn cells(count: usize) -> u16 {
 
 /// Splits text at blanks into lines of at most `width` columns. A longer word is not split.
 pub(crate) fn wrap(text: &str, width: u16) -> Vec<String> {
-    let width = usize::from(width.max(1));
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if line.width() + 1 + word.width() <= width => line.extend([" ", word]),
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    if lines.is_empty() {
-        vec![String::new()]
-    } else {
-        lines
-    }
+    wrap_indented(text, width, "")
 }
 
-/// Splits text into at most `rows` lines, the first of `first` columns and the others of `rest`. An ellipsis replaces
-/// the words that do not fit. Only a word longer than a line is split.
-pub(crate) fn wrap_words(
-    text: &str,
-    (first, rest): (u16, u16),
-    rows: usize,
-    ellipsis: &str,
-) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    let mut left = text;
-    while !left.is_empty() && lines.len() < rows {
-        let width = usize::from(if lines.is_empty() { first } else { rest });
-        if left.width() <= width {
-            lines.push(left.to_owned());
-            break;
-        }
-        let last = lines.len() + 1 == rows;
-        let room = if last { width.saturating_sub(1) } else { width };
-        let end = break_index(left, room);
-        let (line, more) = left.split_at(end);
-        lines.push(if last {
-            format!("{}{ellipsis}", line.trim_end())
-        } else {
-            line.trim_end().to_owned()
-        });
-        left = more.trim_start();
+/// Wraps like [`wrap`], and begins every line after the first with `indent`.
+pub(crate) fn wrap_indented(text: &str, width: u16, indent: &str) -> Vec<String> {
+    let text = join(text.split_whitespace(), " ");
+    let options = at_spaces(width)
+        .break_words(false)
+        .subsequent_indent(indent);
+    wrapped_lines(&text, options)
+}
+
+/// Splits text into at most `rows` lines of `width` columns. An ellipsis replaces the words that
+/// do not fit. Only a word that is longer than a line is split.
+pub(crate) fn wrap_words(text: &str, width: u16, rows: usize) -> Vec<String> {
+    if text.is_empty() {
+        return Vec::new();
+    }
+    let mut lines = wrapped_lines(text, at_spaces(width));
+    let is_cut = lines.len() > rows;
+    lines.truncate(rows);
+    if is_cut && let Some(last) = lines.last_mut() {
+        let shorter = wrapped_lines(last, at_spaces(width.saturating_sub(1)));
+        *last = format!("{}…", shorter[0]);
     }
     lines
 }
 
-/// The byte at which to break `text` so that its first part has at most `width` columns.
-fn break_index(text: &str, width: usize) -> usize {
-    let end = fitting_bytes(text, width);
-    if text[end..].starts_with(char::is_whitespace) || end == text.len() {
-        return end;
+/// Returns the options that fill one line after the other and break only at spaces, so that a name
+/// such as `split-brain` stays whole.
+fn at_spaces(width: u16) -> Options<'static> {
+    Options::new(width.into())
+        .wrap_algorithm(WrapAlgorithm::FirstFit)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation)
+}
+
+/// Returns at least one line, which is empty for an empty text.
+fn wrapped_lines(text: &str, options: Options<'_>) -> Vec<String> {
+    textwrap::wrap(text, options)
+        .into_iter()
+        .map(Cow::into_owned)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrap_keeps_long_words_and_hyphenated_names_whole() {
+        assert_eq!(
+            wrap("see  split-brain\nnow or never", 10),
+            ["see", "split-brain", "now or", "never"]
+        );
+        assert_eq!(wrap("", 10), [""]);
+        assert_eq!(
+            wrap_indented("one two three four", 9, "  "),
+            ["one two", "  three", "  four"]
+        );
     }
-    match text[..end]
-        .rfind(char::is_whitespace)
-        .filter(|at| !text[..*at].trim().is_empty())
-    {
-        Some(space) => space,
-        // One long word. At least one character, so that the caller's loop ends.
-        None => end.max(text.chars().next().map_or(0, char::len_utf8)),
+
+    #[test]
+    fn wrap_words_splits_long_words_and_marks_what_is_left_out() {
+        assert_eq!(wrap_words("a replica", 4, 3), ["a", "repl", "ica"]);
+        assert_eq!(wrap_words("a replica", 4, 2), ["a", "rep…"]);
+        assert_eq!(wrap_words("one two three", 7, 1), ["one…"]);
+        assert_eq!(wrap_words("東京大阪", 4, 2), ["東京", "大阪"]);
+        assert!(wrap_words("one", 7, 0).is_empty());
     }
 }

@@ -14,7 +14,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::list_window::ListWindow;
+use super::{flow::wrap_spans, list_window::ListWindow};
 use crate::terminal::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -80,7 +80,7 @@ impl StatefulWidget for EventList<'_> {
             } else {
                 MAX_LINES
             };
-            wrap_spans(words, usize::from(columns.sentence), limit.min(height))
+            wrap_spans(words, columns.sentence, limit.min(height))
         };
         let sentences: Vec<Text<'_>> = shown.clone().map(sentence).collect();
         let heights: Vec<u16> = sentences.iter().map(|it| cells(it.height())).collect();
@@ -330,46 +330,9 @@ fn word_role(word: &str, category: EventCategory) -> ColourRole {
     }
 }
 
-/// Breaks between words into at most `limit` lines. The last one ends in `…` if words remain.
-fn wrap_spans(words: Vec<Span<'static>>, width: usize, limit: usize) -> Text<'static> {
-    let mut lines = Vec::new();
-    let mut line = Line::default();
-    let count = words.len();
-    for (index, mut word) in words.into_iter().enumerate() {
-        let is_last_line = lines.len() + 1 >= limit;
-        let ellipsis = usize::from(is_last_line && index + 1 < count);
-        if !line.spans.is_empty() {
-            if line.width() + 1 + word.width() + ellipsis <= width {
-                line.push_span(" ");
-            } else if is_last_line {
-                line.push_span("…");
-                break;
-            } else {
-                lines.push(std::mem::take(&mut line));
-            }
-        }
-        word.content = clip(&word.content, width, "…").into();
-        line.push_span(word);
-    }
-    lines.push(line);
-    Text::from(lines)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_long_sentence_breaks_between_words_and_says_that_there_is_more() {
-        let wrapped = |width, limit| {
-            let words = "one two three four five".split(' ').map(Span::raw);
-            wrap_spans(words.collect(), width, limit).to_string()
-        };
-        assert_eq!(wrapped(23, 1), "one two three four five");
-        assert_eq!(wrapped(13, 2), "one two three\nfour five");
-        assert_eq!(wrapped(10, 2), "one two\nthree…");
-        assert_eq!(wrapped(13, 1), "one two…");
-    }
 
     #[test]
     fn only_the_whole_name_of_the_replica_is_removed() {

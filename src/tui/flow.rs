@@ -1,60 +1,112 @@
 //! Breaks styled text into lines. Unlike `Paragraph`, it tells how many lines there are before
 //! they are drawn, and it never breaks a chip.
 
-use std::mem;
+use laggard_lab::text::clip;
+use ratatui::text::{Line, Span, Text};
+use textwrap::{
+    core::{Fragment, Word, break_words},
+    wrap_algorithms::wrap_first_fit,
+};
 
-use ratatui::text::{Line, Span};
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use crate::terminal::paint::cells;
 
 /// Returns the spans with a space between them, in lines of at most `width` columns. A span with a
 /// background is a chip.
 pub(super) fn flow(spans: &[Span<'static>], width: u16) -> Vec<Line<'static>> {
-    let mut lines: Vec<Line<'static>> = Vec::new();
-    let mut used = 0;
-    for span in spans {
-        for (index, word) in words(span, width).into_iter().enumerate() {
-            let needed = used + 1 + word.width();
-            match lines.last_mut() {
-                Some(line) if needed <= usize::from(width) => {
-                    used = needed;
-                    match line.spans.last_mut() {
-                        Some(last) if index > 0 => last.content.to_mut().extend([" ", &word]),
-                        _ => line
-                            .spans
-                            .extend([Span::raw(" "), Span::styled(word, span.style)]),
-                    }
-                }
-                _ => {
-                    used = word.width();
-                    lines.push(Line::from(Span::styled(word, span.style)));
-                }
-            }
+    let words: Vec<StyledWord> = spans.iter().flat_map(|span| words(span, width)).collect();
+    if words.is_empty() {
+        return Vec::new();
+    }
+    fill_lines(&words, width).into_iter().map(line).collect()
+}
+
+/// Breaks between the spans into at most `limit` lines. The last line ends in `…` if spans remain.
+/// A span that is wider than a line is shortened.
+pub(super) fn wrap_spans(spans: Vec<Span<'static>>, width: u16, limit: usize) -> Text<'static> {
+    let shortened = |span: Span<'static>| {
+        StyledWord::whole(Span::styled(
+            clip(&span.content, width.into(), "…"),
+            span.style,
+        ))
+    };
+    let words: Vec<StyledWord> = spans.into_iter().map(shortened).collect();
+    let rows = fill_lines(&words, width);
+    let mut lines: Vec<Line<'static>> = rows.iter().copied().take(limit).map(line).collect();
+    if rows.len() > limit
+        && let Some(last) = lines.last_mut()
+    {
+        *last = line(fill_lines(rows[limit - 1], width.saturating_sub(1))[0]);
+        last.push_span("…");
+    }
+    Text::from(lines)
+}
+
+/// A piece of text that stays on one line.
+#[derive(Debug)]
+struct StyledWord {
+    span: Span<'static>,
+    /// Whether the word before it comes from the same span, so that the space between them has the
+    /// style too.
+    continues_span: bool,
+}
+
+impl StyledWord {
+    fn whole(span: Span<'static>) -> Self {
+        Self {
+            span,
+            continues_span: false,
         }
     }
-    lines
+}
+
+impl Fragment for StyledWord {
+    fn width(&self) -> f64 {
+        cells(self.span.width()).into()
+    }
+
+    fn whitespace_width(&self) -> f64 {
+        1.0
+    }
+
+    fn penalty_width(&self) -> f64 {
+        0.0
+    }
 }
 
 /// Returns the parts of a span that stay together. A word that is wider than a line is divided.
-fn words(span: &Span<'_>, width: u16) -> Vec<String> {
+fn words(span: &Span<'static>, width: u16) -> Vec<StyledWord> {
     if span.style.bg.is_some() {
-        return vec![span.content.to_string()];
+        return vec![StyledWord::whole(span.clone())];
     }
-    let mut words = Vec::new();
-    for word in span.content.split_whitespace() {
-        let mut part = String::new();
-        let mut part_width = 0;
-        for letter in word.chars() {
-            let letter_width = letter.width().unwrap_or(0);
-            if part_width + letter_width > usize::from(width) && !part.is_empty() {
-                words.push(mem::take(&mut part));
-                part_width = 0;
+    let words = span.content.split_whitespace().map(Word::from);
+    break_words(words, width.into())
+        .iter()
+        .enumerate()
+        .map(|(index, word)| StyledWord {
+            span: Span::styled(word.word.to_owned(), span.style),
+            continues_span: index > 0,
+        })
+        .collect()
+}
+
+/// Returns the words of each line. There is always at least one line.
+fn fill_lines(words: &[StyledWord], width: u16) -> Vec<&[StyledWord]> {
+    wrap_first_fit(words, &[width.into()])
+}
+
+/// Joins the words with spaces.
+fn line(words: &[StyledWord]) -> Line<'static> {
+    let mut spans: Vec<Span<'static>> = Vec::new();
+    for word in words {
+        match spans.last_mut() {
+            Some(last) if word.continues_span => {
+                last.content.to_mut().extend([" ", &word.span.content]);
             }
-            part.push(letter);
-            part_width += letter_width;
+            Some(_) => spans.extend([Span::raw(" "), word.span.clone()]),
+            None => spans.push(word.span.clone()),
         }
-        words.push(part);
     }
-    words
+    Line::from(spans)
 }
 
 #[cfg(test)]
@@ -77,5 +129,17 @@ mod tests {
         assert_eq!(texts(16), ["Ann wrote", " green v2  at", "oslo."]);
         assert!(flow(&[Span::raw("")], 10).is_empty());
         flow(&spans, 0);
+    }
+
+    #[test]
+    fn a_long_sentence_breaks_between_words_and_says_that_there_is_more() {
+        let wrapped = |width, limit| {
+            let words = "one two three four five".split(' ').map(Span::raw);
+            wrap_spans(words.collect(), width, limit).to_string()
+        };
+        assert_eq!(wrapped(23, 1), "one two three four five");
+        assert_eq!(wrapped(13, 2), "one two three\nfour five");
+        assert_eq!(wrapped(10, 2), "one two\nthree…");
+        assert_eq!(wrapped(13, 1), "one two…");
     }
 }

@@ -30,7 +30,7 @@ pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
 }
 
 /// The length in bytes of the longest beginning of `text` that has at most `width` columns.
-pub fn fitting_bytes(text: &str, width: usize) -> usize {
+fn fitting_bytes(text: &str, width: usize) -> usize {
     let mut used = 0;
     let is_beyond = |c: char| {
         used += c.width().unwrap_or(0);

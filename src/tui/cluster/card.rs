@@ -203,7 +203,7 @@ impl CardWidget<'_> {
             Face::Set(elements) if (1..=rows).contains(&elements.len()) => {
                 set_lines(elements, inner.width)
             }
-            _ => wrap_words(&self.card.summary(), (inner.width, inner.width), rows, "…")
+            _ => wrap_words(&self.card.summary(), inner.width, rows)
                 .into_iter()
                 .map(|text| Line::styled(text, Modifier::BOLD).centered())
                 .collect(),

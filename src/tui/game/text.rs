@@ -96,16 +96,13 @@ impl<'a> TextWrapper<'a> {
     pub(super) fn move_line(self, text: &str) -> Line<'static> {
         let label = self.styles.span(MOVE_LABEL, ColourRole::Trouble);
         let room = self.width.saturating_sub(cells(MOVE_LABEL.len()));
-        let text = wrap_words(text, (room, room), 1, "…").concat();
+        let text = wrap_words(text, room, 1).concat();
         Line::from(vec![label, Span::raw(text)])
     }
 }
 
 /// Wraps text without parting a time from its unit.
 fn wrap(text: &str, width: u16) -> Vec<String> {
-    if text.is_empty() {
-        return Vec::new();
-    }
     let mut glued = String::new();
     for word in text.split_whitespace() {
         let is_unit = ["s", "ms", "min"].contains(&word.trim_end_matches(['.', ',', ':']));
@@ -116,7 +113,7 @@ fn wrap(text: &str, width: u16) -> Vec<String> {
         }
         glued.push_str(word);
     }
-    let lines = wrap_words(&glued, (width, width), usize::MAX, "");
+    let lines = wrap_words(&glued, width, usize::MAX);
     lines
         .iter()
         .map(|line| line.replace(NO_BREAK_SPACE, " "))

@@ -32,9 +32,7 @@ impl<'a> WatchNoticePanel<'a> {
         let wrapped = |lead: &str, text: &str, role: ColourRole| -> Vec<Line<'a>> {
             let indent = lead.chars().count();
             let width = room.width.saturating_sub(cells(indent));
-            let lines = wrap_words(text, (width, width), rows + 1, "…")
-                .into_iter()
-                .enumerate();
+            let lines = wrap_words(text, width, rows + 1).into_iter().enumerate();
             let line = |(index, text): (usize, String)| {
                 let lead = if index == 0 { lead } else { "" };
                 Line::from(styles.span(format!("{lead:indent$}{text}"), role))
