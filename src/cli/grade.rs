@@ -2,9 +2,11 @@
 
 use std::{
     collections::BTreeMap,
+    num::NonZeroUsize,
     path::{Path, PathBuf},
 };
 
+use laggard_history::threads;
 use laggard_lab::grading::{Challenge, GradeResult, SubmissionGrade};
 use laggard_run::check::Verdict;
 use laggard_sim::Seed;
@@ -16,7 +18,7 @@ use super::{
     grade_files::{SubmissionFiles, read_submission, student_name},
     grade_table::{format_rows, printable},
     output::{CliResult, print, print_error},
-    threads::{share_out, thread_count},
+    threads::thread_count,
 };
 
 const COLUMNS: [&str; 7] = [
@@ -46,7 +48,7 @@ pub(super) fn grade(args: &GradeArgs) -> CliResult {
         }
     };
     let submissions: Vec<Submission> = find_files(args)?.into_iter().map(submission).collect();
-    let grades = grade_all(&challenge, &submissions, thread_count(args.threads).get());
+    let grades = grade_all(&challenge, &submissions, thread_count(args.threads));
     let mut rows = vec![COLUMNS.map(str::to_owned).to_vec()];
     rows.extend(
         submissions
@@ -106,20 +108,16 @@ fn find_files(args: &GradeArgs) -> CliResult<Vec<PathBuf>> {
 fn grade_all(
     challenge: &Challenge,
     submissions: &[Submission],
-    threads: usize,
+    threads: NonZeroUsize,
 ) -> Vec<SubmissionGrade> {
-    let grade_one = |grades: &mut Vec<_>, number: u64| {
-        let Submission { path, seed, .. } =
-            &submissions[usize::try_from(number).expect("an index")];
-        let grade = |bytes: Vec<u8>| challenge.grade(&bytes, *seed);
-        grades.push((
-            number,
-            read_submission(path).map_or_else(SubmissionGrade::refused, grade),
-        ));
-    };
-    let mut grades = share_out(submissions.len() as u64, threads, Vec::new, grade_one).concat();
-    grades.sort_by_key(|(number, _)| *number);
-    grades.into_iter().map(|(_, grade)| grade).collect()
+    threads::map(
+        submissions,
+        threads,
+        |Submission { path, seed, .. }| match read_submission(path) {
+            Ok(bytes) => challenge.grade(&bytes, *seed),
+            Err(why) => SubmissionGrade::refused(why),
+        },
+    )
 }
 
 fn row(

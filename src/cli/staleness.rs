@@ -77,7 +77,7 @@ fn from_models(models: &[WarsModel], args: &StalenessArgs) -> CliResult<Stalenes
     let plan = TrialPlan {
         seed,
         count,
-        threads: thread_count(args.threads).get(),
+        threads: thread_count(args.threads),
     }
     .in_whole_batches();
     let replicas = usize::from(args.replicas);
@@ -267,7 +267,7 @@ fn from_preset(scenario: &Arc<Scenario>, args: &StalenessArgs) -> CliResult<Stal
     let plan = TrialPlan {
         seed,
         count,
-        threads: thread_count(args.threads).get(),
+        threads: thread_count(args.threads),
     };
     let row = |sizes: QuorumSizes| {
         let level =

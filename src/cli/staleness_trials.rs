@@ -1,13 +1,14 @@
 //! Runs the trials of `laggard staleness` on several threads. A trial depends only on its number and results are counts, so
 //! the number of threads changes nothing.
 
+use std::num::NonZeroUsize;
+
+use laggard_history::threads;
 use laggard_run::check::{
     CoordinatorModel, ProbeOutcome, QuorumHistograms, QuorumSizes, ReadProbe, WARS_BATCH,
     WarsModel, WarsSampler,
 };
 use laggard_sim::{Seed, SimDuration};
-
-use super::threads::share_out;
 
 /// The runs that find out which waits are too long to simulate.
 const PILOT_RUNS: u32 = 8;
@@ -16,7 +17,7 @@ const PILOT_RUNS: u32 = 8;
 pub(super) struct TrialPlan {
     pub(super) seed: Seed,
     pub(super) count: u32,
-    pub(super) threads: usize,
+    pub(super) threads: NonZeroUsize,
 }
 
 /// What the simulated reads at one time after the write gave.
@@ -45,7 +46,7 @@ impl TrialPlan {
     ) -> Vec<QuorumHistograms> {
         let batches = (self.count / batch_size()).into();
         let new = || WarsSampler::new(model, quorums);
-        let samplers = share_out(batches, self.threads, new, |it, batch| {
+        let samplers = threads::fold(batches, self.threads, new, |it, batch| {
             it.run_batch(self.seed, batch);
         });
         let of_all =
@@ -59,7 +60,7 @@ impl TrialPlan {
         model: &CoordinatorModel,
     ) -> Result<QuorumHistograms, &'static str> {
         let empty = || Ok(QuorumHistograms::default());
-        let parts = share_out(
+        let parts = threads::fold(
             self.count.into(),
             self.threads,
             empty,
@@ -117,7 +118,7 @@ impl TrialPlan {
         waits: &[SimDuration],
     ) -> Vec<ProbeCounts> {
         let zeros = || vec![[0_u32; 4]; waits.len()];
-        let parts = share_out(self.count.into(), self.threads, zeros, |counts, run| {
+        let parts = threads::fold(self.count.into(), self.threads, zeros, |counts, run| {
             let seed = Seed(self.seed.0.wrapping_add(run));
             let outcomes = probe.run(seed, model.coordinators(self.seed, run), waits);
             counts

@@ -7,5 +7,6 @@ pub mod formats;
 mod history;
 pub mod linear;
 pub mod models;
+pub mod threads;
 
 pub use history::*;

@@ -6,10 +6,7 @@
 
 use std::{
     num::NonZeroUsize,
-    sync::{
-        OnceLock,
-        atomic::{AtomicUsize, Ordering},
-    },
+    sync::atomic::{AtomicUsize, Ordering},
 };
 
 use strum::IntoStaticStr;
@@ -21,7 +18,10 @@ use super::{
     search::LinearizationResult,
     witness::{self, Witness, shrink},
 };
-use crate::history::{History, ObjectHistory};
+use crate::{
+    history::{History, ObjectHistory},
+    threads,
+};
 
 /// The steps of the first round (more for a long history), and the factor from one round to the next.
 const FIRST_STEPS: u64 = 50_000;
@@ -87,7 +87,7 @@ pub fn judge_with_progress(
     threads: ThreadCount,
     progress: &AtomicUsize,
 ) -> HistoryVerdict {
-    let problems = parallel_map(&history.objects, threads, |object| {
+    let problems = threads::map(&history.objects, threads, |object| {
         EncodedHistory::new(object, history.model, &history.initial)
     });
     let is_seen = |problem: &EncodedHistory| {
@@ -121,7 +121,7 @@ pub fn judge_with_progress(
                 .max(STEPS_PER_OPERATION * ops as u64)
                 .min(budget.steps)
         };
-        let decided = parallel_map(&open, threads, |place| {
+        let decided = threads::map(&open, threads, |place| {
             let EncodedHistory { kind, ops } = &problems[*place];
             let round = Budget {
                 steps: allowed(ops.len()),
@@ -154,7 +154,7 @@ pub fn judge_with_progress(
         steps = steps.saturating_mul(GROWTH).min(budget.steps);
     }
     violations.truncate(MAX_WITNESSES);
-    let witnesses = parallel_map(&violations, threads, |(place, culprit)| {
+    let witnesses = threads::map(&violations, threads, |(place, culprit)| {
         build_witness(
             &history.objects[*place],
             &problems[*place],
@@ -205,37 +205,6 @@ fn build_witness(
         minimality,
         explanation,
     }
-}
-
-/// Applies `work` to every item; the results have the order of the items.
-fn parallel_map<T: Sync, R: Send + Sync>(
-    items: &[T],
-    threads: ThreadCount,
-    work: impl Fn(&T) -> R + Sync,
-) -> Vec<R> {
-    let threads = threads.get().min(items.len());
-    if threads <= 1 {
-        return items.iter().map(work).collect();
-    }
-    let next = AtomicUsize::new(0);
-    let results: Vec<OnceLock<R>> = items.iter().map(|_| OnceLock::new()).collect();
-    let run = || {
-        loop {
-            let index = next.fetch_add(1, Ordering::Relaxed);
-            let Some(item) = items.get(index) else { return };
-            results[index].get_or_init(|| work(item));
-        }
-    };
-    std::thread::scope(|scope| {
-        for _ in 1..threads {
-            scope.spawn(run);
-        }
-        run();
-    });
-    results
-        .into_iter()
-        .filter_map(OnceLock::into_inner)
-        .collect()
 }
 
 /// The verdict on all objects together.

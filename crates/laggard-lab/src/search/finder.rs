@@ -7,9 +7,9 @@ use std::{
         Arc,
         atomic::{AtomicU64, Ordering::Relaxed},
     },
-    thread,
 };
 
+use laggard_history::threads;
 use laggard_preset::problem::quoted;
 use laggard_run::{CommandSource, Timeline};
 use laggard_sim::{
@@ -248,13 +248,7 @@ impl ScriptSearch {
                 }
             }
         };
-        thread::scope(|scope| {
-            for _ in 1..self.options.threads.get() {
-                // If the system has no more threads, the others do the work.
-                drop(thread::Builder::new().spawn_scoped(scope, work));
-            }
-            work();
-        });
+        threads::run(self.options.threads, work);
         let run = first.into_inner();
         let schedule = (run < round.runs).then(|| self.schedule(round, run));
         let schedule = schedule.and_then(|schedule| schedule.up_to_goal(&self.cluster, &self.goal));

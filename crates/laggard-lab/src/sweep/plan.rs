@@ -1,14 +1,8 @@
 //! The runs of a sweep, and the threads that play them. Results arrive in the order of the runs, on any number of threads.
 
-use std::{
-    fmt,
-    num::NonZeroUsize,
-    ops::Range,
-    str::FromStr,
-    sync::{Arc, mpsc},
-    thread,
-};
+use std::{fmt, num::NonZeroUsize, str::FromStr, sync::Arc};
 
+use laggard_history::threads;
 use laggard_sim::{Seed, scenario::Scenario};
 
 use super::row::{SweepRow, VariantSettings};
@@ -20,8 +14,6 @@ const MAX_SHARDS: u64 = 10_000;
 /// A thread plays about this many steps before it hands over its results, and at most [`MAX_BLOCK`] runs.
 const BLOCK_STEPS: u64 = 20_000;
 const MAX_BLOCK: u64 = 64;
-/// The blocks by which a thread may be ahead of the slowest one.
-const MAX_BLOCKS_AHEAD: usize = 16;
 
 /// From this number of seeds on, each thread reads the presets for itself.
 const MIN_UNSHARED_SEEDS: u64 = 5_000;
@@ -242,28 +234,17 @@ impl SweepPlan {
         consume(&[row])?;
         let first = first + 1;
         let size = (BLOCK_STEPS / steps.max(1)).clamp(1, MAX_BLOCK);
-        let blocks: Range<u64> = 0..(end - first).div_ceil(size);
+        let blocks = (end - first).div_ceil(size);
         let play_block = |plan: &Self, block: u64| -> Vec<SweepRow> {
             let runs = first + block * size..end.min(first + (block + 1) * size);
             runs.map(|number| plan.play_one(number).0).collect()
         };
-        thread::scope(|scope| {
-            // Threads take turns with the blocks. This thread plays those of a thread that cannot start.
-            let start = |turn: usize| {
-                let (sender, receiver) = mpsc::sync_channel(MAX_BLOCKS_AHEAD);
-                let mut own = blocks.clone().skip(turn).step_by(threads.get());
-                let work = move || {
-                    let plan = self.unshared();
-                    own.try_for_each(|block| sender.send(play_block(&plan, block)).ok())
-                };
-                drop(thread::Builder::new().spawn_scoped(scope, work));
-                receiver
-            };
-            let receivers: Vec<_> = (0..threads.get()).map(start).collect();
-            let mut turns = blocks.clone().zip(receivers.iter().cycle());
-            turns.try_for_each(|(block, turn)| {
-                consume(&turn.recv().unwrap_or_else(|_| play_block(self, block)))
-            })
-        })
+        threads::try_for_each_in_order(
+            blocks,
+            threads,
+            || self.unshared(),
+            play_block,
+            |rows| consume(&rows),
+        )
     }
 }
