@@ -5,7 +5,7 @@ use std::{iter, mem};
 
 use laggard_lab::{Snapshot, sentences::short_duration};
 use laggard_run::check::{Bucket, Meters, Reads, pluralize};
-use laggard_sim::SimDuration;
+use laggard_sim::{SimDuration, percentile};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -119,7 +119,7 @@ impl Metrics<'_> {
         let writes = pluralize(times.len() as u64, "write");
         let title = format!("Time to consistency ({writes})");
         let quantiles = [50, 95, 99].map(|percent| {
-            let time = quantile(&times, percent).unwrap_or_default();
+            let time = percentile(&times, percent).unwrap_or_default();
             format!("p{percent} {}", short_duration(time))
         });
         let area = self.draw_titles(&title, &quantiles.join("  "), area, buffer);
@@ -307,13 +307,6 @@ fn levels_by_column(shares: &[Option<u64>], width: usize) -> Vec<u64> {
         highest.map_or(0, |share| 1 + (share * 7).div_ceil(WHOLE).min(7))
     };
     (0..width).map(level).collect()
-}
-
-/// The smallest of the sorted times that `percent` of them do not exceed.
-fn quantile(times: &[SimDuration], percent: usize) -> Option<SimDuration> {
-    times
-        .get((times.len() * percent).div_ceil(100).saturating_sub(1))
-        .copied()
 }
 
 /// Counts sorted times in at most `limit` buckets, each with its upper bound, which is a round number.

@@ -5,6 +5,7 @@ mod ids;
 mod lazy_value;
 mod node_set;
 mod op_table;
+mod percentile;
 mod prefetch;
 mod probability;
 mod push_with;
@@ -17,6 +18,7 @@ pub use ids::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, Writ
 pub use lazy_value::LazyValue;
 pub use node_set::NodeSet;
 pub use op_table::OperationTable;
+pub use percentile::percentile;
 pub use prefetch::Prefetch;
 pub use probability::Probability;
 pub use push_with::PushWith;

@@ -26,7 +26,7 @@ use crate::{
     action::{
         CountedReplicas, LeaderlessPolicy, Protocol, ReadRepair, ReadTargets, SpeculationDelay,
     },
-    base::{KeyId, NodeId, OperationId, SimDuration, SimTime},
+    base::{KeyId, NodeId, OperationId, SimDuration, SimTime, percentile},
     data::KeyState,
 };
 
@@ -108,8 +108,8 @@ impl LeaderlessReplica {
         if let Some(delay) = protocol.speculative().filter(|_| speculates) {
             let after = match delay {
                 SpeculationDelay::After(after) => after,
-                SpeculationDelay::Percentile(percentile) => {
-                    self.latency_percentile(percentile, ctx.inputs.settings.timeout)
+                SpeculationDelay::Percentile(percent) => {
+                    self.latency_percentile(percent, ctx.inputs.settings.timeout)
                 }
             };
             ctx.set_timer(Timer::Speculate { op, cause }, after);
@@ -158,17 +158,12 @@ impl LeaderlessReplica {
         }
     }
 
-    /// The time within which `percentile` of a hundred of the last reads were answered; half the time-out
+    /// The time within which `percent` of the last reads were answered; half the time-out
     /// before the first read.
-    fn latency_percentile(&self, percentile: u8, timeout: SimDuration) -> SimDuration {
+    fn latency_percentile(&self, percent: u8, timeout: SimDuration) -> SimDuration {
         let mut all: Vec<SimDuration> = self.latencies.iter().copied().collect();
         all.sort_unstable();
-        let index = (all.len() * usize::from(percentile))
-            .div_ceil(100)
-            .saturating_sub(1);
-        all.get(index)
-            .copied()
-            .unwrap_or(SimDuration(timeout.0 / 2))
+        percentile(&all, percent).unwrap_or(SimDuration(timeout.0 / 2))
     }
 
     /// Records how long a read took that began at `since`.
