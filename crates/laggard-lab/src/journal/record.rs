@@ -5,6 +5,7 @@ use std::{
     sync::Arc,
 };
 
+use laggard_history::fnv1a_32;
 use laggard_preset::{WithChanges as _, file::to_inline_yaml};
 use laggard_run::LoggedCommand;
 use laggard_sim::{
@@ -121,8 +122,7 @@ impl JournalRecord {
 
 /// FNV-1a with 32 bits, in hexadecimal.
 fn checksum(bytes: &[u8]) -> String {
-    let mix = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
-    format!("{:08x}", bytes.iter().fold(0x811c_9dc5, mix))
+    format!("{:08x}", fnv1a_32(bytes))
 }
 
 /// The next line with its line break; empty at the end. A longer line than any record is cut short.

@@ -1,7 +1,8 @@
 //! The runs of a sweep, and the threads that play them. Results arrive in the order of the runs, on any number of threads.
 
-use std::{fmt, num::NonZeroUsize, str::FromStr, sync::Arc};
+use std::{fmt, hash::Hasher, num::NonZeroUsize, str::FromStr, sync::Arc};
 
+use fnv::FnvHasher;
 use laggard_history::threads;
 use laggard_sim::{Seed, scenario::Scenario};
 
@@ -168,25 +169,24 @@ impl SweepPlan {
 
     /// Tells sweeps apart by presets, settings, seeds and the version of the program (FNV-1a).
     pub(super) fn digest(&self) -> u64 {
-        let mix = |sum: u64, byte: u8| (sum ^ u64::from(byte)).wrapping_mul(0x100_0000_01B3);
-        let add = |digest: u64, text: &str| text.bytes().chain([0]).fold(digest, mix);
-        let start = add(
-            0xCBF2_9CE4_8422_2325,
-            &format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds),
-        );
-        self.variants
-            .iter()
-            .fold(start, |digest, SweepVariant { settings, scenario }| {
-                // The commands of a journal are no part of its text.
-                let commands = if scenario.is_saved_session() {
-                    format!("{:?}", scenario.script)
-                } else {
-                    String::new()
-                };
-                [&settings.label(), &*scenario.text, &commands]
-                    .into_iter()
-                    .fold(digest, add)
-            })
+        let mut hasher = FnvHasher::default();
+        let mut add = |text: &str| {
+            hasher.write(text.as_bytes());
+            hasher.write_u8(0);
+        };
+        add(&format!("{} {}", env!("CARGO_PKG_VERSION"), self.seeds));
+        for SweepVariant { settings, scenario } in &self.variants {
+            // The commands of a journal are no part of its text.
+            let commands = if scenario.is_saved_session() {
+                format!("{:?}", scenario.script)
+            } else {
+                String::new()
+            };
+            add(&settings.label());
+            add(&scenario.text);
+            add(&commands);
+        }
+        hasher.finish()
     }
 
     fn play_one(&self, number: u64) -> (SweepRow, u64) {

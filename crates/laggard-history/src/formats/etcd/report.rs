@@ -3,6 +3,8 @@
 
 use serde::Deserialize;
 
+use crate::fnv1a_32;
+
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct EtcdCall {
@@ -127,13 +129,12 @@ impl ReportedValue {
     /// The value, or the 32-bit FNV-1a hash of a long one. Reports hash long values, but not in the puts of transactions.
     pub(super) fn text(&self) -> String {
         const HASHED_LENGTH: usize = 20;
-        let mix = |hash: u32, byte: u8| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
-        let is_long = self.value.len() >= HASHED_LENGTH;
-        match if is_long {
-            self.value.bytes().fold(0x811c_9dc5, mix)
+        let hash = if self.value.len() >= HASHED_LENGTH {
+            fnv1a_32(self.value.as_bytes())
         } else {
             self.hash
-        } {
+        };
+        match hash {
             0 => self.value.clone(),
             // Longer than any value that is not hashed.
             hash => format!("a value with hash {hash:08x}"),

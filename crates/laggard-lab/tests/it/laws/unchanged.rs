@@ -2,24 +2,25 @@
 //! moves code sees here that it does the same; whoever changes what is simulated or judged sees which runs that touches.
 //! Accept it with `INSTA_UPDATE=always cargo test --test laws unchanged`, and say why in the commit.
 
-use std::{cell::RefCell, fmt::Write as _, sync::Arc};
+use std::{cell::RefCell, fmt::Write as _, hash::Hasher, sync::Arc};
 
+use fnv::FnvHasher;
 use laggard_run::Timeline;
 use laggard_sim::{KeyId, NodeId};
 
 use crate::laws::generate::{for_plans, make};
 
 /// FNV-1a, 64 bits: the same on every machine and with every compiler.
-struct Digest(u64);
+struct Digest(FnvHasher);
 
 impl Digest {
     fn new() -> Self {
-        Self(0xcbf2_9ce4_8422_2325)
+        Self(FnvHasher::default())
     }
 
     fn take(&mut self, numbers: impl IntoIterator<Item = u64>) {
-        for byte in numbers.into_iter().flat_map(u64::to_le_bytes) {
-            self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+        for number in numbers {
+            self.0.write(&number.to_le_bytes());
         }
     }
 }
@@ -67,8 +68,8 @@ fn presets_and_random_sessions_go_as_they_went_before() {
         writeln!(
             told.borrow_mut(),
             "{name:<22} {:016x} {:016x}",
-            simulated.0,
-            judged.0
+            simulated.0.finish(),
+            judged.0.finish()
         )
         .expect("a String");
     };
