@@ -2,14 +2,15 @@
 
 use std::{
     io::{self, Write as _},
+    num::NonZeroU8,
     path::PathBuf,
     process::ExitCode,
     sync::{Arc, Mutex, PoisonError},
-    thread,
     time::Duration,
 };
 
 use clap::Parser;
+use laggard_history::threads;
 use laggard_preset::problem::RenderStyle;
 use laggard_sim::scenario::Scenario;
 
@@ -49,8 +50,8 @@ struct Args {
     runs: u8,
 
     /// How many presets to play at the same time
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..))]
-    at_once: u8,
+    #[arg(long, value_name = "N", default_value_t = NonZeroU8::MIN)]
+    at_once: NonZeroU8,
 
     /// Let only what happened count, not when
     #[arg(long)]
@@ -147,7 +148,7 @@ fn play_all(args: &Args, presets: &[(String, Scenario)], version: &str) -> Vec<P
             }
         }
     };
-    thread::scope(|scope| (0..args.at_once).for_each(|_| drop(scope.spawn(work))));
+    threads::run(args.at_once.into(), work);
     all.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
