@@ -9,7 +9,7 @@ use laggard_history::{
     formats::{HistoryParseError, MAX_BYTES},
     linear::{Budget, ConsistencyCheck, judge as decide, judge_together},
 };
-use laggard_preset::{files::read_limited, problem::quoted};
+use laggard_preset::{files::read_input, problem::quoted};
 
 use super::{
     args::JudgeArgs,
@@ -23,7 +23,7 @@ pub(super) fn judge(args: &JudgeArgs) -> CliResult {
     } else {
         &args.history
     };
-    let bytes = read_limited(args.history.as_ref(), MAX_BYTES)
+    let bytes = read_input(args.history.as_ref(), MAX_BYTES)
         .map_err(|why| format!("error: {} cannot be read: {why}", quoted(name)))?;
     let initial = args
         .initial

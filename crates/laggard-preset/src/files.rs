@@ -6,13 +6,18 @@ use std::{
     path::Path,
 };
 
-/// Reads a file, or standard input for `-`. It stops one byte beyond `limit`, so that the caller can refuse a longer one.
-pub fn read_limited(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
-    let source: Box<dyn Read> = if path == Path::new("-") {
-        Box::new(io::stdin())
+/// Reads a file, or standard input for `-`. It stops one byte beyond `limit`, so that the caller
+/// can refuse a longer one.
+pub fn read_input(path: &Path, limit: usize) -> io::Result<Vec<u8>> {
+    if path == Path::new("-") {
+        read_limited(io::stdin(), limit)
     } else {
-        Box::new(File::open(path)?)
-    };
+        read_limited(File::open(path)?, limit)
+    }
+}
+
+/// Reads `source` to its end, but at most one byte beyond `limit`.
+pub(crate) fn read_limited(source: impl Read, limit: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     source.take(limit as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)

@@ -1,13 +1,10 @@
 //! Reads the file of a preset and checks it against the schema.
 
-use std::{
-    fs::File,
-    io::{ErrorKind, Read},
-    path::Path as FilePath,
-};
+use std::{fs::File, io::ErrorKind, path::Path as FilePath};
 
 use crate::{
     file::Preset,
+    files::read_limited,
     locate::{DocumentTree, MAX_BYTES},
     path::DocumentPath,
     problem::{DocumentError, DocumentErrors, ErrorCollector, nearest},
@@ -66,7 +63,7 @@ pub fn read_path(path: &FilePath) -> Result<(Preset, DocumentTree), DocumentErro
     let name = path.display().to_string();
     if name == "-" {
         let name = "standard input";
-        let text = read_limited(std::io::stdin().lock())
+        let text = read_limited(std::io::stdin(), MAX_BYTES)
             .map_err(|error| read_error(name, path, &error))?;
         return read_text(name, &text);
     }
@@ -83,13 +80,7 @@ fn read_file(path: &FilePath) -> std::io::Result<Vec<u8>> {
     if std::fs::metadata(path)?.is_dir() {
         return Err(ErrorKind::IsADirectory.into());
     }
-    read_limited(File::open(path)?)
-}
-
-fn read_limited(from: impl Read) -> std::io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    from.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes)?;
-    Ok(bytes)
+    read_limited(File::open(path)?, MAX_BYTES)
 }
 
 fn read_error(name: &str, path: &FilePath, error: &std::io::Error) -> DocumentErrors {

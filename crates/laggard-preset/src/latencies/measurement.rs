@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     file::LatencyUnit,
-    files::{describe_io_error, read_limited},
+    files::{describe_io_error, read_input},
     problem::quoted,
 };
 
@@ -79,7 +79,7 @@ impl Measurement {
         unit: Option<LatencyUnit>,
         series: Option<&str>,
     ) -> Result<Self, LatencyError> {
-        let bytes = read_limited(path, MAX_FILE_MIB << 20);
+        let bytes = read_input(path, MAX_FILE_MIB << 20);
         let bytes = bytes.map_err(|error| LatencyError::Unreadable(describe_io_error(&error)))?;
         if bytes.len() > MAX_FILE_MIB << 20 {
             return Err(LatencyError::Unreadable(format!(
