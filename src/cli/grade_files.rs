@@ -6,6 +6,7 @@ use std::{
 };
 
 use laggard_preset::read::read_bytes;
+use laggard_sim::SharedSort;
 
 use super::{given::is_journal, grade_args::NameSource};
 
@@ -25,7 +26,7 @@ impl SubmissionFiles {
             return self.paths.push(path);
         };
         entries.retain(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
-        entries.sort_by_key(fs::DirEntry::file_name);
+        entries.shared_sort_by_key(fs::DirEntry::file_name);
         for entry in entries {
             let path = entry.path();
             let ending = path.extension().unwrap_or_default().to_ascii_lowercase();

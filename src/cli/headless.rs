@@ -8,7 +8,7 @@ use laggard_run::{
     check::{Tally, Verdict, convergence_blocker},
     script::LessonPrompt,
 };
-use laggard_sim::{RunPosition, Seed, scenario::Scenario};
+use laggard_sim::{RunPosition, Seed, SharedSort, scenario::Scenario};
 
 use super::{
     given::load_with_seed,
@@ -58,7 +58,7 @@ pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
         });
     }
     // A stable sort: a prompt comes after the events of its moment, and before later ones.
-    lines.sort_by_key(|line| line.at);
+    lines.shared_sort_by_key(|line| line.at);
     for line in fold_repetitions(&lines) {
         print(&format!("{line}\n"));
     }
@@ -212,7 +212,7 @@ pub(super) fn check(presets: &[String], seed: Option<u64>) -> u8 {
     }
     // A shell lists lessons by the alphabet, and the tenth before the second. Any other order is the user's choice.
     if presets.is_sorted() {
-        course.sort_by_key(|(name, _)| *name);
+        course.shared_sort_by_key(|(name, _)| *name);
     }
     let course: Vec<_> = course.into_iter().map(|(_, scenario)| scenario).collect();
     for early in unintroduced_terms(&course) {

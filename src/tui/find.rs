@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 
 use laggard_sim::{
+    SharedSort,
     action::{Command, NodeStatus},
     net::PartitionShape,
     scenario::StepAction,
@@ -68,7 +69,7 @@ pub fn ranked_matches<T>(
     let mut found: Vec<(MatchRank, T)> = things
         .filter_map(|thing| Some((rank(&thing)?, thing)))
         .collect();
-    found.sort_by_key(|(rank, _)| *rank);
+    found.shared_sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, thing)| thing).collect()
 }
 

@@ -30,7 +30,7 @@ use laggard_lab::{
     sentences::short_duration,
     text::clip,
 };
-use laggard_sim::{NodeId, RunPosition, SimDuration, SimTime, net::PartitionShape};
+use laggard_sim::{NodeId, RunPosition, SharedSort, SimDuration, SimTime, net::PartitionShape};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -150,7 +150,7 @@ impl<'a> Ribbons<'a> {
             busy.push(wire.sent.at..last);
         }
         busy.retain(|period| period.start <= last);
-        busy.sort_by_key(|period| period.start);
+        busy.shared_sort_by_key(|period| period.start);
         TimeAxis::new(width, chart.beginning()..last, &busy)
     }
 
@@ -270,7 +270,7 @@ fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
         PartitionShape::Groups(_) | PartitionShape::Isolate(_)
     ) {
         let before = nodes.to_vec();
-        nodes.sort_by_key(|node| before.iter().position(|it| !shape.blocks(*it, *node)));
+        nodes.shared_sort_by_key(|node| before.iter().position(|it| !shape.blocks(*it, *node)));
     }
 }
 

@@ -17,8 +17,11 @@ use laggard_lab::{
         Setting::{Detector, OtherWrites, ReadsAsk, Rule, SloppyQuorum, Tombstones},
     },
 };
-use laggard_sim::action::{
-    CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
+use laggard_sim::{
+    SharedSort,
+    action::{
+        CoordinatorRule, PrimaryAccess, ReadPreference, ReadRepair, SemiSyncMode, SynchronousCommit,
+    },
 };
 pub(super) use links::{LatencyRange, parse_probability};
 pub(super) use requests::parse_level;
@@ -97,7 +100,7 @@ impl SettingId {
             .map(|setting| (*setting, setting.state(snapshot)))
             .collect();
         settings.retain(|(_, state)| !matches!(state, Err(NOT_IN_SYSTEM)));
-        settings.sort_by_key(|(_, state)| state.is_err());
+        settings.shared_sort_by_key(|(_, state)| state.is_err());
         settings
     }
 }

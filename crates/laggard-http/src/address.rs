@@ -6,6 +6,7 @@ use std::{
 };
 
 use laggard_lab::{ClockMode, ServerInfo};
+use laggard_sim::SharedSort;
 
 use crate::access::generate_codes;
 
@@ -134,7 +135,7 @@ fn reachable_addresses(like: IpAddr) -> Vec<IpAddr> {
     let interfaces = interfaces.filter(|it| !is_virtual_interface(&it.name));
     let mut found: Vec<_> = interfaces.map(|it| (it.is_p2p(), it.ip())).collect();
     found.retain(|(_, ip)| ip.is_ipv4() == like.is_ipv4());
-    found.sort_by_key(|(is_tunnel, ip)| (*is_tunnel, !is_private(*ip)));
+    found.shared_sort_by_key(|(is_tunnel, ip)| (*is_tunnel, !is_private(*ip)));
     found.into_iter().map(|(_, ip)| ip).collect()
 }
 

@@ -32,7 +32,7 @@ use laggard_run::{
 };
 use laggard_sim::{
     ClusterView, DropReason, EventKind, Fact, KeyId, LazyValue, NodeId, OperationId, RunPosition,
-    Seed, SimDuration, SimTime, WriteId, ZoneId,
+    Seed, SharedSort, SimDuration, SimTime, WriteId, ZoneId,
     action::{KeyOperation, RoutingPolicy},
     data::{KeyState, VersionVector},
     protocol::MessageKind,
@@ -235,7 +235,7 @@ impl ConvergenceStatus {
                 None => groups.push((held.clone(), vec![*node])),
             }
         }
-        groups.sort_by_key(|(_, nodes)| Reverse(nodes.len()));
+        groups.shared_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
         let stale = owners.iter().filter(|node| !conflicts[node.index()]);
         let stale = stale.filter_map(|node| Some((*node, staleness[node.index()].clone()?)));
         let stalest = stale.min_by_key(|(node, stale)| (stale.since, *node));

@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use laggard_sim::units::UnitError;
+use laggard_sim::{SharedSort, units::UnitError};
 use serde_json::Value as Json;
 use serde_yaml::Value;
 
@@ -249,7 +249,7 @@ impl<'a> SchemaValidator<'a, '_> {
         let locations = self.report.document;
         let mut both =
             [first, second].map(|name| (locations.key_range(&path.key(name).path()), name));
-        both.sort_by_key(|(place, _)| place.start);
+        both.shared_sort_by_key(|(place, _)| place.start);
         let [(other, first), (_, second)] = both;
         let message = format!("both `{first}` and `{second}` are given: {why}");
         let problem = self.report.add_at_key(&path.key(second), message);

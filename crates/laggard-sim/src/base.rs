@@ -11,6 +11,7 @@ mod probability;
 mod push_with;
 mod random;
 mod shared_list;
+mod shared_sort;
 mod short_list;
 mod time;
 
@@ -25,5 +26,6 @@ pub use push_with::PushWith;
 pub(crate) use random::mix;
 pub use random::{RandomPurpose, RandomStream, Seed};
 pub(crate) use shared_list::SharedList;
+pub use shared_sort::SharedSort;
 pub use short_list::ShortList;
 pub use time::{LocalTime, RunPosition, SimDuration, SimTime, describe_skew};

@@ -3,7 +3,7 @@
 
 use std::iter;
 
-use laggard_sim::{RunPosition, SimDuration, SimTime};
+use laggard_sim::{RunPosition, SharedSort, SimDuration, SimTime};
 
 use super::content::HandoutContent;
 
@@ -26,7 +26,7 @@ pub(super) fn select_moments(content: &HandoutContent, min_gap: SimDuration) -> 
             .filter(|at| times.binary_search(at).is_err())
             .map(RunPosition::end_of_instant),
     );
-    marks.sort_by_key(|mark| mark.by_time());
+    marks.shared_sort_by_key(|mark| mark.by_time());
     marks.dedup();
     let end = marks.last().copied();
     let mut moments: Vec<RunPosition> = Vec::new();

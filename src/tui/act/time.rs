@@ -1,7 +1,7 @@
 //! The clock and the script; branches and marked moments to go back to.
 
 use laggard_lab::{LaboratoryRequest, Snapshot, Speed, sentences::Refusal};
-use laggard_sim::{RunPosition, action::Condition};
+use laggard_sim::{RunPosition, SharedSort, action::Condition};
 
 use crate::tui::{
     coach,
@@ -99,7 +99,7 @@ impl Ui {
         let is_free = |number: &u8| self.marks.iter().all(|mark| mark.number != *number);
         let number = (1..=9).find(is_free).ok_or(Refusal::TooManyMarks)?;
         self.marks.push(TimelineMark { number, line, at });
-        self.marks.sort_by_key(|mark| mark.number);
+        self.marks.shared_sort_by_key(|mark| mark.number);
         Ok(self.done(format!(
             "{} is mark {number}; :branches goes back there",
             at.at

@@ -2,7 +2,8 @@
 
 use laggard_lab::{Snapshot, text::clip};
 use laggard_sim::{
-    DropReason, MessageId, MessageView, NodeId, SimTime, data::Value, protocol::MessageKind,
+    DropReason, MessageId, MessageView, NodeId, SharedSort, SimTime, data::Value,
+    protocol::MessageKind,
 };
 use ratatui::text::Span;
 
@@ -65,7 +66,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             });
         }
     }
-    chips.sort_by_key(|it| {
+    chips.shared_sort_by_key(|it| {
         (
             it.message.held_since().is_some(),
             it.message.arrives,

@@ -3,7 +3,7 @@
 use laggard_lab::{Snapshot, sentences::short_duration, text::clip};
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{
-    ClientView, NodeId, OperationId, OperationOutcome,
+    ClientView, NodeId, OperationId, OperationOutcome, SharedSort,
     action::{Command, KeyOperation, RoutingPolicy},
     data::{CrdtUpdate, KeyState, Value, Version},
 };
@@ -92,7 +92,7 @@ pub(super) fn client_lines(
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut seen = Vec::new();
     let mut operations: Vec<_> = recent_operations(views).collect();
-    operations.sort_by_key(|(_, operation)| Some(operation.op) != bracketed.write);
+    operations.shared_sort_by_key(|(_, operation)| Some(operation.op) != bracketed.write);
     for (view, operation) in operations {
         let kind = (operation.client, operation.act.is_read());
         if seen.contains(&kind) {
@@ -473,7 +473,7 @@ fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -
         .map(|it| cells(it.line.forms[detail].width()))
         .collect();
     let mut order: Vec<usize> = (0..lines.len()).collect();
-    order.sort_by_key(|index| lines[*index].anchor);
+    order.shared_sort_by_key(|index| lines[*index].anchor);
     let mut columns = vec![0; lines.len()];
     let mut free_from = canvas.area.left();
     for &index in &order {

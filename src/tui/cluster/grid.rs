@@ -1,7 +1,7 @@
 //! The arrangement in several rows: low cards by zone or side, or one stack on a narrow screen.
 
 use laggard_lab::text::clip;
-use laggard_sim::NodeId;
+use laggard_sim::{NodeId, SharedSort};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -220,7 +220,7 @@ impl<'a> CardGrid<'a> {
             .wired_chips()
             .filter_map(|chip| Some((chip, card_of(chip.message.from)?, card_of(chip.message.to)?)))
             .collect();
-        wires.sort_by_key(|(_, from, to)| from.y.abs_diff(to.y));
+        wires.shared_sort_by_key(|(_, from, to)| from.y.abs_diff(to.y));
         let mut chips = Vec::new();
         for (index, (chip, from, to)) in (0..).zip(wires) {
             let edge = from.right();

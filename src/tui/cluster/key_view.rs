@@ -2,7 +2,7 @@
 
 use laggard_lab::{ReplicaFreshness, Snapshot, sentences::short_duration, text::clip};
 use laggard_sim::{
-    KeyId, NodeId, NodeStatus, SimDuration, WriteId,
+    KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     data::{CrdtState, CrdtUpdate, KeyState, Value, Version},
 };
 use ratatui::text::Line;
@@ -195,7 +195,7 @@ impl KeyView {
                 _ => {}
             }
         }
-        listed.sort_by(|one, other| one.text.cmp(&other.text));
+        listed.shared_sort_by(|one, other| one.text.cmp(&other.text));
         listed.dedup_by(|one, other| one.text == other.text);
         listed
     }

@@ -1,7 +1,7 @@
 //! Everything that the picture shows, before it is arranged.
 
 use laggard_lab::{Observer, Snapshot, text::clip};
-use laggard_sim::{KeyId, NodeId, NodeStatus};
+use laggard_sim::{KeyId, NodeId, NodeStatus, SharedSort};
 use ratatui::{
     buffer::Buffer,
     layout::{Rect, Size},
@@ -135,7 +135,7 @@ impl<'a> Scene<'a> {
         let zones = &self.snapshot.view.zones;
         for side in &mut sides {
             side.retain(|node| nodes.binary_search(node).is_ok());
-            side.sort_by_cached_key(|node| zones.iter().position(|it| *it == zones[node.index()]));
+            side.shared_sort_by_key(|node| zones.iter().position(|it| *it == zones[node.index()]));
         }
         sides.retain(|side| !side.is_empty());
         sides

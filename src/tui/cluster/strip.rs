@@ -1,7 +1,7 @@
 //! A strip of all replicas in ring order, for a key that only a few of them own.
 
 use laggard_lab::text::clip;
-use laggard_sim::NodeId;
+use laggard_sim::{NodeId, SharedSort};
 use ratatui::{buffer::Buffer, layout::Rect, style::Style, text::Line, widgets::Widget};
 
 use super::{
@@ -36,7 +36,7 @@ impl Widget for Strip<'_> {
         let scene = self.scene;
         let mut places = strip_cells(scene.snapshot.view.replicas.len(), area);
         // Where replicas share a cell, the last one drawn is seen.
-        places.sort_by_key(|it| {
+        places.shared_sort_by_key(|it| {
             (
                 self.owners.contains(&it.node),
                 scene.selected == Some(it.node),

@@ -9,7 +9,7 @@ use census::{Census, Class};
 use curve::SpreadCurve;
 use grid::{Grid, Tile};
 use laggard_lab::{Snapshot, text::clip};
-use laggard_sim::{NodeId, NodeStatus};
+use laggard_sim::{NodeId, NodeStatus, SharedSort};
 use ratatui::{
     buffer::Buffer,
     layout::{Constraint, Layout, Rect},
@@ -92,7 +92,7 @@ impl<'a> Tiles<'a> {
         let all: [Vec<NodeId>; 1] = [self.snapshot.node_ids().collect()];
         let mut sides = self.scene.sides(&all[0]);
         for side in &mut sides {
-            side.sort_by_key(|node| (self.snapshot.zone_of(*node), *node));
+            side.shared_sort_by_key(|node| (self.snapshot.zone_of(*node), *node));
         }
         // If there are too many sides for their walls, only the legend tells of the partition.
         let Some(grid) = Grid::new(&sides, areas.grid).or_else(|| Grid::new(&all, areas.grid))

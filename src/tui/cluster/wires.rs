@@ -1,6 +1,6 @@
 //! Wires below a row of cards, each with one chip that travels from sender to receiver.
 
-use laggard_sim::NodeId;
+use laggard_sim::{NodeId, SharedSort};
 use ratatui::{
     buffer::Buffer,
     layout::{Position, Rect},
@@ -98,7 +98,7 @@ impl<'a> Wires<'a> {
                 return None;
             }
         }
-        wires.sort_by_key(|wire| middle(wire.from.area).abs_diff(wire.target_column()));
+        wires.shared_sort_by_key(|wire| middle(wire.from.area).abs_diff(wire.target_column()));
         Some(Self {
             scene,
             cards,

@@ -3,7 +3,7 @@
 
 use std::{cmp::Reverse, ops::Range};
 
-use laggard_sim::SimTime;
+use laggard_sim::{SharedSort, SimTime};
 
 use crate::tui::scale::round_up;
 
@@ -174,7 +174,7 @@ fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<R
         pauses.push(time..period.end);
     }
     let length = |pause: &Range<u64>| pause.end - pause.start;
-    pauses.sort_by_key(|pause| Reverse(length(pause)));
+    pauses.shared_sort_by_key(|pause| Reverse(length(pause)));
     let mut kept = period.end - period.start - pauses.iter().map(length).sum::<u64>();
     // Events that take no time give no measure of what is long.
     let least = if kept == 0 { FIRST_SPAN } else { 0 };
@@ -186,7 +186,7 @@ fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<R
         kept += length(shortest);
         pauses.pop();
     }
-    pauses.sort_by_key(|pause| pause.start);
+    pauses.shared_sort_by_key(|pause| pause.start);
     pauses
 }
 

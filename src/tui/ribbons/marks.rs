@@ -8,7 +8,7 @@ use laggard_lab::{
 };
 use laggard_run::check::AnomalyKind;
 use laggard_sim::{
-    NodeId, RunPosition,
+    NodeId, RunPosition, SharedSort,
     action::{NodeStatus, OperationKind},
     data::{CrdtUpdate, Value},
 };
@@ -44,7 +44,7 @@ pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     if marks.len() > limit {
         return;
     }
-    marks.sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.at.step)));
+    marks.shared_sort_by_key(|mark| (mark.trouble.is_none(), Reverse(mark.at.step)));
     for mark in &marks {
         place(scene, mark, grid);
     }

@@ -3,7 +3,7 @@
 use laggard_lab::Snapshot;
 use laggard_preset::terms::{GlossaryTerm, TERMS};
 use laggard_run::{Branch, check::pluralize};
-use laggard_sim::NodeId;
+use laggard_sim::{NodeId, SharedSort};
 use strum::VariantArray;
 
 use super::{ListChoice, ListEntry, Motion, UiOptions};
@@ -129,7 +129,7 @@ pub(crate) fn palette_entries(options: &UiOptions) -> Vec<ListEntry> {
         .filter(|entry| entry.is_in_palette())
         .collect();
     // The palette is the only way to the actions without a key, so they come first.
-    actions.sort_by_key(|entry| entry.palette_command().is_none());
+    actions.shared_sort_by_key(|entry| entry.palette_command().is_none());
     let actions = actions.into_iter().map(|entry| {
         let text = match entry.palette_command() {
             Some(_) => entry.doc.to_owned(),

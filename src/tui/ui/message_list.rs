@@ -2,7 +2,7 @@
 
 use laggard_lab::Snapshot;
 use laggard_sim::{
-    BlockedBy, MessageId, MessageView, SimDuration,
+    BlockedBy, MessageId, MessageView, SharedSort, SimDuration,
     action::{Command, MessageFault},
 };
 
@@ -12,7 +12,7 @@ use crate::tui::registry::Action;
 /// The next to arrive first.
 pub(crate) fn message_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let mut messages: Vec<&MessageView> = snapshot.view.messages.iter().collect();
-    messages.sort_by_key(|message| (message.arrives, message.id));
+    messages.shared_sort_by_key(|message| (message.arrives, message.id));
     messages
         .into_iter()
         .map(|message| message_entry(message, snapshot))

@@ -8,7 +8,7 @@ use laggard_lab::{
     class::participants::{AnswerState, ClassQuestion, ClassState},
     sentences::Refusal,
 };
-use laggard_sim::scenario::PredictionChoice;
+use laggard_sim::{SharedSort, scenario::PredictionChoice};
 use serde::{Deserialize, Serialize};
 
 use crate::tui::{
@@ -158,7 +158,7 @@ impl QuestionPanel {
         };
         self.results.retain(|earlier| earlier.step != step);
         self.results.push(result);
-        self.results.sort_by_key(|result| result.step);
+        self.results.shared_sort_by_key(|result| result.step);
     }
 
     /// Removes the votes from the screen, at the first key after the answer that is not about the program or the selection. True

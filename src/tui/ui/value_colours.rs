@@ -2,7 +2,7 @@
 
 use laggard_lab::Snapshot;
 use laggard_sim::{
-    KeyId,
+    KeyId, SharedSort,
     action::{ClientOperation, Command, KeyOperation},
     data::{KeyState, Value},
     scenario::{Scenario, StepAction},
@@ -65,7 +65,7 @@ fn held_values(snapshot: &Snapshot, key: KeyId) -> Vec<&Value> {
     for node in simulation.node_ids() {
         versions.extend(simulation.held(node, key).versions());
     }
-    versions.sort_by_key(|version| std::cmp::Reverse(version.id));
+    versions.shared_sort_by_key(|version| std::cmp::Reverse(version.id));
     let mut values: Vec<&Value> = versions.iter().map(|version| &version.value).collect();
     values.dedup();
     values
@@ -83,7 +83,7 @@ fn merged_values(snapshot: &Snapshot) -> Vec<Value> {
     let mut holdings: Vec<_> = lanes
         .flat_map(|it| it.iter().rev().take(RECENT_WRITES))
         .collect();
-    holdings.sort_by_key(|holding| std::cmp::Reverse(holding.from));
+    holdings.shared_sort_by_key(|holding| std::cmp::Reverse(holding.from));
     let states = holdings.into_iter().filter_map(|it| it.held.as_ref());
     let versions = states.flat_map(KeyState::versions);
     versions.map(|version| version.value.clone()).collect()

@@ -12,7 +12,7 @@ use laggard_lab::{
 };
 use laggard_run::check::run_history::{RunOperation, Standing};
 use laggard_sim::{
-    OperationOutcome, SimTime,
+    OperationOutcome, SharedSort, SimTime,
     data::{Value, ValueKind},
     scenario::PhoneAccess,
 };
@@ -120,7 +120,7 @@ fn latest_operations(
             .iter()
             .map(|listed| (listed.at, listed_json(listed, snapshot, class.revealed))),
     );
-    all.sort_by_key(|(at, _)| Reverse(*at));
+    all.shared_sort_by_key(|(at, _)| Reverse(*at));
     all.into_iter()
         .take(MAX_OPERATIONS)
         .map(|(_, json)| json)

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    BlockedBy, DropReason, EventKind, Fact, MessageId, NodeId, Probability, Simulation,
+    BlockedBy, DropReason, EventKind, Fact, MessageId, NodeId, Probability, SharedSort, Simulation,
     action::{Command, HealTarget, MessageFault, NodeStatus, PromotionMethod},
     net::{LinkChange, LinkSelector},
 };
@@ -34,7 +34,7 @@ pub(super) fn repair_candidates(
     };
     let mut recoveries: Vec<Command> = simulation.node_ids().filter_map(recovery).collect();
     let first = recovery(goal.node());
-    recoveries.sort_by_key(|command| Some(command) != first.as_ref());
+    recoveries.shared_sort_by_key(|command| Some(command) != first.as_ref());
     let held = simulation
         .messages()
         .filter(|message| matches!(message.blocked_by, Some(BlockedBy::Held(_))));

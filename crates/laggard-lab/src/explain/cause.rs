@@ -5,7 +5,7 @@ use laggard_run::check::{
     run_history::{FaultKind, RunOperation},
 };
 use laggard_sim::{
-    KeyId, NodeId, OperationOutcome, SimDuration, SimTime,
+    KeyId, NodeId, OperationOutcome, SharedSort, SimDuration, SimTime,
     action::NodeFault,
     data::{CausalOrder, ClockKind, KeyState, Timestamp},
 };
@@ -34,7 +34,7 @@ impl Snapshot {
         };
         cause
             .steps
-            .sort_by_key(|step| step.at.unwrap_or(SimTime(u64::MAX)));
+            .shared_sort_by_key(|step| step.at.unwrap_or(SimTime(u64::MAX)));
         Some(cause)
     }
 

@@ -7,7 +7,8 @@ use laggard_run::{
     check::{StalenessExplanation, explain},
 };
 use laggard_sim::{
-    EventKind, Fact, KeyId, NodeId, OperationId, action::Command, scenario::PresetChange,
+    EventKind, Fact, KeyId, NodeId, OperationId, SharedSort, action::Command,
+    scenario::PresetChange,
 };
 
 use super::narrate::{EventCategory, Narrator};
@@ -66,7 +67,7 @@ pub(crate) fn preview_deliveries(timeline: &Timeline, focus: KeyId) -> DeliveryP
     let names = timeline.simulation().names();
     let mut messages = timeline.simulation().view().messages;
     messages.retain(|message| !message.is_lost() && !message.is_blocked());
-    messages.sort_by_key(|message| (message.arrives, message.id));
+    messages.shared_sort_by_key(|message| (message.arrives, message.id));
     let preview = |id| (id, delivery_text(&effect(timeline, id), focus, &names));
     messages
         .iter()

@@ -2,7 +2,7 @@
 
 use laggard_run::Timeline;
 use laggard_sim::{
-    DropReason, EventKind, Fact, OperationOutcome, RunPosition,
+    DropReason, EventKind, Fact, OperationOutcome, RunPosition, SharedSort,
     protocol::{
         MessageKind,
         primary::{DiscardReason, ReplicationEvent, Resync},
@@ -94,7 +94,7 @@ pub(super) fn run_log(run: &GameRun) -> Vec<LogLine> {
         });
     }
     // A stable sort: anomalies, sentences and moves follow the events of their step.
-    lines.sort_by_key(|line| line.at.step);
+    lines.shared_sort_by_key(|line| line.at.step);
     lines
 }
 

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use laggard_sim::SharedSort;
+
 use super::{
     position::GamePosition,
     run::{GameRun, PlayedMove},
@@ -36,7 +38,7 @@ impl LevelSearch {
             budget,
         };
         search.explore(0, GamePosition::next(start.clone()));
-        search.wins.sort_by_key(Vec::len);
+        search.wins.shared_sort_by_key(Vec::len);
         search
     }
 

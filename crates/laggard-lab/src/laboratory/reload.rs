@@ -8,7 +8,7 @@ use laggard_run::{
     check::Verdict,
     script::{CHECK_INTERVAL, RunTarget, RunnerPoll, ScriptRunner, StepResult, step_command},
 };
-use laggard_sim::{RunPosition, action::Command, scenario::Scenario};
+use laggard_sim::{RunPosition, SharedSort, action::Command, scenario::Scenario};
 
 use super::{
     lesson::is_by_user,
@@ -57,7 +57,7 @@ impl Laboratory {
             };
             waypoints.extend(commands.map(waypoint));
         }
-        waypoints.sort_by_key(|waypoint| waypoint.at.by_time());
+        waypoints.shared_sort_by_key(|waypoint| waypoint.at.by_time());
         ReloadPlan {
             waypoints,
             translator: CommandTranslator::of(&self.timeline),

@@ -2,7 +2,7 @@
 
 use laggard_run::{KnowledgeReplay, Timeline, check::run_history::RunOperation};
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationOutcome, SimTime, Simulation, data::KeyState,
+    ClientId, KeyId, NodeId, OperationOutcome, SharedSort, SimTime, Simulation, data::KeyState,
     protocol::sql::SqlError,
 };
 
@@ -105,7 +105,7 @@ fn client_knows(timeline: &Timeline, client: ClientId, focus: KeyId) -> Vec<Last
     let mut own: Vec<&RunOperation> = operations
         .filter(|operation| operation.client == client)
         .collect();
-    own.sort_by_key(|operation| operation.returned.map(|point| point.order));
+    own.shared_sort_by_key(|operation| operation.returned.map(|point| point.order));
     for operation in own {
         if let (Some(node), Some(returned), Some(answer)) = (
             operation.contacts.last(),

@@ -2,6 +2,7 @@
 
 use laggard_preset::systems::profile_of;
 use laggard_sim::{
+    SharedSort,
     action::{ClientSpec, Command, RoutingPolicy, SessionGuarantee},
     scenario::{PresetChange, Scenario, StepAction},
 };
@@ -102,7 +103,7 @@ impl CureRanking {
                 .get(Figure::MESSAGES)
                 .map_or(0.0, |it| it.value)
         };
-        cures.sort_by(|a, b| {
+        cures.shared_sort_by(|a, b| {
             let by_gain = a.effect.cmp(&b.effect).then(harm(a).total_cmp(&harm(b)));
             let by_time = a.figures.mean_latency.cmp(&b.figures.mean_latency);
             by_gain

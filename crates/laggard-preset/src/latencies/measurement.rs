@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use laggard_sim::SimDuration;
+use laggard_sim::{SharedSort, SimDuration};
 
 use super::{
     formats::{FORMATS, FormatSupport},
@@ -157,7 +157,7 @@ fn choose_series(
     wanted: Option<&str>,
 ) -> Result<LatencySeries, LatencyError> {
     // Two services of one export may use the same name.
-    all.sort_by(|one, other| one.name.cmp(&other.name));
+    all.shared_sort_by(|one, other| one.name.cmp(&other.name));
     for same in all
         .chunk_by_mut(|one, other| one.name == other.name)
         .filter(|same| same.len() > 1)

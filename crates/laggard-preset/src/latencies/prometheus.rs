@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use laggard_sim::SharedSort;
 use serde_json::Value;
 
 use super::series::{
@@ -98,7 +99,7 @@ pub(super) fn read_json(text: &str) -> ReadResult {
 /// A native histogram has only the edge `+Inf` here, and is left out.
 fn classic_series(histograms: ClassicHistograms) -> ReadResult {
     let series = |(name, mut points): (String, Vec<(f64, f64)>)| {
-        points.sort_by(|one, other| one.0.total_cmp(&other.0));
+        points.shared_sort_by(|one, other| one.0.total_cmp(&other.0));
         let is_repeated = points.windows(2).any(|pair| pair[0].0 >= pair[1].0);
         if is_repeated || points.last().is_none_or(|(edge, _)| edge.is_finite()) {
             return Err(format!(

@@ -1,5 +1,7 @@
 //! One distribution of a file, as buckets. It keeps apart what the file says and what it leaves open.
 
+use laggard_sim::SharedSort;
+
 use crate::file::LatencyUnit;
 
 /// A bucket is wide if its upper edge is more than this many times its lower edge.
@@ -83,7 +85,7 @@ impl LatencySeries {
         {
             return Err("a latency is negative, out of order or no number".into());
         }
-        buckets.sort_by(|one, other| {
+        buckets.shared_sort_by(|one, other| {
             one.range
                 .low
                 .total_cmp(&other.range.low)

@@ -1,5 +1,7 @@
 //! Reads what tools print for people: `ping`, `fping`, `pgbench`, `sysbench`, `redis-benchmark`, `nodetool`, and bare numbers.
 
+use laggard_sim::SharedSort;
+
 use super::series::{
     LatencyBucket, LatencySeries, ReadResult, buckets_of_values, data_lines, parse_amount,
 };
@@ -174,7 +176,7 @@ pub(super) fn read_proxy_histograms(text: &str) -> ReadResult {
             .map(|word| parse_amount(word, number));
         rows.push((share, values.collect::<Result<_, _>>()?));
     }
-    rows.sort_by(|one, other| one.0.total_cmp(&other.0));
+    rows.shared_sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut series = Vec::new();
     for (column, name) in names.take(16).enumerate() {
         let quantiles: Vec<(f64, f64)> = rows

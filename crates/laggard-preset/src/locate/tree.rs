@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use laggard_sim::SharedSort;
 use serde_yaml::Value;
 
 use crate::{
@@ -71,7 +72,7 @@ pub(super) fn entries_in_order(
         .iter()
         .map(|(key, value)| (key.as_str(), *value))
         .collect();
-    entries.sort_by_key(|(_, value)| value.key);
+    entries.shared_sort_by_key(|(_, value)| value.key);
     entries
 }
 

@@ -1,6 +1,6 @@
 //! A problem, its place and its help.
 
-use laggard_sim::units::nearest;
+use laggard_sim::{SharedSort, units::nearest};
 
 use super::correction::Corrections;
 use crate::path::DocumentPath;
@@ -139,7 +139,7 @@ pub struct DocumentErrors {
 impl DocumentErrors {
     /// `None` if there is no problem.
     pub fn new(source: SourceFile, mut list: Vec<DocumentError>) -> Option<Self> {
-        list.sort_by_key(|problem| problem.range.map(|place| place.start));
+        list.shared_sort_by_key(|problem| problem.range.map(|place| place.start));
         (!list.is_empty()).then_some(Self { source, list })
     }
 

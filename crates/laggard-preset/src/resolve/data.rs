@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use laggard_sim::{
-    KeyId,
+    KeyId, SharedSort,
     action::{Command, KeyOperation},
     data::{ConflictResolution, CrdtUpdate, Value, ValueKind},
     scenario::limits::{MAX_AMOUNT, MAX_ELEMENTS},
@@ -37,7 +37,7 @@ impl PresetResolver<'_> {
             kinds[key] = kind;
             initial.push((KeyId::at(key), value));
         }
-        initial.sort_by_key(|(key, _)| *key);
+        initial.shared_sort_by_key(|(key, _)| *key);
         // A plain value needs no mention.
         if kinds.iter().any(|kind| *kind != ValueKind::Value) {
             self.settings.kinds = kinds.into();

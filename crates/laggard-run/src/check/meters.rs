@@ -2,7 +2,9 @@
 //! rewound with the run, so this is small and of one size however long the run: when the buckets of time are full, two
 //! become one.
 
-use laggard_sim::{EventKind, Fact, OperationOutcome, SimDuration, SimTime, protocol::MessageKind};
+use laggard_sim::{
+    EventKind, Fact, OperationOutcome, SharedSort, SimDuration, SimTime, protocol::MessageKind,
+};
 
 use super::{Ledger, Tally};
 
@@ -205,7 +207,7 @@ impl Meters {
     pub fn messages(&self) -> Vec<(MessageKind, u64)> {
         let mut sent = self.sent.clone();
         sent.retain(|(_, count)| *count > 0);
-        sent.sort_by_key(|(kind, count)| (std::cmp::Reverse(*count), *kind));
+        sent.shared_sort_by_key(|(kind, count)| (std::cmp::Reverse(*count), *kind));
         sent
     }
 

@@ -5,7 +5,8 @@ use std::{fmt::Write as _, sync::Arc};
 
 use laggard_history::models::ConsistencyModel;
 use laggard_sim::{
-    ClientId, ConvergenceBlocker, KeyId, NodeId, RunPosition, Simulation, action::SessionGuarantee,
+    ClientId, ConvergenceBlocker, KeyId, NodeId, RunPosition, SharedSort, Simulation,
+    action::SessionGuarantee,
 };
 use strum::VariantArray;
 
@@ -190,7 +191,7 @@ impl Ledger {
     fn atomicity_verdicts(&self, simulation: &Simulation) -> impl Iterator<Item = PropertyVerdict> {
         let keys = simulation.key_ids();
         let mut keys: Vec<KeyId> = keys.filter(|key| self.atomicity(*key).judged > 0).collect();
-        keys.sort_by_key(|key| (std::cmp::Reverse(self.atomicity(*key).k), *key));
+        keys.shared_sort_by_key(|key| (std::cmp::Reverse(self.atomicity(*key).k), *key));
         keys.truncate(MAX_KEYS);
         let judge = |key: KeyId| {
             let subject = VerdictSubject::Atomicity(key);

@@ -9,7 +9,7 @@
 
 use laggard_lab::{Comparison, ComparisonKind, Snapshot, sentences::short_duration, text::clip};
 use laggard_run::check::pluralize;
-use laggard_sim::{OperationOutcome, SimDuration, action::OperationKind};
+use laggard_sim::{OperationOutcome, SharedSort, SimDuration, action::OperationKind};
 use ratatui::{
     buffer::Buffer,
     layout::{
@@ -202,7 +202,7 @@ fn telling_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
     };
     let mut pairs: Vec<(Figure, Figure)> = figures(this).into_iter().zip(figures(other)).collect();
     pairs.retain(|(here, there)| !is_blank(here) || !is_blank(there));
-    pairs.sort_by_key(|(here, there)| here == there);
+    pairs.shared_sort_by_key(|(here, there)| here == there);
     pairs.truncate(MAX_FIGURES);
     let (here, there) = pairs.into_iter().unzip();
     [here, there]

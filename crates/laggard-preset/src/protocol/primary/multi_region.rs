@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_sim::{
-    NodeId, SimDuration,
+    NodeId, SharedSort, SimDuration,
     action::{
         ClusterSettings, ConsistencyLevel, ErrorText, FailoverMode, LevelUsage, PrimaryPolicy,
         Protocol, ReadConsistency, RegionPolicy, ReplicaSet, SingleWriteRegion, StalenessBound,
@@ -157,7 +157,7 @@ impl MultiRegionConfig {
                 "name every replica in one region, or give each a zone",
             );
         }
-        regions.sort_by_key(|(_, nodes)| nodes.iter().min().copied());
+        regions.shared_sort_by_key(|(_, nodes)| nodes.iter().min().copied());
         regions
             .into_iter()
             .map(|(name, members)| {
