@@ -15,8 +15,8 @@ use clock::{cpu_time, median, wall_time};
 use laggard_lab::{ClockState, Laboratory, LaboratoryOptions, StaleReadAction};
 use laggard_run::Timeline;
 use laggard_sim::{
-    EventQueue, NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime,
-    Simulation, StepRecord,
+    EventQueue, Fact, NodeId, Probability, RandomPurpose, RunPosition, Seed, SimDuration, SimTime,
+    Simulation,
     net::{LatencyDistribution, LinkProfile, MessageSeedKey, Network},
     scenario::Scenario,
 };
@@ -76,7 +76,7 @@ const ROWS: [(&str, Row); 10] = [
         Box::new(Plain(PlainLoop::new(5, 1e7)))
     }),
     ("bare queue and network", || Box::new(Bare::new(5, DELAY))),
-    ("simulation, records into a Vec", || {
+    ("simulation, facts into a Vec", || {
         Box::new(Engine::new(5, DELAY))
     }),
     ("timeline: ledger, journal, keyframes", || {
@@ -107,7 +107,7 @@ const W2: [(&str, Row); 3] = [
     ("W2: simulation", || {
         Box::new(Engine {
             simulation: Simulation::new(w2(), Seed(42)),
-            records: Vec::new(),
+            facts: Vec::new(),
         })
     }),
     ("W2: timeline", || {
@@ -335,17 +335,17 @@ impl Subject for Bare {
     }
 }
 
-/// The simulation alone; its records go into a vector that is emptied after each step.
+/// The simulation alone; its facts go into a vector that is emptied after each step.
 struct Engine {
     simulation: Simulation,
-    records: Vec<StepRecord>,
+    facts: Vec<Fact>,
 }
 
 impl Engine {
     fn new(replicas: usize, delay: SimDuration) -> Self {
         Self {
             simulation: Simulation::new(w1(replicas, delay), Seed(42)),
-            records: Vec::new(),
+            facts: Vec::new(),
         }
     }
 }
@@ -353,9 +353,9 @@ impl Engine {
 impl Subject for Engine {
     fn run_to(&mut self, messages: u64) {
         while steps_for(messages, self.simulation.scenario()) > self.simulation.position().step {
-            self.simulation.record_step(&mut self.records);
-            black_box(&self.records);
-            self.records.clear();
+            self.simulation.step(&mut self.facts);
+            black_box(&self.facts);
+            self.facts.clear();
         }
     }
 }

@@ -575,7 +575,7 @@ fn write_outcomes(timeline: &Timeline) -> BTreeMap<OperationId, WriteOutcome> {
 
 fn recent_drops(timeline: &Timeline) -> Vec<DroppedMessage> {
     let now = timeline.position().at;
-    let facts = timeline.journal().unusual_facts().rev();
+    let facts = timeline.journal().facts().rev();
     let recent = facts.take_while(|fact| now.since(fact.at.at) <= DROP_VISIBLE_TIME);
     let dropped = |fact: &Fact| match fact.kind {
         EventKind::Dropped {

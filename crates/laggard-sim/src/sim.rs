@@ -5,7 +5,7 @@
 //!                             ▼
 //!   queue ── step() ──► replicas, clients ──► messages back into the queue
 //!                             │
-//!                             └──► records of facts, for the caller
+//!                             └──► facts, for the caller
 //! ```
 //!
 //! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because the
@@ -35,14 +35,13 @@ mod node_fault;
 mod protocol;
 mod queue;
 mod routing;
-mod shortcuts;
 mod simulation;
 mod view;
 mod workload;
 
 pub use command_error::CommandError;
 pub use convergence::ConvergenceBlocker;
-pub use fact::{AskedOperation, Fact, LateAck, ReplacedWrite, StepRecord, StoredCopy};
+pub use fact::Fact;
 pub(crate) use message::NetworkMessage;
 pub use message::PeerKnowledge;
 pub use names::{DisplayNames, FORGOTTEN_VERSION};

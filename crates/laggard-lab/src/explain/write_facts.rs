@@ -343,7 +343,7 @@ impl Snapshot {
         } else {
             max_facts
         };
-        let facts = self.run.journal().unusual_facts().rev().take(max_facts);
+        let facts = self.run.journal().facts().rev().take(max_facts);
         facts.filter_map(|fact| {
             let EventKind::Replication { node, news } = &fact.kind else {
                 return None;

@@ -20,7 +20,8 @@ use laggard_sim::{
 
 const MESSAGES: u64 = 20_000;
 /// Allocations of a thousand messages with everything on: ledger, journal, keyframes, history.
-const KNOWN: u64 = 219;
+/// Their 125 writes allocate twice each, for the version and for the shared operation.
+const KNOWN: u64 = 344;
 
 #[test]
 fn a_message_allocates_no_more_than_it_did() {

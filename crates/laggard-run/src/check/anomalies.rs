@@ -190,7 +190,6 @@ impl Anomalies {
             // Takes over the memory of the oldest chunk, unless a copy of the log still has it.
             let oldest = self.chunks.pop_front().and_then(Arc::into_inner);
             next.notes = oldest.map(|chunk| chunk.notes).unwrap_or_default();
-            next.notes.iter().for_each(AnomalyNote::prefetch);
             next.notes.clear();
         }
         next.notes.reserve_exact(CHUNK);

@@ -4,8 +4,8 @@
 use std::{borrow::Cow, sync::Arc};
 
 use laggard_sim::{
-    ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, Prefetch, RunPosition,
-    SimTime, WriteId,
+    ClientId, DisplayNames, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimTime,
+    WriteId,
     action::{KeyOperation, SessionGuarantee, SharedOperation},
     data::{KeyState, Version},
     protocol::sql::SqlError,
@@ -87,13 +87,6 @@ impl AnomalyNote {
             AnomalyDetail::Lost(_) => AnomalyKind::LostWrite,
             AnomalyDetail::Unavailable { .. } => AnomalyKind::Unavailable,
             AnomalyDetail::Described { kind, .. } => kind,
-        }
-    }
-
-    pub(super) fn prefetch(&self) {
-        if let AnomalyDetail::BrokenOrder { shown, lacked, .. } = &self.detail {
-            shown.prefetch();
-            lacked.version.prefetch();
         }
     }
 

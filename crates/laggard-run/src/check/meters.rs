@@ -89,13 +89,13 @@ impl Meters {
     #[inline]
     pub fn observe(&mut self, fact: &Fact, ledger: &Ledger) {
         match &fact.kind {
-            EventKind::Sent { kind, .. } => self.count_sent(*kind, 1),
+            EventKind::Sent { kind, .. } => self.count_sent(*kind),
             EventKind::Answered {
                 outcome: OperationOutcome::Found(_),
                 ..
             } => self.observe_read(ledger),
             EventKind::Answered { outcome, .. } if outcome.is_ok() => {
-                self.count_written(fact.at.at);
+                self.bucket(fact.at.at).answered += 1;
             }
             EventKind::Answered { .. } => self.bucket(fact.at.at).failed += 1,
             _ => {}
@@ -151,27 +151,18 @@ impl Meters {
     }
 
     #[inline]
-    pub(crate) fn count_sent(&mut self, kind: MessageKind, messages: u64) {
-        match self.sent.get_mut(kind as usize) {
-            Some(sent) => *sent = (kind, sent.1 + messages),
-            None => self.count_first(kind, messages),
+    fn count_sent(&mut self, kind: MessageKind) {
+        let index = kind as usize;
+        if self.sent.len() <= index {
+            self.sent.resize(index + 1, (kind, 0));
         }
-    }
-
-    #[cold]
-    fn count_first(&mut self, kind: MessageKind, messages: u64) {
-        self.sent.resize(kind as usize + 1, (kind, 0));
-        self.count_sent(kind, messages);
-    }
-
-    #[inline]
-    pub(crate) fn count_written(&mut self, at: SimTime) {
-        self.bucket(at).answered += 1;
+        let (_, count) = self.sent[index];
+        self.sent[index] = (kind, count + 1);
     }
 
     /// Counts the last read of `ledger`.
     #[inline]
-    pub(crate) fn observe_read(&mut self, ledger: &Ledger) {
+    fn observe_read(&mut self, ledger: &Ledger) {
         let Some(read) = &ledger.last_read else {
             return;
         };

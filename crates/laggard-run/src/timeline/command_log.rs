@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    CommandError, OperationId, PartitionId, RunPosition, Seed, SimTime, Simulation, StepRecord,
+    CommandError, Fact, OperationId, PartitionId, RunPosition, Seed, SimTime, Simulation,
     action::{Command, Condition},
     scenario::Scenario,
 };
@@ -34,9 +34,9 @@ pub struct LoggedCommand {
 impl LoggedCommand {
     /// `simulation` must have come to the step of the command.
     #[inline(never)]
-    pub(super) fn repeat(&self, simulation: &mut Simulation, records: &mut Vec<StepRecord>) {
+    pub(super) fn repeat(&self, simulation: &mut Simulation, facts: &mut Vec<Fact>) {
         simulation.advance_clock(self.at.at);
-        let repeated = simulation.record_command(&self.command, records);
+        let repeated = simulation.apply(&self.command, facts);
         debug_assert!(
             repeated.is_ok(),
             "a logged command is accepted again: {self:?}"
@@ -99,7 +99,9 @@ pub struct Timeline {
     /// The latest position of this line.
     pub(super) end: RunPosition,
     pub(super) keyframes: Keyframes,
-    pub journal: FactJournal,
+    pub(super) journal: FactJournal,
+    /// The facts of the current step. The list is empty between steps, and keeps its memory.
+    pub(super) step_facts: Vec<Fact>,
     pub(super) undone: Vec<LoggedCommand>,
     pub(super) branches: Vec<Branch>,
     /// Counts changes of the past: see [`Self::generation`].
@@ -135,6 +137,7 @@ impl Timeline {
             end: at,
             keyframes: Keyframes::new(beginning),
             journal: FactJournal::starting_at(at),
+            step_facts: Vec::new(),
             undone: Vec::new(),
             branches: Vec::new(),
             generation: 0,
@@ -339,10 +342,7 @@ impl Timeline {
         let op = self.live.simulation.next_op();
         let overlaps =
             matches!(&command, Command::Submit(it) if self.live.simulation.is_waiting(it.client));
-        let start = self.journal.page().len();
-        self.live
-            .simulation
-            .record_command(&command, self.journal.page())?;
+        self.live.simulation.apply(&command, &mut self.step_facts)?;
         if self.cursor < self.log.len() || self.end.step > at.step {
             self.branch_off(at);
         }
@@ -355,7 +355,7 @@ impl Timeline {
             overlaps,
         });
         self.cursor = self.log.len();
-        self.record_step(start);
+        self.end_step();
         if self.log.len() > self.max_commands {
             self.prune_log();
         }
@@ -425,16 +425,12 @@ impl Timeline {
         self.end = at;
     }
 
-    /// Follows the last step; its records begin at `start` in the journal's page.
-    #[expect(
-        clippy::inline_always,
-        reason = "most steps are hardly longer than a call"
-    )]
-    #[inline(always)]
-    fn record_step(&mut self, start: usize) {
+    /// Passes the facts of the last step to the checkers and the journal.
+    #[inline]
+    fn end_step(&mut self) {
         let live = &mut *self.live;
-        self.journal
-            .end_step(start, |records| live.observe_step(records));
+        live.observe_step(&self.step_facts);
+        self.journal.append_step(&mut self.step_facts);
         let here = live.simulation.position();
         // No time runs backwards from one step to the next.
         if here.step > self.end.step {
@@ -457,15 +453,13 @@ impl Timeline {
         if self.next_at().is_none_or(|at| at > limit) {
             return false;
         }
-        let page = self.journal.page();
-        let start = page.len();
         if is_command {
-            self.log[self.cursor].repeat(&mut self.live.simulation, page);
+            self.log[self.cursor].repeat(&mut self.live.simulation, &mut self.step_facts);
             self.cursor += 1;
         } else {
-            self.live.simulation.record_step(page);
+            self.live.simulation.step(&mut self.step_facts);
         }
-        self.record_step(start);
+        self.end_step();
         true
     }
 

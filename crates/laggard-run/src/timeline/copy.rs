@@ -1,4 +1,4 @@
-//! A copy of a timeline for other threads. It shares the keyframes and the full pages of the journal.
+//! A copy of a timeline for other threads. It shares the keyframes and the full chunks of the journal.
 
 use super::command_log::Timeline;
 
@@ -26,6 +26,7 @@ impl Timeline {
             log,
             keyframes: self.keyframes.clone(),
             journal: self.journal.clone(),
+            step_facts: Vec::new(),
             undone: self.undone.clone(),
             branches,
             anomalies_at_end: self.anomalies_at_end.clone(),

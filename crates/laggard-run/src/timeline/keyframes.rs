@@ -21,7 +21,7 @@ pub(super) struct Keyframe {
 enum KeptState {
     /// Most runs never go back, so the start is built again on demand. The seeds: of the workload, of all other draws.
     Start(Arc<Scenario>, Seed, Seed),
-    /// With the records of the last [`LOOKBACK`] steps. Branches share it.
+    /// With the facts of the last [`LOOKBACK`] steps. Branches share it.
     Copy(Arc<(RunState, FactJournal)>),
 }
 
@@ -78,7 +78,7 @@ impl Keyframe {
         }
     }
 
-    /// The records that led to it.
+    /// The facts that led to it.
     pub(super) fn journal(&self) -> Option<&FactJournal> {
         if let KeptState::Copy(copy) = &self.state {
             Some(&copy.1)

@@ -47,19 +47,19 @@ impl KnowledgeReplay {
                 cursor: frame.cursor,
             }
         });
-        let mut records = Vec::new();
+        let mut facts = Vec::new();
         for step in simulation.position().step..playhead {
             if let Some(logged) = line
                 .log
                 .get(*cursor)
                 .filter(|logged| logged.at.step == step)
             {
-                logged.repeat(simulation, &mut records);
+                logged.repeat(simulation, &mut facts);
                 *cursor += 1;
             } else {
-                simulation.record_step(&mut records);
+                simulation.step(&mut facts);
             }
-            records.clear();
+            facts.clear();
         }
         (simulation, frame.step() == 0)
     }

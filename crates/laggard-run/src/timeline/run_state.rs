@@ -1,11 +1,11 @@
-//! The complete state of a run, and how it follows the records of a step.
+//! The complete state of a run, and how it follows the facts of a step.
 
 use std::{
     ops::{Deref, DerefMut},
     sync::Arc,
 };
 
-use laggard_sim::{Simulation, StepRecord, protocol::MessageKind};
+use laggard_sim::{Fact, Simulation};
 
 use crate::check::{Ledger, Meters, run_history::Recorder};
 
@@ -63,9 +63,8 @@ fn unshare(shared: Option<Arc<RunState>>) -> Box<RunState> {
 }
 
 impl RunState {
-    pub fn new(simulation: Simulation) -> Self {
-        let meters = Meters::default();
-        let recorder = Recorder::of_newest();
+    pub(super) fn new(simulation: Simulation) -> Self {
+        let (meters, recorder) = (Meters::default(), Recorder::of_newest());
         Self {
             ledger: Ledger::new(&simulation),
             simulation,
@@ -74,89 +73,18 @@ impl RunState {
         }
     }
 
-    /// Follows the records of the last step, and returns the number of its facts.
-    #[expect(
-        clippy::inline_always,
-        reason = "most steps are hardly longer than a call"
-    )]
-    #[inline(always)]
-    pub fn observe_step(&mut self, records: &[StepRecord]) -> usize {
-        let Self {
-            simulation,
-            ledger,
-            meters,
-            recorder,
-        } = self;
-        let facts = match records {
-            [StepRecord::Ack(ack)] => {
-                ledger.observe_late_ack(simulation);
-                recorder.observe_answer(ack.op, ack.from);
-                1
-            }
-            [StepRecord::Copy(copy)] => {
-                ledger.observe_copy(copy, simulation);
-                meters.count_sent(MessageKind::WriteAck, 1);
-                3
-            }
-            [StepRecord::Read(..) | StepRecord::Write(..), ..] => self.observe_operation(records),
-            _ => self.observe_facts(records),
-        };
-        self.end_step(facts);
-        facts
-    }
-
-    #[inline]
-    pub fn end_step(&mut self, facts: usize) {
-        self.ledger.end_step(facts, &self.simulation);
-        if facts > 0 {
+    /// Follows the facts of the last step.
+    pub(super) fn observe_step(&mut self, facts: &[Fact]) {
+        for fact in facts {
+            self.ledger.observe(fact, &self.simulation);
+            self.meters.observe(fact, &self.ledger);
+            self.recorder.observe(fact, &self.simulation, &self.ledger);
+        }
+        self.ledger.end_step(facts.len(), &self.simulation);
+        if !facts.is_empty() {
             self.meters
                 .end_step(self.simulation.position().at, &self.ledger);
         }
-    }
-
-    #[inline(never)]
-    fn observe_operation(&mut self, records: &[StepRecord]) -> usize {
-        let Self {
-            simulation,
-            ledger,
-            meters,
-            recorder,
-        } = self;
-        match records {
-            [StepRecord::Read(read, found)] => {
-                let staleness = ledger.observe_instant_read(read, found, simulation);
-                meters.observe_read(ledger);
-                recorder.observe_instant_read(read, found, staleness);
-                2
-            }
-            [StepRecord::Write(write, version, over), sent @ ..] => {
-                ledger.observe_instant_write(
-                    write,
-                    (version, *over, sent.len() as u64),
-                    simulation,
-                );
-                meters.count_written(write.at.at);
-                meters.count_sent(MessageKind::Write, sent.len() as u64);
-                recorder.observe_instant_write(write, version, sent);
-                4 + sent.len()
-            }
-            _ => self.observe_facts(records),
-        }
-    }
-
-    /// Follows the facts of these records one by one, and returns their number.
-    #[inline(never)]
-    pub fn observe_facts(&mut self, records: &[StepRecord]) -> usize {
-        let mut facts = 0;
-        for record in records {
-            record.visit_facts(|fact| {
-                self.ledger.observe(fact, &self.simulation);
-                self.meters.observe(fact, &self.ledger);
-                self.recorder.observe(fact, &self.simulation, &self.ledger);
-                facts += 1;
-            });
-        }
-        facts
     }
 
     /// The size of a clone, in units of about fifty bytes.

@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::{NodeId, Probability, RandomPurpose, Seed, SimDuration, SimTime};
-
 use super::LatencyDistribution;
+use crate::base::{NodeId, Probability, RandomPurpose, Seed, SimDuration, SimTime};
 
 /// Whether a message may overtake earlier ones on the same link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -143,13 +142,6 @@ impl Network {
             .filter(|(_, used)| *used)
             .map(|(profile, _)| profile)
             .collect()
-    }
-
-    /// May be false although no link duplicates messages any more.
-    pub(crate) fn never_duplicates(&self) -> bool {
-        self.profiles
-            .iter()
-            .all(|profile| profile.duplicate.is_never())
     }
 
     /// True if every link delays messages as in `other`. Messages on their way do not matter.

@@ -8,8 +8,7 @@
 //! Dynamo's preference list without virtual nodes. Per zone as Cassandra's `NetworkTopologyStrategy`, which
 //! walks the ring of each data centre separately.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use crate::{
     action::{ClusterSettings, quorum},
@@ -128,16 +127,6 @@ impl<'a> Placement<'a> {
             return false;
         };
         (position + length - ring_start(key, copies, length)) % length < copies
-    }
-
-    /// Replaces the contents of `list` by the [`owners`] of `key`.
-    pub(crate) fn list_owners(self, key: KeyId, list: &mut Vec<NodeId>) {
-        list.clear();
-        if self.is_fully_replicated() && self.per_zone.is_empty() {
-            list.extend((0..self.nodes).map(NodeId));
-        } else {
-            list.extend(owners(self, key));
-        }
     }
 
     /// For each zone that holds copies: the size of a majority of them.

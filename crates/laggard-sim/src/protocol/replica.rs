@@ -1,21 +1,17 @@
 //! One replica: the parts that every protocol shares, and the state of the protocol that runs.
 
-use std::sync::{Arc, LazyLock};
-
-use crate::{
-    action::ClusterSettings,
-    base::{KeyId, LocalTime, NodeId, OperationId, Seed, WriteId},
-    data::{
-        CausalOrder, ClockKind, ConflictResolution, KeyState, RevisionPath, Timestamp,
-        TimestampGenerator, Value, Version, VersionName, VersionVector,
-    },
-};
+use std::sync::LazyLock;
 
 use super::{
     AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput,
     RoleLabel, Store, Timer, chain::ChainMaster, detector::FailureDetector,
     leaderless::LeaderlessReplica, primary::ReplicaSetMember, protocol_state::ProtocolState,
     replica_protocol::ReplicaContext, sql::SqlServer,
+};
+use crate::{
+    action::ClusterSettings,
+    base::{KeyId, LocalTime, NodeId, OperationId, Seed},
+    data::{ClockKind, ConflictResolution, KeyState, Timestamp, TimestampGenerator},
 };
 
 #[derive(Debug, Clone)]
@@ -203,49 +199,6 @@ impl Replica {
         } else {
             None
         }
-    }
-
-    /// See [`Store::overwrite`].
-    #[inline]
-    pub(crate) fn overwrite(&mut self, version: Arc<Version>) -> Option<(WriteId, CausalOrder)> {
-        self.store.overwrite(version)
-    }
-
-    /// The version of a client's write under last-write-wins and physical clocks, in a cluster of `nodes`.
-    #[inline]
-    pub(crate) fn next_plain_version(
-        &mut self,
-        (id, name, value): (WriteId, VersionName, Value),
-        seen: &VersionVector,
-        clock: LocalTime,
-        nodes: u16,
-    ) -> Version {
-        let VersionName { key, number } = name;
-        let stamp = self.clock.stamp_write(ClockKind::Physical, clock);
-        let dot = self.store.next_dot((self.id, nodes), key);
-        let context =
-            self.held(key)
-                .context_for_write(dot, Some(seen), ConflictResolution::LastWriteWins);
-        Version {
-            id,
-            key,
-            number,
-            value,
-            stamp,
-            dot,
-            context,
-            revisions: RevisionPath::NONE,
-            dependencies: None,
-        }
-    }
-
-    /// The two parts that a round of anti-entropy needs; `None` under another protocol.
-    #[inline]
-    pub(crate) fn leaderless_parts(&mut self) -> Option<(&mut LeaderlessReplica, &mut Store)> {
-        let ProtocolState::Leaderless(replica) = &mut self.protocol else {
-            return None;
-        };
-        Some((replica, &mut self.store))
     }
 
     /// Advances the clock for a message that the replica sends. `physical` is its own wall clock.

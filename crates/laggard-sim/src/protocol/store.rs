@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::{
-    base::{KeyId, NodeId, WriteId, mix},
-    data::{CausalOrder, ConflictResolution, Dot, KeyState, MergeOutcome, Version},
+    base::{KeyId, NodeId, mix},
+    data::{ConflictResolution, Dot, KeyState, MergeOutcome, Version},
 };
 
 /// The actor that stands for a replica's disk in version vectors: on the first disk `node` itself, on each
@@ -87,26 +87,6 @@ impl Store {
             self.shared = None;
         }
         merge
-    }
-
-    /// Stores a version in place of one version or none. Returns that one, and the relation of the new version to it.
-    #[inline]
-    pub(super) fn overwrite(&mut self, version: Arc<Version>) -> Option<(WriteId, CausalOrder)> {
-        let key = version.key;
-        let after = KeyState::digest_of_write(version.id);
-        let held = &mut self.slot(key).held;
-        let over = if let KeyState::One(old) = held {
-            let over = (old.id, version.relation(old));
-            *old = version;
-            Some(over)
-        } else {
-            *held = KeyState::One(version);
-            None
-        };
-        let before = over.map_or(0, |(old, _)| KeyState::digest_of_write(old));
-        self.digest ^= Self::key_digest(key, before) ^ Self::key_digest(key, after);
-        self.shared = None;
-        over
     }
 
     /// Replaces the state of `key` without merging.
@@ -203,25 +183,12 @@ impl Store {
     }
 
     /// The keys that are not empty. Most rounds of gossip send the same list as the one before.
-    pub(crate) fn shared_contents(&mut self) -> Arc<[(KeyId, KeyState)]> {
+    pub(super) fn shared_contents(&mut self) -> Arc<[(KeyId, KeyState)]> {
         let shared = self.shared.take().unwrap_or_else(|| {
             let held = self.contents().filter(|(_, held)| !held.is_empty());
             held.map(|(key, held)| (key, held.clone())).collect()
         });
         Arc::clone(self.shared.insert(shared))
-    }
-
-    /// True if these are all its keys that are not empty, each with the same single version.
-    pub(crate) fn holds_exactly(&self, contents: &[(KeyId, KeyState)]) -> bool {
-        contents
-            .iter()
-            .all(|(key, held)| self.held(*key).is_same_write(held))
-            && contents.len()
-                == self
-                    .slots
-                    .iter()
-                    .filter(|slot| !slot.held.is_empty())
-                    .count()
     }
 
     /// The state of every key.

@@ -263,7 +263,8 @@ impl Simulation {
             .filter(|_| !self.is_host_gone(message.to))
         {
             self.send(
-                (message.to, message.from),
+                message.to,
+                message.from,
                 Box::new(reply).into(),
                 message.cause,
             );

@@ -2,9 +2,13 @@
 //!
 //! A client stands beside its coordinator: its requests and answers take no time and cross no partition.
 
+use super::{
+    EventKind, NodeStatus, OperationOutcome, ScheduledEvent, Simulation,
+    client::{ClientState, OpenOperation},
+};
 use crate::{
     action::{
-        CausalContext, ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, OperationKind,
+        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, OperationKind,
         RequiredResponses, SharedOperation,
     },
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
@@ -14,12 +18,6 @@ use crate::{
         sql::{ServerPool, SqlError},
     },
     session::Session,
-};
-
-use super::{
-    EventKind, NodeStatus, OperationOutcome, ScheduledEvent, Simulation, StepRecord,
-    client::{ClientState, OpenOperation},
-    workload::{DrawnOperation, number},
 };
 
 impl Simulation {
@@ -84,31 +82,11 @@ impl Simulation {
 
     /// `seed_key` identifies the operation for its random draws.
     pub(super) fn submit(&mut self, request: &ClientOperation, seed_key: u64) {
+        // A load balancer may offer no server.
         let server = match self.settings.sql() {
             Some(_) => self.balance(request),
             None => request.node.or_else(|| Some(self.route(request.client))),
         };
-        let mut records = std::mem::take(&mut self.records);
-        let place = server
-            .filter(|_| request.wait.is_none())
-            .map(|node| (request.client, node, request.key));
-        let is_done = place.is_some_and(|place| match &request.action {
-            KeyOperation::Read => self.read_at_once(place, request.level, &mut records),
-            KeyOperation::Write {
-                value,
-                context: CausalContext::Last,
-                stamp: None,
-            } => self.write_at_once(place, (value, request.level, seed_key), &mut records),
-            KeyOperation::Write { .. } | KeyOperation::Update(_) => false,
-        });
-        self.records = records;
-        if !is_done {
-            self.open_operation(request, server, seed_key);
-        }
-    }
-
-    /// `server` is `None` if a balancer offers none.
-    fn open_operation(&mut self, request: &ClientOperation, server: Option<NodeId>, seed_key: u64) {
         let op = self.next_op;
         self.next_op.0 = op.0.wrapping_add(1);
         let ClientOperation {
@@ -125,7 +103,7 @@ impl Simulation {
             .required(block_for.count, request, node);
         let connect_timeout = self.connect_timeout(request, node);
         let action = SharedOperation::from(request.action.clone());
-        self.record_with(|| EventKind::Asked {
+        self.record(EventKind::Asked {
             op,
             client,
             node,
@@ -347,59 +325,30 @@ impl Simulation {
         self.schedule_workload();
     }
 
-    #[expect(clippy::inline_always, reason = "as `record_step`")]
-    #[inline(always)]
     fn schedule_workload(&mut self) {
         let Some(spec) = &self.scenario.workload else {
             return;
         };
         if let Some(at) = self.workload.next_time(spec, self.now) {
+            let era = self.workload.era;
             self.queue
-                .push_with(at, || ScheduledEvent::WorkloadOperation {
-                    era: self.workload.era,
-                });
+                .push(at, ScheduledEvent::WorkloadOperation { era });
         }
     }
 
-    #[inline(never)]
-    pub(super) fn submit_workload_operation(&mut self, era: u32, records: &mut Vec<StepRecord>) {
+    pub(super) fn submit_workload_operation(&mut self, era: u32) {
         if !self.workload.running || era != self.workload.era {
             return;
         }
-        if let Some(
-            drawn @ DrawnOperation {
-                client,
-                node,
-                key,
-                kind,
-            },
-        ) = self.workload.next_operation(&self.scenario, &self.clients)
-        {
+        if let Some(drawn) = self.workload.next_operation(&self.scenario, &self.clients) {
             let count = self.workload.submitted;
-            let is_done = node.is_some_and(|node| match kind {
-                OperationKind::Read => self.read_at_once((client, node, key), None, records),
-                OperationKind::Write => {
-                    !self.settings.kind(key).is_crdt()
-                        && self.write_at_once(
-                            (client, node, key),
-                            (&number(count), None, count),
-                            records,
-                        )
-                }
-            });
-            if !is_done {
-                self.recording(records, |simulation| simulation.submit_drawn(drawn, count));
+            let mut request = drawn.request(self.settings.kind(drawn.key), count);
+            if self.settings.leaderless().is_none() {
+                request.node = self.workload_node(&request);
             }
+            self.submit(&request, count);
         }
         self.schedule_workload();
-    }
-
-    fn submit_drawn(&mut self, drawn: DrawnOperation, count: u64) {
-        let mut request = drawn.request(self.settings.kind(drawn.key), count);
-        if self.settings.leaderless().is_none() {
-            request.node = self.workload_node(&request);
-        }
-        self.submit(&request, count);
     }
 
     /// No application writes to a standby by lot. Nor does a client of Redis: it asks for the primary first.

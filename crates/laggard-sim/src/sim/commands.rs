@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{
-    CommandError, EventKind, Fact, Simulation, StepRecord, client::ClientState,
+    CommandError, EventKind, Fact, Simulation, client::ClientState,
     command_check::matching_partitions,
 };
 use crate::{
@@ -16,24 +16,12 @@ use crate::{
 impl Simulation {
     /// Applies a command now, as one step. A refused command changes nothing and counts as no step.
     pub fn apply(&mut self, command: &Command, facts: &mut Vec<Fact>) -> Result<(), CommandError> {
-        self.with_facts(facts, |simulation, records| {
-            simulation.record_command(command, records)
-        })
-    }
-
-    /// As [`Self::apply`], but it appends records.
-    pub fn record_command(
-        &mut self,
-        command: &Command,
-        records: &mut Vec<StepRecord>,
-    ) -> Result<(), CommandError> {
         self.check_command(command)?;
         self.step += 1;
         self.forecasts.clear();
-        self.recording(records, |simulation| {
+        self.recording(facts, |simulation| {
             simulation.execute(command);
             if command.changes_config() {
-                simulation.choose_shortcuts();
                 simulation.record(EventKind::ConfigChanged(Arc::new(command.clone())));
             }
         });

@@ -120,14 +120,8 @@ impl Simulation {
     }
 
     #[inline]
-    pub(super) fn schedule_arrival(
-        &mut self,
-        arrives: SimTime,
-        message: impl FnOnce() -> NetworkMessage,
-    ) {
-        let slot = self
-            .queue
-            .push_with(arrives, || ScheduledEvent::Arrival(message()));
+    pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: NetworkMessage) {
+        let slot = self.queue.push(arrives, ScheduledEvent::Arrival(message));
         if self.message_index.is_built() {
             self.index_message(slot);
         }

@@ -51,7 +51,6 @@ impl Simulation {
     /// The same simulation with a bug.
     pub fn with_bug(mut self, bug: InjectedBug) -> Self {
         self.injected_bug = Some(bug);
-        self.choose_shortcuts();
         self
     }
 

@@ -78,7 +78,6 @@ impl Simulation {
     /// From now on replicas remember what they hear. Only a replay for the fog does that.
     pub fn track_knowledge(&mut self) {
         self.tracks_knowledge = self.check_knowledge_tracking().is_ok();
-        self.choose_shortcuts();
     }
 
     #[inline(never)]

@@ -14,7 +14,7 @@
 use std::mem;
 
 use super::{
-    EventKind, ScheduledEvent, Simulation, StepRecord,
+    EventKind, Fact, ScheduledEvent, Simulation,
     forecast::{AwaitedChange, ChangeForecast},
 };
 use crate::{
@@ -37,11 +37,7 @@ const LUCKY_ROUNDS: usize = 3;
 const CENTURY: i64 = 100 * 365 * 86_400 * 1_000_000_000;
 
 impl AwaitedChange {
-    fn matches(self, record: &StepRecord) -> bool {
-        let StepRecord::Fact(fact) = record else {
-            return self == Self::Data
-                && matches!(record, StepRecord::Write(..) | StepRecord::Copy(_));
-        };
+    fn matches(self, fact: &Fact) -> bool {
         match self {
             Self::Data => fact.kind.changes_data(),
             Self::Status => matches!(
@@ -126,14 +122,15 @@ impl Simulation {
     /// Runs this copy until `end`, or until it finds the change or can rule it out.
     fn finds_change(&mut self, awaited: AwaitedChange, end: RunPosition) -> bool {
         let start = self.step;
-        let mut records = mem::take(&mut self.records);
-        while !records.drain(..).any(|record| awaited.matches(&record)) {
+        // The caller may have made a replica act before this call.
+        let mut facts = mem::take(&mut self.facts);
+        while !facts.drain(..).any(|fact| awaited.matches(&fact)) {
             let is_due = self.step < end.step && self.next_at().is_some_and(|at| at <= end.at);
             // The check may cost as much as many steps.
             if !is_due || (self.step - start).is_power_of_two() && self.rules_out(awaited) {
                 return false;
             }
-            self.record_step(&mut records);
+            self.step(&mut facts);
         }
         true
     }

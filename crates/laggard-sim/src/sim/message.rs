@@ -6,9 +6,7 @@ use crate::{
     base::{KeyId, MessageId, NodeId, OperationId, SimDuration, SimTime, WriteId},
     data::{KeyState, Timestamp, Version},
     net::MessageSeedKey,
-    protocol::{
-        CorrelationId, EventKind, Liveness, MessageContents, MessageKind, ProtocolMessage, Replica,
-    },
+    protocol::{CorrelationId, Liveness, MessageContents, MessageKind, ProtocolMessage, Replica},
 };
 
 #[derive(Debug, Clone)]
@@ -33,29 +31,6 @@ pub(super) struct MessageSummary {
     pub(super) carries: Option<WriteId>,
     /// The client operation that caused it, if the message names one.
     pub(super) op: Option<OperationId>,
-}
-
-/// The id of a message that has just left, and the time of its arrival.
-pub(super) type SentMessage = (MessageId, SimTime);
-
-impl MessageSummary {
-    #[inline]
-    pub(super) fn sent(
-        self,
-        (from, to): (NodeId, NodeId),
-        (message, arrives): SentMessage,
-    ) -> EventKind {
-        let Self { kind, carries, op } = self;
-        EventKind::Sent {
-            message,
-            from,
-            to,
-            kind,
-            carries,
-            arrives,
-            op,
-        }
-    }
 }
 
 impl NetworkMessage {

@@ -4,7 +4,7 @@
 
 use super::{
     DropReason, EventKind, NodeStatus, ScheduledEvent, Simulation,
-    message::{HeldMessage, MessageSummary, NetworkMessage, SentMessage},
+    message::{HeldMessage, MessageSummary, NetworkMessage},
 };
 use crate::{
     action::MessageFault,
@@ -18,7 +18,7 @@ const MAX_INBOX: usize = 4_096;
 
 impl Simulation {
     /// Sends a replica's message. `cause` identifies the event that made the replica send it.
-    pub(super) fn send(&mut self, (from, to): (NodeId, NodeId), body: ProtocolMessage, cause: u64) {
+    pub(super) fn send(&mut self, from: NodeId, to: NodeId, body: ProtocolMessage, cause: u64) {
         let MessageHeader {
             kind,
             channel,
@@ -28,38 +28,18 @@ impl Simulation {
             op,
             asks,
         } = body.header();
-        if let Some(question) = asks.filter(|_| self.tracks_knowledge) {
+        if self.tracks_knowledge
+            && let Some(question) = asks
+        {
             self.nodes[from.index()].knowledge.record_request(question);
         }
         let physical = self.clock(from);
-        self.nodes[from.index()]
-            .replica
-            .stamp_message(self.settings.clocks, physical);
-        let label = MessageSummary { kind, carries, op };
-        let sent = self.transmit(
-            (from, to, channel),
-            label,
-            (own_cause.unwrap_or(cause), attempt),
-            || body,
-        );
-        self.record_sent((from, to), label, sent);
-    }
-
-    /// Draws the fate of a message, and puts it on its way with the sender's last timestamp. The caller records that.
-    #[expect(
-        clippy::inline_always,
-        reason = "the message is then built where it stays"
-    )]
-    #[inline(always)]
-    pub(super) fn transmit(
-        &mut self,
-        (from, to, channel): (NodeId, NodeId, Option<u8>),
-        label: MessageSummary,
-        (cause, attempt): (u64, u32),
-        body: impl FnOnce() -> ProtocolMessage,
-    ) -> SentMessage {
-        let name = MessageSeedKey {
-            kind: label.kind as u64,
+        let sender = &mut self.nodes[from.index()].replica;
+        sender.stamp_message(self.settings.clocks, physical);
+        let stamp = sender.last_timestamp();
+        let cause = own_cause.unwrap_or(cause);
+        let seed_key = MessageSeedKey {
+            kind: kind as u64,
             cause,
             attempt: u64::from(attempt),
         };
@@ -68,85 +48,60 @@ impl Simulation {
             lost,
             duplicate,
         } = match channel {
-            Some(channel) => {
-                self.network
-                    .plan_stream_delivery(self.seed, (from, to, channel), name, self.now)
-            }
+            Some(channel) => self.network.plan_stream_delivery(
+                self.seed,
+                (from, to, channel),
+                seed_key,
+                self.now,
+            ),
             None => self
                 .network
-                .plan_delivery(self.seed, from, to, name, self.now),
+                .plan_delivery(self.seed, from, to, seed_key, self.now),
         };
-        let sent = self.now;
-        let stamp = self.nodes[from.index()].replica.last_timestamp();
-        let message = move |id| NetworkMessage {
-            id,
+        let message = NetworkMessage {
+            id: self.next_message,
             from,
             to,
-            sent,
+            sent: self.now,
             lost,
             cause,
             stamp,
-            label,
-            body: body(),
+            label: MessageSummary { kind, carries, op },
+            body,
         };
-        if let Some(copy) = duplicate {
-            return self.schedule_with_copy(message(self.next_message), [copy, arrives]);
+        if let Some(copy_arrives) = duplicate {
+            self.transmit_copy(&message, copy_arrives);
         }
-        let id = self.next_message_id();
-        self.schedule_arrival(arrives, || message(id));
-        (id, arrives)
+        self.transmit(message, arrives);
     }
 
-    #[cold]
-    fn schedule_with_copy(
-        &mut self,
-        message: NetworkMessage,
-        [copy, original]: [SimTime; 2],
-    ) -> SentMessage {
-        self.send_again(
-            NetworkMessage {
-                lost: false,
-                ..message.clone()
-            },
-            copy,
-        );
-        self.schedule_again(message, original)
-    }
-
-    /// Sends a message again, under the next id.
-    pub(super) fn send_again(&mut self, message: NetworkMessage, arrives: SimTime) {
-        let NetworkMessage {
-            from, to, label, ..
-        } = message;
-        let sent = self.schedule_again(message, arrives);
-        self.record_sent((from, to), label, sent);
-    }
-
-    fn schedule_again(&mut self, message: NetworkMessage, arrives: SimTime) -> SentMessage {
-        let id = self.next_message_id();
-        let sent = self.now;
-        self.schedule_arrival(arrives, || NetworkMessage {
-            id,
-            sent,
-            ..message
+    /// Puts `message` in flight under the next id, and records that it was sent now.
+    #[inline]
+    fn transmit(&mut self, mut message: NetworkMessage, arrives: SimTime) {
+        message.id = self.next_message;
+        message.sent = self.now;
+        self.next_message.0 = message.id.0.wrapping_add(1);
+        let MessageSummary { kind, carries, op } = message.label;
+        self.record(EventKind::Sent {
+            message: message.id,
+            from: message.from,
+            to: message.to,
+            kind,
+            carries,
+            arrives,
+            op,
         });
-        (id, arrives)
+        self.schedule_arrival(arrives, message);
     }
 
-    #[inline]
-    fn next_message_id(&mut self) -> MessageId {
-        let next = MessageId(self.next_message.0.wrapping_add(1));
-        std::mem::replace(&mut self.next_message, next)
-    }
-
-    #[inline]
-    pub(super) fn record_sent(
-        &mut self,
-        ends: (NodeId, NodeId),
-        label: MessageSummary,
-        sent: SentMessage,
-    ) {
-        self.record_with(|| label.sent(ends, sent));
+    /// Sends a copy of `message` that the link does not lose.
+    #[cold]
+    fn transmit_copy(&mut self, message: &NetworkMessage, arrives: SimTime) {
+        let copy = NetworkMessage {
+            lost: false,
+            ..message.clone()
+        };
+        self.transmit(copy, arrives);
     }
 
     pub(super) fn on_arrival(&mut self, message: &NetworkMessage) {
@@ -156,7 +111,7 @@ impl Simulation {
                 self.stalled_connections
                     .retry_time(message, (self.now, patience), &self.partitions)
         {
-            return self.schedule_arrival(next, || message.clone());
+            return self.schedule_arrival(next, message.clone());
         }
         let target = &mut self.nodes[message.to.index()];
         let reason = if message.lost {
@@ -198,13 +153,7 @@ impl Simulation {
             && let Some(next) = self.stalled_connections.stall(message, self.now, patience)
             && message.label.carries.is_some()
         {
-            self.send_again(
-                NetworkMessage {
-                    lost: false,
-                    ..message.clone()
-                },
-                next,
-            );
+            self.transmit_copy(message, next);
         }
     }
 
@@ -241,7 +190,7 @@ impl Simulation {
             ..
         } = message;
         let MessageSummary { kind, carries, op } = label;
-        self.record_with(|| EventKind::Delivered {
+        self.record(EventKind::Delivered {
             message: id,
             from,
             to,
@@ -253,17 +202,8 @@ impl Simulation {
         if self.deliver_with_bug(message) {
             return;
         }
-        if !self.is_idle_gossip(message) {
-            self.run_replica(
-                to,
-                cause,
-                ReplicaEvent::Message {
-                    from,
-                    body,
-                    stamp: Some(stamp),
-                },
-            );
-        }
+        let stamp = Some(stamp);
+        self.run_replica(to, cause, ReplicaEvent::Message { from, body, stamp });
     }
 
     pub(super) fn find_held(&self, id: MessageId) -> Option<usize> {
@@ -296,7 +236,7 @@ impl Simulation {
         let now = self.now;
         let ends = (message.from, message.to);
         if fault == MessageFault::Duplicate {
-            self.send_again(message.clone(), due.max(now));
+            self.transmit(message.clone(), due.max(now));
         }
         let arrives = match fault {
             MessageFault::Deliver => Some(now),
@@ -309,7 +249,7 @@ impl Simulation {
             MessageFault::Hold => None,
         };
         match arrives {
-            Some(at) => self.schedule_arrival(at, || message),
+            Some(at) => self.schedule_arrival(at, message),
             None => self.held_messages.push(HeldMessage {
                 since: held.unwrap_or(now),
                 due,

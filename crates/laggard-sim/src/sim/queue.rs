@@ -184,13 +184,6 @@ impl<T> EventQueue<T> {
     /// Returns the slot. No event may be due before one that has left.
     #[inline]
     pub fn push(&mut self, at: SimTime, payload: T) -> u32 {
-        self.push_with(at, || payload)
-    }
-
-    /// As [`Self::push`]; a large payload is built where it stays.
-    #[expect(clippy::inline_always, reason = "as `PushWith`")]
-    #[inline(always)]
-    pub(crate) fn push_with(&mut self, at: SimTime, payload: impl FnOnce() -> T) -> u32 {
         let index = if self.free == NO_SLOT {
             self.add_slot()
         } else {
@@ -206,10 +199,8 @@ impl<T> EventQueue<T> {
             .and_then(|wheel| wheel.insert(key, &mut self.slots));
         let next = next.unwrap_or_else(|| self.push_far(key));
         let slot = &mut self.slots[index as usize];
-        self.free = slot.next;
-        slot.next = next;
-        slot.key = key;
-        slot.payload.get_or_insert_with(payload);
+        (self.free, slot.next, slot.key) = (slot.next, next, key);
+        slot.payload = Some(payload);
         index
     }
 
@@ -260,16 +251,7 @@ impl<T> EventQueue<T> {
 
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
-        let (at, slot) = self.pop_slot()?;
-        Some((at, self.take_slot(slot)?))
-    }
-
-    /// The first half of [`Self::pop`]: a large payload stays in its slot. The caller must take it before the next push.
-    #[expect(clippy::inline_always, reason = "every step begins with it")]
-    #[inline(always)]
-    pub(crate) fn pop_slot(&mut self) -> Option<(SimTime, u32)> {
-        let key = self.first;
-        let at = self.next_at()?;
+        let (key, at) = (self.first, self.next_at()?);
         let next = std::mem::replace(&mut self.slots[key.slot() as usize].next, self.free);
         self.free = key.slot();
         self.popped += 1;
@@ -285,12 +267,8 @@ impl<T> EventQueue<T> {
             .as_ref()
             .and_then(|wheel| self.slots.get(wheel.first(key.list()) as usize));
         self.first = earlier(near.map_or(NO_KEY, |slot| slot.key), self.first_in_heap());
-        Some((at, key.slot()))
-    }
-
-    #[inline]
-    pub(crate) fn take_slot(&mut self, slot: u32) -> Option<T> {
-        self.slots[slot as usize].payload.take()
+        let payload = self.slots[key.slot() as usize].payload.take()?;
+        Some((at, payload))
     }
 
     #[inline(never)]
@@ -337,10 +315,6 @@ impl<T> EventQueue<T> {
 
     pub(crate) fn get(&self, slot: u32) -> Option<&T> {
         self.slots.get(slot as usize)?.payload.as_ref()
-    }
-
-    pub(crate) fn get_mut(&mut self, slot: u32) -> Option<&mut T> {
-        self.slots.get_mut(slot as usize)?.payload.as_mut()
     }
 
     /// Pending payloads by slot.

@@ -5,7 +5,7 @@ use std::{mem, sync::Arc};
 #[cfg(feature = "testing")]
 use super::injected_bug::InjectedBug;
 use super::{
-    DisplayNames, EventKind, EventQueue, Fact, StepRecord,
+    DisplayNames, EventKind, EventQueue, Fact,
     client::{ClientState, OpenOperation},
     connections::StalledConnections,
     forecast::ForecastCache,
@@ -17,7 +17,7 @@ use super::{
 use crate::{
     action::{ClientSpec, ClusterSettings, NodeStatus},
     base::{
-        KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, PushWith, RandomPurpose,
+        KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, RandomPurpose,
         RunPosition, Seed, SimDuration, SimTime, WriteId,
     },
     data::{
@@ -65,8 +65,6 @@ pub struct Simulation {
     pub(super) next_write: WriteId,
     pub(super) version_counts: VersionCounts,
     pub(super) next_message: MessageId,
-    /// By [`ShortcutKind`](super::shortcuts::ShortcutKind): true if the settings allow it.
-    pub(super) shortcuts: [bool; 3],
     pub(super) workload: WorkloadGenerator,
     /// Used by chain replication only: the process that decides the order of its replicas.
     pub(crate) master: ChainMaster,
@@ -77,11 +75,10 @@ pub struct Simulation {
     pub(super) tracks_knowledge: bool,
     /// An upper bound for the operations that wait for a replica to become eligible.
     pub(super) waiting_operations: usize,
-    /// The records of the current step; its caller takes them.
-    pub(super) records: Vec<StepRecord>,
-    /// Lists that keep their memory between steps.
-    pub(super) scratch: Vec<ReplicaOutput>,
-    pub(super) receivers: Vec<NodeId>,
+    /// The caller's list of facts, borrowed for one step. It is empty between steps.
+    pub(super) facts: Vec<Fact>,
+    /// The outputs of the replica that is acting. The list keeps its memory between steps.
+    pub(super) outputs: Vec<ReplicaOutput>,
     #[cfg(feature = "testing")]
     pub(super) injected_bug: Option<InjectedBug>,
 }
@@ -187,18 +184,15 @@ impl Simulation {
             next_write: WriteId(0),
             version_counts: VersionCounts::default(),
             next_message: MessageId(0),
-            shortcuts: [false; 3],
             workload: WorkloadGenerator::new(workload_seed),
             master: ChainMaster::new(count),
             tracks_knowledge: false,
             waiting_operations: 0,
-            records: Vec::new(),
-            scratch: Vec::new(),
-            receivers: Vec::new(),
+            facts: Vec::new(),
+            outputs: Vec::new(),
             #[cfg(feature = "testing")]
             injected_bug: None,
         };
-        simulation.choose_shortcuts();
         simulation.put_initial_values();
         simulation.start_gossip();
         simulation.start_replicas();
@@ -282,7 +276,7 @@ impl Simulation {
         for node in self.node_ids() {
             self.run_replica(node, 0, ReplicaEvent::Start);
         }
-        debug_assert!(self.records.is_empty(), "to set a timer is no fact");
+        debug_assert!(self.facts.is_empty(), "setting a timer records no fact");
     }
 
     /// Sets every replica's gossip timer, each at its own phase.
@@ -326,65 +320,33 @@ impl Simulation {
         self.queue.next_at()
     }
 
-    /// Performs the next event and appends its facts; false if there is none.
+    /// Performs the next event and appends its facts to `facts`. Returns false if no event is pending.
     pub fn step(&mut self, facts: &mut Vec<Fact>) -> bool {
-        self.with_facts(facts, Self::record_step)
-    }
-
-    /// Appends the facts of the records that `act` writes.
-    pub(super) fn with_facts<T>(
-        &mut self,
-        facts: &mut Vec<Fact>,
-        act: impl FnOnce(&mut Self, &mut Vec<StepRecord>) -> T,
-    ) -> T {
-        let mut records = mem::take(&mut self.records);
-        let result = act(self, &mut records);
-        for record in records.drain(..) {
-            if let StepRecord::Fact(fact) = record {
-                facts.push(fact);
-            } else {
-                record.push_facts(facts);
-            }
-        }
-        self.records = records;
-        result
-    }
-
-    /// As [`Self::step`], but quicker: it appends records.
-    #[expect(
-        clippy::inline_always,
-        reason = "most steps are hardly longer than a call"
-    )]
-    #[inline(always)]
-    pub fn record_step(&mut self, records: &mut Vec<StepRecord>) -> bool {
-        let Some((at, slot)) = self.queue.pop_slot() else {
+        let Some((at, event)) = self.queue.pop() else {
             return false;
         };
         self.now = at;
         self.step += 1;
-        if !self.take_shortcut(slot, records) {
-            self.recording(records, |simulation| simulation.perform_event(slot));
-        }
+        self.recording(facts, |simulation| simulation.perform_event(event));
         true
     }
 
-    /// Appends the records that `act` writes to the simulation's own list.
-    #[inline(never)]
-    pub(super) fn recording(&mut self, records: &mut Vec<StepRecord>, act: impl FnOnce(&mut Self)) {
-        mem::swap(&mut self.records, records);
+    /// Appends the facts that `act` records to `facts`.
+    pub(super) fn recording(&mut self, facts: &mut Vec<Fact>, act: impl FnOnce(&mut Self)) {
+        mem::swap(&mut self.facts, facts);
         act(self);
-        mem::swap(&mut self.records, records);
+        mem::swap(&mut self.facts, facts);
     }
 
-    fn perform_event(&mut self, slot: u32) {
-        match self.queue.take_slot(slot) {
-            Some(ScheduledEvent::Arrival(ref message)) => self.on_arrival(message),
-            Some(ScheduledEvent::Gossip(node)) => self.gossip(node),
-            Some(ScheduledEvent::Timer { node, life, timer }) => self.on_timer(node, life, timer),
-            Some(ScheduledEvent::Timeout(op)) => self.on_timeout(op),
-            Some(ScheduledEvent::ReadRetry(op)) => self.retry_read(op),
-            Some(ScheduledEvent::HealthCheck) => self.check_health(),
-            Some(ScheduledEvent::WorkloadOperation { .. }) | None => {}
+    fn perform_event(&mut self, event: ScheduledEvent) {
+        match event {
+            ScheduledEvent::Arrival(ref message) => self.on_arrival(message),
+            ScheduledEvent::Gossip(node) => self.gossip(node),
+            ScheduledEvent::Timer { node, life, timer } => self.on_timer(node, life, timer),
+            ScheduledEvent::Timeout(op) => self.on_timeout(op),
+            ScheduledEvent::ReadRetry(op) => self.retry_read(op),
+            ScheduledEvent::WorkloadOperation { era } => self.submit_workload_operation(era),
+            ScheduledEvent::HealthCheck => self.check_health(),
         }
     }
 
@@ -414,8 +376,7 @@ impl Simulation {
         };
         self.queue
             .push(self.now + settings.every, ScheduledEvent::Gossip(node));
-        if self.nodes[node.index()].status == NodeStatus::Up && !self.gossip_at_once(node, settings)
-        {
+        if self.is_up(node) {
             self.run_replica(
                 node,
                 0,
@@ -479,9 +440,8 @@ impl Simulation {
     /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
     /// its messages and their answers inherit it.
     pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
-        let mut outputs = mem::take(&mut self.scratch);
-        let clock = self.clock(node);
-        let monotonic = self.monotonic();
+        let mut outputs = mem::take(&mut self.outputs);
+        let (clock, monotonic) = (self.clock(node), self.monotonic());
         let SimulatedNode {
             replica, liveness, ..
         } = &mut self.nodes[node.index()];
@@ -508,7 +468,7 @@ impl Simulation {
             stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
             self.apply_output(node, output, cause);
         }
-        self.scratch = outputs;
+        self.outputs = outputs;
         if stored && self.waiting_operations > 0 {
             self.resume_operations(node);
         }
@@ -520,7 +480,7 @@ impl Simulation {
             return;
         };
         match output {
-            ReplicaOutput::Send { to, body } => self.send((node, to), body, cause),
+            ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
             ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
             ReplicaOutput::SetTimer { timer, after } => {
                 let life = self.nodes[node.index()].life;
@@ -542,16 +502,9 @@ impl Simulation {
         }
     }
 
+    #[inline]
     pub(super) fn record(&mut self, kind: EventKind) {
-        self.record_with(|| kind);
-    }
-
-    /// For frequent facts: each is built where it stays.
-    #[expect(clippy::inline_always, reason = "as `push_with`")]
-    #[inline(always)]
-    pub(super) fn record_with(&mut self, kind: impl FnOnce() -> EventKind) {
         let at = self.position();
-        self.records
-            .push_with(|| StepRecord::Fact(Fact { at, kind: kind() }));
+        self.facts.push(Fact { at, kind });
     }
 }

@@ -127,7 +127,7 @@ impl DrawnOperation {
     }
 }
 
-pub(super) fn number(count: u64) -> Value {
+fn number(count: u64) -> Value {
     Value::Number(i64::try_from(count).unwrap_or(i64::MAX))
 }
 

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use laggard_sim::{Prefetch, Simulation, data::KeyState};
+use laggard_sim::{Simulation, data::KeyState};
 
 use super::{
     key_history::KeyHistory,
@@ -49,10 +49,6 @@ impl KeyHistory {
             .min();
         let is_held =
             |write| oldest_held <= Some(write) && states().any(|state| state.contains_id(write));
-        for WriteRecord { version, .. } in self.writes.iter().take(limit / 2 + 1) {
-            version.prefetch();
-            std::hint::black_box((version.context.is_dated(), version.dot));
-        }
         let may_go = |record: &WriteRecord| {
             record.missing == 0
                 && record.reply != WriteReply::Awaited

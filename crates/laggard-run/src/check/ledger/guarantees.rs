@@ -136,8 +136,7 @@ impl Ledger {
     }
 
     /// Counts a read of the key's last write, if that is fresh and the client has read it before. Most reads are such.
-    #[expect(clippy::inline_always, reason = "as `on_read`")]
-    #[inline(always)]
+    #[inline]
     pub(super) fn count_repeated_read(
         &mut self,
         request: &OperationRequest,
@@ -417,8 +416,7 @@ impl Ledger {
     }
 
     /// Adds evidence if a read has returned a write from a replica that shows it too early.
-    #[expect(clippy::inline_always, reason = "as `on_read`")]
-    #[inline(always)]
+    #[inline]
     pub(super) fn judge_order_of_read(
         &mut self,
         request: &OperationRequest,

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    ClientId, KeyId, NodeId, NodeSet, PushWith, RunPosition, SimDuration, SimTime, Simulation,
-    WriteId,
+    ClientId, KeyId, NodeId, NodeSet, RunPosition, SimDuration, SimTime, Simulation, WriteId,
     data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
 };
 
@@ -194,7 +193,7 @@ impl KeyHistory {
         if let Some(older) = self.writes.iter().nth_back(NEWEST_WRITES - 1) {
             self.older_dots.raise(older.dot.node, older.dot.counter);
         }
-        self.writes.push_with(|| WriteRecord {
+        self.writes.push(WriteRecord {
             id: version.id,
             dot: version.dot,
             version: Arc::clone(version),
@@ -329,33 +328,6 @@ impl KeyHistory {
                 self.spreading -= usize::from(record.count_replica(at, times));
             }
         }
-    }
-
-    /// True if this is the last write, some replica lacks it, and none lacks any other. Mostly that is so.
-    #[inline]
-    pub(super) fn spreads_alone(&self, write: WriteId) -> bool {
-        self.spreading == 1
-            && self
-                .writes
-                .last()
-                .is_some_and(|last| last.id == write && last.missing > 0)
-            && self.wiped.is_empty()
-            && self.purged_tombstone.is_none()
-    }
-
-    /// As [`Self::store`], for a replica of the key that holds just the write that [spreads alone](Self::spreads_alone).
-    #[inline]
-    pub(super) fn store_last(&mut self, node: NodeId, at: SimTime, times: &mut ConsistencyTimes) {
-        let Some(record) = self.writes.last_mut() else {
-            return;
-        };
-        record.storage = WriteStorage::Replica;
-        let digest = KeyState::digest_of_write(record.id);
-        if record.reflected(node).is_none() {
-            record.reflected.set(node, Some(at));
-            self.spreading -= usize::from(record.count_replica(at, times));
-        }
-        self.count_digest(node, digest);
     }
 
     /// A member of a replica set has given up the writes that `held` does not reflect.

@@ -3,16 +3,15 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    AskedOperation, DropReason, EventKind, Fact, KeyId, NodeId, ReplacedWrite, RunPosition,
-    SimTime, Simulation, StoredCopy, WriteId,
+    DropReason, EventKind, Fact, KeyId, NodeId, RunPosition, SimTime, Simulation, WriteId,
     action::{Command, NodeFault, NodeStatus, SettingChange},
-    data::{CausalOrder, KeyState},
+    data::CausalOrder,
     protocol::primary::DiscardReason,
 };
 
 use super::{
+    operations::AskedOperation,
     state::Ledger,
-    suspects::acks_end_copies,
     write_record::{WriteRecord, WriteStorage},
 };
 use crate::check::LossReason;
@@ -80,74 +79,10 @@ impl Ledger {
                 node,
                 ref version,
             } => {
-                self.on_accepted(op, (node, at), version, simulation);
+                self.on_accepted(op, node, at, version, simulation);
             }
             EventKind::Answered { op, ref outcome } => self.on_answer(op, outcome, at, simulation),
             ref kind => self.observe_rare(kind, at, simulation),
-        }
-    }
-
-    /// As [`Self::observe`] for the fact of a [`LateAck`](laggard_sim::LateAck).
-    #[inline]
-    pub(crate) fn observe_late_ack(&mut self, simulation: &Simulation) {
-        self.tally.delivered += 1;
-        if !self.suspects.all.is_empty() && acks_end_copies(simulation) {
-            self.suspects.wake(None);
-        }
-    }
-
-    /// As [`Self::observe`] for the facts of this record.
-    #[inline]
-    pub(crate) fn observe_copy(&mut self, copy: &StoredCopy, simulation: &Simulation) {
-        self.tally.delivered += 1;
-        self.tally.sent += 1;
-        self.on_overwrite(
-            (copy.to, copy.key),
-            (copy.write, copy.over),
-            copy.at,
-            simulation,
-        );
-    }
-
-    /// As [`Self::on_stored`], for a replica of the key that holds just this write, under last write wins.
-    #[inline(never)]
-    pub(super) fn on_overwrite(
-        &mut self,
-        (node, key): (NodeId, KeyId),
-        (write, over): (WriteId, ReplacedWrite),
-        at: RunPosition,
-        simulation: &Simulation,
-    ) {
-        let history = &mut self.keys[key.index()];
-        if !history.spreads_alone(write) {
-            return self.on_stored(
-                (node, key, KeyState::digest_of_write(write)),
-                (write, over),
-                at,
-                simulation,
-            );
-        }
-        let suspect =
-            over.filter(|(loser, relation)| history.drop_for(*loser, (write, *relation), at));
-        let was_diverged = history.replicas_differ();
-        history.store_last(node, at.at, &mut self.times_to_consistency);
-        let unjudged = history
-            .writes
-            .last()
-            .is_some_and(|record| record.unbroken_pasts != [0; 2]);
-        let is_diverged = history.replicas_differ();
-        self.count_diverged([was_diverged, is_diverged], at.at);
-        self.suspects.wake(Some(key));
-        if let Some((loser, _)) = suspect {
-            self.suspect(key, loser);
-        }
-        if unjudged {
-            self.judge_order(
-                (node, key, simulation.held(node, key)),
-                Some(write),
-                at,
-                simulation,
-            );
         }
     }
 
@@ -155,7 +90,7 @@ impl Ledger {
     fn on_stored(
         &mut self,
         (node, key, digest): (NodeId, KeyId, u64),
-        (write, over): (WriteId, ReplacedWrite),
+        (write, over): (WriteId, Option<(WriteId, CausalOrder)>),
         at: RunPosition,
         simulation: &Simulation,
     ) {

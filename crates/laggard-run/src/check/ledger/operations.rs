@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    AskedOperation, ClientId, NodeId, OperationId, OperationOutcome, ReplacedWrite, RunPosition,
-    SimDuration, Simulation, WriteId,
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, RunPosition, SimDuration, Simulation,
+    WriteId,
     action::SharedOperation,
     data::{KeyState, Version},
 };
@@ -22,46 +22,17 @@ use crate::check::{
     sides::side_index,
 };
 
+/// A client's request to a replica.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct AskedOperation {
+    pub(super) at: RunPosition,
+    pub(super) op: OperationId,
+    pub(super) client: ClientId,
+    pub(super) node: NodeId,
+    pub(super) key: KeyId,
+}
+
 impl Ledger {
-    /// As [`Self::observe`] for the facts of a [`StepRecord::Read`](laggard_sim::StepRecord). Returns how stale the read is.
-    #[inline]
-    pub(crate) fn observe_instant_read(
-        &mut self,
-        read: &AskedOperation,
-        found: &KeyState,
-        simulation: &Simulation,
-    ) -> Option<Arc<Staleness>> {
-        self.copy_known_versions();
-        let request = self.new_request(read, simulation);
-        let staleness = self.on_read((&request, None), found, read.at, simulation);
-        self.finish(&request, (None, staleness.clone()), read.at);
-        staleness
-    }
-
-    /// The same for a [`StepRecord::Write`](laggard_sim::StepRecord), and for the copies that it sends.
-    #[inline]
-    pub(crate) fn observe_instant_write(
-        &mut self,
-        write @ &AskedOperation {
-            at, op, node, key, ..
-        }: &AskedOperation,
-        (version, over, copies): (&Arc<Version>, ReplacedWrite, u64),
-        simulation: &Simulation,
-    ) {
-        let request = self.new_request(write, simulation);
-        self.accept(
-            (op, version),
-            (node, at),
-            Some(request.write_request(simulation)),
-            simulation,
-        );
-        self.on_overwrite((node, key), (version.id, over), at, simulation);
-        self.copy_known_versions();
-        self.on_written(&request, (version.id, Some(version)), at);
-        self.finish(&request, (None, None), at);
-        self.tally.sent += copies;
-    }
-
     #[inline(never)]
     pub(super) fn on_request(
         &mut self,
@@ -74,7 +45,17 @@ impl Ledger {
             self.newest_read = Some(asked.op);
             self.keys[asked.key.index()].open_reads += 1;
         }
-        let request = self.new_request(asked, simulation);
+        let pasts = &self.clients[asked.client.index()].pasts;
+        let request = OperationRequest {
+            op: asked.op,
+            client: asked.client,
+            node: asked.node,
+            key: asked.key,
+            at: asked.at,
+            side: side_index(asked.node, &mut self.sides, simulation),
+            acks: self.keys[asked.key.index()].acks,
+            pasts: pasts.each_ref().map(|past| past.length),
+        };
         self.open.insert(
             asked.op,
             OpenRequest {
@@ -86,59 +67,20 @@ impl Ledger {
         );
     }
 
-    #[inline]
-    fn new_request(
-        &mut self,
-        &AskedOperation {
-            op,
-            client,
-            node,
-            key,
-            at,
-        }: &AskedOperation,
-        simulation: &Simulation,
-    ) -> OperationRequest {
-        let pasts = self.clients[client.index()]
-            .pasts
-            .each_ref()
-            .map(|past| past.length);
-        let side = side_index(node, &mut self.sides, simulation);
-        let acks = self.keys[key.index()].acks;
-        OperationRequest {
-            op,
-            client,
-            node,
-            key,
-            at,
-            side,
-            acks,
-            pasts,
-        }
-    }
-
     #[inline(never)]
     pub(super) fn on_accepted(
         &mut self,
         op: OperationId,
-        place: (NodeId, RunPosition),
+        node: NodeId,
+        at: RunPosition,
         version: &Arc<Version>,
         simulation: &Simulation,
     ) {
+        // There is no request if the client has given up.
         let request = self.open.get_mut(op).map(|open| {
             open.version = Some(Arc::clone(version));
             open.request.write_request(simulation)
         });
-        self.accept((op, version), place, request, simulation);
-    }
-
-    /// `request` is `None` if the client has given up.
-    fn accept(
-        &mut self,
-        (op, version): (OperationId, &Arc<Version>),
-        (node, at): (NodeId, RunPosition),
-        request: Option<WriteRequest>,
-        simulation: &Simulation,
-    ) {
         self.disturbed = at.at;
         self.suspects.wake(Some(version.key));
         self.suspects.has_seen_dependencies |= version.dependencies.is_some();
@@ -264,8 +206,7 @@ impl Ledger {
         );
     }
 
-    #[expect(clippy::inline_always, reason = "as `on_read`")]
-    #[inline(always)]
+    #[inline]
     fn finish(
         &mut self,
         &OperationRequest {
@@ -286,7 +227,7 @@ impl Ledger {
             side.answered += u64::from(failed_action.is_none());
         }
         let (at, answered) = (asked.at, at.at);
-        self.finished.push_with(|| FinishedOperation {
+        self.finished.push(FinishedOperation {
             op,
             client,
             node,
@@ -339,11 +280,7 @@ impl Ledger {
         self.anomalies.push(request.note(at, detail));
     }
 
-    #[expect(
-        clippy::inline_always,
-        reason = "the request of an instant read then stays in registers"
-    )]
-    #[inline(always)]
+    #[inline]
     fn on_read(
         &mut self,
         (request, known): (&OperationRequest, Option<&KnownVersions>),

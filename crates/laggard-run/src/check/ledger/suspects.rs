@@ -22,7 +22,7 @@ fn key_bit(key: KeyId) -> u64 {
 
 /// True if a coordinator may keep a copy of a write until the acknowledgement comes.
 #[inline]
-pub(super) fn acks_end_copies(simulation: &Simulation) -> bool {
+fn acks_end_copies(simulation: &Simulation) -> bool {
     simulation
         .settings()
         .leaderless()

@@ -7,147 +7,172 @@
 //!
 //! And a few replicas, in the order in which they were named.
 
-use std::{borrow::Borrow, collections::VecDeque, marker::PhantomData, ops::Deref, sync::Arc};
+use std::{collections::VecDeque, ops::Deref, sync::Arc};
 
-use laggard_sim::{NodeId, NodeSet, PushWith};
+use laggard_sim::{NodeId, NodeSet};
 
-/// The newest items of a list, in chunks of equal size: an index leads to its chunk without a search. It keeps each as an `Entry`.
+/// A list that grows at its end and can forget its oldest items.
+///
+/// Clones share the full chunks, which have `CHUNK` items each. Indices count from the oldest item that is kept.
 #[derive(Debug, Clone)]
-pub struct ChunkedLog<T, const CHUNK: usize = 16, Entry = T> {
-    chunks: VecDeque<Arc<Vec<Entry>>>,
-    /// Empty only where there is nothing at all.
-    newest: Vec<Entry>,
-    /// The limit for chunks.
-    most: usize,
+pub struct ChunkedLog<T, const CHUNK: usize = 16> {
+    full_chunks: VecDeque<Arc<Vec<T>>>,
+    /// The chunk that takes new items. It is empty only if the whole list is.
+    newest: Vec<T>,
+    max_full_chunks: usize,
     forgotten: u64,
-    item: PhantomData<T>,
 }
 
-impl<T, const CHUNK: usize, Entry> Default for ChunkedLog<T, CHUNK, Entry> {
-    /// One that forgets nothing.
-    fn default() -> Self {
-        Self {
-            chunks: VecDeque::new(),
-            newest: Vec::new(),
-            most: usize::MAX,
-            forgotten: 0,
-            item: PhantomData,
-        }
-    }
-}
-
-impl<T: PartialEq, const CHUNK: usize, Entry: Borrow<T>> PartialEq for ChunkedLog<T, CHUNK, Entry> {
-    fn eq(&self, other: &Self) -> bool {
-        self.forgotten == other.forgotten && self.iter().eq(other.iter())
-    }
-}
-
-impl<T, const CHUNK: usize, Entry: Borrow<T>> ChunkedLog<T, CHUNK, Entry> {
-    /// One that keeps about `most` of the newest things: never fewer, and up to a chunk more.
-    pub(in crate::check) fn of_newest(most: usize) -> Self {
-        Self {
-            most: most.div_ceil(CHUNK) + 1,
-            ..Self::default()
-        }
+impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
+    /// Returns an empty list that keeps the newest `count` items, and up to two chunks more.
+    pub fn of_newest(count: usize) -> Self {
+        let mut list = Self::default();
+        list.keep_newest(count);
+        list
     }
 
-    /// How many are kept.
+    /// Sets how many of the newest items later pushes must keep.
+    #[inline]
+    pub fn keep_newest(&mut self, count: usize) {
+        self.max_full_chunks = count.div_ceil(CHUNK);
+    }
+
+    /// Returns the number of items that are kept.
     pub fn len(&self) -> usize {
-        self.chunks.len() * CHUNK + self.newest.len()
+        self.full_len() + self.newest.len()
     }
 
+    /// Returns true if no item is kept.
     pub fn is_empty(&self) -> bool {
         self.newest.is_empty()
     }
 
-    /// How many older ones are no longer kept.
+    /// Returns the number of older items that are no longer kept.
     pub fn forgotten(&self) -> u64 {
         self.forgotten
     }
 
-    /// The one in this place among those kept, from 0.
-    pub fn get(&self, place: usize) -> Option<&T> {
-        let entry = match self.chunks.get(place / CHUNK) {
-            Some(chunk) => chunk.get(place % CHUNK),
-            None => self.newest.get(place - self.chunks.len() * CHUNK),
-        };
-        entry.map(Entry::borrow)
+    /// Returns the size of a clone, in units of about fifty bytes.
+    pub fn weight(&self) -> u64 {
+        self.full_chunks.len() as u64 / 4
     }
 
+    /// Returns the item at `index`.
+    #[inline]
+    pub fn get(&self, index: usize) -> Option<&T> {
+        match self.full_chunks.get(index / CHUNK) {
+            Some(chunk) => chunk.get(index % CHUNK),
+            None => self.newest.get(index - self.full_len()),
+        }
+    }
+
+    /// Returns the newest item.
     pub fn last(&self) -> Option<&T> {
-        self.newest.last().map(Entry::borrow)
+        self.newest.last()
     }
 
-    /// Those that are kept, oldest first.
+    /// Returns the items that are kept, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + Clone {
-        self.chunks
+        self.full_chunks
             .iter()
             .flat_map(|chunk| chunk.iter())
             .chain(&self.newest)
-            .map(Entry::borrow)
     }
 
-    /// How many of those kept come before the first for which `before` is false.
-    pub fn partition_point(&self, before: impl Fn(&T) -> bool) -> usize {
-        let before = |entry: &Entry| before(entry.borrow());
-        let chunks = self
-            .chunks
-            .partition_point(|chunk| chunk.last().is_some_and(before));
-        chunks * CHUNK
-            + self
-                .chunks
-                .get(chunks)
-                .map_or(&self.newest, |chunk| chunk)
-                .partition_point(before)
+    /// Returns the index of the first item for which `is_before` is false, as [`slice::partition_point`] does.
+    pub fn partition_point(&self, is_before: impl Fn(&T) -> bool) -> usize {
+        let chunks_before = self
+            .full_chunks
+            .partition_point(|chunk| chunk.last().is_some_and(&is_before));
+        let chunk = self
+            .full_chunks
+            .get(chunks_before)
+            .map_or(&self.newest, |chunk| chunk);
+        chunks_before * CHUNK + chunk.partition_point(is_before)
     }
 
-    /// How much a copy costs at first, in things of about fifty bytes.
-    pub(super) fn weight(&self) -> u64 {
-        self.chunks.len() as u64 / 4
-    }
-
+    /// Appends an item. A list with a limit may forget its oldest chunks.
     #[inline]
-    pub(in crate::check) fn push(&mut self, entry: Entry) {
-        self.push_with(|| entry);
-    }
-
-    /// See [`PushWith`].
-    #[expect(clippy::inline_always, reason = "as `PushWith`")]
-    #[inline(always)]
-    pub(in crate::check) fn push_with(&mut self, entry: impl FnOnce() -> Entry) {
+    pub fn push(&mut self, item: T) {
         if self.newest.len().is_multiple_of(CHUNK) {
             self.begin_chunk();
         }
-        self.newest.push_with(entry);
+        self.newest.push(item);
     }
 
-    /// Takes over the memory of a forgotten chunk, unless a copy of the log still has that chunk.
-    #[inline(never)]
+    fn full_len(&self) -> usize {
+        self.full_chunks.len() * CHUNK
+    }
+
+    #[cold]
     fn begin_chunk(&mut self) {
         if self.is_empty() {
-            return self.newest.reserve_exact(8);
+            // Most runs are short, so the first chunk starts small.
+            self.newest.reserve_exact((CHUNK / 4).max(8));
+            return;
         }
-        self.chunks
-            .push_back(Arc::new(std::mem::take(&mut self.newest)));
-        if self.chunks.len() >= self.most
-            && let Some(oldest) = self.chunks.pop_front()
-        {
-            self.forgotten += oldest.len() as u64;
-            self.newest = Arc::into_inner(oldest).unwrap_or_default();
+        let full = std::mem::take(&mut self.newest);
+        self.full_chunks.push_back(Arc::new(full));
+        while self.full_chunks.len() > self.max_full_chunks {
+            // The new chunk reuses the memory of the oldest, unless a clone still shares it.
+            let oldest = self.full_chunks.pop_front().and_then(Arc::into_inner);
+            self.newest = oldest.unwrap_or_default();
             self.newest.clear();
+            self.forgotten += CHUNK as u64;
         }
         self.newest.reserve_exact(CHUNK);
     }
+}
 
-    pub(super) fn get_mut(&mut self, place: usize) -> Option<&mut Entry>
-    where
-        Entry: Clone,
-    {
-        let full = self.chunks.len() * CHUNK;
-        match self.chunks.get_mut(place / CHUNK) {
-            Some(chunk) => Arc::make_mut(chunk).get_mut(place % CHUNK),
-            None => self.newest.get_mut(place - full),
+impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
+    /// Returns the item at `index` for a change. Copies its chunk first if a clone shares it.
+    #[inline]
+    pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
+        let full_len = self.full_len();
+        match self.full_chunks.get_mut(index / CHUNK) {
+            Some(chunk) => Arc::make_mut(chunk).get_mut(index % CHUNK),
+            None => self.newest.get_mut(index - full_len),
         }
+    }
+
+    /// Removes the items from the index `len` on.
+    pub fn truncate(&mut self, len: usize) {
+        if len <= self.full_len() {
+            self.full_chunks.truncate(len.div_ceil(CHUNK));
+            let last = self.full_chunks.pop_back();
+            self.newest = last.map(Arc::unwrap_or_clone).unwrap_or_default();
+        }
+        self.newest.truncate(len - self.full_len());
+    }
+
+    /// Returns a clone that has forgotten the full chunks before the item at `index`.
+    #[must_use]
+    pub fn clone_from_index(&self, index: usize) -> Self {
+        let skipped = (index / CHUNK).min(self.full_chunks.len());
+        Self {
+            full_chunks: self.full_chunks.range(skipped..).cloned().collect(),
+            newest: self.newest.clone(),
+            max_full_chunks: self.max_full_chunks,
+            forgotten: self.forgotten + (skipped * CHUNK) as u64,
+        }
+    }
+}
+
+impl<T, const CHUNK: usize> Default for ChunkedLog<T, CHUNK> {
+    /// Returns an empty list that forgets nothing.
+    fn default() -> Self {
+        Self {
+            full_chunks: VecDeque::new(),
+            newest: Vec::new(),
+            max_full_chunks: usize::MAX,
+            forgotten: 0,
+        }
+    }
+}
+
+impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedLog<T, CHUNK> {
+    fn eq(&self, other: &Self) -> bool {
+        self.forgotten == other.forgotten && self.iter().eq(other.iter())
     }
 }
 
@@ -291,6 +316,43 @@ mod tests {
         assert_eq!((copy.get(3), copy.len()), (Some(&3), 20));
         assert_eq!((log.get(3), log.len()), (Some(&77), 21));
         assert_ne!(copy, log);
+    }
+
+    #[test]
+    fn a_truncated_list_grows_again_and_leaves_its_clone_alone() {
+        let mut whole: ChunkedLog<usize, 4> = ChunkedLog::default();
+        for item in 0..14 {
+            whole.push(item);
+        }
+        for len in 0..=14 {
+            let mut list = whole.clone();
+            list.truncate(len);
+            assert_eq!(list.last().copied(), len.checked_sub(1));
+            for item in len..20 {
+                list.push(item);
+            }
+            assert!(
+                (0..30)
+                    .filter_map(|index| list.get(index))
+                    .copied()
+                    .eq(0..20)
+            );
+        }
+        assert!(whole.iter().copied().eq(0..14));
+    }
+
+    #[test]
+    fn a_clone_from_an_index_begins_with_the_chunk_of_that_item() {
+        let mut whole: ChunkedLog<usize, 4> = ChunkedLog::default();
+        for item in 0..14 {
+            whole.push(item);
+        }
+        for index in 0..14 {
+            let tail = whole.clone_from_index(index);
+            let first = index - index % 4;
+            assert_eq!(tail.forgotten(), first as u64);
+            assert!(tail.iter().copied().eq(first..14));
+        }
     }
 
     #[test]

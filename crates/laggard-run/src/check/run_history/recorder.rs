@@ -1,20 +1,16 @@
 //! Facts → operations and faults.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use laggard_sim::{
-    AskedOperation, EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition,
-    Simulation, StepRecord,
+    EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
     action::Command,
-    data::{KeyState, Version},
+    data::Version,
     protocol::{CoordinatorAction, MessageKind},
 };
 
-use super::{
-    Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation,
-    whole::{HistoryEntry, InstantAnswer},
-};
-use crate::check::{Ledger, Staleness};
+use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
+use crate::check::Ledger;
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
 /// with the run.
@@ -69,8 +65,12 @@ impl Recorder {
                 }
             }
             EventKind::Delivered { from, kind, op, .. } => {
-                if let Some(op) = op.filter(|_| answers(*kind)) {
-                    self.observe_answer(op, *from);
+                // A replica's answer counts only while the client still waits.
+                if self.waiting > 0
+                    && answers(*kind)
+                    && let Some(op) = op
+                {
+                    self.heard(*op, *from);
                 }
             }
             &EventKind::Asked {
@@ -82,21 +82,24 @@ impl Recorder {
                 required,
                 ref action,
             } => {
-                let asked = AskedOperation {
-                    at: fact.at,
+                let invoked = self.point(fact.at);
+                self.history.operations.push(RunOperation {
                     op,
                     client,
-                    node,
                     key,
-                };
-                let operation = RunOperation::new(
-                    &asked,
-                    self.point(fact.at).order,
-                    (action.clone(), level, required),
-                );
-                self.history
-                    .operations
-                    .push(HistoryEntry::Complete(Box::new(operation)));
+                    act: action.clone(),
+                    level,
+                    required,
+                    invoked,
+                    returned: None,
+                    answer: None,
+                    contacts: Nodes::of(node),
+                    coordinator: None,
+                    asked: Nodes::default(),
+                    answered: Nodes::default(),
+                    accepted: None,
+                    staleness: None,
+                });
                 self.history.revision += 1;
                 self.waiting += 1;
             }
@@ -107,66 +110,6 @@ impl Recorder {
                 self.answered(*op, outcome, fact.at, simulation, ledger);
             }
             _ => self.observe_rare(fact, simulation),
-        }
-    }
-
-    /// As [`Self::observe`] for the facts of a [`StepRecord::Read`].
-    #[inline]
-    pub(crate) fn observe_instant_read(
-        &mut self,
-        read: &AskedOperation,
-        found: &KeyState,
-        staleness: Option<Arc<Staleness>>,
-    ) {
-        self.add_instant(read, 2, || InstantAnswer::Found(found.clone(), staleness));
-    }
-
-    /// The same for a [`StepRecord::Write`], and for the copies that it has `sent`.
-    #[inline]
-    pub(crate) fn observe_instant_write(
-        &mut self,
-        write: &AskedOperation,
-        version: &Arc<Version>,
-        sent: &[StepRecord],
-    ) {
-        let mut asked = Nodes::of(write.node);
-        for record in sent {
-            if let StepRecord::Fact(Fact {
-                kind: EventKind::Sent { to, .. },
-                ..
-            }) = record
-            {
-                asked.push(*to);
-            }
-        }
-        self.last_accepted = Some(write.op);
-        self.add_instant(write, 3 + sent.len() as u64, || {
-            InstantAnswer::Written(Arc::clone(version), asked)
-        });
-    }
-
-    /// Adds an operation that stands for this number of changes.
-    #[expect(clippy::inline_always, reason = "as `PushWith`")]
-    #[inline(always)]
-    fn add_instant(
-        &mut self,
-        asked: &AskedOperation,
-        changes: u64,
-        answer: impl FnOnce() -> InstantAnswer,
-    ) {
-        let order = self.points;
-        self.points += 2;
-        self.history.revision += changes;
-        self.history
-            .operations
-            .push_with(|| HistoryEntry::Instant(*asked, order, answer(), OnceLock::new()));
-    }
-
-    /// A replica has answered the coordinator; once the client has its answer, that no longer counts.
-    #[inline]
-    pub(crate) fn observe_answer(&mut self, op: OperationId, from: NodeId) {
-        if self.waiting > 0 {
-            self.heard(op, from);
         }
     }
 
@@ -266,7 +209,7 @@ impl Recorder {
     fn find(&mut self, op: OperationId) -> Option<&mut RunOperation> {
         let place = self.history.place_of(op)?;
         self.history.revision += 1;
-        self.history.operations.get_mut(place)?.as_mut()
+        self.history.operations.get_mut(place)
     }
 
     #[inline(never)]

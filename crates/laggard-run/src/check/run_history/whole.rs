@@ -2,21 +2,15 @@
 //! a broken guarantee. Everything here was judged by the ledger and its log of anomalies; this only puts it together by
 //! operation.
 
-use std::{
-    borrow::Borrow,
-    collections::BTreeMap,
-    fmt,
-    sync::{Arc, OnceLock},
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_history::HistoryOutcome;
 use laggard_sim::{
-    AskedOperation, ClientId, KeyId, NodeId, OperationId, OperationOutcome, PartitionId,
-    RunPosition, WriteId,
+    ClientId, KeyId, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
     action::{
         Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation,
     },
-    data::{KeyState, Version},
+    data::Version,
     net::PartitionShape,
 };
 
@@ -61,57 +55,6 @@ pub struct RunOperation {
     pub staleness: Option<Arc<Staleness>>,
 }
 
-/// An operation as a history keeps it. Most operations of a busy run are answered at once, and nobody ever looks at them.
-#[derive(Clone)]
-pub enum HistoryEntry {
-    Complete(Box<RunOperation>),
-    /// With the order of its invocation. The first look completes it.
-    Instant(
-        AskedOperation,
-        u64,
-        InstantAnswer,
-        OnceLock<Box<RunOperation>>,
-    ),
-}
-
-#[derive(Debug, Clone)]
-pub enum InstantAnswer {
-    Found(KeyState, Option<Arc<Staleness>>),
-    /// With [`RunOperation::asked`].
-    Written(Arc<Version>, Nodes),
-}
-
-impl Borrow<RunOperation> for HistoryEntry {
-    #[inline]
-    fn borrow(&self) -> &RunOperation {
-        match self {
-            Self::Complete(operation) => operation,
-            Self::Instant(asked, order, answer, complete) => complete
-                .get_or_init(|| Box::new(RunOperation::instant(asked, *order, answer.clone()))),
-        }
-    }
-}
-
-impl HistoryEntry {
-    pub(super) fn as_mut(&mut self) -> Option<&mut RunOperation> {
-        if let Self::Instant(..) = self {
-            *self = Self::Complete(Box::new(RunOperation::clone((*self).borrow())));
-        }
-        if let Self::Complete(operation) = self {
-            Some(operation)
-        } else {
-            None
-        }
-    }
-}
-
-impl fmt::Debug for HistoryEntry {
-    /// Prints the same before and after the first look.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        RunOperation::fmt(self.borrow(), f)
-    }
-}
-
 /// A write with its version.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Accepted {
@@ -149,7 +92,7 @@ pub enum FaultKind {
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct RunHistory {
     /// By invocation; what it has forgotten, [`ChunkedLog::forgotten`] counts.
-    pub operations: ChunkedLog<RunOperation, 16, HistoryEntry>,
+    pub operations: ChunkedLog<RunOperation>,
     pub faults: ChunkedLog<Fault>,
     /// Grows with every change: a history with the same number of the same run is the same.
     pub revision: u64,
@@ -182,76 +125,6 @@ impl RunHistory {
 }
 
 impl RunOperation {
-    /// An operation at its invocation, which has this order.
-    pub(super) fn new(
-        &AskedOperation {
-            at,
-            op,
-            client,
-            node,
-            key,
-        }: &AskedOperation,
-        order: u64,
-        (act, level, required): (SharedOperation, ConsistencyLevel, u16),
-    ) -> Self {
-        Self {
-            op,
-            client,
-            key,
-            act,
-            level,
-            required,
-            invoked: Point { order, at },
-            returned: None,
-            answer: None,
-            contacts: Nodes::of(node),
-            coordinator: None,
-            asked: Nodes::default(),
-            answered: Nodes::default(),
-            accepted: None,
-            staleness: None,
-        }
-    }
-
-    fn instant(
-        request @ &AskedOperation { at, node, .. }: &AskedOperation,
-        order: u64,
-        answer: InstantAnswer,
-    ) -> Self {
-        let answered = |action: KeyOperation, answer, asked| Self {
-            returned: Some(Point {
-                order: order + 1,
-                at,
-            }),
-            answer: Some(answer),
-            coordinator: Some(node),
-            asked,
-            answered: Nodes::of(node),
-            ..Self::new(request, order, (action.into(), ConsistencyLevel::One, 1))
-        };
-        match answer {
-            InstantAnswer::Found(found, staleness) => Self {
-                staleness,
-                ..answered(
-                    KeyOperation::Read,
-                    OperationOutcome::Found(found),
-                    Nodes::of(node),
-                )
-            },
-            InstantAnswer::Written(version, asked) => {
-                let write = answered(
-                    KeyOperation::write(version.value.clone()),
-                    OperationOutcome::Written(version.id),
-                    asked,
-                );
-                Self {
-                    accepted: Some(Accepted { at, version }),
-                    ..write
-                }
-            }
-        }
-    }
-
     /// `Fail` if certainly nothing was done, `Unknown` if that is uncertain: no answer in time, the coordinator
     /// crashed, or the run ended first.
     pub fn outcome(&self) -> HistoryOutcome {

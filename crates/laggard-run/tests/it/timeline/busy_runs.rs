@@ -1,12 +1,12 @@
-//! The quick ways of a busy run beside the plain ones: records, sparse keyframes, and the replay for the fog.
+//! Busy runs: the journal, sparse keyframes, and the replay for the fog.
 
 use std::sync::Arc;
 
 use laggard_run::{
-    CommandSource, KEYFRAME_LOOKBACK, KnowledgeReplay, MAX_KEYFRAME_INTERVAL, RunState, Timeline,
+    CommandSource, KEYFRAME_LOOKBACK, KnowledgeReplay, MAX_KEYFRAME_INTERVAL, Timeline,
 };
 use laggard_sim::{
-    KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime, Simulation, StepRecord,
+    KeyId, NodeId, Probability, RunPosition, Seed, SimDuration, SimTime, Simulation,
     action::{Command, HealTarget, NodeFault},
     net::PartitionShape,
     scenario::{Scenario, WorkloadSpec},
@@ -62,56 +62,6 @@ fn step_with_faults(timeline: &mut Timeline) {
 }
 
 #[test]
-fn a_record_is_judged_as_its_facts_one_by_one() {
-    let mut counts = [0; 5];
-    let presets = laggard_testkit::preset_names().map(|name| {
-        laggard_preset::parse(name, laggard_testkit::preset_text(name).as_bytes())
-            .expect("built in")
-    });
-    let small = presets.filter(|scenario| scenario.replicas.len() <= 9);
-    let scenarios = small.map(|scenario| with_workload(scenario, SimDuration::millis(100)));
-    for scenario in scenarios.chain([busy_cluster()]) {
-        let name = scenario.title.clone();
-        let mut quick = RunState::new(Simulation::new(scenario, Seed(1)));
-        let mut plain = quick.clone();
-        for step in 0..1_500 {
-            let mut records = Vec::new();
-            for RunState { simulation, .. } in [&mut quick, &mut plain] {
-                records.clear();
-                if fault(step).is_none_or(|command| {
-                    simulation.record_command(&command, &mut records).is_err()
-                }) {
-                    simulation.record_step(&mut records);
-                }
-            }
-            let facts = plain.observe_facts(&records);
-            plain.end_step(facts);
-            assert_eq!(quick.observe_step(&records), facts, "{name}");
-            counts[match records.first() {
-                Some(StepRecord::Read(..)) => 0,
-                Some(StepRecord::Write(..)) => 1,
-                Some(StepRecord::Copy(_)) => 2,
-                Some(StepRecord::Ack(_)) => 3,
-                Some(StepRecord::Fact(_)) | None => 4,
-            }] += 1;
-        }
-        assert!(
-            format!("{:?}", plain.ledger) == format!("{:?}", quick.ledger),
-            "{name}: the ledgers differ"
-        );
-        assert!(
-            plain.recorder == quick.recorder,
-            "{name}: the histories differ"
-        );
-        assert_eq!(plain.meters, quick.meters, "{name}");
-    }
-    assert!(
-        counts.iter().all(|count| *count > 300),
-        "steps by their first record: {counts:?}"
-    );
-}
-
-#[test]
 fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
     let [mut watched, mut unwatched] = [(); 2].map(|()| Timeline::new(busy_cluster(), Seed(4)));
     let mut visited = Vec::new();
@@ -130,13 +80,6 @@ fn a_look_at_the_journal_changes_nothing_that_it_says_later() {
         );
     }
     assert!(watched.journal().facts().eq(&visited) && unwatched.journal().facts().eq(&visited));
-    watched.journal.truncate_after(visited[700].at.step);
-    assert!(
-        watched
-            .journal()
-            .facts()
-            .eq(visited.iter().filter(|fact| fact.at <= visited[700].at))
-    );
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl LeaderlessReplica {
     }
 
     /// The next round of `me`, one of `nodes`, and its different peers, each with the same probability.
-    pub(crate) fn next_round(
+    fn next_round(
         &mut self,
         settings: AntiEntropy,
         (me, nodes): (NodeId, u16),

@@ -51,14 +51,6 @@ impl LeaderlessReplica {
         Self::default()
     }
 
-    /// False if an acknowledgement of this write changes nothing. Most come after the client has its answer.
-    #[inline]
-    pub(crate) fn awaits_acks(&self, op: OperationId) -> bool {
-        self.pending_writes.contains(op)
-            || self.retransmissions.contains(op)
-            || self.hints.candidates.contains(op)
-    }
-
     /// True if a received version waits for its dependencies.
     pub(crate) fn holds_back(&self) -> bool {
         !self.held_back.is_empty()
