@@ -1,6 +1,7 @@
 //! Floor 0: time, identifiers, probabilities and random numbers. Everything here is a pure function of its
 //! arguments: it reads no clock and no environment, and knows no replicas or networks.
 
+mod chunked_list;
 mod ids;
 mod lazy_value;
 mod node_set;
@@ -12,6 +13,7 @@ mod shared_sort;
 mod short_list;
 mod time;
 
+pub use chunked_list::ChunkedList;
 pub use ids::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, WriteId, ZoneId};
 pub use lazy_value::LazyValue;
 pub use node_set::NodeSet;

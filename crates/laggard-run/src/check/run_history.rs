@@ -4,20 +4,20 @@
 //!
 //! ```text
 //! recorder   facts → operations and faults
-//! chunked_log a list that may forget its beginning and is cheap to copy
+//! nodes      the short lists of replicas that an operation has
 //! whole      a run as its clients saw it, with what the ledger and the log of anomalies say of each operation
 //! instants   the order of operations that touch
 //! modelled   operations → what a model (a register, a set) makes of them, by processes as Jepsen numbers them
 //! ```
 
-mod chunked_log;
 mod instants;
 mod modelled;
+mod nodes;
 mod recorder;
 mod whole;
 
-pub use chunked_log::{ChunkedLog, Nodes};
 pub(super) use instants::{FirstReturns, writer_at};
 pub use modelled::{Event, Modelled, Unmodelled};
+pub use nodes::Nodes;
 pub use recorder::Recorder;
 pub use whole::{Accepted, Fault, FaultKind, Point, RunHistory, RunOperation, Standing, Wrongs};

@@ -1,9 +1,7 @@
 //! The journal has the newest facts of a run, up to the playhead. A keyframe keeps the last of them, and after a seek
 //! the timeline derives the rest again.
 
-use laggard_sim::{Fact, RunPosition};
-
-use crate::check::run_history::ChunkedLog;
+use laggard_sim::{ChunkedList, Fact, RunPosition};
 
 /// The journal keeps at least this many facts before those of the last step.
 const KEPT_FACTS: usize = 49_152;
@@ -11,7 +9,7 @@ const KEPT_FACTS: usize = 49_152;
 /// The newest facts of a run. Clones share most of their memory.
 #[derive(Debug, Clone, Default)]
 pub struct FactJournal {
-    facts: ChunkedLog<Fact, 256>,
+    facts: ChunkedList<Fact, 256>,
     complete_since: RunPosition,
 }
 
@@ -47,7 +45,7 @@ impl FactJournal {
     /// Returns an empty journal whose facts come after `from`.
     pub(super) fn starting_at(from: RunPosition) -> Self {
         Self {
-            facts: ChunkedLog::default(),
+            facts: ChunkedList::default(),
             complete_since: from,
         }
     }

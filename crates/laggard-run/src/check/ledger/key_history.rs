@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    ClientId, KeyId, NodeId, NodeSet, RunPosition, SimDuration, SimTime, Simulation, WriteId,
+    ChunkedList, ClientId, KeyId, NodeId, NodeSet, RunPosition, SimDuration, SimTime, Simulation,
+    WriteId,
     data::{CausalOrder, ConflictResolution, KeyState, Version, VersionVector},
 };
 
@@ -15,7 +16,7 @@ use super::{
         LossStatus, ReflectionTimes, WriteRecord, WriteReply, WriteRequest, WriteStorage,
     },
 };
-use crate::check::{LossReason, run_history::ChunkedLog};
+use crate::check::LossReason;
 
 #[derive(Debug, Clone)]
 pub(super) struct KeyHistory {
@@ -54,7 +55,7 @@ pub(super) struct KeyHistory {
 }
 
 /// The times that recent writes took to reach every replica.
-pub(super) type ConsistencyTimes = ChunkedLog<SimDuration, 256>;
+pub(super) type ConsistencyTimes = ChunkedList<SimDuration, 256>;
 
 /// A read mostly lacks none but these last writes of its key.
 pub(super) const NEWEST_WRITES: usize = 3;

@@ -3,8 +3,8 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration, SimTime,
-    Simulation, WriteId,
+    ChunkedList, ClientId, KeyId, NodeId, OperationId, OperationTable, RunPosition, SimDuration,
+    SimTime, Simulation, WriteId,
     action::SharedOperation,
     data::{KeyState, Version, VersionName},
 };
@@ -13,7 +13,7 @@ use super::{
     client_history::{ClientHistory, KnownVersions},
     key_history::{ConsistencyTimes, KeyHistory},
 };
-use crate::check::{Anomalies, SideAvailability, Staleness, run_history::ChunkedLog};
+use crate::check::{Anomalies, SideAvailability, Staleness};
 
 #[derive(Debug, Clone)]
 pub struct Ledger {
@@ -23,9 +23,9 @@ pub struct Ledger {
     pub(super) open: OperationTable<OpenRequest>,
     /// The newest read, while it needs no copy of its client's known versions: they have not changed since it began.
     pub(super) newest_read: Option<OperationId>,
-    pub(super) finished: ChunkedLog<FinishedOperation, 64>,
+    pub(super) finished: ChunkedList<FinishedOperation, 64>,
     /// The keys and numbers of recent writes, in the order of their ids, and the last id.
-    pub(super) written_keys: (ChunkedLog<VersionName, 256>, WriteId),
+    pub(super) written_keys: (ChunkedList<VersionName, 256>, WriteId),
     pub(super) anomalies: Anomalies,
     pub(super) suspects: LossSuspects,
     /// A replica has lost data or got new keys, so it may lack versions that the clients' pasts have dropped.
@@ -151,14 +151,14 @@ impl Ledger {
             diverged_keys: 0,
             open: OperationTable::default(),
             newest_read: None,
-            finished: ChunkedLog::of_newest(MAX_FINISHED),
-            written_keys: (ChunkedLog::of_newest(MAX_WRITTEN_KEYS), WriteId(0)),
+            finished: ChunkedList::of_newest(MAX_FINISHED),
+            written_keys: (ChunkedList::of_newest(MAX_WRITTEN_KEYS), WriteId(0)),
             anomalies: Anomalies::new(simulation.names()),
             suspects: LossSuspects::default(),
             pasts_are_incomplete: false,
             rival_writes: Vec::new(),
             disks_lost: BTreeSet::new(),
-            times_to_consistency: ChunkedLog::of_newest(MAX_TIMES),
+            times_to_consistency: ChunkedList::of_newest(MAX_TIMES),
             sides: Vec::new(),
             worst_staleness: (0, SimDuration::ZERO),
             tally: Tally::default(),

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use laggard_sim::{
-    EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
+    ChunkedList, EventKind, Fact, NodeId, OperationId, OperationOutcome, RunPosition, Simulation,
     action::Command,
     data::Version,
     protocol::{CoordinatorAction, MessageKind},
 };
 
-use super::{Accepted, ChunkedLog, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
+use super::{Accepted, Fault, FaultKind, Nodes, Point, RunHistory, RunOperation};
 use crate::check::Ledger;
 
 /// Follows the facts of a run from its start and keeps its history. The default keeps all of it, and its memory grows
@@ -31,8 +31,8 @@ impl Recorder {
     /// One that keeps the newest [`NEWEST_OPERATIONS`] and [`NEWEST_FAULTS`], and a few more.
     pub fn of_newest() -> Self {
         let history = RunHistory {
-            operations: ChunkedLog::of_newest(NEWEST_OPERATIONS),
-            faults: ChunkedLog::of_newest(NEWEST_FAULTS),
+            operations: ChunkedList::of_newest(NEWEST_OPERATIONS),
+            faults: ChunkedList::of_newest(NEWEST_FAULTS),
             revision: 0,
         };
         Self {

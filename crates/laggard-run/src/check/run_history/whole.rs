@@ -6,7 +6,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use laggard_history::HistoryOutcome;
 use laggard_sim::{
-    ClientId, KeyId, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition, WriteId,
+    ChunkedList, ClientId, KeyId, NodeId, OperationId, OperationOutcome, PartitionId, RunPosition,
+    WriteId,
     action::{
         Command, ConsistencyLevel, KeyOperation, NodeFault, SessionGuarantee, SharedOperation,
     },
@@ -14,7 +15,7 @@ use laggard_sim::{
     net::PartitionShape,
 };
 
-use super::chunked_log::{ChunkedLog, Nodes};
+use super::nodes::Nodes;
 use crate::check::{Anomalies, Anomaly, AnomalyKind, Staleness};
 
 /// A place on the axis of a history. Several things share a step: `order` counts invocations, returns and faults from
@@ -91,9 +92,9 @@ pub enum FaultKind {
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct RunHistory {
-    /// By invocation; what it has forgotten, [`ChunkedLog::forgotten`] counts.
-    pub operations: ChunkedLog<RunOperation>,
-    pub faults: ChunkedLog<Fault>,
+    /// By invocation; what it has forgotten, [`ChunkedList::forgotten`] counts.
+    pub operations: ChunkedList<RunOperation>,
+    pub faults: ChunkedList<Fault>,
     /// Grows with every change: a history with the same number of the same run is the same.
     pub revision: u64,
 }

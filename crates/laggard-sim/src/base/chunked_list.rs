@@ -1,21 +1,17 @@
-//! A list that only grows at its end and may forget its beginning. It is rewound with the run, so it is
-//! cheap to copy: chunks are shared between copies until one of them changes something in it.
+//! A list that is cheap to clone, for state that keyframes and snapshots copy.
 //!
 //! ```text
-//!   forgotten ┆ chunk ── chunk ── chunk    newest, in place: nearly all changes are made here
+//!   forgotten ┆ chunk ── chunk ── chunk ── newest
+//!               shared between clones      owned; nearly all changes are made here
 //! ```
-//!
-//! And a few replicas, in the order in which they were named.
 
-use std::{collections::VecDeque, ops::Deref, sync::Arc};
-
-use laggard_sim::{NodeId, NodeSet};
+use std::{collections::VecDeque, sync::Arc};
 
 /// A list that grows at its end and can forget its oldest items.
 ///
 /// Clones share the full chunks, which have `CHUNK` items each. Indices count from the oldest item that is kept.
 #[derive(Debug, Clone)]
-pub struct ChunkedLog<T, const CHUNK: usize = 16> {
+pub struct ChunkedList<T, const CHUNK: usize = 16> {
     full_chunks: VecDeque<Arc<Vec<T>>>,
     /// The chunk that takes new items. It is empty only if the whole list is.
     newest: Vec<T>,
@@ -23,7 +19,7 @@ pub struct ChunkedLog<T, const CHUNK: usize = 16> {
     forgotten: u64,
 }
 
-impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
+impl<T, const CHUNK: usize> ChunkedList<T, CHUNK> {
     /// Returns an empty list that keeps the newest `count` items, and up to two chunks more.
     pub fn of_newest(count: usize) -> Self {
         let mut list = Self::default();
@@ -124,7 +120,7 @@ impl<T, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     }
 }
 
-impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
+impl<T: Clone, const CHUNK: usize> ChunkedList<T, CHUNK> {
     /// Returns the item at `index` for a change. Copies its chunk first if a clone shares it.
     #[inline]
     pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
@@ -158,7 +154,7 @@ impl<T: Clone, const CHUNK: usize> ChunkedLog<T, CHUNK> {
     }
 }
 
-impl<T, const CHUNK: usize> Default for ChunkedLog<T, CHUNK> {
+impl<T, const CHUNK: usize> Default for ChunkedList<T, CHUNK> {
     /// Returns an empty list that forgets nothing.
     fn default() -> Self {
         Self {
@@ -170,115 +166,9 @@ impl<T, const CHUNK: usize> Default for ChunkedLog<T, CHUNK> {
     }
 }
 
-impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedLog<T, CHUNK> {
+impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedList<T, CHUNK> {
     fn eq(&self, other: &Self) -> bool {
         self.forgotten == other.forgotten && self.iter().eq(other.iter())
-    }
-}
-
-/// The length up to which a list needs no memory on the heap.
-const FEW: usize = 7;
-
-/// A list of replicas, each once; most are short.
-#[derive(Clone)]
-pub struct Nodes(Kept);
-
-#[derive(Clone)]
-enum Kept {
-    Few {
-        count: u8,
-        nodes: [NodeId; FEW],
-    },
-    /// Behind a pointer: every operation has three lists, and a thousand are kept.
-    Many(Box<(Vec<NodeId>, NodeSet)>),
-}
-
-impl Default for Nodes {
-    fn default() -> Self {
-        Self(Kept::Few {
-            count: 0,
-            nodes: [NodeId(0); FEW],
-        })
-    }
-}
-
-impl Deref for Nodes {
-    type Target = [NodeId];
-
-    fn deref(&self) -> &[NodeId] {
-        match &self.0 {
-            Kept::Few { count, nodes } => &nodes[..usize::from(*count)],
-            Kept::Many(many) => &many.0,
-        }
-    }
-}
-
-impl PartialEq for Nodes {
-    fn eq(&self, other: &Self) -> bool {
-        **self == **other
-    }
-}
-
-impl std::fmt::Debug for Nodes {
-    fn fmt(&self, f: &mut std::fmt::Formatter) -> std::fmt::Result {
-        f.debug_list().entries(self.iter()).finish()
-    }
-}
-
-impl Nodes {
-    #[inline]
-    pub(super) fn of(node: NodeId) -> Self {
-        Self(Kept::Few {
-            count: 1,
-            nodes: [node; FEW],
-        })
-    }
-
-    /// Adds one that is not among them yet.
-    #[inline]
-    pub(super) fn note(&mut self, node: NodeId) {
-        let is_known = match &self.0 {
-            Kept::Few { .. } => self.contains(&node),
-            Kept::Many(many) => many.1.contains(node),
-        };
-        if !is_known {
-            self.push(node);
-        }
-    }
-
-    /// Adds one that may be among them already.
-    #[inline]
-    pub(super) fn push(&mut self, node: NodeId) {
-        match &mut self.0 {
-            Kept::Few { count, nodes } if usize::from(*count) < FEW => {
-                nodes[usize::from(*count)] = node;
-                *count += 1;
-            }
-            _ => self.push_on_heap(node),
-        }
-    }
-
-    #[inline(never)]
-    fn push_on_heap(&mut self, node: NodeId) {
-        if let Kept::Few { .. } = self.0 {
-            self.0 = Kept::Many(Box::new((self.to_vec(), self.iter().copied().collect())));
-        }
-        if let Kept::Many(many) = &mut self.0 {
-            many.0.push(node);
-            many.1.insert(node);
-        }
-    }
-
-    pub(super) fn forget(&mut self, node: NodeId) {
-        let rest: Vec<NodeId> = self
-            .iter()
-            .copied()
-            .filter(|other| *other != node)
-            .collect();
-        *self = Self::default();
-        for node in rest {
-            self.push(node);
-        }
     }
 }
 
@@ -288,7 +178,7 @@ mod tests {
 
     #[test]
     fn it_keeps_the_newest_and_counts_what_it_forgot() {
-        let mut log: ChunkedLog<u64> = ChunkedLog::of_newest(40);
+        let mut log: ChunkedList<u64> = ChunkedList::of_newest(40);
         for n in 0..1_000_u64 {
             log.push(n);
             let kept: Vec<u64> = log.iter().copied().collect();
@@ -306,7 +196,7 @@ mod tests {
 
     #[test]
     fn a_copy_keeps_what_it_had() {
-        let mut log: ChunkedLog<i32> = ChunkedLog::default();
+        let mut log: ChunkedList<i32> = ChunkedList::default();
         for n in 0..20 {
             log.push(n);
         }
@@ -320,7 +210,7 @@ mod tests {
 
     #[test]
     fn a_truncated_list_grows_again_and_leaves_its_clone_alone() {
-        let mut whole: ChunkedLog<usize, 4> = ChunkedLog::default();
+        let mut whole: ChunkedList<usize, 4> = ChunkedList::default();
         for item in 0..14 {
             whole.push(item);
         }
@@ -343,7 +233,7 @@ mod tests {
 
     #[test]
     fn a_clone_from_an_index_begins_with_the_chunk_of_that_item() {
-        let mut whole: ChunkedLog<usize, 4> = ChunkedLog::default();
+        let mut whole: ChunkedList<usize, 4> = ChunkedList::default();
         for item in 0..14 {
             whole.push(item);
         }
@@ -353,21 +243,5 @@ mod tests {
             assert_eq!(tail.forgotten(), first as u64);
             assert!(tail.iter().copied().eq(first..14));
         }
-    }
-
-    #[test]
-    fn each_is_named_once_in_order_however_many_there_are() {
-        let mut nodes = Nodes::default();
-        let mut plain = Vec::new();
-        for n in [3, 1, 3, 2].into_iter().chain(0..40) {
-            nodes.note(NodeId(n));
-            if !plain.contains(&NodeId(n)) {
-                plain.push(NodeId(n));
-            }
-            assert_eq!(&*nodes, plain);
-        }
-        nodes.forget(NodeId(2));
-        plain.retain(|node| *node != NodeId(2));
-        assert_eq!(&*nodes, plain);
     }
 }
