@@ -8,8 +8,6 @@ mod node_set;
 mod op_table;
 mod probability;
 mod random;
-mod shared_list;
-mod shared_sort;
 mod short_list;
 mod time;
 
@@ -21,7 +19,5 @@ pub use op_table::OperationTable;
 pub use probability::Probability;
 pub(crate) use random::mix;
 pub use random::{RandomPurpose, RandomStream, Seed};
-pub(crate) use shared_list::SharedList;
-pub use shared_sort::SharedSort;
 pub use short_list::ShortList;
 pub use time::{LocalTime, RunPosition, SimDuration, SimTime, describe_skew};

@@ -166,6 +166,16 @@ impl<T, const CHUNK: usize> Default for ChunkedList<T, CHUNK> {
     }
 }
 
+impl<T, const CHUNK: usize> FromIterator<T> for ChunkedList<T, CHUNK> {
+    fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
+        let mut list = Self::default();
+        for item in items {
+            list.push(item);
+        }
+        list
+    }
+}
+
 impl<T: PartialEq, const CHUNK: usize> PartialEq for ChunkedList<T, CHUNK> {
     fn eq(&self, other: &Self) -> bool {
         self.forgotten == other.forgotten && self.iter().eq(other.iter())
@@ -209,11 +219,27 @@ mod tests {
     }
 
     #[test]
-    fn a_truncated_list_grows_again_and_leaves_its_clone_alone() {
-        let mut whole: ChunkedList<usize, 4> = ChunkedList::default();
-        for item in 0..14 {
-            whole.push(item);
+    fn each_clone_keeps_the_items_that_it_had() {
+        let mut list: ChunkedList<usize, 4> = (0..3).collect();
+        let mut clones = Vec::new();
+        for item in 3..14 {
+            clones.push(list.clone());
+            list.push(item);
         }
+        for (len, clone) in (3..).zip(clones) {
+            assert_eq!(clone.len(), len);
+            assert!(
+                (0..20)
+                    .filter_map(|index| clone.get(index))
+                    .copied()
+                    .eq(0..len)
+            );
+        }
+    }
+
+    #[test]
+    fn a_truncated_list_grows_again_and_leaves_its_clone_alone() {
+        let whole: ChunkedList<usize, 4> = (0..14).collect();
         for len in 0..=14 {
             let mut list = whole.clone();
             list.truncate(len);
@@ -233,10 +259,7 @@ mod tests {
 
     #[test]
     fn a_clone_from_an_index_begins_with_the_chunk_of_that_item() {
-        let mut whole: ChunkedList<usize, 4> = ChunkedList::default();
-        for item in 0..14 {
-            whole.push(item);
-        }
+        let whole: ChunkedList<usize, 4> = (0..14).collect();
         for index in 0..14 {
             let tail = whole.clone_from_index(index);
             let first = index - index % 4;

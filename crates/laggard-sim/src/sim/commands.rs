@@ -36,7 +36,7 @@ impl Simulation {
             }
             Command::AddKey(name) => {
                 Arc::make_mut(&mut self.keys).push(Arc::clone(name));
-                self.names.keys.push(Arc::clone(name));
+                self.names.add_key(name);
             }
             Command::Partition { name, shape } => {
                 if let Some(id) = self.partitions.start(name.clone(), shape.clone(), self.now) {
@@ -52,7 +52,7 @@ impl Simulation {
             Command::Set(setting) => self.apply_setting(setting),
             Command::Join(newcomer) => {
                 Arc::make_mut(&mut self.client_specs).push(newcomer.clone());
-                self.names.clients.push(Arc::clone(&newcomer.name));
+                self.names.add_client(&newcomer.name);
                 self.clients.push(ClientState::new(newcomer));
             }
             Command::Leave(client) => self.leave(*client),

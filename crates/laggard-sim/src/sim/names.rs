@@ -4,7 +4,7 @@
 use std::{fmt, sync::Arc};
 
 use crate::{
-    base::{ClientId, KeyId, NodeId, SharedList},
+    base::{ChunkedList, ClientId, KeyId, NodeId},
     data::{Version, VersionName},
     scenario::Scenario,
 };
@@ -12,11 +12,13 @@ use crate::{
 /// What people read for a write whose number the run no longer remembers.
 pub const FORGOTTEN_VERSION: &str = "an old version";
 
+type NameList = ChunkedList<Arc<str>, 64>;
+
 #[derive(Clone)]
 pub struct DisplayNames {
     scenario: Arc<Scenario>,
-    pub(super) clients: SharedList<Arc<str>>,
-    pub(super) keys: SharedList<Arc<str>>,
+    clients: Arc<NameList>,
+    keys: Arc<NameList>,
 }
 
 impl fmt::Debug for DisplayNames {
@@ -28,15 +30,21 @@ impl fmt::Debug for DisplayNames {
 
 impl DisplayNames {
     pub(super) fn new(scenario: &Arc<Scenario>) -> Self {
+        let clients = scenario.clients.iter();
+        let clients = clients.map(|client| Arc::clone(&client.name));
         Self {
             scenario: Arc::clone(scenario),
-            clients: scenario
-                .clients
-                .iter()
-                .map(|client| Arc::clone(&client.name))
-                .collect(),
-            keys: scenario.keys.iter().cloned().collect(),
+            clients: Arc::new(clients.collect()),
+            keys: Arc::new(scenario.keys.iter().cloned().collect()),
         }
+    }
+
+    pub(super) fn add_client(&mut self, name: &Arc<str>) {
+        Arc::make_mut(&mut self.clients).push(Arc::clone(name));
+    }
+
+    pub(super) fn add_key(&mut self, name: &Arc<str>) {
+        Arc::make_mut(&mut self.keys).push(Arc::clone(name));
     }
 
     pub fn scenario(&self) -> &Arc<Scenario> {
