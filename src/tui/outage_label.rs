@@ -13,8 +13,15 @@ pub(super) struct OutageLabel {
 impl OutageLabel {
     /// `None` for a replica that is up.
     pub(super) fn of(status: NodeStatus) -> Option<Self> {
-        let (word, large) = status.labels();
-        (status != NodeStatus::Up).then_some(Self { word, large })
+        let large = match status {
+            NodeStatus::Up => return None,
+            NodeStatus::Crashed => "DOWN",
+            NodeStatus::Frozen => "FROZEN",
+        };
+        Some(Self {
+            word: status.name(),
+            large,
+        })
     }
 
     /// Also for a SQL server whose host is up, and whose database does not answer.

@@ -113,7 +113,7 @@ fn operation_error(
         .and_then(|node| snapshot.view.replicas.get(node.index()));
     let replica = match contact {
         Some(replica) if replica.status.queues_messages() => {
-            format!("{}, which is {},", replica.name, replica.status.labels().0)
+            format!("{}, which is {},", replica.name, replica.status.name())
         }
         Some(replica) => replica.name.to_string(),
         None => String::new(),

@@ -91,7 +91,7 @@ fn summarize(snapshot: &Snapshot) -> ClusterSummary<'_> {
         ReplicaSummary {
             holds: holds.collect(),
             name: &replica.name,
-            status: replica.status.labels().0,
+            status: replica.status.name(),
         }
     });
     ClusterSummary {

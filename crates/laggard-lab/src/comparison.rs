@@ -29,6 +29,7 @@ use crate::{
         command_timing::TimedCommand,
     },
     explain::quiescence,
+    sentences::command_error_text,
     snapshot::{Comparison, ComparisonKind, cache::SnapshotCache},
 };
 
@@ -108,7 +109,7 @@ impl ComparisonRun {
             CompareWith::Setting(setting) => {
                 let mut run = Timeline::new(Arc::clone(scenario), line.seed());
                 run.apply(Command::Set(setting.clone()), CommandSource::Program)
-                    .map_err(|refused| refused.to_string())?;
+                    .map_err(|refused| command_error_text(&refused))?;
                 run
             }
             CompareWith::Change(change) => {

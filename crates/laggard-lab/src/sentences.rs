@@ -72,7 +72,7 @@ pub use outcomes::{
     unknown_outcome_advice, write_outcome_text,
 };
 pub use partitions::{partition_name, partition_side, partition_text};
-pub use refusals::Refusal;
+pub use refusals::{Refusal, command_error_text};
 pub use reload::{ReloadProblem, SkipReason};
 pub use requests::CallError;
 pub use settings::{

@@ -64,7 +64,7 @@ fn replica_lines(timeline: &Timeline) -> Vec<String> {
         with_full_stop(&format!(
             "{} ({}{role}) has {}",
             replica.name,
-            replica.status.labels().0,
+            replica.status.name(),
             join(held, ", ")
         ))
     };

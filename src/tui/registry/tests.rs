@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
-use laggard_sim::action::NodeFault;
+use laggard_lab::sentences::Refusal;
+use laggard_sim::action::{NodeFault, NodeStatus};
 use strum::VariantArray;
 
 use super::*;
@@ -284,14 +285,26 @@ fn the_first_hints_are_the_first_minute() {
     assert_eq!(first, ["write", "read", "isolate", "heal"]);
 }
 
+fn key_of_fault(fault: NodeFault) -> String {
+    let action = named(fault.info().name).expect("an action");
+    key_in(KeymapLayer::Main, action).expect("a key or a command")
+}
+
 #[test]
-fn what_befalls_a_replica_names_the_key_that_does_it() {
-    for fault in NodeFault::ALL {
-        let action = named(fault.info().name).expect("an action");
-        assert_eq!(
-            key_in(KeymapLayer::Main, action).as_deref(),
-            Some(fault.info().key),
-            "{fault:?}"
-        );
+fn every_fault_of_a_replica_has_a_key() {
+    assert_eq!(
+        NodeFault::ALL.map(key_of_fault),
+        ["c", ":stop", "C", ":destroy", "z", "Z"]
+    );
+}
+
+#[test]
+fn a_refusal_names_the_key_that_brings_the_replica_back() {
+    for status in [NodeStatus::Crashed, NodeStatus::Frozen] {
+        let fault = status.recovery().expect("the replica is not up");
+        let name = "oslo".to_owned();
+        let text = Refusal::Unavailable { name, status }.to_string();
+        let advice = format!("; {} {}s it", key_of_fault(fault), fault.info().name);
+        assert!(text.ends_with(&advice), "{text}");
     }
 }

@@ -92,7 +92,7 @@ impl CommandPlan {
         }
         Ok(Self::new(
             Command::Fault(fault, selection.replica),
-            format!("{name} {}", info.confirmation),
+            format!("{name} {}", fault_confirmation(fault)),
         ))
     }
 
@@ -300,4 +300,16 @@ pub(crate) fn next_removal(snapshot: &Snapshot, node: NodeId) -> Result<KeyOpera
         }
     };
     Ok(KeyOperation::Update(update))
+}
+
+/// Returns the confirmation of a fault, to follow the replica's name.
+fn fault_confirmation(fault: NodeFault) -> &'static str {
+    match fault {
+        NodeFault::Crash => "crashed",
+        NodeFault::Stop => "is shut down, with all it had saved; C starts it again",
+        NodeFault::Restart => "is up again",
+        NodeFault::Destroy => "is gone, and its disk with it; C brings back an empty one, u undoes",
+        NodeFault::Freeze => "is frozen: messages wait",
+        NodeFault::Thaw => "goes on",
+    }
 }

@@ -7,6 +7,7 @@ use laggard_sim::{
 };
 
 use super::command_timing::{ScriptWait, TimedCommand};
+use crate::sentences::command_error_text;
 
 #[derive(Debug)]
 pub(crate) struct CommandReplay {
@@ -291,7 +292,7 @@ impl CommandReplay {
         let op = self.run.simulation().next_op();
         match self.run.apply(command, timed.original.cause.clone()) {
             Ok(()) => RepeatResult::Applied(op),
-            Err(refused) => RepeatResult::Refused(refused.to_string()),
+            Err(refused) => RepeatResult::Refused(command_error_text(&refused)),
         }
     }
 

@@ -23,7 +23,7 @@ use crate::{
         reload_plan::{ReloadPlan, Waypoint, WaypointAction},
         script_alignment::align_scripts,
     },
-    sentences::{ReloadProblem, SkipReason},
+    sentences::{ReloadProblem, SkipReason, command_error_text},
 };
 
 impl Laboratory {
@@ -235,7 +235,7 @@ impl Laboratory {
             .map_err(|why| SkipReason::Refused(why.to_string()))?;
         self.timeline
             .apply(command, logged.cause.clone())
-            .map_err(|why| SkipReason::Refused(why.to_string()))
+            .map_err(|why| SkipReason::Refused(command_error_text(&why)))
     }
 
     /// Brings the playhead, the story and the controls to where they are in `old`.

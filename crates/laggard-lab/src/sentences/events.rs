@@ -2,24 +2,25 @@
 
 use laggard_run::check::{FinishedOperation, pluralize};
 use laggard_sim::{
-    ClientId, DisplayNames, DropReason, EventKind,
+    ClientId, DisplayNames, DropReason,
     EventKind::{
-        Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded, Dropped,
-        HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged, PartitionHealed,
-        PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent, SessionMoved,
-        Stored,
+        self, Accepted, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
+        Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
+        PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
+        SessionMoved, Stored,
     },
     FORGOTTEN_VERSION, KeyId, NodeId, OperationOutcome, WriteId,
-    action::{MessageFault, OperationKind},
+    action::{MessageFault, NodeFault, OperationKind},
     data::{CrdtUpdate, Value, Version, VersionName},
     protocol::{
         CoordinatorAction::{DigestsDiffered, Forwarded, Repaired, Speculated, StoodIn},
         Liveness, MessageKind,
         primary::{
-            DiscardReason, PromotionCause, ReplicationEvent,
+            DiscardReason, PromotionCause,
             ReplicationEvent::{
-                AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate, RegionResynced,
-                Resynced, Saved, StartedElection, StartedFullResync, Suspected, Trusted,
+                self, AgreedDown, Authorised, BecamePrimary, BecameReplica, NoCandidate,
+                RegionResynced, Resynced, Saved, StartedElection, StartedFullResync, Suspected,
+                Trusted,
             },
             Resync::{Full, Partial},
         },
@@ -358,7 +359,7 @@ pub fn event_text(event: &EventKind, ctx: &EventContext<'_>) -> String {
             )
         }
         EventKind::NodeFault { node, fault, count } => {
-            format!("{} {}", name(node), (fault.info().describe)(*count))
+            format!("{} {}", name(node), node_fault_text(*fault, *count))
         }
         EventKind::MessageFault {
             from, to, fault, ..
@@ -558,5 +559,22 @@ fn replication_text(node: &str, event: ReplicationEvent, ctx: &EventContext<'_>)
             sql_event_text(node, event, ctx.names, |write| ctx.write(write))
         }
         Saved { offset } => format!("{node} saved a snapshot, offset {offset}"),
+    }
+}
+
+/// Returns what happened to a replica, to follow its name. `count` is the number of lost hints or of waiting messages.
+fn node_fault_text(fault: NodeFault, count: u32) -> String {
+    match (fault, count) {
+        (NodeFault::Crash, 0) => "crashed".into(),
+        (NodeFault::Crash, 1) => "crashed, and a hint in its memory is gone".into(),
+        (NodeFault::Crash, _) => format!("crashed, and {count} hints in its memory are gone"),
+        (NodeFault::Stop, _) => "shut down, with all it had saved".into(),
+        (NodeFault::Restart, _) => "is up again".into(),
+        (NodeFault::Destroy, 0) => "lost its disk".into(),
+        (NodeFault::Destroy, 1) => "lost its disk, and a hint with it".into(),
+        (NodeFault::Destroy, _) => format!("lost its disk, and {count} hints with it"),
+        (NodeFault::Freeze, _) => "froze".into(),
+        (NodeFault::Thaw, 1) => "thawed: 1 message had waited".into(),
+        (NodeFault::Thaw, _) => format!("thawed: {count} messages had waited"),
     }
 }

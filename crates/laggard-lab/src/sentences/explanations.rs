@@ -58,7 +58,7 @@ impl ReplicaFinding<'_> {
             Self::LostDisk(status) => {
                 format!(
                     "{node} holds nothing of {key}: it lost its disk, and is {}.",
-                    status.labels().0
+                    status.name()
                 )
             }
             Self::Stale { versions, time } => {

@@ -1,6 +1,6 @@
 //! Why a key does nothing.
 
-use laggard_sim::action::NodeStatus;
+use laggard_sim::{CommandError, action::NodeStatus};
 use thiserror::Error;
 
 /// Strings are names as the screen shows them.
@@ -18,9 +18,9 @@ pub enum Refusal {
     LinkNotPartitioned(String),
     #[error("a partition needs replicas on both sides: choose one below to move it")]
     EmptySide,
-    #[error("{name} is not {}", .needed.labels().0)]
+    #[error("{name} is not {}", .needed.name())]
     NotInStatus { name: String, needed: NodeStatus },
-    #[error("{name} is {}{}", .status.labels().0, recovery_text(*.status))]
+    #[error("{name} is {}{}", .status.name(), recovery_text(*.status))]
     Unavailable { name: String, status: NodeStatus },
     #[error("replicas follow their {0} here: there is nothing to repair by hand")]
     NoRepair(&'static str),
@@ -118,10 +118,21 @@ impl<T: Into<String>> From<T> for Refusal {
     }
 }
 
-/// `; C restarts it`.
-fn recovery_text(status: NodeStatus) -> String {
-    status.recovery().map_or_else(String::new, |fault| {
-        let fault = fault.info();
-        format!("; {} {}s it", fault.key, fault.name)
-    })
+/// Returns the key that brings a replica with this status up again, as the end of a sentence.
+fn recovery_text(status: NodeStatus) -> &'static str {
+    match status {
+        NodeStatus::Up => "",
+        NodeStatus::Crashed => "; C restarts it",
+        NodeStatus::Frozen => "; Z thaws it",
+    }
+}
+
+/// Returns the reason why the simulation refused a command, with the key or screen command that helps.
+pub fn command_error_text(error: &CommandError) -> String {
+    match error {
+        CommandError::TooManyJoined => format!("{error}: open the preset anew (Ctrl-O)"),
+        CommandError::FifoLink => format!("{error} (:link-faults)"),
+        CommandError::AlreadyHeld => format!("{error} (d)"),
+        _ => error.to_string(),
+    }
 }

@@ -1,16 +1,15 @@
 //! Why a request over HTTP has no answer, and what its sender can do.
 
 use laggard_sim::{
-    CommandError,
     CommandError::{
-        NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined, TooManyKeys,
-        UnsupportedUpdate,
+        self, NoConditionalWrites, NoSuchKey, NotWritable, TooManyClients, TooManyJoined,
+        TooManyKeys, UnsupportedUpdate,
     },
     action::OperationKind,
 };
 use thiserror::Error;
 
-use super::outcomes::unknown_outcome_advice;
+use super::{outcomes::unknown_outcome_advice, refusals::command_error_text};
 
 /// Why a call from outside has no answer.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
@@ -57,13 +56,14 @@ pub enum CallError {
 }
 
 fn refusal_text(refused: &CommandError) -> String {
+    let reason = command_error_text(refused);
     match refused {
         NoSuchKey => "No client has written that yet.".into(),
-        TooManyKeys(_) => format!("There is no room for a new key: {refused}. Nothing was done."),
+        TooManyKeys(_) => format!("There is no room for a new key: {reason}. Nothing was done."),
         TooManyClients | TooManyJoined => {
-            format!("There is no place for one more client: {refused}. Nothing was done.")
+            format!("There is no place for one more client: {reason}. Nothing was done.")
         }
-        _ => format!("The cluster refused: {refused}."),
+        _ => format!("The cluster refused: {reason}."),
     }
 }
 

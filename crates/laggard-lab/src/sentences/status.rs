@@ -4,7 +4,7 @@ use laggard_run::{CannotTravel, check::AnomalyKind, script::AwaitedEvent};
 use laggard_sim::{CommandError, SimDuration, SimTime, action::Command};
 use thiserror::Error;
 
-use super::challenges::ForbiddenCommand;
+use super::{challenges::ForbiddenCommand, refusals::command_error_text};
 
 /// The laboratory runs at most this much virtual time to the next anomaly.
 pub const ANOMALY_SEARCH_LIMIT: SimDuration = SimDuration::secs(60);
@@ -56,7 +56,7 @@ pub enum StatusMessage {
     #[error("a lost write stopped the clock")]
     LostWrite,
 
-    #[error(transparent)]
+    #[error("{}", command_error_text(.0))]
     Refused(#[from] CommandError),
     #[error("not done: the text is blank, too long, or has an invisible character")]
     InvalidText,

@@ -1,5 +1,4 @@
-//! Faults of one replica and their recovery. One table has their names in presets, exports and the log, their keys on the
-//! screen, and the status of the replica afterwards.
+//! Faults of one replica and their recovery: their names in presets and exports, and the status of the replica afterwards.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,12 +16,12 @@ pub enum NodeStatus {
 impl NodeStatus {
     pub const ALL: [Self; 3] = [Self::Up, Self::Crashed, Self::Frozen];
 
-    /// For sentences, and for places where it must be seen.
-    pub const fn labels(self) -> (&'static str, &'static str) {
+    /// Returns the status as a word for sentences and JSON.
+    pub const fn name(self) -> &'static str {
         match self {
-            Self::Up => ("up", "UP"),
-            Self::Crashed => ("down", "DOWN"),
-            Self::Frozen => ("frozen", "FROZEN"),
+            Self::Up => "up",
+            Self::Crashed => "down",
+            Self::Frozen => "frozen",
         }
     }
 
@@ -42,83 +41,102 @@ impl NodeStatus {
 /// The names and effects of a fault.
 #[derive(Debug)]
 pub struct NodeFaultInfo {
-    /// In presets, on the screen and in exports.
+    /// The name in presets and exports.
     pub name: &'static str,
-    /// The key that does it, on the screen.
-    pub key: &'static str,
     /// The fact, in JSON lines.
     pub fact: &'static str,
     /// What Jepsen's nemeses call it.
     pub nemesis: &'static str,
     /// The name of its count in JSON: lost hints, or messages that had waited.
     pub count_key: Option<&'static str>,
-    /// The event, after the replica's name; the argument is the count.
-    pub describe: fn(u32) -> String,
-    /// The answer to the user who pressed the key, after the replica's name.
-    pub confirmation: &'static str,
     /// The statuses in which it is possible.
     pub applies_to: &'static [NodeStatus],
     pub status_after: NodeStatus,
 }
 
-/// Rows of `Fault name key fact nemesis count_key, [statuses before] => status after, confirmation, describe`: see
-/// [`NodeFaultInfo`].
-macro_rules! faults {
-    ($($(#[$doc:meta])* $fault:ident $name:literal $key:literal $fact:literal $nemesis:literal $count_key:expr,
-        [$($before:ident)*] => $after:ident, $confirmation:literal, $describe:expr;)*) => {
-        /// A fault of one replica, or its end.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-        pub enum NodeFault { $($(#[$doc])* $fault,)* }
-
-        impl NodeFault {
-            pub const ALL: [Self; [$($name),*].len()] = [$(Self::$fault),*];
-
-            pub const fn info(self) -> &'static NodeFaultInfo {
-                match self {
-                    $(Self::$fault => &NodeFaultInfo {
-                        name: $name,
-                        key: $key,
-                        fact: $fact,
-                        nemesis: $nemesis,
-                        count_key: $count_key,
-                        describe: $describe,
-                        confirmation: $confirmation,
-                        applies_to: &[$(NodeStatus::$before),*],
-                        status_after: NodeStatus::$after,
-                    },)*
-                }
-            }
-        }
-    };
-}
-
-faults! {
-    /// It loses what it had not made durable.
-    Crash "crash" "c" "crashed" "kill" Some("hints"), [Up Frozen] => Crashed, "crashed",
-        |hints| match hints {
-            0 => "crashed".into(),
-            1 => "crashed, and a hint in its memory is gone".into(),
-            hints => format!("crashed, and {hints} hints in its memory are gone"),
-        };
+/// A fault of one replica, or its end.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum NodeFault {
+    /// The replica loses what it had not made durable.
+    Crash,
     /// A clean shutdown: the replica saves its memory, and announces the shutdown if the protocol has a message for that.
-    Stop "stop" ":stop" "stopped" "stop" None, [Up] => Crashed,
-        "is shut down, with all it had saved; C starts it again", |_| "shut down, with all it had saved".into();
-    Restart "restart" "C" "restarted" "start" None, [Crashed] => Up, "is up again", |_| "is up again".into();
+    Stop,
+    /// A replica that is down starts again from its disk.
+    Restart,
     /// The machine is gone, and its disk with it; a restart brings it back empty.
-    Destroy "destroy" ":destroy" "destroyed" "destroy-disk" Some("hints"), [Up Frozen Crashed] => Crashed,
-        "is gone, and its disk with it; C brings back an empty one, u undoes", |hints| match hints {
-            0 => "lost its disk".into(),
-            1 => "lost its disk, and a hint with it".into(),
-            hints => format!("lost its disk, and {hints} hints with it"),
-        };
-    Freeze "freeze" "z" "frozen" "pause" None, [Up] => Frozen, "is frozen: messages wait", |_| "froze".into();
-    Thaw "thaw" "Z" "thawed" "resume" Some("queued"), [Frozen] => Up, "goes on", |queued| match queued {
-        1 => "thawed: 1 message had waited".into(),
-        queued => format!("thawed: {queued} messages had waited"),
-    };
+    Destroy,
+    /// The process pauses. Its messages and timers wait.
+    Freeze,
+    /// A frozen process continues.
+    Thaw,
 }
 
 impl NodeFault {
+    /// Every fault, in the order of the variants.
+    pub const ALL: [Self; 6] = [
+        Self::Crash,
+        Self::Stop,
+        Self::Restart,
+        Self::Destroy,
+        Self::Freeze,
+        Self::Thaw,
+    ];
+
+    /// Returns the names and effects of this fault.
+    pub const fn info(self) -> &'static NodeFaultInfo {
+        use NodeStatus::{Crashed, Frozen, Up};
+        match self {
+            Self::Crash => &NodeFaultInfo {
+                name: "crash",
+                fact: "crashed",
+                nemesis: "kill",
+                count_key: Some("hints"),
+                applies_to: &[Up, Frozen],
+                status_after: Crashed,
+            },
+            Self::Stop => &NodeFaultInfo {
+                name: "stop",
+                fact: "stopped",
+                nemesis: "stop",
+                count_key: None,
+                applies_to: &[Up],
+                status_after: Crashed,
+            },
+            Self::Restart => &NodeFaultInfo {
+                name: "restart",
+                fact: "restarted",
+                nemesis: "start",
+                count_key: None,
+                applies_to: &[Crashed],
+                status_after: Up,
+            },
+            Self::Destroy => &NodeFaultInfo {
+                name: "destroy",
+                fact: "destroyed",
+                nemesis: "destroy-disk",
+                count_key: Some("hints"),
+                applies_to: &[Up, Frozen, Crashed],
+                status_after: Crashed,
+            },
+            Self::Freeze => &NodeFaultInfo {
+                name: "freeze",
+                fact: "frozen",
+                nemesis: "pause",
+                count_key: None,
+                applies_to: &[Up],
+                status_after: Frozen,
+            },
+            Self::Thaw => &NodeFaultInfo {
+                name: "thaw",
+                fact: "thawed",
+                nemesis: "resume",
+                count_key: Some("queued"),
+                applies_to: &[Frozen],
+                status_after: Up,
+            },
+        }
+    }
+
     /// By its name in presets.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL

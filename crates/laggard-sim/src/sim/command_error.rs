@@ -34,9 +34,7 @@ pub enum CommandError {
     NameTaken(Arc<str>),
     #[error("a run has at most {MAX_CLIENTS} clients at once")]
     TooManyClients,
-    #[error(
-        "{MAX_TOTAL_CLIENTS} clients have joined, and a run takes no more: open the preset anew (Ctrl-O)"
-    )]
+    #[error("{MAX_TOTAL_CLIENTS} clients have joined, and a run takes no more")]
     TooManyJoined,
     #[error("{0} has left")]
     HasLeft(Arc<str>),
@@ -48,11 +46,11 @@ pub enum CommandError {
     NoSuchPartition(String),
     #[error("there are too many partitions already: heal one first")]
     TooManyPartitions,
-    #[error("that replica is {} already", .0.labels().0)]
+    #[error("that replica is {} already", .0.name())]
     AlreadyInStatus(NodeStatus),
-    #[error("that replica is not {}", .0.labels().0)]
+    #[error("that replica is not {}", .0.name())]
     NotInStatus(NodeStatus),
-    #[error("that replica is {}{}", .0.labels().0, recovery_hint(*.0))]
+    #[error("that replica is {}{}", .0.name(), recovery_hint(*.0))]
     ReplicaUnavailable(NodeStatus),
     #[error("that replica has lost too many disks already")]
     TooManyDisks,
@@ -98,11 +96,11 @@ pub enum CommandError {
     PartOfStream,
     #[error("that message travels over TCP, which discards a second copy: delay, hold or drop it")]
     NoDuplicates,
-    #[error("messages on that link keep their order: let the link reorder first (:link-faults)")]
+    #[error("messages on that link keep their order: let the link reorder first")]
     FifoLink,
     #[error("a delay must be above 0")]
     ZeroDelay,
-    #[error("that message is on hold already: deliver it (d)")]
+    #[error("that message is on hold already: deliver it")]
     AlreadyHeld,
     #[error("the workload does that already")]
     WorkloadUnchanged,
