@@ -13,8 +13,9 @@ use dial::{fixed, leaderless, protocol, rule_state};
 use laggard_lab::{
     Snapshot,
     sentences::{
-        NO_LEADER, NOT_IN_SYSTEM, Setting,
-        Setting::{Detector, OtherWrites, ReadsAsk, Rule, SloppyQuorum, Tombstones},
+        NO_LEADER, NOT_IN_SYSTEM,
+        Setting::{self, Detector, OtherWrites, ReadsAsk, SloppyQuorum, Tombstones},
+        clock_setting, failover_setting,
     },
 };
 use laggard_sim::{
@@ -73,7 +74,7 @@ settings! {
     ReadPreference "reads from" |it| sql::reads_from(it).or_else(|_| repair::primary_rule::<ReadPreference>(it)), None;
     PrimaryAccess "access" repair::primary_rule::<PrimaryAccess>, None;
     Elsewhere "other writes" |it| fixed(OtherWrites(repair::single_primary(it)?.writes_elsewhere)), None;
-    Failover "failover" |it| fixed(Rule(protocol(it).failover_description().ok_or(NO_LEADER)?)), None;
+    Failover "failover" |it| fixed(failover_setting(protocol(it)).ok_or(NO_LEADER)?), None;
     Durability "durability" repair::durability, None;
     ReadRepair "read repair" rule_state::<ReadRepair>, None;
     Hints "hints" repair::hints, Some(repair::HINTS);
@@ -85,7 +86,7 @@ settings! {
     Retransmission "sent again" |it| fixed(Setting::Retransmission(leaderless(it)?.retransmit())), None;
     Tombstones "tombstones" |it| fixed(Tombstones(leaderless(it)?.tombstones().map(|it| it.gc_grace))), None;
     Detector "detector" |it| fixed(Detector(leaderless(it)?.failure_detector().map(|it| it.timeout))), None;
-    Clocks "clocks" |it| fixed(Rule(it.view.settings.clocks.describe())), None;
+    Clocks "clocks" |it| fixed(clock_setting(it.view.settings.clocks)), None;
     Latency "latency" links::latency, Some(links::LATENCY);
     Loss "loss" links::loss, Some(links::LOSS);
     Duplication "duplication" links::duplication, Some(links::DUPLICATION);

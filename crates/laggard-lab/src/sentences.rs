@@ -13,6 +13,7 @@
 //! luck           when an anomaly was decided
 //! writes         what became of one write
 //! settings       a setting of the cluster and what its value means
+//! protocols      the options, failover and clocks of a protocol
 //! news           the latest notable event, for the caption
 //! causes         the cause of an anomaly in three steps, and the prices of changes
 //! write_words    words about one write that news and causes share
@@ -36,6 +37,7 @@ mod news;
 mod operations;
 mod outcomes;
 mod partitions;
+mod protocols;
 mod refusals;
 mod reload;
 mod requests;
@@ -72,6 +74,9 @@ pub use outcomes::{
     unknown_outcome_advice, write_outcome_text,
 };
 pub use partitions::{partition_name, partition_side, partition_text};
+pub use protocols::{
+    clock_setting, failover_setting, option_meaning, rollback_source_text, write_order_text,
+};
 pub use refusals::{Refusal, command_error_text};
 pub use reload::{ReloadProblem, SkipReason};
 pub use requests::CallError;

@@ -2,7 +2,7 @@
 
 use laggard_lab::{
     Snapshot,
-    sentences::{HAS_LEADER, NO_LEADER, Setting, setting_meaning},
+    sentences::{HAS_LEADER, NO_LEADER, Setting, option_meaning, setting_meaning},
 };
 use laggard_sim::{
     SimDuration,
@@ -46,7 +46,7 @@ pub(super) fn rule_state<R: EnumOption>(snapshot: &Snapshot) -> SettingResult {
     };
     let set = |value: R| Command::Set(SettingChange::Protocol(value.into()));
     SettingState::choices(
-        Setting::Rule((now.name(), now.meaning().into())),
+        Setting::Rule((now.name(), option_meaning(now.into()).into())),
         R::ALL,
         now,
         set,

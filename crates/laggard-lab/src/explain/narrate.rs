@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use laggard_run::{CommandSource, Timeline, check::LossReason};
 use laggard_sim::{
-    EventKind,
     EventKind::{
-        Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered, Discarded,
-        Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
+        self, Accepted, Answered, Asked, ConfigChanged, CoordinatorActed, Deferred, Delivered,
+        Discarded, Dropped, HeldBack, HintDelivered, HintExpired, HintStored, LivenessChanged,
         PartitionHealed, PartitionStarted, Purged, Queued, Redirected, Rejected, Replication, Sent,
         SessionMoved, Stored,
     },
@@ -19,7 +18,10 @@ use laggard_sim::{
 };
 use serde::Serialize;
 
-use crate::sentences::{EventContext, OverwriteReason, event_text, partition_name, partition_text};
+use crate::sentences::{
+    EventContext, OverwriteReason, event_text, partition_name, partition_text,
+    rollback_source_text, write_order_text,
+};
 
 /// One line of the event list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -113,7 +115,7 @@ impl Narrator<'_> {
                 _ => String::new(),
             },
             leader: protocol.leader_role().unwrap_or("primary"),
-            others: protocol.order_description().1,
+            others: rollback_source_text(protocol),
         };
         event_text(&fact.kind, &context)
     }
@@ -283,7 +285,7 @@ impl Narrator<'_> {
         let settings = self.timeline.simulation().settings();
         let ledger = self.timeline.ledger();
         if settings.conflicts.uses_log_order() {
-            return OverwriteReason::LogOrder(settings.protocol.order_description().0);
+            return OverwriteReason::LogOrder(write_order_text(&settings.protocol));
         }
         let stamp = |write| Some(ledger.find(write)?.version.stamp);
         let equal_stamps = stamp(winner).is_some() && stamp(winner) == stamp(loser);

@@ -15,7 +15,7 @@ use laggard_sim::{
     scenario::Scenario,
 };
 
-use super::text::guarantee_text;
+use super::{protocols::option_text, text::guarantee_text};
 
 /// A command that changed the configuration of a run.
 pub fn config_text(command: &Command, names: &DisplayNames) -> String {
@@ -114,7 +114,7 @@ pub fn setting_text(setting: &SettingChange, scenario: &Scenario) -> String {
         SettingChange::AntiEntropy(None) => "anti-entropy off".into(),
         SettingChange::AntiEntropy(Some(gossip)) => format!("anti-entropy every {}", gossip.every),
         SettingChange::Timeout(timeout) => format!("timeout {timeout}"),
-        SettingChange::Protocol(rule) => rule.describe().into(),
+        SettingChange::Protocol(rule) => option_text(*rule).into(),
         SettingChange::Apply { standby, delay } => {
             format!(
                 "apply delay of {}: {delay}",

@@ -36,28 +36,6 @@ pub enum ClockKind {
 }
 
 impl ClockKind {
-    /// The name on the screen, and a sentence about the clock.
-    pub fn describe(self) -> (&'static str, String) {
-        let name = match self {
-            Self::Physical => "physical",
-            Self::Hlc | Self::BoundedHlc { .. } => "hybrid",
-            Self::Lamport => "Lamport",
-        };
-        let text = match self {
-            Self::Physical => {
-                "a write is stamped by its coordinator's own clock, right or wrong".to_owned()
-            }
-            Self::Hlc => {
-                "stamps follow the clock, and never fall behind a stamp received".to_owned()
-            }
-            Self::Lamport => "stamps count what happened before; they tell no time".to_owned(),
-            Self::BoundedHlc { max_drift } => format!(
-                "stamps follow the clock and the stamps received; a replica refuses those {max_drift} ahead of its own clock"
-            ),
-        };
-        (name, text)
-    }
-
     /// True if replicas accept every stamp.
     pub fn accepts_all(self) -> bool {
         !matches!(self, Self::BoundedHlc { .. })

@@ -33,14 +33,6 @@ pub trait ProtocolPolicy {
         Some(self.leader_roles()?.0)
     }
 
-    /// The way to a new leader, in a word and in a sentence; `None` if every replica takes writes.
-    fn failover_description(&self) -> Option<(&'static str, String)> {
-        None
-    }
-
-    /// The words for a rollback: the thing that decides which of two writes stays, and the replicas that never had the other.
-    fn order_description(&self) -> (&'static str, &'static str);
-
     /// Whether these settings mean anything under it.
     fn supports(&self, settings: SettingGroup) -> bool;
 

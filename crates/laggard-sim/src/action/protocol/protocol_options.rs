@@ -1,5 +1,5 @@
-//! The protocols, and their options with a fixed set of values. One table has the names of each option in presets, exports and
-//! the log, and the protocol that it belongs to.
+//! The protocols, and their options with a fixed set of values. One table has the name of each option in presets and
+//! exports, and the protocol that it belongs to.
 
 use std::ops::Deref;
 
@@ -69,16 +69,13 @@ pub trait EnumOption: Copy + PartialEq + Into<ProtocolOption> + 'static {
 
     /// As presets spell it.
     fn name(self) -> &'static str;
-
-    /// What it means, in a sentence.
-    fn meaning(self) -> &'static str;
 }
 
-/// What an editor shows; `Type key in Protocol`, for the field `key` of its policy, which is also the key in presets; and each
-/// value, with its text in the log and its explanation.
+/// Each row is `Type key in Protocol` and the values of the type. `key` is the field of the protocol's policy, and also the
+/// key in presets. Editors show the row's doc comment.
 macro_rules! rules {
     ($($(#[doc = $doc:literal])* $rule:ident $key:ident in $($protocol:ident)|+ {
-        $($value:ident $told:literal $means:literal,)*
+        $($value:ident,)*
     })*) => {
         /// A rule of a protocol that has one word for each of its values.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,10 +92,6 @@ macro_rules! rules {
                 match self { $(Self::$rule(_) => stringify!($key),)* }
             }
 
-            /// In the log.
-            pub fn describe(self) -> &'static str {
-                match self { $($(Self::$rule($rule::$value) => $told,)*)* }
-            }
 
             pub(in crate::action) fn is_in(self, protocol: &Protocol) -> bool {
                 match self { $(Self::$rule(_) => $rule::of(protocol).is_some(),)* }
@@ -139,9 +132,6 @@ macro_rules! rules {
                 self.into()
             }
 
-            fn meaning(self) -> &'static str {
-                match self { $(Self::$value => $means,)* }
-            }
         }
 
         impl From<$rule> for ProtocolOption {
@@ -155,37 +145,37 @@ macro_rules! rules {
 rules! {
     /// Whether a read brings the replicas that turn out to be behind up to date.
     ReadRepair read_repair in Leaderless {
-        Off "read repair off" "a read leaves the replicas that are behind as they are",
-        Async "read repair async" "a read answers, then sends what they lack to those that answered with less",
-        Blocking "read repair blocking" "a read answers once as many replicas as its level says hold what it returns",
+        Off,
+        Async,
+        Blocking,
     }
     /// Who may coordinate a request.
     CoordinatorRule coordinator in Leaderless {
-        Any "any replica may coordinate" "every replica coordinates requests to it",
-        Replica "only replicas of the key coordinate" "a replica without a copy hands the request on to one that has it",
+        Any,
+        Replica,
     }
     /// Under a primary: who answers reads.
     ReadPreference reads_from in Primary | Sql {
-        Primary "only the primary answers reads" "only who takes itself for the primary answers reads",
-        Any "every replica answers reads" "every member answers reads: a replica may be behind its primary",
+        Primary,
+        Any,
     }
     /// Under a primary: whether it accepts writes.
     PrimaryAccess access in Primary {
-        ReadWrite "the primary accepts writes" "the primary accepts reads and writes",
-        ReadOnly "the primary is read-only" "the primary refuses writes, and still answers reads",
+        ReadWrite,
+        ReadOnly,
     }
     /// PostgreSQL: what a commit waits for.
     SynchronousCommit synchronous_commit in Sql {
-        Off "synchronous_commit = off" "a commit waits for no disk: a crash loses the last 0.3 s",
-        Local "synchronous_commit = local" "a commit waits for the primary's disk, and for no standby",
-        RemoteWrite "synchronous_commit = remote_write" "a commit waits until the synchronous standbys, if any, have received it",
-        On "synchronous_commit = on" "a commit waits until the synchronous standbys, if any, have it on disk",
-        RemoteApply "synchronous_commit = remote_apply" "a commit waits until the synchronous standbys, if any, have applied it",
+        Off,
+        Local,
+        RemoteWrite,
+        On,
+        RemoteApply,
     }
     /// MariaDB: whether a commit waits until one replica has received it.
     SemiSyncMode semi_sync in Sql {
-        Off "semi-synchronous commits off" "a commit waits for no replica",
-        AfterCommit "semi-synchronous commits, AFTER_COMMIT" "a commit waits for one replica's receipt, and others see its row meanwhile",
-        AfterSync "semi-synchronous commits, AFTER_SYNC" "a commit waits for one replica's receipt, and hides its row meanwhile",
+        Off,
+        AfterCommit,
+        AfterSync,
     }
 }

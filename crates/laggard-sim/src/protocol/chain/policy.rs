@@ -34,20 +34,6 @@ impl ProtocolPolicy for ChainPolicy {
         Some(("head", "heads"))
     }
 
-    fn failover_description(&self) -> Option<(&'static str, String)> {
-        Some((
-            "master",
-            format!(
-                "after {} of silence a master takes a replica out",
-                self.timeout
-            ),
-        ))
-    }
-
-    fn order_description(&self) -> (&'static str, &'static str) {
-        ("the chain's order decides", "the chain")
-    }
-
     fn supports(&self, _knobs: SettingGroup) -> bool {
         false
     }

@@ -55,10 +55,6 @@ impl ProtocolPolicy for LeaderlessPolicy {
         None
     }
 
-    fn order_description(&self) -> (&'static str, &'static str) {
-        ("the order decides", "nobody else")
-    }
-
     fn supports(&self, knobs: SettingGroup) -> bool {
         matches!(knobs, SettingGroup::Copies | SettingGroup::Levels)
     }

@@ -246,42 +246,6 @@ impl ProtocolPolicy for PrimaryPolicy {
         ))
     }
 
-    fn failover_description(&self) -> Option<(&'static str, String)> {
-        Some(match &self.failover {
-            FailoverMode::Manual => (
-                "by hand",
-                "nobody promotes a replica but you (:promote)".into(),
-            ),
-            FailoverMode::Monitors(rules) => {
-                let time = rules.down_after;
-                let votes = rules.required_votes();
-                let all = rules.nodes.len();
-                (
-                    "monitors",
-                    format!(
-                        "after {time} of silence {votes} of {all} monitors may promote a replica"
-                    ),
-                )
-            }
-            FailoverMode::Members { timeout } => (
-                "election",
-                format!(
-                    "after {timeout} without a {} the members elect one by majority",
-                    self.leader_name()
-                ),
-            ),
-        })
-    }
-
-    fn order_description(&self) -> (&'static str, &'static str) {
-        let log = if self.regions.is_some() {
-            "the log decides"
-        } else {
-            "the primary's log decides"
-        };
-        (log, "its primary")
-    }
-
     fn supports(&self, knobs: SettingGroup) -> bool {
         matches!(knobs, SettingGroup::Levels | SettingGroup::GoodReplicas)
     }

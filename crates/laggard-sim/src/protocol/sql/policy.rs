@@ -302,27 +302,6 @@ impl ProtocolPolicy for SqlPolicy {
         Some(("primary", "primaries"))
     }
 
-    fn failover_description(&self) -> Option<(&'static str, String)> {
-        let follower = self.follower_name();
-        Some(match self.patroni {
-            None => (
-                "by hand",
-                format!("nobody promotes a {follower} but you (:promote)"),
-            ),
-            Some(rules) => (
-                "Patroni",
-                format!(
-                    "a standby takes over when the primary's lock of {} runs out",
-                    rules.ttl
-                ),
-            ),
-        })
-    }
-
-    fn order_description(&self) -> (&'static str, &'static str) {
-        ("the primary's log decides", "its primary")
-    }
-
     fn supports(&self, settings: SettingGroup) -> bool {
         settings == SettingGroup::Standbys
     }

@@ -1,0 +1,201 @@
+//! The rules of a protocol in words: its options, its failover, its clocks, and what orders its writes.
+
+use laggard_sim::{
+    action::{
+        CoordinatorRule, FailoverMode, PrimaryAccess, PrimaryPolicy, Protocol, ProtocolOption,
+        ReadPreference, ReadRepair, SemiSyncMode, SqlPolicy, SynchronousCommit,
+    },
+    data::ClockKind,
+};
+
+use super::settings::Setting;
+
+/// Returns the setting that says how a cluster gets a new leader, or `None` if every replica takes writes.
+pub fn failover_setting(protocol: &Protocol) -> Option<Setting> {
+    let name_and_meaning = match protocol {
+        Protocol::Leaderless(_) => return None,
+        Protocol::Primary(policy) => primary_failover(policy),
+        Protocol::Sql(policy) => sql_failover(policy),
+        Protocol::Chain(policy) => (
+            "master",
+            format!(
+                "after {} of silence a master takes a replica out",
+                policy.timeout
+            ),
+        ),
+    };
+    Some(Setting::Rule(name_and_meaning))
+}
+
+/// Returns the setting that says how writes get their timestamps.
+pub fn clock_setting(clocks: ClockKind) -> Setting {
+    Setting::Rule(match clocks {
+        ClockKind::Physical => (
+            "physical",
+            "a write is stamped by its coordinator's own clock, right or wrong".into(),
+        ),
+        ClockKind::Hlc => (
+            "hybrid",
+            "stamps follow the clock, and never fall behind a stamp received".into(),
+        ),
+        ClockKind::Lamport => (
+            "Lamport",
+            "stamps count what happened before; they tell no time".into(),
+        ),
+        ClockKind::BoundedHlc { max_drift } => (
+            "hybrid",
+            format!(
+                "stamps follow the clock and the stamps received; a replica refuses those {max_drift} ahead of its own clock"
+            ),
+        ),
+    })
+}
+
+/// Returns a clause that says what decides which of two writes survives a rollback.
+pub fn write_order_text(protocol: &Protocol) -> &'static str {
+    match protocol {
+        Protocol::Leaderless(_) => "the order decides",
+        Protocol::Primary(policy) if policy.regions.is_some() => "the log decides",
+        Protocol::Primary(_) | Protocol::Sql(_) => "the primary's log decides",
+        Protocol::Chain(_) => "the chain's order decides",
+    }
+}
+
+/// Returns the words for the replicas that never had a write which is rolled back.
+pub fn rollback_source_text(protocol: &Protocol) -> &'static str {
+    match protocol {
+        Protocol::Leaderless(_) => "nobody else",
+        Protocol::Primary(_) | Protocol::Sql(_) => "its primary",
+        Protocol::Chain(_) => "the chain",
+    }
+}
+
+/// Returns the effect of an option in one sentence.
+pub fn option_meaning(option: ProtocolOption) -> &'static str {
+    match option {
+        ProtocolOption::ReadRepair(ReadRepair::Off) => {
+            "a read leaves the replicas that are behind as they are"
+        }
+        ProtocolOption::ReadRepair(ReadRepair::Async) => {
+            "a read answers, then sends what they lack to those that answered with less"
+        }
+        ProtocolOption::ReadRepair(ReadRepair::Blocking) => {
+            "a read answers once as many replicas as its level says hold what it returns"
+        }
+        ProtocolOption::CoordinatorRule(CoordinatorRule::Any) => {
+            "every replica coordinates requests to it"
+        }
+        ProtocolOption::CoordinatorRule(CoordinatorRule::Replica) => {
+            "a replica without a copy hands the request on to one that has it"
+        }
+        ProtocolOption::ReadPreference(ReadPreference::Primary) => {
+            "only who takes itself for the primary answers reads"
+        }
+        ProtocolOption::ReadPreference(ReadPreference::Any) => {
+            "every member answers reads: a replica may be behind its primary"
+        }
+        ProtocolOption::PrimaryAccess(PrimaryAccess::ReadWrite) => {
+            "the primary accepts reads and writes"
+        }
+        ProtocolOption::PrimaryAccess(PrimaryAccess::ReadOnly) => {
+            "the primary refuses writes, and still answers reads"
+        }
+        ProtocolOption::SynchronousCommit(SynchronousCommit::Off) => {
+            "a commit waits for no disk: a crash loses the last 0.3 s"
+        }
+        ProtocolOption::SynchronousCommit(SynchronousCommit::Local) => {
+            "a commit waits for the primary's disk, and for no standby"
+        }
+        ProtocolOption::SynchronousCommit(SynchronousCommit::RemoteWrite) => {
+            "a commit waits until the synchronous standbys, if any, have received it"
+        }
+        ProtocolOption::SynchronousCommit(SynchronousCommit::On) => {
+            "a commit waits until the synchronous standbys, if any, have it on disk"
+        }
+        ProtocolOption::SynchronousCommit(SynchronousCommit::RemoteApply) => {
+            "a commit waits until the synchronous standbys, if any, have applied it"
+        }
+        ProtocolOption::SemiSyncMode(SemiSyncMode::Off) => "a commit waits for no replica",
+        ProtocolOption::SemiSyncMode(SemiSyncMode::AfterCommit) => {
+            "a commit waits for one replica's receipt, and others see its row meanwhile"
+        }
+        ProtocolOption::SemiSyncMode(SemiSyncMode::AfterSync) => {
+            "a commit waits for one replica's receipt, and hides its row meanwhile"
+        }
+    }
+}
+
+/// Returns an option with its value, for the event list.
+pub(super) fn option_text(option: ProtocolOption) -> &'static str {
+    match option {
+        ProtocolOption::ReadRepair(ReadRepair::Off) => "read repair off",
+        ProtocolOption::ReadRepair(ReadRepair::Async) => "read repair async",
+        ProtocolOption::ReadRepair(ReadRepair::Blocking) => "read repair blocking",
+        ProtocolOption::CoordinatorRule(CoordinatorRule::Any) => "any replica may coordinate",
+        ProtocolOption::CoordinatorRule(CoordinatorRule::Replica) => {
+            "only replicas of the key coordinate"
+        }
+        ProtocolOption::ReadPreference(ReadPreference::Primary) => "only the primary answers reads",
+        ProtocolOption::ReadPreference(ReadPreference::Any) => "every replica answers reads",
+        ProtocolOption::PrimaryAccess(PrimaryAccess::ReadWrite) => "the primary accepts writes",
+        ProtocolOption::PrimaryAccess(PrimaryAccess::ReadOnly) => "the primary is read-only",
+        ProtocolOption::SynchronousCommit(SynchronousCommit::Off) => "synchronous_commit = off",
+        ProtocolOption::SynchronousCommit(SynchronousCommit::Local) => "synchronous_commit = local",
+        ProtocolOption::SynchronousCommit(SynchronousCommit::RemoteWrite) => {
+            "synchronous_commit = remote_write"
+        }
+        ProtocolOption::SynchronousCommit(SynchronousCommit::On) => "synchronous_commit = on",
+        ProtocolOption::SynchronousCommit(SynchronousCommit::RemoteApply) => {
+            "synchronous_commit = remote_apply"
+        }
+        ProtocolOption::SemiSyncMode(SemiSyncMode::Off) => "semi-synchronous commits off",
+        ProtocolOption::SemiSyncMode(SemiSyncMode::AfterCommit) => {
+            "semi-synchronous commits, AFTER_COMMIT"
+        }
+        ProtocolOption::SemiSyncMode(SemiSyncMode::AfterSync) => {
+            "semi-synchronous commits, AFTER_SYNC"
+        }
+    }
+}
+
+fn primary_failover(policy: &PrimaryPolicy) -> (&'static str, String) {
+    match &policy.failover {
+        FailoverMode::Manual => manual_failover("replica"),
+        FailoverMode::Monitors(rules) => (
+            "monitors",
+            format!(
+                "after {} of silence {} of {} monitors may promote a replica",
+                rules.down_after,
+                rules.required_votes(),
+                rules.nodes.len()
+            ),
+        ),
+        FailoverMode::Members { timeout } => (
+            "election",
+            format!(
+                "after {timeout} without a {} the members elect one by majority",
+                policy.leader_name()
+            ),
+        ),
+    }
+}
+
+fn sql_failover(policy: &SqlPolicy) -> (&'static str, String) {
+    match policy.patroni {
+        None => manual_failover(policy.follower_name()),
+        Some(rules) => (
+            "Patroni",
+            format!(
+                "a standby takes over when the primary's lock of {} runs out",
+                rules.ttl
+            ),
+        ),
+    }
+}
+
+fn manual_failover(follower: &str) -> (&'static str, String) {
+    (
+        "by hand",
+        format!("nobody promotes a {follower} but you (:promote)"),
+    )
+}
