@@ -39,6 +39,7 @@ pub mod registry;
 mod replica_fields;
 mod resume;
 mod ribbons;
+mod role_label;
 mod save;
 mod scale;
 mod settings;

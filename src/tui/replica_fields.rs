@@ -21,6 +21,7 @@ use super::{
     sql_status::SqlStatus,
     ui::{SidePanel, Ui, badges},
 };
+use crate::tui::role_label::RoleLabel;
 
 #[derive(Debug)]
 pub(super) struct Field {
@@ -303,7 +304,7 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
 fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     use MemberRole::{Primary, Replica};
     let Some(member) = &view.member else {
-        if let Some(label) = &view.role_label {
+        if let Some(label) = view.role.map(RoleLabel::of) {
             fields.add("role", &label.name);
         }
         return;
@@ -511,7 +512,7 @@ pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
                 .map(|version| snapshot.version_text(version.id)),
         );
     }
-    parts.extend(view.role_label.as_ref().map(|role| role.name.to_string()));
+    parts.extend(view.role.map(|role| RoleLabel::of(role).name.into_owned()));
     parts.extend(OutageLabel::of_replica(view).map(|away| away.large.to_owned()));
     parts.push(freshness_text(node, snapshot).0);
     (format!("the line of {name}"), parts.join("  "))

@@ -23,6 +23,7 @@ use laggard_sim::{
         CausalContext, ClientSpec, Command, ConsistencyLevel, GuaranteeFallback, KeyOperation,
         OperationKind, ReadConsistency, RoutingPolicy, SessionGuarantee,
     },
+    protocol::ReplicaRole,
     scenario::limits::MAX_KEY_LENGTH,
 };
 use serde::Deserialize;
@@ -373,11 +374,8 @@ impl RequestContext {
                 ..self
             };
         }
-        let mut roles = view
-            .replicas
-            .iter()
-            .map(|replica| replica.role_label.as_ref());
-        let leader = roles.position(|role| role.is_some_and(|role| role.is_leader));
+        let mut roles = view.replicas.iter().map(|replica| replica.role);
+        let leader = roles.position(|role| role.is_some_and(ReplicaRole::is_leader));
         Self {
             at: self.at.or(leader.map(NodeId::at)),
             ..self

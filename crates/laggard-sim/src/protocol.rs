@@ -27,6 +27,7 @@ pub mod primary;
 mod protocol_state;
 mod replica;
 mod replica_protocol;
+mod role;
 pub mod sql;
 mod store;
 pub(crate) mod table;
@@ -41,5 +42,6 @@ pub use message_info::{CorrelationId, MessageContents, MessageHeader, MessageInf
 pub use output::{ReplicaOutput, Timer};
 pub use placement::{Placement, Topology, owners};
 pub use replica::{Replica, ReplicaEvent};
-pub use replica_protocol::{AdminCommand, RoleLabel};
+pub use replica_protocol::AdminCommand;
+pub use role::{ReplicaRole, RoleKind};
 pub use store::{Store, actor, replica_of};

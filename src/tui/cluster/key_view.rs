@@ -4,6 +4,7 @@ use laggard_lab::{ReplicaFreshness, Snapshot, sentences::short_duration, text::c
 use laggard_sim::{
     KeyId, NodeId, NodeStatus, SharedSort, SimDuration, WriteId,
     data::{CrdtState, CrdtUpdate, KeyState, Value, Version},
+    protocol::ReplicaRole,
 };
 use ratatui::text::Line;
 
@@ -243,7 +244,7 @@ impl KeyView {
     fn has_rival_primaries(&self) -> bool {
         let view = &self.snapshot.view;
         let leaders = view.replicas.iter().filter(|replica| {
-            replica.member.is_some() && replica.role_label.as_ref().is_some_and(|it| it.is_leader)
+            replica.member.is_some() && replica.role.is_some_and(ReplicaRole::is_leader)
         });
         view.settings.regions().is_none() && leaders.count() > 1
     }

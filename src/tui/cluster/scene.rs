@@ -27,7 +27,7 @@ use crate::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
-    tui::outage_label::OutageLabel,
+    tui::{outage_label::OutageLabel, role_label::RoleLabel},
 };
 
 /// What the caller of the picture has chosen.
@@ -297,13 +297,14 @@ impl<'a> Scene<'a> {
             return Vec::new();
         }
         let dim = |text: &str| Line::from(self.styles.span(text, ColourRole::Dim));
-        if let Some(role) = &self.snapshot.replica(node).role_label {
-            let colour = if role.is_leader {
+        if let Some(role) = self.snapshot.replica(node).role {
+            let colour = if role.is_leader() {
                 ColourRole::Title
             } else {
                 ColourRole::Dim
             };
-            let forms = std::iter::once(&role.name).chain(&role.short);
+            let label = RoleLabel::of(role);
+            let forms = std::iter::once(&label.name).chain(&label.short);
             return forms
                 .map(|form| Line::from(self.styles.span(&**form, colour)))
                 .collect();

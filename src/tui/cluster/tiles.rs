@@ -19,7 +19,10 @@ use ratatui::{
 };
 
 use super::scene::{Placement, Scene};
-use crate::terminal::theme::{ColourRole, Styles};
+use crate::{
+    terminal::theme::{ColourRole, Styles},
+    tui::role_label::RoleLabel,
+};
 
 /// An area of this size has the legend and the curve beside the tiles.
 const SIDE_PANEL: (u16, u16) = (60, 9);
@@ -267,12 +270,12 @@ impl<'a> Tiles<'a> {
         if is_long {
             let content = format!(" has {}", self.census.class_of(node).caption());
             spans.push(self.styles.span(content, ColourRole::Dim));
-            spans.push(match (self.status(node), &replica.role_label) {
+            spans.push(match (self.status(node), replica.role) {
                 (NodeStatus::Crashed, _) => self.styles.span(" down", ColourRole::Trouble),
                 (NodeStatus::Frozen, _) => self.styles.span(" frozen", ColourRole::Trouble),
                 (NodeStatus::Up, Some(role)) if !self.scene.is_foggy() => self
                     .styles
-                    .span(format!(", {}", role.name), ColourRole::Dim),
+                    .span(format!(", {}", RoleLabel::of(role).name), ColourRole::Dim),
                 (NodeStatus::Up, _) => Span::default(),
             });
         }

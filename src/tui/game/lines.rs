@@ -11,6 +11,7 @@ use laggard_run::Timeline;
 use laggard_sim::ReplicaView;
 
 use super::progress_file::ProgressFile;
+use crate::tui::role_label::RoleLabel;
 
 /// The key and the word for a choice that has no number.
 pub(super) fn shortcut_names(choice: GameChoice) -> (&'static str, &'static str) {
@@ -59,8 +60,10 @@ fn replica_lines(timeline: &Timeline) -> Vec<String> {
             .iter()
             .zip(&replica.held)
             .map(|(key, held)| format!("{key}={}", values_text(held)));
-        let leader = replica.role_label.as_ref().filter(|role| role.is_leader);
-        let role = leader.map_or_else(String::new, |role| format!(", {}", role.name));
+        let leader = replica.role.filter(|role| role.is_leader());
+        let role = leader.map_or_else(String::new, |role| {
+            format!(", {}", RoleLabel::of(role).name)
+        });
         with_full_stop(&format!(
             "{} ({}{role}) has {}",
             replica.name,

@@ -7,7 +7,7 @@ use laggard_lab::{
     sentences::{Contents, CopyState, Laggard, LossCause, MissedWrite, News, WriteWords},
 };
 use laggard_run::check::{AnomalyKind, run_history::RunOperation};
-use laggard_sim::{NodeId, SimDuration, action::NodeStatus};
+use laggard_sim::{NodeId, SimDuration, action::NodeStatus, protocol::ReplicaRole};
 use unicode_width::UnicodeWidthStr;
 
 use super::{
@@ -263,9 +263,8 @@ impl Judge<'_> {
     fn is_leader(&self, name: &str) -> bool {
         self.0
             .replica(self.node(name))
-            .role_label
-            .as_ref()
-            .is_some_and(|role| role.is_leader)
+            .role
+            .is_some_and(ReplicaRole::is_leader)
     }
 
     #[expect(clippy::too_many_lines, reason = "one arm for each kind of news")]

@@ -10,8 +10,10 @@ use laggard_run::check::{
     run_history::{Fault, FaultKind, RunOperation},
 };
 use laggard_sim::{
-    NodeId, OperationOutcome, RunPosition, SimDuration, SimTime, action::NodeStatus,
-    net::PartitionShape, protocol::sql::ProcessState,
+    NodeId, OperationOutcome, RunPosition, SimDuration, SimTime,
+    action::NodeStatus,
+    net::PartitionShape,
+    protocol::{ReplicaRole, sql::ProcessState},
 };
 
 use super::write_facts::{Promotion, written_version};
@@ -209,10 +211,7 @@ impl Snapshot {
     fn is_leader(&self, node: NodeId) -> bool {
         let replica = self.replica(node);
         replica.status == NodeStatus::Up
-            && replica
-                .role_label
-                .as_ref()
-                .is_some_and(|label| label.is_leader)
+            && replica.role.is_some_and(ReplicaRole::is_leader)
             && replica
                 .sql
                 .as_ref()

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use super::{
     AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaInputs, ReplicaOutput,
-    RoleLabel, Store, Timer, chain::ChainMaster, detector::FailureDetector,
+    ReplicaRole, Store, Timer, chain::ChainMaster, detector::FailureDetector,
     leaderless::LeaderlessReplica, primary::ReplicaSetMember, protocol_state::ProtocolState,
     replica_protocol::ReplicaContext, sql::SqlServer,
 };
@@ -216,13 +216,13 @@ impl Replica {
     }
 
     /// `None` where all replicas are equals.
-    pub fn role_label(
+    pub fn current_role(
         &self,
         settings: &ClusterSettings,
         master: &ChainMaster,
-    ) -> Option<RoleLabel> {
+    ) -> Option<ReplicaRole> {
         self.protocol
             .as_protocol()
-            .role_label(self.id, settings, master)
+            .current_role(self.id, settings, master)
     }
 }

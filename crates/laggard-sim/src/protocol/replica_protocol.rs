@@ -1,6 +1,6 @@
 //! The trait that each protocol implements for one replica, and what a replica has at hand while it acts.
 
-use std::{borrow::Cow, sync::Arc};
+use std::sync::Arc;
 
 use crate::{
     action::{AntiEntropy, ClusterSettings, PromotionMethod},
@@ -10,7 +10,8 @@ use crate::{
 
 use super::{
     ClientRequest, CoordinatorAction, EventKind, OperationOutcome, Placement, ProtocolMessage,
-    ReplicaInputs, ReplicaOutput, Store, Timer, chain::ChainMaster, sql::policy::AdminOrder,
+    ReplicaInputs, ReplicaOutput, ReplicaRole, Store, Timer, chain::ChainMaster,
+    sql::policy::AdminOrder,
 };
 
 /// What a replica has at hand while it acts.
@@ -113,47 +114,6 @@ impl ReplicaContext<'_, '_> {
     }
 }
 
-/// A replica's role, as its card on the screen shows it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RoleLabel {
-    pub name: Cow<'static, str>,
-    /// For a small card; `None` if the role can be left out there.
-    pub short: Option<Cow<'static, str>>,
-    /// True if the replica believes that it takes the writes.
-    pub is_leader: bool,
-}
-
-impl RoleLabel {
-    /// The label of a replica that is down: a leader "was" one.
-    #[must_use]
-    pub(crate) fn while_down(self) -> Self {
-        if self.is_leader {
-            Self {
-                name: format!("was {}", self.name).into(),
-                short: None,
-                is_leader: false,
-            }
-        } else {
-            self
-        }
-    }
-
-    pub(super) fn new(name: &'static str, short: &'static str) -> Self {
-        Self {
-            name: name.into(),
-            short: Some(short.into()),
-            is_leader: false,
-        }
-    }
-
-    pub(super) fn leader(name: &'static str, short: &'static str) -> Self {
-        Self {
-            is_leader: true,
-            ..Self::new(name, short)
-        }
-    }
-}
-
 /// An order to a replica that comes from no client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AdminCommand {
@@ -200,12 +160,12 @@ pub(super) trait ReplicaProtocol {
     fn abandon(&mut self, op: OperationId, placement: Placement) -> u16;
 
     /// `None` where all replicas are equals.
-    fn role_label(
+    fn current_role(
         &self,
         me: NodeId,
         settings: &ClusterSettings,
         master: &ChainMaster,
-    ) -> Option<RoleLabel>;
+    ) -> Option<ReplicaRole>;
 
     /// The cost of a clone, in entries that it copies.
     fn weight(&self) -> usize;

@@ -11,7 +11,7 @@ use crate::{
     },
     data::{KeyState, Timestamp},
     net::{DeliveryOrder, LinkProfile, MessageSeedKey, Partition},
-    protocol::{MessageKind, RoleLabel},
+    protocol::{MessageKind, ReplicaRole},
 };
 
 /// The cluster at one instant.
@@ -112,8 +112,8 @@ pub struct ReplicaView {
     pub hints: Vec<HintView>,
     /// The replicas that it believes down, rightly or wrongly.
     pub believes_down: Vec<NodeId>,
-    /// The role that its card shows; `None` if all replicas are equals.
-    pub role_label: Option<RoleLabel>,
+    /// Its role, or `None` if all replicas are equals.
+    pub role: Option<ReplicaRole>,
     /// Its state as a member of a replica set; `None` under other protocols.
     pub member: Option<MemberView>,
     /// Its state as a server of PostgreSQL or MariaDB; `None` under other protocols.
@@ -232,7 +232,10 @@ impl Simulation {
     fn replica_view(&self, id: NodeId) -> ReplicaView {
         let node = &self.nodes[id.index()];
         let spec = &self.scenario.replicas[id.index()];
-        let role = node.replica.role_label(&self.settings, &self.master);
+        let mut role = node.replica.current_role(&self.settings, &self.master);
+        if let Some(role) = &mut role {
+            role.is_running &= node.status != NodeStatus::Crashed;
+        }
         ReplicaView {
             name: Arc::clone(&spec.name),
             zone: spec.zone.clone(),
@@ -255,11 +258,7 @@ impl Simulation {
                 .node_ids()
                 .filter(|about| !self.believes_up(id, *about))
                 .collect(),
-            role_label: if node.status == NodeStatus::Crashed {
-                role.map(RoleLabel::while_down)
-            } else {
-                role
-            },
+            role,
             member: self.member_view(id),
             sql: self.sql_view(id),
         }

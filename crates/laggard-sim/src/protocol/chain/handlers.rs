@@ -6,13 +6,13 @@ use crate::{
     action::ClusterSettings,
     base::{NodeId, OperationId, RandomPurpose, SimDuration},
     protocol::{
-        ClientRequest, Placement, ProtocolMessage, RoleLabel, Timer,
+        ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
     },
 };
 
 use super::{
-    ChainMaster, ChainMessageBody as Body, ChainPosition,
+    ChainMaster, ChainMessageBody as Body,
     replica::{ChainReplica, DiskState, period},
 };
 
@@ -91,41 +91,19 @@ impl ReplicaProtocol for ChainReplica {
         0
     }
 
-    fn role_label(
+    fn current_role(
         &self,
         me: NodeId,
         _: &ClusterSettings,
         master: &ChainMaster,
-    ) -> Option<RoleLabel> {
-        Some(match master.position(me) {
-            Some(ChainPosition::Head) => RoleLabel::leader("HEAD", "HEAD"),
-            Some(ChainPosition::Middle(before)) => {
-                let position = ordinal(before + 1);
-                RoleLabel {
-                    name: position.clone().into(),
-                    short: Some(position.into()),
-                    is_leader: false,
-                }
-            }
-            Some(ChainPosition::Tail) => RoleLabel::new("TAIL", "TAIL"),
-            Some(ChainPosition::Alone) => RoleLabel::leader("HEAD AND TAIL", "ALL"),
-            None => RoleLabel::new("out of the chain", "out"),
-        })
+    ) -> Option<ReplicaRole> {
+        let kind = master
+            .position(me)
+            .map_or(RoleKind::OutOfChain, RoleKind::InChain);
+        Some(ReplicaRole::running(kind))
     }
 
     fn weight(&self) -> usize {
         self.unacknowledged.len()
     }
-}
-
-/// 2nd, 3rd, 4th, …, 11th, …, 21st.
-fn ordinal(position: u16) -> String {
-    let ending = match (position % 10, position % 100) {
-        (_, 11..=13) => "th",
-        (1, _) => "st",
-        (2, _) => "nd",
-        (3, _) => "rd",
-        _ => "th",
-    };
-    format!("{position}{ending}")
 }

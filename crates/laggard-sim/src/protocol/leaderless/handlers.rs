@@ -8,7 +8,7 @@ use crate::{
     action::ClusterSettings,
     base::{NodeId, OperationId},
     protocol::{
-        ProtocolMessage, RoleLabel,
+        ProtocolMessage, ReplicaRole,
         chain::ChainMaster,
         replica_protocol::{AdminCommand, ReplicaProtocol},
     },
@@ -162,7 +162,7 @@ impl ReplicaProtocol for LeaderlessReplica {
         read.unwrap_or_else(|| self.abandon_write(op, placement))
     }
 
-    fn role_label(&self, _: NodeId, _: &ClusterSettings, _: &ChainMaster) -> Option<RoleLabel> {
+    fn current_role(&self, _: NodeId, _: &ClusterSettings, _: &ChainMaster) -> Option<ReplicaRole> {
         None
     }
 

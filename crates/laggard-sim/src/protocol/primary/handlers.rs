@@ -6,7 +6,7 @@ use crate::{
     action::ClusterSettings,
     base::{NodeId, OperationId},
     protocol::{
-        AdminCommand, ClientRequest, Placement, ProtocolMessage, RoleLabel, Timer,
+        AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaRole, RoleKind, Timer,
         chain::ChainMaster,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
     },
@@ -96,22 +96,21 @@ impl ReplicaProtocol for ReplicaSetMember {
             .map_or(0, |write| 1 + self.acknowledged(write.offset))
     }
 
-    fn role_label(
+    fn current_role(
         &self,
         _: NodeId,
         settings: &ClusterSettings,
         _: &ChainMaster,
-    ) -> Option<RoleLabel> {
-        Some(match (self.role, settings.regions()) {
-            (MemberRole::Primary, None) => RoleLabel::leader("PRIMARY", "PRIM"),
-            (MemberRole::Primary, Some(_)) => RoleLabel::leader("LEADER", "LEAD"),
-            (MemberRole::Replica { of: Some(_) }, _) => RoleLabel {
-                short: None,
-                ..RoleLabel::new("replica", "")
+    ) -> Option<ReplicaRole> {
+        Some(ReplicaRole::running(
+            match (self.role, settings.regions()) {
+                (MemberRole::Primary, None) => RoleKind::Primary,
+                (MemberRole::Primary, Some(_)) => RoleKind::RegionLeader,
+                (MemberRole::Replica { of: Some(_) }, _) => RoleKind::Replica,
+                (MemberRole::Replica { of: None }, None) => RoleKind::WithoutPrimary,
+                (MemberRole::Replica { of: None }, Some(_)) => RoleKind::WithoutLeader,
             },
-            (MemberRole::Replica { of: None }, None) => RoleLabel::new("no primary", "none"),
-            (MemberRole::Replica { of: None }, Some(_)) => RoleLabel::new("no leader", "none"),
-        })
+        ))
     }
 
     fn weight(&self) -> usize {

@@ -10,7 +10,8 @@ use crate::{
     action::ClusterSettings,
     base::{NodeId, OperationId, RandomPurpose, SimDuration},
     protocol::{
-        AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaOutput, RoleLabel, Timer,
+        AdminCommand, ClientRequest, Placement, ProtocolMessage, ReplicaOutput, ReplicaRole,
+        RoleKind, Timer,
         chain::ChainMaster,
         replica_protocol::{ReplicaContext, ReplicaProtocol},
     },
@@ -202,27 +203,21 @@ impl ReplicaProtocol for SqlServer {
         u16::from(self.commits.pending.iter().any(|commit| commit.op == op))
     }
 
-    fn role_label(
+    fn current_role(
         &self,
         _: NodeId,
         settings: &ClusterSettings,
         _: &ChainMaster,
-    ) -> Option<RoleLabel> {
-        let follower = settings.sql()?.follower_name();
-        let label = match self.role {
-            SqlRole::Primary => RoleLabel::leader("PRIMARY", "P"),
-            SqlRole::Promoting(_) => RoleLabel::new("promoting", "p"),
-            SqlRole::Standby => RoleLabel {
-                name: follower.into(),
-                short: None,
-                is_leader: false,
-            },
+    ) -> Option<ReplicaRole> {
+        let policy = settings.sql()?;
+        let kind = match self.role {
+            SqlRole::Primary => RoleKind::SqlPrimary,
+            SqlRole::Promoting(_) => RoleKind::Promoting,
+            SqlRole::Standby if policy.is_postgres() => RoleKind::Standby,
+            SqlRole::Standby => RoleKind::Replica,
         };
-        Some(if self.process == ProcessState::Running {
-            label
-        } else {
-            label.while_down()
-        })
+        let is_running = self.process == ProcessState::Running;
+        Some(ReplicaRole { kind, is_running })
     }
 
     fn weight(&self) -> usize {
