@@ -11,43 +11,30 @@
 //! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because the
 //! simulation keeps no history. It never reads a clock, a file or an environment.
 
-mod balancer;
-mod client;
 mod clients;
-mod command_check;
-mod command_error;
 mod commands;
-mod connections;
 mod convergence;
 mod fact;
-mod forecast;
-mod getters;
-mod health_check;
 #[cfg(feature = "testing")]
 pub mod injected_bug;
-mod knowledge;
-mod look_ahead;
-mod message;
-mod message_index;
-mod messages;
 mod names;
+mod network;
 mod node_fault;
 mod protocol;
+mod queries;
 mod queue;
-mod routing;
+mod replicas;
 mod simulation;
 mod view;
-mod workload;
 
-pub use command_error::CommandError;
+pub use commands::error::CommandError;
 pub use convergence::ConvergenceBlocker;
 pub use fact::Fact;
-pub(crate) use message::NetworkMessage;
-pub use message::PeerKnowledge;
 pub use names::{DisplayNames, FORGOTTEN_VERSION};
+pub(crate) use network::message::NetworkMessage;
+pub use network::message::PeerKnowledge;
 #[doc(hidden)]
 pub use queue::EventQueue;
-use simulation::ScheduledEvent;
 pub use simulation::Simulation;
 pub use view::{
     BlockedBy, ClientView, ClusterView, HeldBackView, HintView, LinksView, MessageView, ReplicaView,

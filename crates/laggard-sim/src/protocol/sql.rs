@@ -22,7 +22,7 @@
 //! quiescence       the servers seen from outside
 //! ```
 //!
-//! The load balancer is `sim/balancer.rs`.
+//! The load balancer is `sim/clients/balancer.rs`.
 
 mod admin;
 mod apply;

@@ -2,19 +2,23 @@
 //!
 //! A client stands beside its coordinator: its requests and answers take no time and cross no partition.
 
-use super::{
-    EventKind, NodeStatus, OperationOutcome, ScheduledEvent, Simulation,
-    client::{ClientState, OpenOperation},
-};
+mod balancer;
+pub(super) mod health_check;
+mod routing;
+pub(super) mod state;
+pub(super) mod workload;
+
+use self::state::{ClientState, OpenOperation};
+use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{
-        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, OperationKind,
+        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, NodeStatus, OperationKind,
         RequiredResponses, SharedOperation,
     },
     base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
     data::VersionVector,
     protocol::{
-        ClientRequest, Placement, ReplicaEvent,
+        ClientRequest, EventKind, OperationOutcome, Placement, ReplicaEvent,
         sql::{ServerPool, SqlError},
     },
     session::Session,

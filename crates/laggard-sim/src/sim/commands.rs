@@ -1,16 +1,17 @@
 //! Applies commands.
 
+mod check;
+pub(super) mod error;
+
 use std::sync::Arc;
 
-use super::{
-    CommandError, EventKind, Fact, Simulation, client::ClientState,
-    command_check::matching_partitions,
-};
+use self::check::matching_partitions;
+use super::{CommandError, Fact, Simulation, clients::state::ClientState};
 use crate::{
     action::{ClientChange, Command, HealTarget, SettingChange, WorkloadSwitch},
     base::{ClientId, KeyId, NodeId},
     net::Partition,
-    protocol::{AdminCommand, ReplicaEvent},
+    protocol::{AdminCommand, EventKind, ReplicaEvent},
 };
 
 impl Simulation {

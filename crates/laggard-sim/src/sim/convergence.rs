@@ -1,7 +1,11 @@
 //! Convergence: whether anything can still change a replica's data (`docs/rules.md#terms`).
 
-use super::{EventQueue, NetworkMessage, NodeStatus, ScheduledEvent, Simulation};
+pub(super) mod forecast;
+mod look_ahead;
+
+use super::{EventQueue, NetworkMessage, Simulation, simulation::ScheduledEvent};
 use crate::{
+    action::NodeStatus,
     base::{MessageId, NodeId, Probability, SimTime},
     data::Version,
     protocol::{MessageKind, Replica},

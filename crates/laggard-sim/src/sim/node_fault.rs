@@ -1,12 +1,11 @@
 //! Faults of a replica: crash, clean shutdown, disk loss, freeze, and their ends.
 
+use super::Simulation;
 use crate::{
     action::{NodeFault, NodeStatus},
     base::NodeId,
-    protocol::{Liveness, ReplicaEvent},
+    protocol::{DropReason, EventKind, Liveness, ReplicaEvent},
 };
-
-use super::{DropReason, EventKind, Simulation};
 
 impl Simulation {
     pub(super) fn apply_node_fault(&mut self, fault: NodeFault, node: NodeId) {

@@ -1,12 +1,11 @@
 //! The question about a message that only its protocol can answer: does it bring new data?
 
+use super::{NetworkMessage, Simulation};
 use crate::{
     base::{KeyId, NodeId},
     data::KeyState,
     protocol::{ProtocolMessage, table::each_protocol},
 };
-
-use super::{NetworkMessage, Simulation};
 
 macro_rules! new_data_checks {
     ($($protocol:ident $folder:ident { $($_rest:tt)* })*) => {

@@ -5,14 +5,18 @@ use std::{mem, sync::Arc};
 #[cfg(feature = "testing")]
 use super::injected_bug::InjectedBug;
 use super::{
-    DisplayNames, EventKind, EventQueue, Fact,
-    client::{ClientState, OpenOperation},
-    connections::StalledConnections,
-    forecast::ForecastCache,
-    health_check::HealthCheck,
-    message::{HeldMessage, NetworkMessage, PeerLiveness, ReplicaKnowledge},
-    message_index::LazyMessageIndex,
-    workload::WorkloadGenerator,
+    DisplayNames, EventQueue, Fact, NetworkMessage,
+    clients::{
+        health_check::HealthCheck,
+        state::{ClientState, OpenOperation},
+        workload::WorkloadGenerator,
+    },
+    convergence::forecast::ForecastCache,
+    network::{
+        connections::StalledConnections,
+        index::LazyMessageIndex,
+        message::{HeldMessage, PeerLiveness, ReplicaKnowledge},
+    },
 };
 use crate::{
     action::{ClientSpec, ClusterSettings, NodeStatus},
@@ -26,8 +30,8 @@ use crate::{
     },
     net::{ActivePartitions, Network},
     protocol::{
-        AdminCommand, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput, Timer,
-        Topology, chain::ChainMaster, sql::LockStore,
+        AdminCommand, EventKind, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput,
+        Timer, Topology, chain::ChainMaster, sql::LockStore,
     },
     scenario::Scenario,
 };

@@ -2,7 +2,10 @@
 
 use std::sync::Arc;
 
-use super::{DisplayNames, MemberView, Simulation, SqlServerView, client::ClientState};
+use super::{
+    DisplayNames, MemberView, NetworkMessage, Simulation, SqlServerView,
+    clients::state::ClientState,
+};
 use crate::{
     action::{ClientPolicy, ClusterSettings, NodeStatus},
     base::{
@@ -168,7 +171,7 @@ impl MessageView {
 }
 
 impl Simulation {
-    fn blocked_by(&self, message: &super::NetworkMessage, arrives: SimTime) -> Option<BlockedBy> {
+    fn blocked_by(&self, message: &NetworkMessage, arrives: SimTime) -> Option<BlockedBy> {
         if message.lost {
             return Some(BlockedBy::Loss);
         }

@@ -14,23 +14,23 @@ pub(crate) struct NetworkMessage {
     pub(crate) id: MessageId,
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
-    pub(super) sent: SimTime,
+    pub(in crate::sim) sent: SimTime,
     pub(crate) lost: bool,
     /// Identifies it for its random draws: its operation or round.
-    pub(super) cause: u64,
+    pub(in crate::sim) cause: u64,
     /// The sender's last timestamp.
-    pub(super) stamp: Timestamp,
-    pub(super) label: MessageSummary,
+    pub(in crate::sim) stamp: Timestamp,
+    pub(in crate::sim) label: MessageSummary,
     pub(crate) body: ProtocolMessage,
 }
 
 /// The part of a message that facts show.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct MessageSummary {
-    pub(super) kind: MessageKind,
-    pub(super) carries: Option<WriteId>,
+pub(in crate::sim) struct MessageSummary {
+    pub(in crate::sim) kind: MessageKind,
+    pub(in crate::sim) carries: Option<WriteId>,
     /// The client operation that caused it, if the message names one.
-    pub(super) op: Option<OperationId>,
+    pub(in crate::sim) op: Option<OperationId>,
 }
 
 impl NetworkMessage {
@@ -41,7 +41,7 @@ impl NetworkMessage {
     }
 
     /// Identifies the message for its random draws, apart from its link.
-    pub(super) fn seed_key(&self) -> MessageSeedKey {
+    pub(in crate::sim) fn seed_key(&self) -> MessageSeedKey {
         let Self {
             label, cause, body, ..
         } = self;
@@ -55,11 +55,11 @@ impl NetworkMessage {
 
 /// A message that the user holds back.
 #[derive(Debug, Clone)]
-pub(super) struct HeldMessage {
-    pub(super) since: SimTime,
+pub(in crate::sim) struct HeldMessage {
+    pub(in crate::sim) since: SimTime,
     /// The time at which it would have arrived.
-    pub(super) due: SimTime,
-    pub(super) message: NetworkMessage,
+    pub(in crate::sim) due: SimTime,
+    pub(in crate::sim) message: NetworkMessage,
 }
 
 /// Knowledge is tracked for this many keys.
@@ -94,7 +94,7 @@ impl PeerKnowledge {
 
 /// Everything that one replica has heard.
 #[derive(Debug, Clone, Default)]
-pub(super) struct ReplicaKnowledge {
+pub(in crate::sim) struct ReplicaKnowledge {
     /// By node.
     peers: Vec<Option<PeerKnowledge>>,
     /// The newest comes last.
@@ -102,7 +102,7 @@ pub(super) struct ReplicaKnowledge {
 }
 
 impl ReplicaKnowledge {
-    pub(super) fn peer(&self, node: NodeId) -> Option<&PeerKnowledge> {
+    pub(in crate::sim) fn peer(&self, node: NodeId) -> Option<&PeerKnowledge> {
         self.peers.get(node.index())?.as_ref()
     }
 
@@ -116,7 +116,7 @@ impl ReplicaKnowledge {
         }
     }
 
-    pub(super) fn on_message(
+    pub(in crate::sim) fn on_message(
         &mut self,
         from: NodeId,
         at: SimTime,
@@ -161,15 +161,15 @@ impl ReplicaKnowledge {
 
 /// The beliefs of one replica, or of all, about the others.
 #[derive(Debug, Clone)]
-pub(super) struct PeerLiveness {
+pub(in crate::sim) struct PeerLiveness {
     /// By node.
-    pub(super) up: Vec<bool>,
+    pub(in crate::sim) up: Vec<bool>,
     /// By node: the start of the belief that it is down; meaningless if it is believed up.
-    pub(super) down_since: Vec<SimDuration>,
+    pub(in crate::sim) down_since: Vec<SimDuration>,
 }
 
 impl PeerLiveness {
-    pub(super) fn all_up(count: usize) -> Self {
+    pub(in crate::sim) fn all_up(count: usize) -> Self {
         Self {
             up: vec![true; count],
             down_since: vec![SimDuration::ZERO; count],
@@ -177,7 +177,7 @@ impl PeerLiveness {
     }
 
     /// An earlier belief that the node is down keeps its time.
-    pub(super) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {
+    pub(in crate::sim) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {
         let was_up = std::mem::replace(&mut self.up[node.index()], belief == Liveness::Up);
         if was_up && belief == Liveness::Down {
             self.down_since[node.index()] = now;

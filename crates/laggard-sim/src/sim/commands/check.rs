@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use unicode_width::UnicodeWidthStr;
 
-use super::{CommandError, Simulation};
 use crate::{
     action::{
         AdminOrder, AdminTask, AntiEntropy, CausalContext, ClientOperation, ClientSpec, Command,
@@ -18,6 +17,7 @@ use crate::{
     },
     protocol::primary::MemberRole,
     scenario::limits::{MAX_CLIENTS, MAX_KEYS, MAX_NAME_LENGTH, MAX_TOTAL_CLIENTS},
+    sim::{CommandError, Simulation},
 };
 
 /// Disks that one replica may use up: each adds an entry to the version vectors.

@@ -1,6 +1,6 @@
 //! The random workload. Each operation has a stream of its own: the gap before it, read or write, client, replica, key.
 
-use super::client::ClientState;
+use super::state::ClientState;
 use crate::{
     action::{ClientOperation, KeyOperation, OperationKind, RoutingPolicy},
     base::{ClientId, KeyId, NodeId, RandomPurpose, RandomStream, Seed, SimTime},
@@ -9,19 +9,19 @@ use crate::{
 };
 
 #[derive(Debug, Clone)]
-pub(super) struct WorkloadGenerator {
+pub(in crate::sim) struct WorkloadGenerator {
     seed: Seed,
     /// The stream of the next operation, after its gap.
     stream: RandomStream,
-    pub(super) running: bool,
+    pub(in crate::sim) running: bool,
     /// Operations so far.
     pub(super) submitted: u64,
     /// Counts the starts, so that timers of an earlier start are ignored.
-    pub(super) era: u32,
+    pub(in crate::sim) era: u32,
 }
 
 impl WorkloadGenerator {
-    pub(super) fn new(seed: Seed) -> Self {
+    pub(in crate::sim) fn new(seed: Seed) -> Self {
         let stream = seed.stream(RandomPurpose::Workload, [0, 0]);
         Self {
             seed,
@@ -32,7 +32,7 @@ impl WorkloadGenerator {
         }
     }
 
-    pub(super) fn start(&mut self) {
+    pub(in crate::sim) fn start(&mut self) {
         self.running = true;
         self.era += 1;
     }
@@ -90,15 +90,15 @@ impl WorkloadGenerator {
 /// An operation of the workload. Its number decides what it writes.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct DrawnOperation {
-    pub(super) client: ClientId,
-    pub(super) node: Option<NodeId>,
-    pub(super) key: KeyId,
-    pub(super) kind: OperationKind,
+    pub(in crate::sim) client: ClientId,
+    pub(in crate::sim) node: Option<NodeId>,
+    pub(in crate::sim) key: KeyId,
+    pub(in crate::sim) kind: OperationKind,
 }
 
 impl DrawnOperation {
     /// Operation number `count` writes that number, increments a counter, or adds or removes one of a few numbers in a set.
-    pub(super) fn request(self, value: ValueKind, count: u64) -> ClientOperation {
+    pub(in crate::sim) fn request(self, value: ValueKind, count: u64) -> ClientOperation {
         let Self {
             client,
             node,

@@ -2,15 +2,17 @@
 //! and crashes are checked on arrival. The user can deliver, drop, duplicate, delay or hold a message on its
 //! way.
 
-use super::{
-    DropReason, EventKind, NodeStatus, ScheduledEvent, Simulation,
-    message::{HeldMessage, MessageSummary, NetworkMessage},
-};
+pub(super) mod connections;
+pub(super) mod index;
+pub(super) mod message;
+
+use self::message::{HeldMessage, MessageSummary};
+use super::{NetworkMessage, Simulation, simulation::ScheduledEvent};
 use crate::{
-    action::MessageFault,
+    action::{MessageFault, NodeStatus},
     base::{MessageId, NodeId, PartitionId, SimTime},
     net::{DeliveryPlan, MessageSeedKey},
-    protocol::{MessageHeader, ProtocolMessage, ReplicaEvent},
+    protocol::{DropReason, EventKind, MessageHeader, ProtocolMessage, ReplicaEvent},
 };
 
 /// Messages that wait at a frozen replica. As with a socket's buffer, later ones are lost.

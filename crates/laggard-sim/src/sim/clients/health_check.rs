@@ -7,7 +7,7 @@ const RISE: u8 = 2;
 const FALL: u8 = 3;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct HealthCheck {
+pub(in crate::sim) struct HealthCheck {
     /// `None` while the balancer does not offer the server.
     pub(super) offered_since: Option<SimTime>,
     /// The last checks in a row that contradict this.
@@ -15,7 +15,7 @@ pub(super) struct HealthCheck {
 }
 
 impl HealthCheck {
-    pub(super) fn new(offered_since: Option<SimTime>) -> Self {
+    pub(in crate::sim) fn new(offered_since: Option<SimTime>) -> Self {
         Self {
             offered_since,
             contradictions: 0,
@@ -23,7 +23,7 @@ impl HealthCheck {
     }
 
     /// Counts one check: its time if the server has passed it. Returns true if the opinion has changed.
-    pub(super) fn count(&mut self, passed_at: Option<SimTime>) -> bool {
+    pub(in crate::sim) fn count(&mut self, passed_at: Option<SimTime>) -> bool {
         let agrees = passed_at.is_some() == self.offered_since.is_some();
         self.contradictions = if agrees { 0 } else { self.contradictions + 1 };
         let changes = self.contradictions >= if passed_at.is_some() { RISE } else { FALL };

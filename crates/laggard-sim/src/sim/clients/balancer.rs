@@ -5,17 +5,16 @@
 //! as it is complete. With Patroni it asks each server every 3 s, as HAProxy does with Patroni's own template (Patroni
 //! rule 2).
 
-use super::{
-    EventKind, NetworkMessage, NodeStatus, ScheduledEvent, Simulation, health_check::HealthCheck,
-};
+use super::health_check::HealthCheck;
 use crate::{
-    action::{ClientOperation, KeyOperation, ReadPreference, RoutingPolicy},
+    action::{ClientOperation, KeyOperation, NodeStatus, ReadPreference, RoutingPolicy},
     base::{ClientId, NodeId, RandomPurpose, SimDuration, SimTime},
     protocol::{
-        ProtocolMessage,
+        EventKind, ProtocolMessage,
         primary::ReplicationEvent,
         sql::{ServerPool, SqlEvent, SqlRole, SqlServer, quiescence::MonitoredLag},
     },
+    sim::{NetworkMessage, Simulation, simulation::ScheduledEvent},
 };
 
 /// HAProxy: `inter 3s`.
@@ -26,7 +25,7 @@ const POOLS: [ServerPool; 2] = [ServerPool::Primary, ServerPool::Replica];
 
 impl Simulation {
     /// Under Patroni the balancer has checked all servers before the run begins.
-    pub(super) fn start_health_checks(&mut self) {
+    pub(in crate::sim) fn start_health_checks(&mut self) {
         if self
             .settings
             .sql()
@@ -53,7 +52,7 @@ impl Simulation {
             .map_or([false; 2], |(server, policy)| server.health(policy))
     }
 
-    pub(super) fn check_health(&mut self) {
+    pub(in crate::sim) fn check_health(&mut self) {
         self.queue
             .push(self.now + CHECK_INTERVAL, ScheduledEvent::HealthCheck);
         for node in self.node_ids() {
@@ -254,7 +253,7 @@ impl Simulation {
     }
 
     /// The answer of a kernel whose SQL server does not run.
-    pub(super) fn send_kernel_reply(&mut self, message: &NetworkMessage) {
+    pub(in crate::sim) fn send_kernel_reply(&mut self, message: &NetworkMessage) {
         let ProtocolMessage::Sql(body) = &message.body else {
             return;
         };

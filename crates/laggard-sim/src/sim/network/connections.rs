@@ -4,15 +4,15 @@
 
 use std::iter;
 
-use super::message::NetworkMessage;
 use crate::{
     base::{NodeId, SimDuration, SimTime},
     net::ActivePartitions,
+    sim::NetworkMessage,
 };
 
 /// The TCP connections that a partition holds up.
 #[derive(Debug, Clone, Default)]
-pub(super) struct StalledConnections(Vec<StalledConnection>);
+pub(in crate::sim) struct StalledConnections(Vec<StalledConnection>);
 
 /// One direction of a TCP connection with packets to send again.
 #[derive(Debug, Clone)]
@@ -42,7 +42,7 @@ impl StalledConnection {
 }
 
 impl StalledConnections {
-    pub(super) fn is_empty(&self) -> bool {
+    pub(in crate::sim) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
@@ -80,7 +80,7 @@ impl StalledConnections {
     }
 
     /// True if a partition holds this message up, and it is due at the next retransmission.
-    pub(super) fn will_retry(&self, message: &NetworkMessage, due: SimTime) -> bool {
+    pub(in crate::sim) fn will_retry(&self, message: &NetworkMessage, due: SimTime) -> bool {
         self.index_of(message)
             .is_some_and(|index| self.0[index].next == due)
     }

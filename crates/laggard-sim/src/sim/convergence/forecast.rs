@@ -27,7 +27,7 @@ pub(super) struct ChangeForecast {
 
 /// One forecast for each [`AwaitedChange`]. A clone starts empty.
 #[derive(Default)]
-pub(super) struct ForecastCache(Mutex<[ChangeForecast; 2]>);
+pub(in crate::sim) struct ForecastCache(Mutex<[ChangeForecast; 2]>);
 
 impl ForecastCache {
     pub(super) fn may_come(
@@ -43,7 +43,7 @@ impl ForecastCache {
         forecast.may_come
     }
 
-    pub(super) fn clear(&mut self) {
+    pub(in crate::sim) fn clear(&mut self) {
         *self = Self::default();
     }
 }

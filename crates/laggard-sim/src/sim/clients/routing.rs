@@ -14,15 +14,17 @@
 
 use std::sync::Arc;
 
-use super::{
-    EventKind, NodeStatus, OperationOutcome, ScheduledEvent, Simulation,
-    client::{ClientState, OpenOperation},
-};
+use super::state::{ClientState, OpenOperation};
 use crate::{
-    action::{GuaranteeFallback, KeyOperation, RoutingPolicy, SessionGuarantee, SessionMechanism},
+    action::{
+        GuaranteeFallback, KeyOperation, NodeStatus, RoutingPolicy, SessionGuarantee,
+        SessionMechanism,
+    },
     base::{ClientId, KeyId, NodeId, OperationId, RandomPurpose, SimDuration},
     data::{CausalDependencies, KeyState},
+    protocol::{EventKind, OperationOutcome},
     session::SessionToken,
+    sim::{Simulation, simulation::ScheduledEvent},
 };
 
 impl Simulation {
@@ -235,7 +237,7 @@ impl Simulation {
     }
 
     /// Continues operations that waited for a change of the data at `node`.
-    pub(super) fn resume_operations(&mut self, node: NodeId) {
+    pub(in crate::sim) fn resume_operations(&mut self, node: NodeId) {
         self.waiting_operations = self
             .open
             .iter()
@@ -265,7 +267,7 @@ impl Simulation {
     }
 
     /// Repeats a read at a coordinator without a copy.
-    pub(super) fn retry_read(&mut self, op: OperationId) {
+    pub(in crate::sim) fn retry_read(&mut self, op: OperationId) {
         if self
             .open
             .get(op)

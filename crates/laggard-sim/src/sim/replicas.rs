@@ -5,8 +5,11 @@
 //! a hint). An acknowledgement tells that this state arrived. A digest tells something only if it matches the
 //! receiver's own state. The message that arrived last counts, even if it was sent earlier than others.
 
-use super::{EventKind, NetworkMessage, PeerKnowledge, Simulation, message::ReplicaKnowledge};
-use crate::{base::NodeId, protocol::Liveness};
+use super::{NetworkMessage, PeerKnowledge, Simulation, network::message::ReplicaKnowledge};
+use crate::{
+    base::NodeId,
+    protocol::{EventKind, Liveness},
+};
 
 /// Larger clusters do not track knowledge.
 const MAX_TRACKED_REPLICAS: usize = 64;

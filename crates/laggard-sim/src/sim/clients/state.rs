@@ -13,16 +13,16 @@ use crate::{
 };
 
 #[derive(Debug, Clone)]
-pub(super) struct ClientState {
-    pub(super) has_left: bool,
-    pub(super) node: NodeId,
+pub(in crate::sim) struct ClientState {
+    pub(in crate::sim) has_left: bool,
+    pub(in crate::sim) node: NodeId,
     /// The replica of its sticky session.
-    pub(super) bound_to: NodeId,
-    pub(super) write_level: Option<ConsistencyLevel>,
-    pub(super) read_level: Option<ConsistencyLevel>,
-    pub(super) timeout: Option<SimDuration>,
-    pub(super) policy: ClientPolicy,
-    pub(super) session: Session,
+    pub(in crate::sim) bound_to: NodeId,
+    pub(in crate::sim) write_level: Option<ConsistencyLevel>,
+    pub(in crate::sim) read_level: Option<ConsistencyLevel>,
+    pub(in crate::sim) timeout: Option<SimDuration>,
+    pub(in crate::sim) policy: ClientPolicy,
+    pub(in crate::sim) session: Session,
     /// Operations that commands made it submit.
     pub(super) operation_count: u64,
     /// The next position of a round-robin load balancer.
@@ -33,28 +33,28 @@ pub(super) struct ClientState {
 
 /// An operation that its client still waits for.
 #[derive(Debug, Clone)]
-pub(super) struct OpenOperation {
-    pub(super) client: ClientId,
-    pub(super) node: NodeId,
-    pub(super) key: KeyId,
-    pub(super) level: ConsistencyLevel,
-    pub(super) required: u16,
-    pub(super) action: SharedOperation,
+pub(in crate::sim) struct OpenOperation {
+    pub(in crate::sim) client: ClientId,
+    pub(in crate::sim) node: NodeId,
+    pub(in crate::sim) key: KeyId,
+    pub(in crate::sim) level: ConsistencyLevel,
+    pub(in crate::sim) required: u16,
+    pub(in crate::sim) action: SharedOperation,
     /// Identifies its messages for their random draws, apart from the attempt.
-    pub(super) seed_key: u64,
+    pub(in crate::sim) seed_key: u64,
     /// The versions that the answer of a read must reflect, if its client's guarantees are checked.
     pub(super) token: Option<SessionToken>,
     /// The versions without which no replica may show this write.
-    pub(super) dependencies: CausalDependencies,
+    pub(in crate::sim) dependencies: CausalDependencies,
     /// Ineligible replicas that a redirected operation has tried.
     pub(super) tried: Vec<NodeId>,
     /// The number of replicas that have taken it up.
     pub(super) attempts: u8,
-    pub(super) wait: Option<ReplicaWait>,
+    pub(in crate::sim) wait: Option<ReplicaWait>,
     /// Set while the operation waits at its replica for this guarantee.
-    pub(super) waits_for: Option<SessionGuarantee>,
+    pub(in crate::sim) waits_for: Option<SessionGuarantee>,
     /// The version that a write made.
-    pub(super) version: Option<Arc<Version>>,
+    pub(in crate::sim) version: Option<Arc<Version>>,
 }
 
 impl OpenOperation {
@@ -66,7 +66,7 @@ impl OpenOperation {
 }
 
 impl ClientState {
-    pub(super) fn new(spec: &ClientSpec) -> Self {
+    pub(in crate::sim) fn new(spec: &ClientSpec) -> Self {
         Self {
             has_left: false,
             node: spec.node,
@@ -85,7 +85,7 @@ impl ClientState {
     /// Identifies the client's next commanded operation for the random draws of its messages. The key depends
     /// on the client and its own count only, so other clients' operations change no draw. The workload's
     /// operations have the keys below 2^40.
-    pub(super) fn next_seed_key(&mut self, id: ClientId) -> u64 {
+    pub(in crate::sim) fn next_seed_key(&mut self, id: ClientId) -> u64 {
         self.operation_count += 1;
         ((u64::from(id.0) + 1) << 40) | self.operation_count
     }

@@ -13,14 +13,12 @@
 
 use std::mem;
 
-use super::{
-    EventKind, Fact, ScheduledEvent, Simulation,
-    forecast::{AwaitedChange, ChangeForecast},
-};
+use super::forecast::{AwaitedChange, ChangeForecast};
 use crate::{
     action::AntiEntropy,
     base::{RunPosition, SimDuration, SimTime},
-    protocol::{AdminCommand, MessageKind, ReplicaEvent, Timer},
+    protocol::{AdminCommand, EventKind, MessageKind, ReplicaEvent, Timer},
+    sim::{Fact, Simulation, simulation::ScheduledEvent},
 };
 
 /// The most steps between two checkpoints.

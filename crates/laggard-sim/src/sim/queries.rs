@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::{DisplayNames, NetworkMessage, Simulation};
 use crate::{
     action::{ClusterSettings, NodeStatus},
     base::{KeyId, NodeId},
@@ -9,8 +10,6 @@ use crate::{
     net::{ActivePartitions, Network},
     protocol::LogView,
 };
-
-use super::{DisplayNames, Simulation, message::NetworkMessage};
 
 impl Simulation {
     /// The state of `key` at `node`; empty if `node` is no replica of the key.

@@ -9,13 +9,14 @@ use std::{
     },
 };
 
-use crate::base::{MessageId, WriteId};
-
-use super::message::NetworkMessage;
+use crate::{
+    base::{MessageId, WriteId},
+    sim::NetworkMessage,
+};
 
 /// A clone starts empty: perhaps it is never asked.
 #[derive(Default)]
-pub(super) struct LazyMessageIndex(OnceLock<MessageIndex>);
+pub(in crate::sim) struct LazyMessageIndex(OnceLock<MessageIndex>);
 
 struct MessageIndex {
     /// Only grows: the reader skips entries for messages that have arrived.
@@ -27,10 +28,10 @@ struct MessageIndex {
 
 /// A message's slot in the event queue.
 #[derive(Clone, Copy)]
-pub(super) struct IndexEntry {
+pub(in crate::sim) struct IndexEntry {
     write: WriteId,
-    pub(super) message: MessageId,
-    pub(super) slot: u32,
+    pub(in crate::sim) message: MessageId,
+    pub(in crate::sim) slot: u32,
     /// The next older entry in the same bucket.
     previous: u32,
 }
@@ -111,12 +112,12 @@ impl IndexEntry {
 }
 
 impl LazyMessageIndex {
-    pub(super) fn is_built(&self) -> bool {
+    pub(in crate::sim) fn is_built(&self) -> bool {
         self.0.get().is_some()
     }
 
     /// Adds a message that was just sent; `all` are the messages on their way.
-    pub(super) fn add<'a>(
+    pub(in crate::sim) fn add<'a>(
         &mut self,
         (slot, message): (u32, &NetworkMessage),
         all: impl Iterator<Item = (u32, &'a NetworkMessage)>,
@@ -134,7 +135,7 @@ impl LazyMessageIndex {
     }
 
     /// Messages that may carry `write`, and some others; `all` are the messages on their way.
-    pub(super) fn of<'a, M>(
+    pub(in crate::sim) fn of<'a, M>(
         &self,
         write: WriteId,
         all: impl Fn() -> M,
