@@ -10,6 +10,22 @@
 //!
 //! The same scenario, seed and commands give the same facts, bit for bit. A clone is cheap, because the
 //! simulation keeps no history. It never reads a clock, a file or an environment.
+//!
+//! ```text
+//! simulation   the state; `new`, `step` and `advance_to`
+//! commands     `apply`: checks a command and performs it
+//! queries      questions about the present state
+//! view         the whole cluster as plain data
+//! convergence  whether replicas agree, and whether anything can still change
+//!
+//! clients      operations from request to answer
+//! network      messages from sender to receiver
+//! replicas     lets a replica act, and performs its outputs
+//! queue        the events that are scheduled
+//! ```
+//!
+//! The first five modules have the public methods. Questions about one protocol, such as the lag of a standby, are in the
+//! module `quiescence` of that protocol, and `offered` is with the load balancer.
 
 mod clients;
 mod commands;
@@ -19,8 +35,6 @@ mod fact;
 pub mod injected_bug;
 mod names;
 mod network;
-mod node_fault;
-mod protocol;
 mod queries;
 mod queue;
 mod replicas;
@@ -32,9 +46,9 @@ pub use convergence::ConvergenceBlocker;
 pub use fact::Fact;
 pub use names::{DisplayNames, FORGOTTEN_VERSION};
 pub(crate) use network::message::NetworkMessage;
-pub use network::message::PeerKnowledge;
 #[doc(hidden)]
 pub use queue::EventQueue;
+pub use replicas::knowledge::PeerKnowledge;
 pub use simulation::Simulation;
 pub use view::{
     BlockedBy, ClientView, ClusterView, HeldBackView, HintView, LinksView, MessageView, ReplicaView,

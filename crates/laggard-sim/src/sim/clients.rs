@@ -1,6 +1,14 @@
 //! Clients: operations from request to answer.
 //!
 //! A client stands beside its coordinator: its requests and answers take no time and cross no partition.
+//!
+//! ```text
+//! state         a client, and an operation that it waits for
+//! workload      the random operations of a preset
+//! routing       which replica serves an operation, under session guarantees
+//! balancer      the same for SQL servers
+//! health_check  whether the balancer offers a server
+//! ```
 
 mod balancer;
 pub(super) mod health_check;
@@ -12,10 +20,10 @@ use self::state::{ClientState, OpenOperation};
 use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{
-        ClientOperation, ClientSpec, ConsistencyLevel, KeyOperation, NodeStatus, OperationKind,
+        ClientOperation, ConsistencyLevel, KeyOperation, NodeStatus, OperationKind,
         RequiredResponses, SharedOperation,
     },
-    base::{ClientId, NodeId, OperationId, SimDuration, SimTime},
+    base::{ClientId, NodeId, OperationId, SimDuration},
     data::VersionVector,
     protocol::{
         ClientRequest, EventKind, OperationOutcome, Placement, ReplicaEvent,
@@ -25,31 +33,6 @@ use crate::{
 };
 
 impl Simulation {
-    /// Every client that ever took part, by id.
-    pub fn clients(&self) -> &[ClientSpec] {
-        &self.client_specs
-    }
-
-    /// The client with this name, unless it has left.
-    pub fn client_named(&self, name: &str) -> Option<ClientId> {
-        let mut all = self.client_specs.iter().zip(&self.clients);
-        all.position(|(spec, client)| &*spec.name == name && !client.has_left)
-            .map(ClientId::at)
-    }
-
-    /// True for the user of a preset without clients, who writes as another client at each replica. A participant who
-    /// joins is one client at every replica.
-    pub fn is_keyboard(&self, client: ClientId) -> bool {
-        client == ClientId(0) && self.scenario.has_no_clients()
-    }
-
-    /// True if this client exists and has not left.
-    pub fn has_client(&self, client: ClientId) -> bool {
-        self.clients
-            .get(client.index())
-            .is_some_and(|client| !client.has_left)
-    }
-
     pub(super) fn active_client_count(&self) -> usize {
         self.clients
             .iter()
@@ -65,23 +48,6 @@ impl Simulation {
         let state = &mut self.clients[client.index()];
         state.has_left = true;
         state.session = Session::default();
-    }
-
-    /// The id of the next operation.
-    pub fn next_op(&self) -> OperationId {
-        self.next_op
-    }
-
-    /// Operations with a deadline; WAIT with a timeout of 0 has none.
-    pub fn operations_with_timeout(&self) -> usize {
-        self.open
-            .iter()
-            .filter(|(_, open)| open.has_deadline())
-            .count()
-    }
-
-    pub fn is_waiting(&self, client: ClientId) -> bool {
-        self.open.iter().any(|(_, open)| open.client == client)
     }
 
     /// `seed_key` identifies the operation for its random draws.
@@ -367,14 +333,5 @@ impl Simulation {
             kind,
         )
         .or(node)
-    }
-
-    /// The time at which a running workload stops by itself.
-    pub fn workload_stops(&self) -> Option<SimTime> {
-        self.scenario
-            .workload
-            .as_ref()
-            .filter(|_| self.workload.running)?
-            .stop_at
     }
 }

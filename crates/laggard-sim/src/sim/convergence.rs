@@ -1,14 +1,20 @@
 //! Convergence: whether anything can still change a replica's data (`docs/rules.md#terms`).
+//!
+//! ```text
+//! look_ahead  runs a copy to see whether anything still changes
+//! forecast    remembers the answers of those runs
+//! ```
 
 pub(super) mod forecast;
 mod look_ahead;
 
-use super::{EventQueue, NetworkMessage, Simulation, simulation::ScheduledEvent};
+use self::forecast::AwaitedChange;
+use super::{NetworkMessage, Simulation};
 use crate::{
     action::NodeStatus,
-    base::{MessageId, NodeId, Probability, SimTime},
-    data::Version,
-    protocol::{MessageKind, Replica},
+    base::{KeyId, MessageId, NodeId},
+    data::{KeyState, Version},
+    protocol::{MessageKind, ProtocolMessage, table::each_protocol},
 };
 
 /// An obstacle that must end before the replicas' disagreement counts as final.
@@ -19,9 +25,6 @@ pub enum ConvergenceBlocker {
     AbsentReplica(NodeId),
     Clients,
 }
-
-/// A queue up to this size is searched for the carriers of a write; a longer one has an index.
-const MAX_SEARCHED: usize = if cfg!(test) { 4 } else { 256 };
 
 impl Simulation {
     /// The first obstacle: a partition, a replica that is down, or clients at work.
@@ -49,17 +52,31 @@ impl Simulation {
         })
     }
 
-    pub(crate) fn is_up(&self, node: NodeId) -> bool {
-        self.status(node) == NodeStatus::Up
+    /// True if no pending event can change any replica's data. Gossip without news does not count,
+    /// nor does anything that waits for a command (a frozen inbox, a partition).
+    pub fn settled(&self) -> bool {
+        !self.workload.running
+            && !self
+                .arrivals()
+                .any(|(_, message)| self.will_arrive(message) && self.carries_new_data(message))
+            && !self.may_come(AwaitedChange::Data)
     }
 
-    pub(crate) fn replica_at(&self, node: NodeId) -> &Replica {
-        &self.nodes[node.index()].replica
+    /// True if a replica's role, belief or hints may change without a command.
+    pub fn status_may_change(&self) -> bool {
+        self.may_suspect_wrongly()
+            || self.has_expiring_hint()
+            || self.may_come(AwaitedChange::Status)
     }
 
-    /// True if the two replicas hold different data.
-    pub(crate) fn differ(&self, a: NodeId, b: NodeId) -> bool {
-        self.replica_at(a).digest() != self.replica_at(b).digest()
+    /// True if a message on its way will bring `write` to a replica that lacks it, as things are now: the
+    /// link does not lose it, no partition drops it, and its receiver runs.
+    pub fn is_spreading(&self, write: &Version) -> bool {
+        self.carriers(write).any(|message| {
+            message.body.carries_write(write)
+                && self.will_arrive(message)
+                && self.carries_new_data(message)
+        }) || self.will_apply(write)
     }
 
     /// True if a replica can reach another one, and holds another state of one of that replica's keys.
@@ -104,74 +121,10 @@ impl Simulation {
         !has_data_to_move
     }
 
-    /// True if both processes run, and messages from `from` can arrive at `to`, sooner or later.
-    pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
-        let profile = self.network.profile(from, to);
-        // A lost message may have a copy that arrives.
-        let carries =
-            profile.loss != Probability::ALWAYS || profile.duplicate != Probability::NEVER;
-        self.is_up(from) && self.is_up(to) && !self.partitions.blocks(from, to) && carries
-    }
-
-    /// True if a message on its way will bring `write` to a replica that lacks it, as things are now: the
-    /// link does not lose it, no partition drops it, and its receiver runs.
-    pub fn is_spreading(&self, write: &Version) -> bool {
-        self.carriers(write).any(|message| {
-            message.body.carries_write(write)
-                && self.will_arrive(message)
-                && self.carries_new_data(message)
-        }) || self.will_apply(write)
-    }
-
-    #[inline]
-    pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: NetworkMessage) {
-        let slot = self.queue.push(arrives, ScheduledEvent::Arrival(message));
-        if self.message_index.is_built() {
-            self.index_message(slot);
-        }
-    }
-
-    #[inline(never)]
-    fn index_message(&mut self, slot: u32) {
-        if let Some(message) = self.queue.get(slot).and_then(message_of) {
-            self.message_index
-                .add((slot, message), messages_by_slot(&self.queue));
-        }
-    }
-
     /// Returns whether the message `id` is in flight and carries `write`, alone or in a batch.
     pub fn message_carries(&self, id: MessageId, write: &Version) -> bool {
         self.carriers(write)
             .any(|message| message.id == id && message.body.carries_write(write))
-    }
-
-    /// Messages on their way that may carry `write`, and some others; without those that the user holds back.
-    pub(crate) fn carriers(&self, write: &Version) -> impl Iterator<Item = &NetworkMessage> {
-        let all = || messages_by_slot(&self.queue);
-        let is_short = self.queue.slot_count() <= MAX_SEARCHED;
-        let places = (!is_short)
-            .then(|| self.message_index.of(write.id, all))
-            .into_iter()
-            .flatten();
-        let indexed = places.filter_map(|place| {
-            let message = self.queue.get(place.slot).and_then(message_of)?;
-            (message.id == place.message).then_some(message)
-        });
-        let may_carry = |message: &&NetworkMessage| message.label.carries >= Some(write.id);
-        let searched = is_short.then(|| all().map(|(_, message)| message).filter(may_carry));
-        searched.into_iter().flatten().chain(indexed)
-    }
-
-    /// Messages that will arrive or be dropped, without those that the user holds back.
-    pub(crate) fn arrivals(&self) -> impl Iterator<Item = (SimTime, &NetworkMessage)> {
-        self.queue
-            .iter()
-            .filter_map(|(at, event)| Some((at, message_of(event)?)))
-    }
-
-    /// True if the link does not lose this message, no partition drops it, and its receiver runs.
-    pub(super) fn will_arrive(&self, message: &NetworkMessage) -> bool {
-        !message.lost && !self.partitions.blocks(message.from, message.to) && self.is_up(message.to)
     }
 
     /// True if the message has data that its receiver lacks, or asks for a write. The answer to gossip counts only
@@ -181,18 +134,25 @@ impl Simulation {
     }
 }
 
-fn message_of(event: &ScheduledEvent) -> Option<&NetworkMessage> {
-    if let ScheduledEvent::Arrival(message) = event {
-        Some(message)
-    } else {
-        None
-    }
+/// Asks the protocol of a message whether it brings new data.
+macro_rules! new_data_checks {
+    ($($protocol:ident $folder:ident { $($_rest:tt)* })*) => {
+        impl Simulation {
+            /// True if `message` brings new data when it arrives. `learns` tells whether a state is new to a
+            /// replica.
+            pub(crate) fn brings_new_data(
+                &self,
+                message: &NetworkMessage,
+                learns: impl Fn(NodeId, KeyId, &KeyState) -> bool,
+            ) -> bool {
+                let ends = (message.from, message.to);
+                match &message.body {
+                    $(ProtocolMessage::$protocol(contents) => crate::protocol::$folder::quiescence::brings_new_data(self, ends, contents, learns),)*
+                    ProtocolMessage::Heartbeat(_) => false,
+                }
+            }
+        }
+    };
 }
 
-fn messages_by_slot(
-    queue: &EventQueue<ScheduledEvent>,
-) -> impl Iterator<Item = (u32, &NetworkMessage)> {
-    queue
-        .slots()
-        .filter_map(|(slot, event)| Some((slot, message_of(event)?)))
-}
+each_protocol!(new_data_checks);

@@ -1,22 +1,32 @@
 //! Sending and delivery. Loss is drawn when a message is sent and happens when it would arrive; partitions
 //! and crashes are checked on arrival. The user can deliver, drop, duplicate, delay or hold a message on its
 //! way.
+//!
+//! ```text
+//! message      a message in flight
+//! index        finds the messages that carry a write
+//! connections  TCP connections that a partition stalls
+//! ```
 
 pub(super) mod connections;
 pub(super) mod index;
 pub(super) mod message;
 
 use self::message::{HeldMessage, MessageSummary};
-use super::{NetworkMessage, Simulation, simulation::ScheduledEvent};
+use super::{EventQueue, NetworkMessage, Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{MessageFault, NodeStatus},
     base::{MessageId, NodeId, PartitionId, SimTime},
+    data::Version,
     net::{DeliveryPlan, MessageSeedKey},
     protocol::{DropReason, EventKind, MessageHeader, ProtocolMessage, ReplicaEvent},
 };
 
 /// Messages that wait at a frozen replica. As with a socket's buffer, later ones are lost.
 const MAX_INBOX: usize = 4_096;
+
+/// A queue up to this size is searched for the carriers of a write; a longer one has an index.
+const MAX_SEARCHED: usize = if cfg!(test) { 4 } else { 256 };
 
 impl Simulation {
     /// Sends a replica's message. `cause` identifies the event that made the replica send it.
@@ -265,4 +275,70 @@ impl Simulation {
             fault,
         });
     }
+
+    /// Messages that the user holds back.
+    pub(crate) fn held_messages(&self) -> impl Iterator<Item = &NetworkMessage> {
+        self.held_messages.iter().map(|held| &held.message)
+    }
+
+    #[inline]
+    pub(super) fn schedule_arrival(&mut self, arrives: SimTime, message: NetworkMessage) {
+        let slot = self.queue.push(arrives, ScheduledEvent::Arrival(message));
+        if self.message_index.is_built() {
+            self.index_message(slot);
+        }
+    }
+
+    #[inline(never)]
+    fn index_message(&mut self, slot: u32) {
+        if let Some(message) = self.queue.get(slot).and_then(message_of) {
+            self.message_index
+                .add((slot, message), messages_by_slot(&self.queue));
+        }
+    }
+
+    /// Messages on their way that may carry `write`, and some others; without those that the user holds back.
+    pub(crate) fn carriers(&self, write: &Version) -> impl Iterator<Item = &NetworkMessage> {
+        let all = || messages_by_slot(&self.queue);
+        let is_short = self.queue.slot_count() <= MAX_SEARCHED;
+        let places = (!is_short)
+            .then(|| self.message_index.of(write.id, all))
+            .into_iter()
+            .flatten();
+        let indexed = places.filter_map(|place| {
+            let message = self.queue.get(place.slot).and_then(message_of)?;
+            (message.id == place.message).then_some(message)
+        });
+        let may_carry = |message: &&NetworkMessage| message.label.carries >= Some(write.id);
+        let searched = is_short.then(|| all().map(|(_, message)| message).filter(may_carry));
+        searched.into_iter().flatten().chain(indexed)
+    }
+
+    /// Messages that will arrive or be dropped, without those that the user holds back.
+    pub(crate) fn arrivals(&self) -> impl Iterator<Item = (SimTime, &NetworkMessage)> {
+        self.queue
+            .iter()
+            .filter_map(|(at, event)| Some((at, message_of(event)?)))
+    }
+
+    /// True if the link does not lose this message, no partition drops it, and its receiver runs.
+    pub(super) fn will_arrive(&self, message: &NetworkMessage) -> bool {
+        !message.lost && !self.partitions.blocks(message.from, message.to) && self.is_up(message.to)
+    }
+}
+
+fn message_of(event: &ScheduledEvent) -> Option<&NetworkMessage> {
+    if let ScheduledEvent::Arrival(message) = event {
+        Some(message)
+    } else {
+        None
+    }
+}
+
+fn messages_by_slot(
+    queue: &EventQueue<ScheduledEvent>,
+) -> impl Iterator<Item = (u32, &NetworkMessage)> {
+    queue
+        .slots()
+        .filter_map(|(slot, event)| Some((slot, message_of(event)?)))
 }

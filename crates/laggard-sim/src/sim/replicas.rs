@@ -1,26 +1,172 @@
-//! Which replicas each replica believes up, and its knowledge: the last state that it heard from each of the
-//! others. Knowledge is for people: no replica reads it. It is lost with the replica's process.
+//! Lets replicas act and performs their outputs. Also keeps their timers, their clocks and their beliefs.
 //!
-//! A message tells its sender's state (the answer to a read, gossip), or a state to store (a write, a repair,
-//! a hint). An acknowledgement tells that this state arrived. A digest tells something only if it matches the
-//! receiver's own state. The message that arrived last counts, even if it was sent earlier than others.
+//! ```text
+//! node       one machine: its replica, its process and its clock
+//! liveness   which of the others a replica believes up
+//! knowledge  the last state that a replica received from each of the others
+//! ```
 
-use super::{NetworkMessage, PeerKnowledge, Simulation, network::message::ReplicaKnowledge};
+pub(super) mod knowledge;
+pub(super) mod liveness;
+pub(super) mod node;
+
+use std::{mem, sync::Arc};
+
+use self::{knowledge::ReplicaKnowledge, node::SimulatedNode};
+use super::{NetworkMessage, Simulation, simulation::ScheduledEvent};
 use crate::{
-    base::NodeId,
-    protocol::{EventKind, Liveness},
+    action::NodeStatus,
+    base::{LocalTime, NodeId, RandomPurpose, SimDuration},
+    protocol::{
+        AdminCommand, EventKind, Liveness, Placement, ReplicaEvent, ReplicaInputs, ReplicaOutput,
+        Timer,
+    },
 };
 
-/// Larger clusters do not track knowledge.
-const MAX_TRACKED_REPLICAS: usize = 64;
-
 impl Simulation {
-    pub fn believes_up(&self, by: NodeId, about: NodeId) -> bool {
-        let liveness = self.nodes[by.index()]
-            .liveness
-            .as_deref()
-            .unwrap_or(&self.shared_liveness);
-        by == about || liveness.up[about.index()]
+    /// Every replica sets its first timers.
+    pub(super) fn start_replicas(&mut self) {
+        for node in self.node_ids() {
+            self.run_replica(node, 0, ReplicaEvent::Start);
+        }
+        debug_assert!(self.facts.is_empty(), "setting a timer records no fact");
+    }
+
+    /// Sets every replica's gossip timer, each at its own phase.
+    pub(super) fn start_gossip(&mut self) {
+        let Some(settings) = self.settings.anti_entropy else {
+            return;
+        };
+        for index in 0..self.nodes.len() {
+            if mem::replace(&mut self.nodes[index].has_gossip_timer, true) {
+                continue;
+            }
+            let mut stream = self
+                .seed
+                .stream(RandomPurpose::GossipPhase, [index as u64, 0]);
+            let phase = SimDuration(stream.below(settings.every.0.max(1)));
+            self.queue
+                .push(self.now + phase, ScheduledEvent::Gossip(NodeId::at(index)));
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn gossip(&mut self, node: NodeId) {
+        let Some(settings) = self.settings.anti_entropy else {
+            self.nodes[node.index()].has_gossip_timer = false;
+            return;
+        };
+        self.queue
+            .push(self.now + settings.every, ScheduledEvent::Gossip(node));
+        if self.is_up(node) {
+            self.run_replica(
+                node,
+                0,
+                ReplicaEvent::Admin(AdminCommand::Exchange(settings)),
+            );
+        }
+    }
+
+    #[inline(never)]
+    pub(super) fn on_timer(&mut self, node: NodeId, life: u32, timer: Timer) {
+        #[cfg(feature = "testing")]
+        if self.ignores_timer(timer) {
+            return;
+        }
+        let target = &mut self.nodes[node.index()];
+        if target.life != life {
+            return;
+        }
+        if target.status.queues_messages() {
+            target.fired_timers.push(timer);
+        } else if target.status == NodeStatus::Up {
+            self.run_replica(node, timer.cause(), ReplicaEvent::Timer(timer));
+        }
+    }
+
+    /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
+    /// its messages and their answers inherit it.
+    pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
+        let mut outputs = mem::take(&mut self.outputs);
+        let (clock, monotonic) = (self.clock(node), self.monotonic());
+        let SimulatedNode {
+            replica, liveness, ..
+        } = &mut self.nodes[node.index()];
+        let liveness = liveness.as_deref().unwrap_or(&self.shared_liveness);
+        let placement = Placement::new(&self.topology, &self.settings);
+        let mut inputs = ReplicaInputs {
+            clock,
+            placement,
+            believed_up: &liveness.up,
+            down_since: &liveness.down_since,
+            monotonic,
+            settings: &self.settings,
+            seed: self.seed,
+            next_write: &mut self.next_write,
+            version_counts: &mut self.version_counts,
+            master: &mut self.master,
+            etcd: &mut self.etcd,
+            partitions: &self.partitions,
+            network: &self.network,
+        };
+        replica.handle(event, &mut inputs, &mut outputs);
+        let mut stored = false;
+        for output in outputs.drain(..) {
+            stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
+            self.apply_output(node, output, cause);
+        }
+        self.outputs = outputs;
+        if stored && self.waiting_operations > 0 {
+            self.resume_operations(node);
+        }
+    }
+
+    pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
+        #[cfg(feature = "testing")]
+        let Some(output) = self.corrupt_output(output) else {
+            return;
+        };
+        match output {
+            ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
+            ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
+            ReplicaOutput::SetTimer { timer, after } => {
+                let life = self.nodes[node.index()].life;
+                self.queue.push(
+                    self.now + after,
+                    ScheduledEvent::Timer { node, life, timer },
+                );
+            }
+            ReplicaOutput::LivenessChanged { about, belief } => {
+                self.set_liveness(node, about, belief);
+            }
+            ReplicaOutput::Accepted { op, version } => {
+                if let Some(open) = self.open.get_mut(op) {
+                    open.version = Some(Arc::clone(&version));
+                }
+                self.record(EventKind::Accepted { op, node, version });
+            }
+            ReplicaOutput::Report(event) => self.record(event),
+        }
+    }
+
+    /// The reading of every machine's monotonic clock.
+    pub(crate) fn monotonic(&self) -> SimDuration {
+        SimDuration(self.now.0)
+    }
+
+    /// The reading of a replica's own clock: the true time, its drift and its skew.
+    pub(crate) fn clock(&self, node: NodeId) -> LocalTime {
+        let node = &self.nodes[node.index()];
+        let now = i64::try_from(self.now.0).unwrap_or(i64::MAX / 4);
+        let drifted = if node.drift == 0 {
+            0
+        } else {
+            i128::from(now) * i128::from(node.drift) / 1_000_000
+        };
+        LocalTime(
+            now.saturating_add(i64::try_from(drifted).unwrap_or(0))
+                .saturating_add(node.skew),
+        )
     }
 
     pub(super) fn set_liveness(&mut self, by: NodeId, about: NodeId, belief: Liveness) {
@@ -67,17 +213,6 @@ impl Simulation {
         }
     }
 
-    /// An error if the simulation cannot track knowledge, with the reason.
-    pub fn check_knowledge_tracking(&self) -> Result<(), &'static str> {
-        if !self.settings.protocol.has_no_leader() {
-            Err("replicas that follow a log learn positions in it, not what others hold")
-        } else if self.nodes.len() > MAX_TRACKED_REPLICAS {
-            Err("there are too many replicas to track what each knows of the others")
-        } else {
-            Ok(())
-        }
-    }
-
     /// From now on replicas remember what they hear. Only a replay for the fog does that.
     pub fn track_knowledge(&mut self) {
         self.tracks_knowledge = self.check_knowledge_tracking().is_ok();
@@ -97,10 +232,5 @@ impl Simulation {
     /// A replica's knowledge is lost with its process.
     pub(super) fn clear_knowledge(&mut self, node: NodeId) {
         self.nodes[node.index()].knowledge = ReplicaKnowledge::default();
-    }
-
-    /// The last state that `by` heard from `of`; `None` if it never did, or if knowledge is not tracked.
-    pub fn peer_knowledge(&self, by: NodeId, of: NodeId) -> Option<&PeerKnowledge> {
-        self.nodes.get(by.index())?.knowledge.peer(of)
     }
 }

@@ -1,4 +1,4 @@
-//! A running cluster: its state, its events, and how its replicas act.
+//! A running cluster: its state, how it begins, and how it performs its events.
 
 use std::{mem, sync::Arc};
 
@@ -12,17 +12,13 @@ use super::{
         workload::WorkloadGenerator,
     },
     convergence::forecast::ForecastCache,
-    network::{
-        connections::StalledConnections,
-        index::LazyMessageIndex,
-        message::{HeldMessage, PeerLiveness, ReplicaKnowledge},
-    },
+    network::{connections::StalledConnections, index::LazyMessageIndex, message::HeldMessage},
+    replicas::{liveness::PeerLiveness, node::SimulatedNode},
 };
 use crate::{
-    action::{ClientSpec, ClusterSettings, NodeStatus},
+    action::{ClientSpec, ClusterSettings},
     base::{
-        KeyId, LocalTime, MessageId, NodeId, OperationId, OperationTable, RandomPurpose,
-        RunPosition, Seed, SimDuration, SimTime, WriteId,
+        KeyId, MessageId, NodeId, OperationId, OperationTable, RunPosition, Seed, SimTime, WriteId,
     },
     data::{
         CrdtState, Dot, KeyState, RevisionPath, Timestamp, Value, Version, VersionCounts,
@@ -30,8 +26,7 @@ use crate::{
     },
     net::{ActivePartitions, Network},
     protocol::{
-        AdminCommand, EventKind, Placement, Replica, ReplicaEvent, ReplicaInputs, ReplicaOutput,
-        Timer, Topology, chain::ChainMaster, sql::LockStore,
+        EventKind, Placement, ReplicaOutput, Timer, Topology, chain::ChainMaster, sql::LockStore,
     },
     scenario::Scenario,
 };
@@ -111,46 +106,6 @@ pub(super) enum ScheduledEvent {
     HealthCheck,
 }
 
-#[derive(Debug, Clone)]
-pub(crate) struct SimulatedNode {
-    pub(crate) replica: Replica,
-    pub(crate) status: NodeStatus,
-    pub(super) skew: i64,
-    pub(super) drift: i32,
-    /// Messages that arrived while it was frozen, in order.
-    pub(crate) inbox: Vec<NetworkMessage>,
-    /// Timers that fired while it was frozen, in order.
-    pub(super) fired_timers: Vec<Timer>,
-    /// The number of crashes: timers from before a crash are ignored.
-    pub(super) life: u32,
-    /// Its own beliefs about the others, if the protocol has a failure detector.
-    pub(super) liveness: Option<Box<PeerLiveness>>,
-    /// Messages that were dropped because it was down.
-    pub(super) dropped: u64,
-    pub(super) has_gossip_timer: bool,
-    pub(super) knowledge: ReplicaKnowledge,
-}
-
-impl SimulatedNode {
-    fn new(id: NodeId, scenario: &Scenario, seed: Seed) -> Self {
-        let spec = &scenario.replicas[id.index()];
-        let detects = scenario.settings.protocol.failure_detector().is_some();
-        Self {
-            replica: Replica::new(id, scenario.keys.len(), &scenario.settings, seed),
-            status: NodeStatus::Up,
-            skew: spec.skew,
-            drift: spec.drift,
-            inbox: Vec::new(),
-            fired_timers: Vec::new(),
-            life: 0,
-            liveness: detects.then(|| Box::new(PeerLiveness::all_up(scenario.replicas.len()))),
-            dropped: 0,
-            has_gossip_timer: false,
-            knowledge: ReplicaKnowledge::default(),
-        }
-    }
-}
-
 impl Simulation {
     pub fn new(scenario: Arc<Scenario>, seed: Seed) -> Self {
         Self::with_luck(scenario, seed, seed)
@@ -209,7 +164,7 @@ impl Simulation {
 
     /// Every initial value is the same version on every replica of its key. Every vector covers its dot, so
     /// all writes come after it; only a tree of revisions can have another root.
-    pub(super) fn put_initial_values(&mut self) {
+    fn put_initial_values(&mut self) {
         let scenario = Arc::clone(&self.scenario);
         for (key, value) in &scenario.initial {
             let version = self.initial_version(*key, value);
@@ -233,7 +188,7 @@ impl Simulation {
         }
     }
 
-    pub(super) fn initial_version(&mut self, key: KeyId, value: &Value) -> Arc<Version> {
+    fn initial_version(&mut self, key: KeyId, value: &Value) -> Arc<Version> {
         let id = self.next_write;
         let value = value.clone();
         let context = VersionVector::EMPTY;
@@ -265,50 +220,10 @@ impl Simulation {
         })
     }
 
-    /// Returns how many versions `key` has had, its initial value included.
-    pub fn version_count(&self, key: KeyId) -> u32 {
-        self.version_counts.of(key)
-    }
-
-    /// Returns true if `write` is an initial value or has been accepted.
-    pub fn has_issued(&self, write: WriteId) -> bool {
-        write < self.next_write
-    }
-
-    /// Every replica sets its first timers.
-    pub(super) fn start_replicas(&mut self) {
-        for node in self.node_ids() {
-            self.run_replica(node, 0, ReplicaEvent::Start);
-        }
-        debug_assert!(self.facts.is_empty(), "setting a timer records no fact");
-    }
-
-    /// Sets every replica's gossip timer, each at its own phase.
-    pub(super) fn start_gossip(&mut self) {
-        let Some(settings) = self.settings.anti_entropy else {
-            return;
-        };
-        for index in 0..self.nodes.len() {
-            if mem::replace(&mut self.nodes[index].has_gossip_timer, true) {
-                continue;
-            }
-            let mut stream = self
-                .seed
-                .stream(RandomPurpose::GossipPhase, [index as u64, 0]);
-            let phase = SimDuration(stream.below(settings.every.0.max(1)));
-            self.queue
-                .push(self.now + phase, ScheduledEvent::Gossip(NodeId::at(index)));
-        }
-    }
-
     /// All later draws follow from `seed`, except those of the workload. Scheduled events keep their times.
     pub fn change_luck(&mut self, seed: Seed) {
         self.seed = seed;
         self.forecasts.clear();
-    }
-
-    pub fn scenario(&self) -> &Arc<Scenario> {
-        &self.scenario
     }
 
     pub fn position(&self) -> RunPosition {
@@ -370,140 +285,6 @@ impl Simulation {
             "an event would be skipped"
         );
         self.now = self.now.max(time);
-    }
-
-    #[inline(never)]
-    pub(super) fn gossip(&mut self, node: NodeId) {
-        let Some(settings) = self.settings.anti_entropy else {
-            self.nodes[node.index()].has_gossip_timer = false;
-            return;
-        };
-        self.queue
-            .push(self.now + settings.every, ScheduledEvent::Gossip(node));
-        if self.is_up(node) {
-            self.run_replica(
-                node,
-                0,
-                ReplicaEvent::Admin(AdminCommand::Exchange(settings)),
-            );
-        }
-    }
-
-    #[inline(never)]
-    pub(super) fn on_timer(&mut self, node: NodeId, life: u32, timer: Timer) {
-        #[cfg(feature = "testing")]
-        if self.ignores_timer(timer) {
-            return;
-        }
-        let target = &mut self.nodes[node.index()];
-        if target.life != life {
-            return;
-        }
-        if target.status.queues_messages() {
-            target.fired_timers.push(timer);
-        } else if target.status == NodeStatus::Up {
-            self.run_replica(node, timer.cause(), ReplicaEvent::Timer(timer));
-        }
-    }
-
-    pub(crate) fn placement(&self) -> Placement<'_> {
-        Placement::new(&self.topology, &self.settings)
-    }
-
-    pub fn topology(&self) -> &Topology {
-        &self.topology
-    }
-
-    /// The reading of every machine's monotonic clock.
-    pub(crate) fn monotonic(&self) -> SimDuration {
-        SimDuration(self.now.0)
-    }
-
-    /// The nanoseconds by which a replica's own clock is ahead.
-    pub fn skew(&self, node: NodeId) -> i64 {
-        self.clock(node)
-            .0
-            .saturating_sub(i64::try_from(self.now.0).unwrap_or(i64::MAX))
-    }
-
-    /// The reading of a replica's own clock: the true time, its drift and its skew.
-    pub(crate) fn clock(&self, node: NodeId) -> LocalTime {
-        let node = &self.nodes[node.index()];
-        let now = i64::try_from(self.now.0).unwrap_or(i64::MAX / 4);
-        let drifted = if node.drift == 0 {
-            0
-        } else {
-            i128::from(now) * i128::from(node.drift) / 1_000_000
-        };
-        LocalTime(
-            now.saturating_add(i64::try_from(drifted).unwrap_or(0))
-                .saturating_add(node.skew),
-        )
-    }
-
-    /// Lets one replica act, then performs its outputs. `cause` identifies the operation that it acts for:
-    /// its messages and their answers inherit it.
-    pub(super) fn run_replica(&mut self, node: NodeId, cause: u64, event: ReplicaEvent<'_>) {
-        let mut outputs = mem::take(&mut self.outputs);
-        let (clock, monotonic) = (self.clock(node), self.monotonic());
-        let SimulatedNode {
-            replica, liveness, ..
-        } = &mut self.nodes[node.index()];
-        let liveness = liveness.as_deref().unwrap_or(&self.shared_liveness);
-        let placement = Placement::new(&self.topology, &self.settings);
-        let mut inputs = ReplicaInputs {
-            clock,
-            placement,
-            believed_up: &liveness.up,
-            down_since: &liveness.down_since,
-            monotonic,
-            settings: &self.settings,
-            seed: self.seed,
-            next_write: &mut self.next_write,
-            version_counts: &mut self.version_counts,
-            master: &mut self.master,
-            etcd: &mut self.etcd,
-            partitions: &self.partitions,
-            network: &self.network,
-        };
-        replica.handle(event, &mut inputs, &mut outputs);
-        let mut stored = false;
-        for output in outputs.drain(..) {
-            stored |= matches!(output, ReplicaOutput::Report(EventKind::Stored { .. }));
-            self.apply_output(node, output, cause);
-        }
-        self.outputs = outputs;
-        if stored && self.waiting_operations > 0 {
-            self.resume_operations(node);
-        }
-    }
-
-    pub(super) fn apply_output(&mut self, node: NodeId, output: ReplicaOutput, cause: u64) {
-        #[cfg(feature = "testing")]
-        let Some(output) = self.corrupt_output(output) else {
-            return;
-        };
-        match output {
-            ReplicaOutput::Send { to, body } => self.send(node, to, body, cause),
-            ReplicaOutput::Reply { op, answer } => self.on_reply(op, answer),
-            ReplicaOutput::SetTimer { timer, after } => {
-                let life = self.nodes[node.index()].life;
-                self.queue.push(
-                    self.now + after,
-                    ScheduledEvent::Timer { node, life, timer },
-                );
-            }
-            ReplicaOutput::LivenessChanged { about, belief } => {
-                self.set_liveness(node, about, belief);
-            }
-            ReplicaOutput::Accepted { op, version } => {
-                if let Some(open) = self.open.get_mut(op) {
-                    open.version = Some(Arc::clone(&version));
-                }
-                self.record(EventKind::Accepted { op, node, version });
-            }
-            ReplicaOutput::Report(event) => self.record(event),
-        }
     }
 
     #[inline]

@@ -1,22 +1,22 @@
 //! Replica sets seen from outside: the state of each member, and the data that a message would bring it.
 
+use std::sync::Arc;
+
 use super::{
-    ConnectionState, MemberRole, RegionMessage, ReplicaSetMember, ReplicaSetMessage as Message,
-    ReplicationId, link::Follower,
+    ConnectionState, ENTRY_BYTES, MemberRole, RegionMessage, ReplicaSetMember,
+    ReplicaSetMessage as Message, ReplicationId, link::Follower, monitor::Monitor,
 };
 use crate::{
     action::{NonPrimaryWrites, OperationKind, ReadPreference},
     base::{KeyId, NodeId, SimDuration, WriteId},
     data::KeyState,
-    protocol::{ProtocolMessage, sql::SqlServer},
+    protocol::{
+        LogEntryView, LogView, MAX_SHOWN_ENTRIES, MonitorView, ProtocolMessage, sql::SqlServer,
+    },
     sim::{NetworkMessage, Simulation},
 };
 
 mod elections;
-mod logs;
-mod regions;
-
-pub use regions::{RegionView, UpstreamView};
 
 /// One member of a replica set at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,6 +38,24 @@ pub struct MemberView {
     pub saved: Option<u64>,
     /// `None` where there are no regions.
     pub region: Option<RegionView>,
+}
+
+/// A member's region at one instant.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RegionView {
+    pub name: Arc<str>,
+    /// The connections to other regions, if the member leads its region.
+    pub upstreams: Vec<UpstreamView>,
+}
+
+/// A region's connection to another from which it takes writes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UpstreamView {
+    pub from: Arc<str>,
+    pub link: ConnectionState,
+    /// Bytes of the other leader's log that it lacks; `None` if that region has no leader, or if the two do
+    /// not know each other.
+    pub behind: Option<u64>,
 }
 
 /// True if `to` would store data from this message, or if the message asks for a write.
@@ -167,4 +185,88 @@ impl Simulation {
         self.follower(message.to, message.from)
             .is_some_and(|follower| follower.acked < offset)
     }
+
+    /// `None` if there are no regions.
+    fn region_view(&self, node: NodeId) -> Option<RegionView> {
+        let policy = self.settings().primary()?;
+        let member = self.member(node)?;
+        let regions = policy.regions.as_ref()?;
+        let home = member.regional.home;
+        let upstreams = member.regional.upstreams.iter().enumerate();
+        let upstreams =
+            upstreams.filter(|(region, _)| member.is_primary() && regions.feeds(*region, home));
+        let upstreams = upstreams.map(|(region, upstream)| {
+            let leader = self
+                .primaries()
+                .find(|leader| policy.group_index(*leader) == region);
+            let end = leader
+                .and_then(|leader| self.member(leader))
+                .map(|leader| leader.log.end());
+            let behind = end
+                .zip(upstream.position)
+                .map(|(end, taken)| end.saturating_sub(taken.offset));
+            UpstreamView {
+                from: Arc::clone(&regions.names[region]),
+                link: upstream.link,
+                behind,
+            }
+        });
+        Some(RegionView {
+            name: Arc::clone(&regions.names[home]),
+            upstreams: upstreams.collect(),
+        })
+    }
+
+    /// Returns the end of a member's log, or `None` under another protocol.
+    pub(crate) fn member_log(&self, node: NodeId) -> Option<LogView> {
+        let member = self.member(node)?;
+        let length = member.log.end() / ENTRY_BYTES;
+        let mut entries: Vec<LogEntryView> = (1..=length)
+            .rev()
+            .take(MAX_SHOWN_ENTRIES)
+            .map_while(|number| self.member_entry(member, number))
+            .collect();
+        entries.reverse();
+        let diverged_from = self.promoted_after(node).and_then(|primary| {
+            let shared = shared_entries(member, self.member(primary)?);
+            (shared < length).then_some((primary, shared))
+        });
+        Some(LogView {
+            length,
+            entries,
+            applied: length,
+            applies_next_at: None,
+            diverged_from,
+            discarded: member.discarded.clone(),
+        })
+    }
+
+    /// Returns an entry of a member's log. A full copy of the data comes without its entries, so this function also
+    /// looks into the logs that share the entry.
+    fn member_entry(&self, member: &ReplicaSetMember, number: u64) -> Option<LogEntryView> {
+        let offset = number * ENTRY_BYTES;
+        let version = member.log.version_at(offset).or_else(|| {
+            self.node_ids()
+                .filter_map(|node| self.member(node))
+                .filter(|other| shared_entries(member, other) >= number)
+                .find_map(|other| other.log.version_at(offset))
+        })?;
+        Some(LogEntryView {
+            number,
+            version: Arc::clone(version),
+        })
+    }
+
+    /// Returns the beliefs of the monitor beside `node`, or `None` if there is no monitor.
+    pub fn monitor_view(&self, node: NodeId) -> Option<MonitorView> {
+        self.member(node)?.monitor.as_ref().map(Monitor::view)
+    }
+}
+
+/// Returns the number of entries that two logs share.
+fn shared_entries(one: &ReplicaSetMember, other: &ReplicaSetMember) -> u64 {
+    let offset = one
+        .lineage
+        .common_offset(one.log.end(), &other.lineage, other.log.end());
+    offset / ENTRY_BYTES
 }

@@ -12,20 +12,20 @@
 //!         yes: served      no: fail │ redirect: the next replica │ wait: until it does
 //! ```
 
-use std::sync::Arc;
-
-use super::state::{ClientState, OpenOperation};
+use super::state::OpenOperation;
 use crate::{
     action::{
         GuaranteeFallback, KeyOperation, NodeStatus, RoutingPolicy, SessionGuarantee,
         SessionMechanism,
     },
-    base::{ClientId, KeyId, NodeId, OperationId, RandomPurpose, SimDuration},
-    data::{CausalDependencies, KeyState},
+    base::{ClientId, NodeId, OperationId, RandomPurpose, SimDuration},
+    data::KeyState,
     protocol::{EventKind, OperationOutcome},
-    session::SessionToken,
     sim::{Simulation, simulation::ScheduledEvent},
 };
+
+/// A coordinator without a copy of the key reads again at this interval.
+const RETRY_INTERVAL: SimDuration = SimDuration::millis(50);
 
 impl Simulation {
     /// The replica for the next operation of `client`. Binds a sticky session anew if its replica is down.
@@ -108,34 +108,7 @@ impl Simulation {
             .find(|node| self.accepts_connections(*node))
             .unwrap_or(NodeId::at(index % count))
     }
-}
 
-/// A coordinator without a copy of the key reads again at this interval.
-const RETRY_INTERVAL: SimDuration = SimDuration::millis(50);
-
-impl ClientState {
-    /// The versions that the answer of a read must reflect.
-    pub(super) fn read_token(&self, action: &KeyOperation, key: KeyId) -> Option<SessionToken> {
-        let is_checked = matches!(action, KeyOperation::Read)
-            && self.policy.mechanism == SessionMechanism::Token
-            && !self.policy.guarantees.is_empty();
-        if is_checked {
-            self.session.read_token(key)
-        } else {
-            None
-        }
-    }
-
-    /// The versions that a write must come after.
-    pub(super) fn write_dependencies(&self, action: &KeyOperation) -> CausalDependencies {
-        match action {
-            KeyOperation::Read => None,
-            _ => self.session.write_dependencies(&self.policy),
-        }
-    }
-}
-
-impl Simulation {
     /// The guarantee that an answer with `held` would break.
     pub(super) fn broken_guarantee(
         &self,
@@ -154,21 +127,6 @@ impl Simulation {
             owed.first_missing(**guarantee, held, conflicts).is_some()
         };
         policy.guarantees.iter().find(breaks).copied()
-    }
-
-    /// Replaces an empty state by the deletion that left it, if its tombstone was purged.
-    pub fn with_purged_tombstone(&self, key: KeyId, held: &KeyState) -> KeyState {
-        let forgotten = self
-            .nodes
-            .iter()
-            .filter_map(|node| node.replica.store().purged_tombstone(key));
-        match forgotten
-            .filter(|_| held.is_empty())
-            .max_by(|a, b| a.last_write_order(b))
-        {
-            Some(deletion) => KeyState::One(Arc::clone(deletion)),
-            None => held.clone(),
-        }
     }
 
     /// The guarantee that keeps a replica from accepting a write: it lacks a version that the write must come

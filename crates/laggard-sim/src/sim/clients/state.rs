@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, OperationKind, ReplicaWait,
-        SessionGuarantee, SessionMechanism, SharedOperation,
+        ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation, OperationKind,
+        ReplicaWait, SessionGuarantee, SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
@@ -59,7 +59,7 @@ pub(in crate::sim) struct OpenOperation {
 
 impl OpenOperation {
     /// False for WAIT with a timeout of 0, which waits for ever.
-    pub(super) fn has_deadline(&self) -> bool {
+    pub(in crate::sim) fn has_deadline(&self) -> bool {
         self.wait
             .is_none_or(|wait| wait.timeout > SimDuration::ZERO)
     }
@@ -108,5 +108,25 @@ impl ClientState {
         } else {
             usual
         })
+    }
+
+    /// The versions that the answer of a read must reflect.
+    pub(super) fn read_token(&self, action: &KeyOperation, key: KeyId) -> Option<SessionToken> {
+        let is_checked = matches!(action, KeyOperation::Read)
+            && self.policy.mechanism == SessionMechanism::Token
+            && !self.policy.guarantees.is_empty();
+        if is_checked {
+            self.session.read_token(key)
+        } else {
+            None
+        }
+    }
+
+    /// The versions that a write must come after.
+    pub(super) fn write_dependencies(&self, action: &KeyOperation) -> CausalDependencies {
+        match action {
+            KeyOperation::Read => None,
+            _ => self.session.write_dependencies(&self.policy),
+        }
     }
 }

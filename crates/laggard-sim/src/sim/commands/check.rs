@@ -56,21 +56,6 @@ pub(super) fn matching_partitions(
 }
 
 impl Simulation {
-    /// The first error among the commands of one call, without applying any. A call may let a client leave, let a client
-    /// join and add a key, in this order; then it submits one operation of that client on that key.
-    pub fn check_call(&self, commands: &[Command]) -> Result<(), CommandError> {
-        let leaving = if let Some(Command::Leave(client)) = commands.first() {
-            Some(*client)
-        } else {
-            None
-        };
-        commands.iter().try_for_each(|command| match command {
-            Command::Join(newcomer) => self.check_newcomer(newcomer, leaving),
-            Command::Submit(request) => self.check_operation(request),
-            other => self.check_command(other),
-        })
-    }
-
     pub(super) fn check_command(&self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Submit(request) => self.check_request(request),
@@ -140,7 +125,7 @@ impl Simulation {
     }
 
     /// The client and the key need not exist yet.
-    fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
+    pub(super) fn check_operation(&self, request: &ClientOperation) -> Result<(), CommandError> {
         if let Some(level) = request.level {
             let has_levels = self
                 .settings
@@ -286,7 +271,7 @@ impl Simulation {
     }
 
     /// The client `leaving` frees its name and its place first.
-    fn check_newcomer(
+    pub(super) fn check_newcomer(
         &self,
         newcomer: &ClientSpec,
         leaving: Option<ClientId>,

@@ -55,24 +55,7 @@ impl AwaitedChange {
 }
 
 impl Simulation {
-    /// True if no pending event can change any replica's data. Gossip without news does not count,
-    /// nor does anything that waits for a command (a frozen inbox, a partition).
-    pub fn settled(&self) -> bool {
-        !self.workload.running
-            && !self
-                .arrivals()
-                .any(|(_, message)| self.will_arrive(message) && self.carries_new_data(message))
-            && !self.may_come(AwaitedChange::Data)
-    }
-
-    /// True if a replica's role, belief or hints may change without a command.
-    pub fn status_may_change(&self) -> bool {
-        self.may_suspect_wrongly()
-            || self.has_expiring_hint()
-            || self.may_come(AwaitedChange::Status)
-    }
-
-    fn may_come(&self, awaited: AwaitedChange) -> bool {
+    pub(super) fn may_come(&self, awaited: AwaitedChange) -> bool {
         self.forecasts
             .may_come(awaited, self.position(), || self.look_ahead(awaited))
     }

@@ -112,12 +112,12 @@ impl IndexEntry {
 }
 
 impl LazyMessageIndex {
-    pub(in crate::sim) fn is_built(&self) -> bool {
+    pub(super) fn is_built(&self) -> bool {
         self.0.get().is_some()
     }
 
     /// Adds a message that was just sent; `all` are the messages on their way.
-    pub(in crate::sim) fn add<'a>(
+    pub(super) fn add<'a>(
         &mut self,
         (slot, message): (u32, &NetworkMessage),
         all: impl Iterator<Item = (u32, &'a NetworkMessage)>,

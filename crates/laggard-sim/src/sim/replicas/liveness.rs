@@ -1,0 +1,32 @@
+//! The beliefs of replicas about which of the others are up.
+
+use crate::{
+    base::{NodeId, SimDuration},
+    protocol::Liveness,
+};
+
+/// The beliefs of one replica, or of all, about the others.
+#[derive(Debug, Clone)]
+pub(in crate::sim) struct PeerLiveness {
+    /// By node.
+    pub(in crate::sim) up: Vec<bool>,
+    /// By node: the start of the belief that it is down; meaningless if it is believed up.
+    pub(super) down_since: Vec<SimDuration>,
+}
+
+impl PeerLiveness {
+    pub(in crate::sim) fn all_up(count: usize) -> Self {
+        Self {
+            up: vec![true; count],
+            down_since: vec![SimDuration::ZERO; count],
+        }
+    }
+
+    /// An earlier belief that the node is down keeps its time.
+    pub(in crate::sim) fn set(&mut self, node: NodeId, belief: Liveness, now: SimDuration) {
+        let was_up = std::mem::replace(&mut self.up[node.index()], belief == Liveness::Up);
+        if was_up && belief == Liveness::Down {
+            self.down_since[node.index()] = now;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! One simulated machine: its replica, its process and its clock.
+
+use super::{knowledge::ReplicaKnowledge, liveness::PeerLiveness};
+use crate::{
+    action::NodeStatus,
+    base::{NodeId, Seed},
+    protocol::{Replica, Timer},
+    scenario::Scenario,
+    sim::NetworkMessage,
+};
+
+#[derive(Debug, Clone)]
+pub(crate) struct SimulatedNode {
+    pub(crate) replica: Replica,
+    pub(crate) status: NodeStatus,
+    pub(in crate::sim) skew: i64,
+    pub(super) drift: i32,
+    /// Messages that arrived while it was frozen, in order.
+    pub(crate) inbox: Vec<NetworkMessage>,
+    /// Timers that fired while it was frozen, in order.
+    pub(in crate::sim) fired_timers: Vec<Timer>,
+    /// The number of crashes: timers from before a crash are ignored.
+    pub(in crate::sim) life: u32,
+    /// Its own beliefs about the others, if the protocol has a failure detector.
+    pub(in crate::sim) liveness: Option<Box<PeerLiveness>>,
+    /// Messages that were dropped because it was down.
+    pub(in crate::sim) dropped: u64,
+    pub(super) has_gossip_timer: bool,
+    pub(in crate::sim) knowledge: ReplicaKnowledge,
+}
+
+impl SimulatedNode {
+    pub(in crate::sim) fn new(id: NodeId, scenario: &Scenario, seed: Seed) -> Self {
+        let spec = &scenario.replicas[id.index()];
+        let detects = scenario.settings.protocol.failure_detector().is_some();
+        Self {
+            replica: Replica::new(id, scenario.keys.len(), &scenario.settings, seed),
+            status: NodeStatus::Up,
+            skew: spec.skew,
+            drift: spec.drift,
+            inbox: Vec::new(),
+            fired_timers: Vec::new(),
+            life: 0,
+            liveness: detects.then(|| Box::new(PeerLiveness::all_up(scenario.replicas.len()))),
+            dropped: 0,
+            has_gossip_timer: false,
+            knowledge: ReplicaKnowledge::default(),
+        }
+    }
+}
