@@ -20,7 +20,7 @@ use self::state::{ClientState, OpenOperation};
 use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
     action::{
-        ClientOperation, ConsistencyLevel, KeyOperation, NodeStatus, OperationKind,
+        ClientChange, ClientOperation, ConsistencyLevel, KeyOperation, NodeStatus, OperationKind,
         RequiredResponses, SharedOperation,
     },
     base::{ClientId, NodeId, OperationId, SimDuration},
@@ -29,7 +29,6 @@ use crate::{
         ClientRequest, EventKind, OperationOutcome, Placement, ReplicaEvent,
         sql::{ServerPool, SqlError},
     },
-    session::Session,
 };
 
 impl Simulation {
@@ -40,14 +39,22 @@ impl Simulation {
             .count()
     }
 
+    pub(super) fn set_client(&mut self, client: ClientId, change: &ClientChange) {
+        self.clients[client.index()].apply_change(change);
+        // Operations that waited for a dropped guarantee can go on.
+        for node in self.node_ids() {
+            if self.waiting_operations > 0 {
+                self.resume_operations(node);
+            }
+        }
+    }
+
     /// Ends a client's operations without an answer. Replicas may still perform them.
     pub(super) fn leave(&mut self, client: ClientId) {
         for op in self.open.ids(|open| open.client == client) {
             self.give_up(op, |_, _| OperationOutcome::ClientLeft);
         }
-        let state = &mut self.clients[client.index()];
-        state.has_left = true;
-        state.session = Session::default();
+        self.clients[client.index()].leave();
     }
 
     /// `seed_key` identifies the operation for its random draws.

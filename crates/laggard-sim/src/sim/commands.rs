@@ -13,10 +13,8 @@ use std::sync::Arc;
 use self::check::matching_partitions;
 use super::{CommandError, Fact, Simulation, clients::state::ClientState};
 use crate::{
-    action::{
-        ClientChange, Command, HealTarget, NodeFault, NodeStatus, SettingChange, WorkloadSwitch,
-    },
-    base::{ClientId, KeyId, NodeId},
+    action::{Command, HealTarget, NodeFault, NodeStatus, SettingChange, WorkloadSwitch},
+    base::{KeyId, NodeId},
     net::Partition,
     protocol::{AdminCommand, DropReason, EventKind, Liveness, ReplicaEvent},
 };
@@ -143,21 +141,6 @@ impl Simulation {
         }
     }
 
-    fn set_client(&mut self, client: ClientId, change: &ClientChange) {
-        let state = &mut self.clients[client.index()];
-        if let Some(node) = change.node {
-            state.node = node;
-            state.bound_to = node;
-        }
-        state.policy.apply(change);
-        // Operations that waited for a dropped guarantee can go on.
-        for node in self.node_ids() {
-            if self.waiting_operations > 0 {
-                self.resume_operations(node);
-            }
-        }
-    }
-
     fn apply_node_fault(&mut self, fault: NodeFault, node: NodeId) {
         match fault {
             NodeFault::Crash => self.crash(fault, node),
@@ -211,13 +194,7 @@ impl Simulation {
     fn crash(&mut self, fault: NodeFault, node: NodeId) {
         self.shared_liveness
             .set(node, Liveness::Down, self.monotonic());
-        let target = &mut self.nodes[node.index()];
-        target.status = NodeStatus::Crashed;
-        target.life += 1;
-        target.fired_timers.clear();
-        let unread = std::mem::take(&mut target.inbox);
-        target.dropped += unread.len() as u64;
-        self.clear_knowledge(node);
+        let unread = self.nodes[node.index()].kill_process();
         let hints = self.nodes[node.index()]
             .replica
             .leaderless()

@@ -189,7 +189,7 @@ impl Simulation {
 
     pub(super) fn deliver(&mut self, message: &NetworkMessage) {
         if self.tracks_knowledge {
-            self.record_knowledge(message);
+            self.nodes[message.to.index()].learn_from(message, self.now);
         }
         let &NetworkMessage {
             id,
@@ -291,22 +291,25 @@ impl Simulation {
 
     #[inline(never)]
     fn index_message(&mut self, slot: u32) {
-        if let Some(message) = self.queue.get(slot).and_then(message_of) {
+        if let Some(message) = self.queue.get(slot).and_then(ScheduledEvent::message) {
             self.message_index
-                .add((slot, message), messages_by_slot(&self.queue));
+                .add((slot, message), self.queue.messages_by_slot());
         }
     }
 
     /// Messages on their way that may carry `write`, and some others; without those that the user holds back.
     pub(crate) fn carriers(&self, write: &Version) -> impl Iterator<Item = &NetworkMessage> {
-        let all = || messages_by_slot(&self.queue);
+        let all = || self.queue.messages_by_slot();
         let is_short = self.queue.slot_count() <= MAX_SEARCHED;
         let places = (!is_short)
             .then(|| self.message_index.of(write.id, all))
             .into_iter()
             .flatten();
         let indexed = places.filter_map(|place| {
-            let message = self.queue.get(place.slot).and_then(message_of)?;
+            let message = self
+                .queue
+                .get(place.slot)
+                .and_then(ScheduledEvent::message)?;
             (message.id == place.message).then_some(message)
         });
         let may_carry = |message: &&NetworkMessage| message.label.carries >= Some(write.id);
@@ -318,7 +321,7 @@ impl Simulation {
     pub(crate) fn arrivals(&self) -> impl Iterator<Item = (SimTime, &NetworkMessage)> {
         self.queue
             .iter()
-            .filter_map(|(at, event)| Some((at, message_of(event)?)))
+            .filter_map(|(at, event)| Some((at, event.message()?)))
     }
 
     /// True if the link does not lose this message, no partition drops it, and its receiver runs.
@@ -327,18 +330,21 @@ impl Simulation {
     }
 }
 
-fn message_of(event: &ScheduledEvent) -> Option<&NetworkMessage> {
-    if let ScheduledEvent::Arrival(message) = event {
-        Some(message)
-    } else {
-        None
+impl ScheduledEvent {
+    /// Returns the message that arrives with this event, if any.
+    fn message(&self) -> Option<&NetworkMessage> {
+        if let Self::Arrival(message) = self {
+            Some(message)
+        } else {
+            None
+        }
     }
 }
 
-fn messages_by_slot(
-    queue: &EventQueue<ScheduledEvent>,
-) -> impl Iterator<Item = (u32, &NetworkMessage)> {
-    queue
-        .slots()
-        .filter_map(|(slot, event)| Some((slot, message_of(event)?)))
+impl EventQueue<ScheduledEvent> {
+    /// Returns the messages in flight with their slots.
+    fn messages_by_slot(&self) -> impl Iterator<Item = (u32, &NetworkMessage)> {
+        self.slots()
+            .filter_map(|(slot, event)| Some((slot, event.message()?)))
+    }
 }

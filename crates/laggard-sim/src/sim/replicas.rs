@@ -12,8 +12,8 @@ pub(super) mod node;
 
 use std::{mem, sync::Arc};
 
-use self::{knowledge::ReplicaKnowledge, node::SimulatedNode};
-use super::{NetworkMessage, Simulation, simulation::ScheduledEvent};
+use self::node::SimulatedNode;
+use super::{Simulation, simulation::ScheduledEvent};
 use crate::{
     action::NodeStatus,
     base::{LocalTime, NodeId, RandomPurpose, SimDuration},
@@ -156,17 +156,7 @@ impl Simulation {
 
     /// The reading of a replica's own clock: the true time, its drift and its skew.
     pub(crate) fn clock(&self, node: NodeId) -> LocalTime {
-        let node = &self.nodes[node.index()];
-        let now = i64::try_from(self.now.0).unwrap_or(i64::MAX / 4);
-        let drifted = if node.drift == 0 {
-            0
-        } else {
-            i128::from(now) * i128::from(node.drift) / 1_000_000
-        };
-        LocalTime(
-            now.saturating_add(i64::try_from(drifted).unwrap_or(0))
-                .saturating_add(node.skew),
-        )
+        self.nodes[node.index()].clock(self.now)
     }
 
     pub(super) fn set_liveness(&mut self, by: NodeId, about: NodeId, belief: Liveness) {
@@ -216,21 +206,5 @@ impl Simulation {
     /// From now on replicas remember what they hear. Only a replay for the fog does that.
     pub fn track_knowledge(&mut self) {
         self.tracks_knowledge = self.check_knowledge_tracking().is_ok();
-    }
-
-    #[inline(never)]
-    pub(super) fn record_knowledge(&mut self, message: &NetworkMessage) {
-        let node = &mut self.nodes[message.to.index()];
-        node.knowledge.on_message(
-            message.from,
-            self.now,
-            message.body.sender_state(),
-            &node.replica,
-        );
-    }
-
-    /// A replica's knowledge is lost with its process.
-    pub(super) fn clear_knowledge(&mut self, node: NodeId) {
-        self.nodes[node.index()].knowledge = ReplicaKnowledge::default();
     }
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::{
     action::{
-        ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation, OperationKind,
-        ReplicaWait, SessionGuarantee, SessionMechanism, SharedOperation,
+        ClientChange, ClientPolicy, ClientSpec, ClusterSettings, ConsistencyLevel, KeyOperation,
+        OperationKind, ReplicaWait, SessionGuarantee, SessionMechanism, SharedOperation,
     },
     base::{ClientId, KeyId, NodeId, SimDuration, SimTime},
     data::{CausalDependencies, Version},
@@ -128,5 +128,20 @@ impl ClientState {
             KeyOperation::Read => None,
             _ => self.session.write_dependencies(&self.policy),
         }
+    }
+
+    /// Moves the client or changes its policy.
+    pub(super) fn apply_change(&mut self, change: &ClientChange) {
+        if let Some(node) = change.node {
+            self.node = node;
+            self.bound_to = node;
+        }
+        self.policy.apply(change);
+    }
+
+    /// Marks the client as gone, and frees its session.
+    pub(in crate::sim) fn leave(&mut self) {
+        self.has_left = true;
+        self.session = Session::default();
     }
 }

@@ -3,7 +3,7 @@
 use super::{knowledge::ReplicaKnowledge, liveness::PeerLiveness};
 use crate::{
     action::NodeStatus,
-    base::{NodeId, Seed},
+    base::{LocalTime, NodeId, Seed, SimTime},
     protocol::{Replica, Timer},
     scenario::Scenario,
     sim::NetworkMessage,
@@ -46,5 +46,37 @@ impl SimulatedNode {
             has_gossip_timer: false,
             knowledge: ReplicaKnowledge::default(),
         }
+    }
+
+    /// Returns the reading of this machine's wall clock at the true time `now`, with drift and skew.
+    pub(in crate::sim) fn clock(&self, now: SimTime) -> LocalTime {
+        let now = i64::try_from(now.0).unwrap_or(i64::MAX / 4);
+        let drifted = if self.drift == 0 {
+            0
+        } else {
+            i128::from(now) * i128::from(self.drift) / 1_000_000
+        };
+        LocalTime(
+            now.saturating_add(i64::try_from(drifted).unwrap_or(0))
+                .saturating_add(self.skew),
+        )
+    }
+
+    /// Ends the process with its timers and its knowledge. Returns the messages that it had not read.
+    pub(in crate::sim) fn kill_process(&mut self) -> Vec<NetworkMessage> {
+        self.status = NodeStatus::Crashed;
+        self.life += 1;
+        self.fired_timers.clear();
+        self.knowledge = ReplicaKnowledge::default();
+        self.dropped += self.inbox.len() as u64;
+        std::mem::take(&mut self.inbox)
+    }
+
+    /// Remembers what `message`, which arrives at `now`, reveals about its sender.
+    #[cold]
+    pub(in crate::sim) fn learn_from(&mut self, message: &NetworkMessage, now: SimTime) {
+        let contents = message.body.sender_state();
+        self.knowledge
+            .on_message(message.from, now, contents, &self.replica);
     }
 }
