@@ -6,8 +6,10 @@ mod ids;
 mod lazy_value;
 mod node_set;
 mod op_table;
+mod percentile;
 mod probability;
 mod random;
+mod shared_sort;
 mod short_list;
 mod time;
 
@@ -16,8 +18,10 @@ pub use ids::{ClientId, KeyId, MessageId, NodeId, OperationId, PartitionId, Writ
 pub use lazy_value::LazyValue;
 pub use node_set::NodeSet;
 pub use op_table::OperationTable;
+pub use percentile::percentile;
 pub use probability::Probability;
 pub(crate) use random::mix;
 pub use random::{RandomPurpose, RandomStream, Seed};
+pub use shared_sort::SharedSort;
 pub use short_list::ShortList;
 pub use time::{LocalTime, RunPosition, SimDuration, SimTime, describe_skew};
