@@ -1,5 +1,5 @@
-//! The laboratory as an application of the event loop. It draws only when something has changed,
-//! and has a timer only while something moves or a file is watched.
+//! Connects the laboratory to the event loop. A frame is drawn only when something has changed,
+//! and a timer runs only while something moves or a file is watched.
 
 use std::{io, ops::ControlFlow, sync::Arc, time::Duration};
 
@@ -14,7 +14,7 @@ use super::{
     draw::present,
     registry::{self, Action, KeymapLayer, lookup},
     resume::SessionResumer,
-    save::{self, ScreenRecording},
+    save::{self, SaveError, ScreenRecording},
     ui::{Effect, Motion, Ui},
     watch::{POLL_INTERVAL, PresetWatcher, WatchEvent},
 };
@@ -37,8 +37,8 @@ use crate::{
     },
 };
 
-/// Runs until the user quits; gives the exit status.
-pub async fn run(
+/// Runs the screen until the user quits. Returns the exit status.
+pub(crate) async fn run(
     guard: &mut TerminalGuard,
     ui: Ui,
     actor: ActorHandle,
@@ -47,11 +47,11 @@ pub async fn run(
 ) -> io::Result<u8> {
     let mut app = App::new(ui, actor, watcher);
     let status = event_loop::run(guard, backdrop, &mut app).await?;
-    // The journal notes the exact time while the clock stands.
+    // Pausing first lets the journal record the exact time at which the session ended.
     send(&app.actor, LaboratoryRequest::Pause);
     app.actor.append_journal().await;
     if let Some(recording) = app.recording {
-        // A recording also plays without its end, so a full disk is no error here.
+        // A recording plays even without its last line, so a failure to write it is harmless.
         drop(recording.finish(app.size));
     }
     Ok(status)
@@ -60,17 +60,18 @@ pub async fn run(
 struct App {
     ui: Ui,
     actor: ActorHandle,
-    /// The snapshot and the size of the last frame.
+    /// The snapshot that the last frame showed.
     shown: Snapshot,
+    /// The size of the last frame.
     size: Size,
     /// Changes when a phone joins or votes.
     class: watch::Receiver<Arc<ClassState>>,
-    /// Something has changed since the last frame.
+    /// True if something has changed since the last frame.
     is_outdated: bool,
     recording: Option<ScreenRecording>,
     resumer: SessionResumer,
     bookmark: BookmarkWriter,
-    /// With the time of its next poll.
+    /// The watcher of the preset file, and the time of its next poll.
     watcher: Option<(PresetWatcher, Instant)>,
 }
 
@@ -90,15 +91,15 @@ impl Application for App {
         let snapshot = &self.shown;
         let bytes = screen.show(|buffer| present(ui, snapshot, buffer))?;
         if !bytes.is_empty() {
-            record(&mut self.recording, ui, |it| {
-                it.write_frame(bytes, snapshot)
+            record(&mut self.recording, ui, |recording| {
+                recording.write_frame(bytes, snapshot)
             });
         }
         Ok(())
     }
 
     async fn on_input(&mut self, input: UserInput, screen: &mut Screen) -> ControlFlow<()> {
-        // A key acts on the present state, which may be much newer than the last frame.
+        // With reduced motion the last frame may be old, and a key must act on the present state.
         if self.ui.options.motion == Motion::Reduced {
             self.shown = self.take_snapshot().await;
         }
@@ -121,7 +122,7 @@ impl Application for App {
             }
         }
         if has_request {
-            // The next key acts on the result of this one. `advance` notices if the actor is gone.
+            // Wait for the result, because the next key acts on it. `advance` notices if the actor is gone.
             self.actor.fresh_snapshot().await;
         }
         ControlFlow::Continue(())
@@ -132,8 +133,8 @@ impl Application for App {
     }
 
     fn on_resize(&mut self, size: Size) {
-        record(&mut self.recording, &mut self.ui, |it| {
-            it.write_resize(size)
+        record(&mut self.recording, &mut self.ui, |recording| {
+            recording.write_resize(size)
         });
     }
 
@@ -173,7 +174,7 @@ impl Application for App {
 }
 
 impl App {
-    /// Offers to resume the last session.
+    /// Creates the application, and offers to resume the last session if there is one.
     fn new(mut ui: Ui, actor: ActorHandle, watcher: Option<PresetWatcher>) -> Self {
         let folder = JournalFolder::of_user();
         let resumer = SessionResumer::new(folder.as_ref(), &mut ui);
@@ -192,12 +193,12 @@ impl App {
         }
     }
 
-    /// Returns true if frames are due also between two events.
+    /// Returns true if frames must also be drawn between two events of the simulation.
     fn is_moving(&self) -> bool {
         self.ui.options.motion != Motion::Off && is_animated(&self.shown)
     }
 
-    /// The newest snapshot, with the explanation that the side panel is open on.
+    /// Returns the newest snapshot. If the explanation panel is open, waits for its explanation first.
     async fn take_snapshot(&mut self) -> Snapshot {
         let snapshot = self.follow_actor();
         let Some(request) = self.ui.explanation_request(&snapshot) else {
@@ -208,6 +209,7 @@ impl App {
         self.follow_actor()
     }
 
+    /// Passes the actor's latest snapshot to the watcher and the UI. Returns the snapshot to draw.
     fn follow_actor(&mut self) -> Snapshot {
         let published = Arc::clone(&self.actor.snapshots.borrow_and_update());
         if let Some((watcher, _)) = self.watcher.as_mut().filter(|_| !IS_WEB_PAGE) {
@@ -239,14 +241,21 @@ impl App {
                 self.ui.preset = Some(name);
             }
             Effect::Resume => self.resumer.resume(&self.actor)?,
-            Effect::SaveSession => self.ui.status.show_file_result(save::session(snapshot)),
+            Effect::SaveSession => self
+                .ui
+                .status
+                .show_file_result(save::session(snapshot).map_err(|error| error.to_string())),
             Effect::Screenshot => {
                 let result = save::screenshot(size, &mut self.ui, snapshot);
-                self.ui.status.show_file_result(result);
+                self.ui
+                    .status
+                    .show_file_result(result.map_err(|error| error.to_string()));
             }
             Effect::ToggleRecording => {
                 let result = self.toggle_recording(screen, snapshot);
-                self.ui.status.show_file_result(result);
+                self.ui
+                    .status
+                    .show_file_result(result.map_err(|error| error.to_string()));
             }
             Effect::Copy { what, text } => {
                 guard::write(&clipboard::copy_sequence(&text)?)
@@ -259,32 +268,32 @@ impl App {
             Effect::Mouse(mouse) => guard::set_mouse(mouse).map_err(|error| error.to_string())?,
             Effect::Suspend => guard::suspend()?,
             Effect::Repaint => screen.repaint(),
-            // `Ui::on_action` and `on_input` have done these.
+            // `Ui::on_action` and `on_input` have already handled these.
             Effect::Action(_) | Effect::Quit => {}
         }
         Ok(())
     }
 
+    /// Starts or stops the recording. Returns the confirmation for the user.
     fn toggle_recording(
         &mut self,
         screen: &mut Screen,
         snapshot: &Snapshot,
-    ) -> Result<String, String> {
+    ) -> Result<String, SaveError> {
         let size = screen.area().as_size();
         if let Some(recording) = self.recording.take() {
             return recording.finish(size);
         }
         let recording = ScreenRecording::start(size, self.ui.options.cast, snapshot)?;
-        // The first picture must be the whole screen.
+        // The first frame of a recording must cover the whole screen.
         screen.repaint();
-        Ok(format!(
-            "recording {}; :record stops",
-            self.recording.insert(recording).name
-        ))
+        let confirmation = format!("recording {}; :record stops", recording.name);
+        self.recording = Some(recording);
+        Ok(confirmation)
     }
 }
 
-/// Returns true if there is something new to draw.
+/// Checks whether the watched preset has changed. Returns true if there is something new to draw.
 async fn poll_file(
     watcher: &mut Option<(PresetWatcher, Instant)>,
     ui: &mut Ui,
@@ -300,20 +309,22 @@ async fn poll_file(
         return event.is_some();
     };
     send(actor, request);
-    // The next key acts on the new run.
+    // Wait for the new run, because the next key acts on it.
     actor.fresh_snapshot().await;
     true
 }
 
-/// Writes to the recording, if there is one. An error ends it.
+/// Writes to the recording, if there is one. An error ends the recording and warns the user.
 fn record(
     recording: &mut Option<ScreenRecording>,
     ui: &mut Ui,
-    write: impl FnOnce(&mut ScreenRecording) -> Result<(), String>,
+    write: impl FnOnce(&mut ScreenRecording) -> Result<(), SaveError>,
 ) {
-    if let Some(Err(why)) = recording.as_mut().map(write) {
+    if let Some(active) = recording
+        && let Err(error) = write(active)
+    {
         *recording = None;
-        ui.status.warn(why);
+        ui.status.warn(error.to_string());
     }
 }
 
@@ -322,7 +333,7 @@ fn send(actor: &ActorHandle, request: LaboratoryRequest) {
     let _ = actor.requests.send(request);
 }
 
-/// F12 panics in debug builds if the environment asks for it: a test shows that the program then restores the terminal.
+/// Panics on F12 in a debug build if `LAGGARD_TEST_PANIC` is set. A test uses this to check that a panic restores the terminal.
 fn panic_if_requested(key: KeyEvent) {
     let is_requested = cfg!(debug_assertions)
         && key.code == KeyCode::F(12)
@@ -330,6 +341,7 @@ fn panic_if_requested(key: KeyEvent) {
     assert!(!is_requested, "a panic was asked for");
 }
 
+/// Handles a key press. Returns the effects that the application must carry out.
 pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Effect> {
     panic_if_requested(key);
     let layer = ui.layer();
@@ -357,14 +369,12 @@ pub(super) fn on_key(ui: &mut Ui, key: KeyEvent, snapshot: &Snapshot) -> Vec<Eff
     ui.refuse_action(Refusal::UnknownKey { key: typed, help })
 }
 
-/// True if something on the screen moves between two events.
+/// Returns true if something on the screen moves between two events of the simulation.
 fn is_animated(snapshot: &Snapshot) -> bool {
-    let moves = |run: &Snapshot| !run.view.messages.is_empty() || !run.dropped_messages.is_empty();
-    let other = || {
-        snapshot
-            .comparison
-            .as_ref()
-            .is_some_and(|comparison| moves(&comparison.other))
-    };
-    snapshot.is_running() && (moves(snapshot) || other())
+    let has_messages =
+        |run: &Snapshot| !run.view.messages.is_empty() || !run.dropped_messages.is_empty();
+    let comparison = snapshot.comparison.as_ref();
+    snapshot.is_running()
+        && (has_messages(snapshot)
+            || comparison.is_some_and(|comparison| has_messages(&comparison.other)))
 }

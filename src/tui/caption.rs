@@ -1,7 +1,11 @@
 //! The caption: a bold lead that says what has just happened, then what follows or what to try next.
 //!
-//! The first of these that exists is shown: a warning or a refusal; the sentence or the goal of a
-//! lesson; the answer to the last key, unless the run has newer news; the news of the run.
+//! The caption shows the first of these that exists:
+//!
+//! 1. a warning, or the reason why a key was refused;
+//! 2. the sentence or the goal of a lesson;
+//! 3. the answer to the last key, unless the run has had a newer event;
+//! 4. the latest event of the run.
 
 use std::slice::from_ref;
 
@@ -27,9 +31,9 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-/// A caption takes this many rows even if it needs fewer, so that the picture above it stands still.
+/// A caption takes this many rows even if it needs fewer, so that the cards above it do not move.
 const MIN_HEIGHT: u16 = 2;
-/// The same below [`NARROW_WIDTH`], where most captions wrap.
+/// The minimum height on a screen narrower than [`NARROW_WIDTH`], where most captions wrap.
 const MIN_NARROW_HEIGHT: u16 = 4;
 const NARROW_WIDTH: u16 = 58;
 
@@ -37,7 +41,7 @@ const NARROW_WIDTH: u16 = 58;
 pub(crate) struct Caption<'a> {
     styles: Styles<'a>,
     pub(crate) headline: Headline,
-    /// The lead is a refusal or a warning.
+    /// True if the lead is a refusal or a warning.
     is_trouble: bool,
     /// What to try next. It is left out where it would need a further row.
     pub(crate) advice: Option<String>,
@@ -46,7 +50,7 @@ pub(crate) struct Caption<'a> {
 }
 
 impl<'a> Caption<'a> {
-    /// Returns the caption of the screen. An exported picture gets that of its snapshot.
+    /// Returns the caption of the screen. An exported frame gets [`Self::of_snapshot`].
     pub(crate) fn new(ui: &'a Ui, snapshot: &Snapshot) -> Self {
         let styles = ui.styles();
         if ui.export.is_some() {
@@ -76,21 +80,23 @@ impl<'a> Caption<'a> {
                 ..Self::of_headline(styles, headline)
             };
         }
+
         let news = snapshot.news();
         let advice = advice(ui, snapshot, &news);
         let mut headline = news.headline();
         if snapshot.comparison.is_some() {
             headline.lead = format!("This run: {}", headline.lead);
         }
-        // One client alone loses no write, and the advice says so.
+        // If one client made both writes, none is lost. The advice explains that instead.
         if advice.is_some()
             && matches!(&news, News::Conflict { first, second, .. } if first.client == second.client)
         {
             headline.rest.clear();
         }
+
         if let Some(answer) = answer(ui, snapshot) {
-            if matches!(&snapshot.notification.message, Some(StatusMessage::RunsDiffer(text)) if *text == answer)
-            {
+            let message = &snapshot.notification.message;
+            if matches!(message, Some(StatusMessage::RunsDiffer(text)) if *text == answer) {
                 return Self::of_headline(styles, split_first_sentence(&answer));
             }
             headline = Headline {
@@ -98,13 +104,14 @@ impl<'a> Caption<'a> {
                 rest: headline.lead,
             };
         }
+
         Self {
             advice,
             ..Self::of_headline(styles, headline)
         }
     }
 
-    /// Returns the sentence with which the script explains an answer, once it has been said.
+    /// Returns the script's explanation of the answer to a question, once the script has reached it.
     pub(crate) fn of_answer(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
         if !matches!(snapshot.script.said, Some(LessonPrompt::Text(_))) {
             return None;
@@ -113,7 +120,7 @@ impl<'a> Caption<'a> {
         Some(Self::of_headline(ui.styles(), headline))
     }
 
-    /// Returns the sentence of the script or else the news of the run. It names no keys.
+    /// Returns the sentence of the script, or else the latest event of the run. It mentions no keys.
     pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
         let headline = match &snapshot.script.said {
             Some(said) => split_first_sentence(&prompt_text(said)),
@@ -146,7 +153,7 @@ impl<'a> Caption<'a> {
         )
     }
 
-    /// Returns the rows that the caption wants at this width.
+    /// Returns the number of rows that the caption needs at this width.
     pub(crate) fn height(&self, width: u16) -> u16 {
         cells(self.lines(width).len()).max(min_height(width))
     }
@@ -166,6 +173,7 @@ impl<'a> Caption<'a> {
                 .flat_map(|spans| flow(spans, width))
                 .collect()
         };
+
         // The layouts in the order of preference. The first that fits is taken, or else the last.
         let mut layouts = Vec::new();
         if let Some(advice) = &self.advice {
@@ -179,6 +187,7 @@ impl<'a> Caption<'a> {
         layouts.push(paragraphs(&[from_ref(&lead), from_ref(&rest)]));
         let fitting = layouts.into_iter().find(|lines| lines.len() <= rows);
         let mut lines = fitting.unwrap_or_else(|| paragraphs(&[&[lead, rest]]));
+
         if let Some(note) = &self.note {
             lines.extend(flow(&[styles.span(note, ColourRole::Dim)], width));
         }
@@ -201,7 +210,7 @@ impl Widget for &Caption<'_> {
 
 /// Returns the rows that a text of the script takes on a screen of this width.
 pub(crate) fn sentence_rows(text: &str, screen_width: u16) -> u16 {
-    /// Both margins of a wide screen.
+    /// The left and right margins of a wide screen, together.
     const MARGINS: u16 = 6;
     let ui = Ui::default();
     let caption = Caption::of_headline(ui.styles(), split_first_sentence(text));
@@ -216,7 +225,7 @@ fn min_height(width: u16) -> u16 {
     }
 }
 
-/// Returns the refusal or the answer to the last key as one line, for where a panel hides the caption.
+/// Returns the refusal or the answer to the last key as one line. It is shown while a panel hides the caption.
 pub(crate) fn notice(ui: &Ui, snapshot: &Snapshot) -> Option<Line<'static>> {
     let styles = ui.styles();
     let span = match trouble(ui) {
@@ -234,7 +243,7 @@ fn trouble(ui: &Ui) -> Option<String> {
     }
 }
 
-/// Returns the answer to the last key, unless the news of the run is newer or says the same.
+/// Returns the answer to the last key, unless the latest event of the run is newer or says the same.
 fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let Some(StatusLine::Done(text)) = &ui.status.line else {
         return None;
@@ -244,7 +253,7 @@ fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
         .message
         .as_ref()
         .filter(|message| message.to_string() == *text);
-    let is_told_by_news = match message {
+    let is_superseded = match message {
         Some(
             StatusMessage::StaleRead
             | StatusMessage::StaleReadReached(_)
@@ -253,13 +262,18 @@ fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
         ) => true,
         Some(StatusMessage::Anomaly(_)) => snapshot.news().is_trouble(),
         Some(StatusMessage::Reached(_)) => matches!(snapshot.news(), News::Converged { .. }),
-        // The news does not tell these, and they come in the same step as their command.
+        // The news never covers these messages, because they arrive in the same step as their command.
         Some(_) => ui.status.is_outdated(snapshot),
         None => ui.status.is_outdated(snapshot) || ui.status.has_newer_news(snapshot),
     };
-    (!is_told_by_news).then(|| text.clone())
+    if is_superseded {
+        None
+    } else {
+        Some(text.clone())
+    }
 }
 
+/// Returns the sentence that suggests what to try next.
 fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     if let Some(server) = &ui.options.server {
         return Some(format!("Serving {}", server.join_url(0)));
@@ -267,7 +281,7 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     if let Some(condition) = &snapshot.run_until {
         return Some(format!("Running until {condition}."));
     }
-    // The key line offers the explanation, and the caption needs its room for the cause.
+    // After an anomaly the caption needs its rows for the cause, and the key line offers the explanation.
     let is_anomaly = news.is_trouble() && !matches!(news, News::Conflict { .. });
     if is_anomaly || matches!(news, News::Busy { .. }) {
         return None;
@@ -303,21 +317,19 @@ fn lesson_headline(ui: &Ui, snapshot: &Snapshot) -> Option<Headline> {
         return Some(goal_headline(attempt, ui, snapshot));
     }
     let script = &snapshot.script;
-    let told_as_story = |lead: &str, text: &str| Headline {
+    let quoted = |lead: &str, text: &str| Headline {
         lead: lead.into(),
         rest: format!("The story says: {text}"),
     };
     Some(match (script.said.as_ref()?, &script.claim_result) {
-        // The panel has the question.
+        // The question itself is in the panel.
         (LessonPrompt::Question { .. }, _) if matches!(ui.overlay, Overlay::Question) => {
             split_first_sentence("What do you expect?")
         }
         (LessonPrompt::Text(text), _) if script.changed_by_user => {
-            told_as_story("You changed this run.", text)
+            quoted("You changed this run.", text)
         }
-        (LessonPrompt::Text(text), Some((_, false))) => {
-            told_as_story("This run went another way.", text)
-        }
+        (LessonPrompt::Text(text), Some((_, false))) => quoted("This run went another way.", text),
         (said, _) => split_first_sentence(said.text()),
     })
 }
@@ -335,18 +347,17 @@ fn goal_headline(attempt: &GoalAttempt, ui: &Ui, snapshot: &Snapshot) -> Headlin
         GoalProgress::ActionsLeft(left) => left,
         GoalProgress::NeedsTime | GoalProgress::Missed => 0,
     };
+
     let hint = ui.hint.checked_sub(1).and_then(|hint| goal.hints.get(hint));
-    let text = match (
-        hint,
-        attempt.progress(),
-        snapshot.scenario.allowed_actions.as_deref(),
-    ) {
+    let allowed_actions = snapshot.scenario.allowed_actions.as_deref();
+    let text = match (hint, attempt.progress(), allowed_actions) {
         (Some(hint), ..) => format!("A hint: {hint}"),
         (None, GoalProgress::NeedsTime, _) => sentences::GOAL_NEEDS_TIME.to_owned(),
         (None, GoalProgress::Missed, _) => sentences::GOAL_MISSED.to_owned(),
         (None, _, Some(allowed)) => sentences::challenge_text(&goal.text, allowed),
         (None, _, None) => goal.text.to_string(),
     };
+
     let mut headline = split_first_sentence(&text);
     if left > 0 {
         headline.rest = format!("{} {}", headline.rest, sentences::actions_left_text(left));

@@ -42,18 +42,20 @@ use crate::terminal::theme::Styles;
 
 /// On a narrower screen the cards are stacked.
 const MIN_ROW_SCREEN_WIDTH: u16 = 60;
+/// A narrow screen stacks at most this many cards.
 const MAX_STACKED_REPLICAS: usize = 8;
-/// With more replicas than this, and no more owners of the key, only the owners get cards.
+/// In a larger cluster only the owners of the key get cards, provided that there are at most this many.
 const MAX_OWNER_CARDS: usize = 6;
-/// From this height on, several rows of cards and tiles leave room for a fork.
+/// From this height on, the arrangements other than a single row leave room for a fork.
 const MIN_HEIGHT_WITH_FORK: u16 = 13;
-/// The rows of the whole picture, and of the picture with doubled cards.
+/// The height of the picture with cards of the normal size.
 const HEIGHT: u16 = 15;
+/// The height of the picture with cards of twice the size.
 const DOUBLED_HEIGHT: u16 = 23;
 /// From this size of the body on, the cards are doubled.
 const DOUBLING_SIZE: Size = Size::new(174, 41);
 
-/// The picture of the cluster. As a stateful widget it reports the place of each replica.
+/// The picture of the cluster. As a stateful widget, it reports the area of each replica.
 pub(crate) struct ClusterPicture<'a> {
     snapshot: &'a Snapshot,
     styles: Styles<'a>,
@@ -69,7 +71,7 @@ impl<'a> ClusterPicture<'a> {
         }
     }
 
-    /// Returns the rows that the picture wants of a body of this size.
+    /// Returns the number of rows that the picture should get in a body of this size.
     pub(crate) fn preferred_height(size: Size) -> u16 {
         if size.width >= DOUBLING_SIZE.width && size.height >= DOUBLING_SIZE.height {
             DOUBLED_HEIGHT
@@ -80,7 +82,7 @@ impl<'a> ClusterPicture<'a> {
         }
     }
 
-    /// Marks the replica that keys act on, and shows the key of each replica.
+    /// Marks the selected replica, and shows the digit that selects each replica.
     pub(crate) fn selected(mut self, node: NodeId) -> Self {
         self.options.selected = Some(node);
         self
@@ -127,14 +129,14 @@ impl Widget for ClusterPicture<'_> {
     }
 }
 
-/// Draws the first arrangement that fits. Returns the places of the replicas.
+/// Draws the first arrangement that fits. Returns the area of each replica.
 fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
     let all: Vec<NodeId> = scene.snapshot.node_ids().collect();
     let is_owner = |node: &NodeId| scene.views.iter().any(|view| view.is_owner(*node));
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
     let nodes = if has_few_owners { &owners } else { &all };
-    // A row of cards has a band for the fork. The other arrangements get less room instead.
+    // A single row of cards draws the fork in its own band. The other arrangements give up rows for it.
     let fork = scene.fork.as_ref();
     let fork_height = match fork {
         Some(_) if area.height >= MIN_HEIGHT_WITH_FORK => Fork::MIN_HEIGHT,
@@ -142,6 +144,7 @@ fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placeme
     };
     let rows = Layout::vertical([Constraint::Fill(1), Constraint::Length(fork_height)]);
     let [above, below] = area.layout(&rows.spacing(fork_height.min(1)));
+
     let places = if buffer.area.width < MIN_ROW_SCREEN_WIDTH
         && nodes.len() <= MAX_STACKED_REPLICAS
         && let Some(stack) = CardGrid::stack(scene, nodes, above)

@@ -1,4 +1,6 @@
-//! Chooses what to try next, for the caption and the key line. `sentences::Advice` has the words.
+//! Chooses what the user could try next, for the caption and the key line. `sentences::Advice` has the wording.
+//!
+//! A user who follows the advice in a new cluster presses these keys:
 //!
 //! ```text
 //! w ─► read elsewhere ─► a stale read stops the clock ─► e ─► g ─► p ─► w on both sides, by two clients
@@ -32,6 +34,23 @@ use super::{
     ui::{SidePanel, Ui, next_write},
 };
 
+/// Returns advice about one topic, or `None` if the topic does not apply at this moment.
+type Topic = fn(&Ui, &Snapshot) -> Option<Advice>;
+
+/// The topics, the most urgent first.
+const TOPICS: [Topic; 10] = [
+    about_stale_read,
+    about_script,
+    about_outage,
+    about_route,
+    sql::about_sql,
+    replication::about_primary,
+    replication::about_regions,
+    partition::about_partitions,
+    about_beliefs,
+    about_divergence,
+];
+
 /// Returns the advice as a sentence.
 pub(super) fn advice(ui: &Ui, snapshot: &Snapshot) -> String {
     let advice = choose_advice(ui, snapshot);
@@ -44,7 +63,7 @@ fn is_applying(snapshot: &Snapshot) -> bool {
     SqlStatus::all(snapshot).any(SqlStatus::is_applying)
 }
 
-/// Returns the action that the advice names; `None` if another replica must be selected first.
+/// Returns the action that the advice names, or `None` if another replica must be selected first.
 pub(super) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
     let advice = choose_advice(ui, snapshot);
     if advice.select.is_some() {
@@ -64,27 +83,18 @@ fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
     if snapshot.is_in_past() {
         return advise(WriteInPast);
     }
-    let advice = about_stale_read(ui, snapshot)
-        .or_else(|| is_within_story(snapshot).then(|| advise(ContinueScript)))
-        .or_else(|| about_outage(ui, snapshot))
-        .or_else(|| about_route(ui, snapshot))
-        .or_else(|| sql::about_sql(ui, snapshot))
-        .or_else(|| replication::about_primary(ui, snapshot))
-        .or_else(|| replication::about_regions(ui, snapshot))
-        .or_else(|| partition::about_partitions(ui, snapshot))
-        .or_else(|| about_beliefs(ui, snapshot))
-        .or_else(|| about_divergence(ui, snapshot))
+    let mut advice = TOPICS
+        .iter()
+        .find_map(|topic| topic(ui, snapshot))
         .unwrap_or_else(|| advise(about_agreement(ui, snapshot)));
     // The selected replica need not be selected again.
-    Advice {
-        select: advice
-            .select
-            .filter(|(index, _)| *index != ui.selection.replica.index()),
-        ..advice
-    }
+    advice
+        .select
+        .take_if(|(index, _)| *index == ui.selection.replica.index());
+    advice
 }
 
-/// Only while the stale read is the newest event.
+/// Suggests the explanation while a stale read is the newest event.
 fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let is_newest = snapshot
         .events
@@ -92,7 +102,13 @@ fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .is_some_and(|event| event.category == EventCategory::StaleRead);
     let is_stale = snapshot.is_stale(ui.selection.replica);
     let is_open = ui.side_panel == SidePanel::Explanation;
-    (!snapshot.is_running() && is_newest && is_stale && !is_open).then(|| advise(ExplainStaleRead))
+    let applies = !snapshot.is_running() && is_newest && is_stale && !is_open;
+    applies.then(|| advise(ExplainStaleRead))
+}
+
+/// Suggests the next step of a script that has begun.
+fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
+    is_within_story(snapshot).then(|| advise(ContinueScript))
 }
 
 /// Returns true if the preset has a script, and nothing has happened yet.
@@ -105,12 +121,13 @@ pub(super) fn is_within_story(snapshot: &Snapshot) -> bool {
     snapshot.script.next > 0 && snapshot.script.upcoming.is_some()
 }
 
+/// Suggests bringing the selected replica back up.
 fn about_outage(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let fault = snapshot.replica(ui.selection.replica).status.recovery()?;
     Some(advise(recover(fault, ui.selection.replica, snapshot)))
 }
 
-/// While the keys leave the choice of the replica to the client's route.
+/// Suggests a read while the client's route chooses the replica, and not the selection.
 fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let client = snapshot.view.clients.get(ui.selection.client.index())?;
     ui.selection
@@ -118,22 +135,22 @@ fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .then(|| advise(ReadRouted(clip_name(&client.name))))
 }
 
-/// A replica believes another one down that is up, and no partition explains it.
+/// Suggests inspecting a replica that wrongly believes another to be down, although there is no partition.
 fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Inspector {
         return None;
     }
-    let up = |node: &NodeId| snapshot.is_up(*node);
-    let wrong = |by: NodeId| {
-        snapshot
+    let is_up = |node: &NodeId| snapshot.is_up(*node);
+    let false_belief = |by: NodeId| {
+        let about = snapshot
             .replica(by)
             .believes_down
             .iter()
             .copied()
-            .find(up)
-            .map(|about| (by, about))
+            .find(is_up)?;
+        Some((by, about))
     };
-    let (by, about) = snapshot.node_ids().filter(up).find_map(wrong)?;
+    let (by, about) = snapshot.node_ids().filter(is_up).find_map(false_belief)?;
     let tip = InspectFalseBelief {
         by: name(snapshot, by),
         about: name(snapshot, about),
@@ -141,7 +158,7 @@ fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     Some(advise_at(by, tip, snapshot))
 }
 
-/// Replicas differ and there is no partition.
+/// Returns the advice for replicas that differ although there is no partition.
 fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if snapshot.convergence.converged() {
         return None;
@@ -151,6 +168,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             .first()
             .map(|command| about_repair(command, snapshot));
     }
+
     let is_stale = |node: &NodeId| snapshot.is_stale(*node);
     let is_moving = snapshot
         .view
@@ -161,13 +179,14 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let stale = std::iter::once(ui.selection.replica)
         .chain(snapshot.node_ids())
         .find(is_stale);
-    if let Some(node) = stale.filter(|_| is_moving && snapshot.tally.reads == 0) {
-        return Some(advise_at(
-            node,
-            ReadBeforeCatchUp(name(snapshot, node)),
-            snapshot,
-        ));
+    if is_moving
+        && snapshot.tally.reads == 0
+        && let Some(node) = stale
+    {
+        let tip = ReadBeforeCatchUp(name(snapshot, node));
+        return Some(advise_at(node, tip, snapshot));
     }
+
     let is_hopeless = matches!(snapshot.convergence_plan, Some(RepairPlan::Nothing));
     Some(advise(if is_hopeless {
         WriteAgain
@@ -176,7 +195,7 @@ fn about_divergence(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     }))
 }
 
-/// All replicas hold the same and there is no partition.
+/// Returns the tip for a cluster in which all replicas agree and there is no partition.
 fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
     let selected = name(snapshot, ui.selection.replica);
     let tally = &snapshot.tally;
@@ -206,7 +225,7 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
     }
 }
 
-/// A lost value, with its key unless that is the shown one; each is clipped to `width` columns.
+/// Returns a lost value, with its key unless that is the shown key. Both are clipped to `width` columns.
 fn lost_value(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
     let value = clip(&loss.value, width, "~");
     if loss.key == snapshot.focus {

@@ -1,4 +1,4 @@
-//! One frame: what goes where.
+//! Divides one frame among the widgets.
 //!
 //! ```text
 //! header            header            header
@@ -11,7 +11,7 @@
 //! key line          key line          key line
 //! ```
 //!
-//! The body shows the current tab. A panel replaces the caption and the tab bar, and takes further rows from the body, so
+//! The body shows the current tab. A panel replaces the caption and the tab bar. If it needs more rows it shrinks the body, so
 //! that it never covers a card.
 
 mod hidden_names;
@@ -37,6 +37,7 @@ use super::{
     operations::OperationsTable,
     panels,
     ribbons::{Bookmark, Ribbons},
+    spacing::row_if,
     tab_bar::TabBar,
     ui::{LastFrame, ListKind, Overlay, SidePanel, SummaryPage, Ui, View},
     views::{self, ComparisonPicture},
@@ -53,12 +54,12 @@ const MIN_HEIGHT_FOR_BLANKS: u16 = 22;
 const MIN_HEIGHT_FOR_RIBBONS: u16 = 36;
 /// The rows that cards give up so that the ribbons fit.
 const SPARE_CARD_ROWS: u16 = 2;
-/// The names of the replicas, and cards of one row.
+/// The height of the smallest cards: a row of names and a row of values.
 const LOW_CARDS: u16 = 2;
 /// A tab with fewer rows than this has no cards above it.
 const MIN_TAB_HEIGHT: u16 = 6;
 
-/// Draws one frame. Returns the positions in it that the mouse, the keys and the cursor need.
+/// Draws one frame. Returns the positions of its parts, which are needed to handle the mouse and the keys.
 pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
     let frame = LastFrame {
         size: buffer.area.as_size(),
@@ -80,7 +81,7 @@ pub fn present(ui: &mut Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> Option<
     ui.frame.cursor
 }
 
-/// What stands in the place of the caption and the tab bar.
+/// The panels that can replace the caption and the tab bar.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Panel {
     Prompt,
@@ -91,7 +92,7 @@ enum Panel {
     Details,
 }
 
-/// A frame while it is drawn.
+/// A frame that is being drawn.
 struct Canvas<'a> {
     ui: &'a Ui,
     snapshot: &'a Snapshot,
@@ -108,7 +109,7 @@ impl Canvas<'_> {
             return draw_size_notice(self.buffer);
         }
         let margin = if screen.width >= WIDE { 3 } else { 1 };
-        let key_rows = u16::from(self.ui.export.is_none());
+        let key_rows = row_if(self.ui.export.is_none());
         let [page, key_line] = Layout::vertical([Fill(1), Length(key_rows)])
             .areas(screen.inner(Margin::new(margin, 0)));
 
@@ -122,7 +123,7 @@ impl Canvas<'_> {
         let is_over_page =
             self.ui.summary_page != SummaryPage::Hidden || self.ui.views.join.is_open;
         if matches!(self.ui.overlay, Overlay::Choice(kind, _) if kind.is_page() || is_over_page) {
-            // What lies under a list takes no clicks.
+            // The list covers the hints, so they must not react to clicks.
             self.frame.hints.clear();
             self.draw_list(page);
         }
@@ -139,9 +140,9 @@ impl Canvas<'_> {
         }
     }
 
-    /// The rows between two parts of the frame.
+    /// Returns the number of blank rows between two parts of the frame.
     fn blank(&self) -> u16 {
-        u16::from(self.buffer.area.height >= MIN_HEIGHT_FOR_BLANKS)
+        row_if(self.buffer.area.height >= MIN_HEIGHT_FOR_BLANKS)
     }
 
     /// Draws the header. Returns the area below it.
@@ -160,9 +161,12 @@ impl Canvas<'_> {
         let panel = self.open_panel();
         let is_live = self.ui.export.is_none();
         let has_tab_bar = is_live && panel.is_none() && !self.ui.is_big();
-        let [area, status, tab_bar] =
-            Layout::vertical([Fill(1), Length(is_live.into()), Length(has_tab_bar.into())])
-                .areas(area);
+        let [area, status, tab_bar] = Layout::vertical([
+            Fill(1),
+            Length(row_if(is_live)),
+            Length(row_if(has_tab_bar)),
+        ])
+        .areas(area);
 
         let wanted = match panel {
             Some(panel) => self.panel_height(panel, area.width),
@@ -192,7 +196,7 @@ impl Canvas<'_> {
         }
     }
 
-    /// Draws the current tab. A panel about the cluster has the cards above it, whatever the tab.
+    /// Draws the current tab. While a panel about the cluster is open, draws the Replicas tab instead.
     fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
         let view = match panel {
             Some(Panel::Settings | Panel::Explanation | Panel::Details) => View::Replicas,
@@ -231,6 +235,7 @@ impl Canvas<'_> {
             let picture = ComparisonPicture::new(self.ui, self.snapshot, comparison);
             return picture.render(area, self.buffer, &mut self.frame.cards);
         }
+
         // Each ribbon needs two rows, and so does the axis.
         let needed = cells(2 * self.snapshot.view.replicas.len() + 2);
         let preferred = ClusterPicture::preferred_height(area.as_size());
@@ -287,7 +292,7 @@ impl Canvas<'_> {
         metrics.render(area, self.buffer);
     }
 
-    /// Draws the ribbons. Only their own tab has room for causes and for the luck curve.
+    /// Draws the ribbons. Only the Timeline tab has room for causes and for the curve of stale reads.
     fn draw_ribbons(&mut self, area: Rect) {
         let mut ribbons = Ribbons::new(self.snapshot, self.ui.styles());
         if self.ui.export.is_none() {
@@ -309,7 +314,7 @@ impl Canvas<'_> {
         ribbons.render(area, self.buffer, &mut self.frame.ribbons);
     }
 
-    /// Returns the rows that the caption wants. A long caption grows upwards.
+    /// Returns the number of rows that the caption needs.
     fn caption_height(&self, width: u16) -> u16 {
         let reserved = self.ui.export.map_or(0, |export| export.sentence);
         Caption::new(self.ui, self.snapshot)
@@ -352,7 +357,7 @@ impl Canvas<'_> {
         }
     }
 
-    /// Returns the rows that a panel wants, with its title. It gets fewer if the cards would vanish.
+    /// Returns the number of rows that a panel needs, including its title. It may get fewer, so that the cards stay visible.
     fn panel_height(&self, panel: Panel, width: u16) -> u16 {
         match panel {
             Panel::Prompt => self.prompt_height(width),
@@ -388,14 +393,16 @@ impl Canvas<'_> {
         }
     }
 
-    /// A question has blank rows only while it leaves half of the screen to the picture.
+    /// Returns the rows of a question. It gets blank rows only if half of the screen remains for the cluster.
     fn question_height(&self, width: u16) -> u16 {
         let explanation = self.answer_explanation_height(width);
-        let mut room = (self.buffer.area.height / 2).saturating_sub(2 + explanation);
-        if explanation > 0 {
-            // The picture needs more rows now, because it shows what decided the answer.
-            room = (self.buffer.area.height / 3).saturating_sub(explanation);
-        }
+        let screen_height = self.buffer.area.height;
+        let room = if explanation > 0 {
+            // The cluster needs more rows now, because it shows what decided the answer.
+            (screen_height / 3).saturating_sub(explanation)
+        } else {
+            (screen_height / 2).saturating_sub(2)
+        };
         let question = panels::QuestionWidget::of(self.ui);
         question.map_or(0, |question| question.height(width, room)) + explanation
     }
@@ -486,7 +493,7 @@ impl Canvas<'_> {
         self.draw_status(status);
     }
 
-    /// Draws the mistakes of a watched preset at the bottom of the body. Returns the rest of the body.
+    /// Draws the errors of a watched preset at the bottom of the body. Returns the rest of the body.
     fn draw_watch_notice(&mut self, body: Rect) -> Rect {
         let Some(notice) = &self.ui.watch_notice else {
             return body;
@@ -502,7 +509,7 @@ impl Canvas<'_> {
     }
 }
 
-/// Says which sizes a terminal needs.
+/// Tells the user that the terminal is too small.
 fn draw_size_notice(buffer: &mut Buffer) {
     let area = buffer.area;
     let [wide, tall] = MIN_SIZES;

@@ -14,7 +14,7 @@ use ratatui::{
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::{flow::wrap_spans, list_window::ListWindow};
+use super::{flow::wrap_spans, list_window::ListWindow, spacing::row_if};
 use crate::terminal::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -25,10 +25,10 @@ const MIN_WIDTH_WITH_REPLICA: u16 = 56;
 const MAX_LINES: usize = 2;
 const MAX_SELECTED_LINES: usize = 4;
 const SPACING: u16 = 2;
-/// The writes of the shown key whose values a sentence may show as chips.
+/// The number of recent writes of the shown key whose values are drawn as chips.
 const RECENT_WRITES: usize = 8;
 
-/// Returns the events that may be shown, oldest first.
+/// Returns the events, oldest first, without those that would give away the answer to an open question.
 pub(super) fn shown_events(snapshot: &Snapshot) -> Vec<&EventLine> {
     let hidden = snapshot.hidden_replica();
     let answers_question = |event: &EventLine| match event.category {
@@ -40,15 +40,19 @@ pub(super) fn shown_events(snapshot: &Snapshot) -> Vec<&EventLine> {
     events.filter(|event| !answers_question(event)).collect()
 }
 
-/// Returns the place of the chosen event among `events`, or of the next one if it is gone.
-/// Without a choice it is the newest.
+/// Returns the index of the chosen event in `events`, or of the next event if it is gone.
+/// If no event is chosen, returns the index of the newest.
 pub(super) fn place_of(chosen: Option<&EventLine>, events: &[&EventLine]) -> usize {
     let last = events.len().saturating_sub(1);
     let Some(chosen) = chosen else {
         return last;
     };
     let exact = events.iter().position(|event| *event == chosen);
-    exact.unwrap_or_else(|| events.partition_point(|it| it.at < chosen.at).min(last))
+    exact.unwrap_or_else(|| {
+        events
+            .partition_point(|event| event.at < chosen.at)
+            .min(last)
+    })
 }
 
 pub(super) struct EventList<'a> {
@@ -56,6 +60,7 @@ pub(super) struct EventList<'a> {
     pub(super) styles: Styles<'a>,
     /// `None` follows the newest event.
     pub(super) chosen: Option<&'a EventLine>,
+    /// The part of the list that the previous frame showed.
     pub(super) previous: &'a ListWindow,
 }
 
@@ -68,13 +73,14 @@ impl StatefulWidget for EventList<'_> {
             let text = "Nothing has happened yet.";
             return self.styles.span(text, ColourRole::Dim).render(area, buffer);
         }
+
         let selected = place_of(self.chosen, &events);
         let height = usize::from(area.height);
         let shown = self.previous.scrolled_to(selected, events.len(), height);
         let columns = Columns::new(self.snapshot, &events, area.width);
         let values = recent_values(self.snapshot);
         let sentence = |index: usize| {
-            let words = self.words(events[index], &values, columns.replica > 0);
+            let words = self.words(events[index], &values, &columns);
             let limit = if index == selected {
                 MAX_SELECTED_LINES
             } else {
@@ -82,10 +88,11 @@ impl StatefulWidget for EventList<'_> {
             };
             wrap_spans(words, columns.sentence, limit.min(height))
         };
+
         let sentences: Vec<Text<'_>> = shown.clone().map(sentence).collect();
-        let heights: Vec<u16> = sentences.iter().map(|it| cells(it.height())).collect();
-        let is_airy = heights.iter().map(|it| it + 1).sum::<u16>() <= area.height;
-        let margin = u16::from(is_airy);
+        let heights: Vec<u16> = sentences.iter().map(|text| cells(text.height())).collect();
+        let height_with_margins: u16 = heights.iter().map(|height| height + 1).sum();
+        let margin = row_if(height_with_margins <= area.height);
         let rows = events[shown.clone()]
             .iter()
             .zip(sentences)
@@ -125,7 +132,7 @@ impl StatefulWidget for EventList<'_> {
     }
 }
 
-/// Gives a row the background of a highlighted one. Chips keep their fills.
+/// Highlights a row by its background. Chips keep their own background.
 pub(super) fn raise(row: Rect, styles: Styles<'_>, buffer: &mut Buffer) {
     let Some(background) = styles.style(ColourRole::Raised).bg else {
         return;
@@ -150,7 +157,11 @@ impl Columns {
     fn new(snapshot: &Snapshot, events: &[&EventLine], width: u16) -> Self {
         let time = events.last().map(|event| time_text(snapshot, event));
         let time = cells(time.map_or(0, |text| text.width()));
-        let names = snapshot.view.replicas.iter().map(|it| it.name.width());
+        let names = snapshot
+            .view
+            .replicas
+            .iter()
+            .map(|replica| replica.name.width());
         let mut replica = cells(names.max().unwrap_or(0)).min(12);
         if width < MIN_WIDTH_WITH_REPLICA {
             replica = 0;
@@ -174,26 +185,30 @@ fn time_text(snapshot: &Snapshot, event: &EventLine) -> String {
     }
 }
 
-/// Returns the key that caused an event. A line of the script is no key.
+/// Returns the key press that caused an event, or `None` if the script caused it.
 fn key_of(event: &EventLine) -> Option<&Arc<str>> {
     let cause = event.cause.as_ref();
-    cause.filter(|cause| !cause.starts_with("line ") && &***cause != "script")
+    cause.filter(|cause| !cause.starts_with("line ") && cause.as_ref() != "script")
 }
 
+/// Returns the values of the latest writes of the shown key, and its initial value.
 fn recent_values(snapshot: &Snapshot) -> Vec<String> {
     let ledger = snapshot.run.ledger();
     let records: Vec<_> = ledger.records(snapshot.focus).collect();
     let recent = records.iter().rev().take(RECENT_WRITES);
-    let versions = recent.map(|it| &*it.version);
-    let versions = versions.chain(ledger.initial_version(snapshot.focus));
-    versions.map(|it| it.value.to_string()).collect()
+    let versions = recent
+        .map(|record| &*record.version)
+        .chain(ledger.initial_version(snapshot.focus));
+    versions.map(|version| version.value.to_string()).collect()
 }
 
 impl EventList<'_> {
     fn cells(&self, event: &EventLine, sentence: Text<'static>) -> [Cell<'static>; 4] {
         let styles = self.styles;
         let time = styles.span(time_text(self.snapshot, event), ColourRole::Dim);
-        let replica = event.node.map_or("", |it| self.snapshot.replica_name(it));
+        let replica = event
+            .node
+            .map_or("", |node| self.snapshot.replica_name(node));
         let cause = key_of(event).map_or("", |key| key);
         [
             Line::from(time).right_aligned().into(),
@@ -206,13 +221,14 @@ impl EventList<'_> {
     }
 
     /// Returns the sentence of an event as words and chips.
-    fn words(&self, event: &EventLine, values: &[String], has_replica: bool) -> Vec<Span<'static>> {
+    fn words(&self, event: &EventLine, values: &[String], columns: &Columns) -> Vec<Span<'static>> {
         let mut text = event.text.clone();
         if let Some(node) = event.node
-            && has_replica
+            && columns.replica > 0
         {
             text = without_replica(&text, self.snapshot.replica_name(node));
         }
+
         let mut words = Vec::new();
         let mut rest = text.as_str();
         let mut previous = "";
@@ -239,6 +255,7 @@ impl EventList<'_> {
             }
             previous = word;
         }
+
         let names_trouble = words
             .iter()
             .any(|word| word_role(&word.content, event.category) == ColourRole::Trouble);
@@ -248,17 +265,17 @@ impl EventList<'_> {
         words
     }
 
-    /// Returns the name of a client as sentences write it, if `word` is one.
+    /// Returns the display name of the client that `word` names, if it names one.
     fn client_named(&self, word: &str) -> Option<String> {
         let clients = &self.snapshot.view.clients;
         let index = clients
             .iter()
-            .position(|it| it.name.eq_ignore_ascii_case(word))?;
+            .position(|client| client.name.eq_ignore_ascii_case(word))?;
         Some(self.snapshot.client_name(ClientId::at(index)))
     }
 
     /// Turns `key=green (v2)` at the start of `text` into a chip, and returns the rest of the text.
-    /// The answer of a `read` has no version in the text.
+    /// The value that a read returned has no version in the text, so `read` supplies it.
     fn chip<'t, 'v>(
         &self,
         text: &'t str,
@@ -267,17 +284,20 @@ impl EventList<'_> {
     ) -> Option<(Vec<Span<'static>>, &'t str)> {
         let keys = &self.snapshot.view.keys;
         let named = text.split_once('=');
-        let named = named.filter(|(key, _)| keys.iter().any(|it| **it == **key));
+        let named = named.filter(|(name, _)| keys.iter().any(|key| **key == **name));
         let text = named.map_or(text, |(_, rest)| rest);
         let (value, name, rest) = values.find_map(|value| {
             let rest = text.strip_prefix(value.as_str())?;
             if let Some((name, rest)) = version_name(rest) {
                 return Some((value, format!(" {name}"), rest));
             }
-            let read = read.filter(|it| it.value.as_ref() == Some(value))?;
-            let name = read.number.map_or_else(String::new, |it| format!(" v{it}"));
+            let read = read.filter(|read| read.value.as_ref() == Some(value))?;
+            let name = read
+                .number
+                .map_or_else(String::new, |number| format!(" v{number}"));
             Some((value, name, rest))
         })?;
+
         let mut spans = Vec::new();
         if let Some((key, _)) = named
             && keys.len() > 1
@@ -298,9 +318,9 @@ fn version_name(text: &str) -> Option<(&str, &str)> {
     Some((name, rest))
 }
 
-/// Removes the subject or the place of a sentence, which the replica's column already names.
+/// Removes the replica's name from a sentence, because the replica's column already shows it.
 fn without_replica(text: &str, name: &str) -> String {
-    if let Some(rest) = text.strip_prefix(name).and_then(|it| it.strip_prefix(' ')) {
+    if let Some(rest) = text.strip_prefix(&format!("{name} ")) {
         return rest.to_owned();
     }
     match text.rsplit_once(&format!(" at {name}")) {
@@ -319,11 +339,12 @@ fn is_trouble(category: EventCategory) -> bool {
     }
 }
 
-/// Sentences name trouble in capitals: `STALE`, `LOST WRITE`.
+/// Returns the colour of a word. Sentences mark trouble by capitals, as in `STALE` or `LOST WRITE`.
 fn word_role(word: &str, category: EventCategory) -> ColourRole {
     let letters = word.trim_end_matches([':', ';', ',']);
-    let is_shouted = letters.len() > 3 && letters.chars().all(|it| it.is_ascii_uppercase());
-    if is_shouted && is_trouble(category) {
+    let is_in_capitals =
+        letters.len() > 3 && letters.chars().all(|letter| letter.is_ascii_uppercase());
+    if is_in_capitals && is_trouble(category) {
         ColourRole::Trouble
     } else {
         ColourRole::Text

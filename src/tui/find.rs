@@ -1,4 +1,4 @@
-//! Searches by words in any order. Help, the palette, every other list and `laggard list` use the same rule.
+//! Searches for words in any order. Help, the palette, the other lists and `laggard list` all use this rule.
 
 use std::sync::LazyLock;
 
@@ -12,23 +12,25 @@ use laggard_sim::{
 use super::registry::{self, Action};
 use crate::presets::{builtin_keywords, builtin_presets};
 
-/// How well a thing matches; the first is the best.
+/// How well an entry matches a search. The best rank comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MatchRank {
+pub(crate) enum MatchRank {
     /// The search is exactly the name of an action.
     Exact,
-    /// Its name has all words.
+    /// The entry's name contains all words.
     Name,
-    /// Its text has the words in their order.
+    /// The entry's text contains the words as a phrase.
     Phrase,
-    /// Each word is in its name or its text.
+    /// Each word is in the entry's name or in its text.
     Words,
     /// Each word is in the sentences of a preset.
     Sentences,
 }
 
-/// `None` if a word is missing. Parts of words match. Capitals make no difference, and `partition-link` is `partition link`.
-pub fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
+/// Returns how well `name` and `text` match the search `wanted`, or `None` if a word is missing.
+///
+/// Parts of words match, case is ignored, and `partition-link` equals `partition link`.
+pub(crate) fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
     let name = normalize(name);
     let text = normalize(text);
     let words: Vec<String> = wanted
@@ -39,65 +41,66 @@ pub fn match_rank(wanted: &str, name: &str, text: &str) -> Option<MatchRank> {
         Some(MatchRank::Name)
     } else if text.contains(&words.join(" ")) {
         Some(MatchRank::Phrase)
+    } else if words
+        .iter()
+        .all(|word| name.contains(word) || text.contains(word))
+    {
+        Some(MatchRank::Words)
     } else {
-        words
-            .iter()
-            .all(|word| name.contains(word) || text.contains(word))
-            .then_some(MatchRank::Words)
+        None
     }
 }
 
-/// In lower case, with a blank for `-` and `_` after a word. A `-` by itself is a key.
+/// Converts `text` to lower case, and turns a `-` or `_` after a word into a space.
+/// A `-` by itself stays, because it is the name of a key.
 fn normalize(text: &str) -> String {
-    let mut before = ' ';
-    let joint = |c: char| {
-        let follows_word = std::mem::replace(&mut before, c).is_alphanumeric();
-        if matches!(c, '-' | '_') && follows_word {
-            ' '
-        } else {
-            c
-        }
-    };
-    text.to_lowercase().chars().map(joint).collect()
+    let mut normalized = String::new();
+    let mut follows_word = false;
+    for letter in text.to_lowercase().chars() {
+        let joins_words = follows_word && matches!(letter, '-' | '_');
+        normalized.push(if joins_words { ' ' } else { letter });
+        follows_word = letter.is_alphanumeric();
+    }
+    normalized
 }
 
-/// The things with a rank, the best first. Things of one rank keep their order.
-pub fn ranked_matches<T>(
-    things: impl Iterator<Item = T>,
+/// Returns the items that match, the best first. Items of the same rank keep their order.
+pub(crate) fn ranked_matches<T>(
+    items: impl Iterator<Item = T>,
     rank: impl Fn(&T) -> Option<MatchRank>,
 ) -> Vec<T> {
-    let mut found: Vec<(MatchRank, T)> = things
-        .filter_map(|thing| Some((rank(&thing)?, thing)))
+    let mut found: Vec<(MatchRank, T)> = items
+        .filter_map(|item| Some((rank(&item)?, item)))
         .collect();
     found.shared_sort_by_key(|(rank, _)| *rank);
-    found.into_iter().map(|(_, thing)| thing).collect()
+    found.into_iter().map(|(_, item)| item).collect()
 }
 
+/// A built-in preset, with the texts that a search looks at.
 #[derive(Debug)]
-pub struct SearchablePreset {
-    pub name: &'static str,
-    pub title: String,
-    /// Its settings with their values, and the names of the commands in its script: one a line, normalized.
-    pub search_text: String,
-    /// Its description and the sentences of its script, normalized: what happens to people.
+pub(crate) struct SearchablePreset {
+    pub(crate) name: &'static str,
+    pub(crate) title: String,
+    /// The preset's settings with their values, and the commands of its script, normalized and one on each line.
+    pub(crate) search_text: String,
+    /// The preset's description and the sentences of its script, normalized.
     sentences: String,
 }
 
 impl SearchablePreset {
-    fn new((name, title): (&'static str, String)) -> Self {
+    fn new(name: &'static str, title: String) -> Self {
         let mut words = builtin_keywords(name);
         let mut sentences = Vec::new();
-        // A test reads all built-in presets.
+        // A test checks that every built-in preset loads, so an error cannot occur here.
         if let Ok(scenario) = crate::presets::find(name) {
             sentences.push(scenario.about);
             for step in scenario.script {
                 sentences.extend(step.prompt().map(str::to_owned));
-                if let StepAction::Do(command) = &step.action {
-                    let entry = action_for(command).and_then(registry::entry);
-                    let names = entry
-                        .into_iter()
-                        .flat_map(|it| it.also.split(' ').chain([it.name]));
-                    words.extend(names.map(str::to_owned));
+                if let StepAction::Do(command) = &step.action
+                    && let Some(entry) = action_for(command).and_then(registry::entry)
+                {
+                    words.extend(entry.also.split(' ').map(str::to_owned));
+                    words.insert(entry.name.to_owned());
                 }
             }
         }
@@ -110,21 +113,23 @@ impl SearchablePreset {
         }
     }
 
-    pub fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
-        match_rank(
-            wanted,
-            &format!("{} {}", self.name, self.title),
-            &self.search_text,
-        )
-        .or_else(|| match_rank(wanted, "", &self.sentences).map(|_| MatchRank::Sentences))
+    pub(crate) fn match_rank(&self, wanted: &str) -> Option<MatchRank> {
+        let heading = format!("{} {}", self.name, self.title);
+        if let Some(rank) = match_rank(wanted, &heading, &self.search_text) {
+            return Some(rank);
+        }
+        match_rank(wanted, "", &self.sentences).map(|_| MatchRank::Sentences)
     }
 }
 
 /// Every built-in preset, in the order in which to learn them.
-pub static PRESETS: LazyLock<Vec<SearchablePreset>> =
-    LazyLock::new(|| builtin_presets().map(SearchablePreset::new).collect());
+pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
+    builtin_presets()
+        .map(|(name, title)| SearchablePreset::new(name, title))
+        .collect()
+});
 
-/// The action that gives a command, if a user may know the command by another name.
+/// Returns the action that issues `command`, so that a search for the action's names finds the preset.
 fn action_for(command: &Command) -> Option<Action> {
     match command {
         Command::Partition {
@@ -136,7 +141,7 @@ fn action_for(command: &Command) -> Option<Action> {
             ..
         } => Some(Action::PartitionLink),
         Command::Partition { .. } => Some(Action::Groups),
-        // A recovery is found by its fault.
+        // Only faults are indexed, because a script with a recovery also has its fault.
         Command::Fault(fault, _) if fault.info().status_after != NodeStatus::Up => {
             registry::named(fault.info().name)
         }

@@ -11,10 +11,10 @@ use ratatui::{
 
 use super::{cluster::ClusterPicture, ui::Ui};
 
-/// The most replicas that the summary names as believed down.
+/// The summary names at most this many replicas that the observer believes to be down.
 const MAX_NAMES: usize = 4;
 
-/// The picture in the fog, below a line about the observer. It reports the places of the cards.
+/// The cluster as the observer knows it, below a summary. Its state receives the areas of the cards.
 pub(super) struct FogPicture<'a> {
     pub(super) ui: &'a Ui,
     pub(super) snapshot: &'a Snapshot,
@@ -50,7 +50,9 @@ impl StatefulWidget for FogPicture<'_> {
 impl FogPicture<'_> {
     fn summary(&self, knowledge: &ObserverKnowledge) -> String {
         let replicas = knowledge.replicas.iter();
-        let heard = replicas.filter(|it| it.last_message_at.is_some()).count();
+        let heard = replicas
+            .filter(|replica| replica.last_message_at.is_some())
+            .count();
         let mut sentences = match self.observer {
             Observer::Replica(node) => self.replica_summary(node, heard),
             Observer::Client(client) => self.client_summary(client, heard),
@@ -71,7 +73,10 @@ impl FogPicture<'_> {
         let mut sentences = vec![format!("{name} has heard from {heard} of {others} others.")];
         let down = &snapshot.replica(node).believes_down;
         if !down.is_empty() {
-            let names = list_text(down.iter().map(|it| snapshot.replica_name(*it)), MAX_NAMES);
+            let names = list_text(
+                down.iter().map(|other| snapshot.replica_name(*other)),
+                MAX_NAMES,
+            );
             sentences.push(format!("It believes {names} to be down."));
         }
         sentences
@@ -84,15 +89,17 @@ impl FogPicture<'_> {
             "Answers have come from {heard} of {replicas} replicas."
         )];
         let mut operations = snapshot.operations.operations.iter();
-        if operations.any(|it| it.client == client && it.returned.is_none()) {
+        if operations.any(|operation| operation.client == client && operation.returned.is_none()) {
             sentences.push("A request is still open.".to_owned());
         }
-        let view = snapshot.view.clients.get(client.index());
-        let mut required = view.into_iter().flat_map(|view| &view.required_versions);
-        if let Some((_, writes)) = required.find(|(key, _)| *key == snapshot.focus)
+        if let Some(view) = snapshot.view.clients.get(client.index())
+            && let Some((_, writes)) = view
+                .required_versions
+                .iter()
+                .find(|(key, _)| *key == snapshot.focus)
             && let Some(number) = writes
                 .iter()
-                .filter_map(|it| snapshot.version_number(*it))
+                .filter_map(|write| snapshot.version_number(*write))
                 .max()
         {
             sentences.push(format!("The session has seen version {number}."));

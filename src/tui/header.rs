@@ -30,7 +30,7 @@ use crate::{
 
 /// The columns between the left and the right part of a row.
 const GAP: u16 = 2;
-/// The title keeps this many columns before the key or the step gets any.
+/// The step and the key are shown only if they leave this many columns for the title.
 const MIN_TITLE_WIDTH: usize = 14;
 const MAX_KEY_WIDTH: usize = 16;
 /// From this width on, the address of the server stands beside the clock.
@@ -55,27 +55,28 @@ impl<'a> Header<'a> {
     fn title(&self, width: u16) -> Line<'static> {
         let width = usize::from(width);
         let title = &self.snapshot.scenario.title;
-        let places = self.places();
-        let fits_beside = |title_width: usize| {
-            places
-                .iter()
-                .find(|place| title_width + 2 + place.width() <= width)
-        };
-        let place = fits_beside(title.width()).or_else(|| {
-            places
+        let positions = self.positions();
+        let fits = |title_width: usize, position: &str| title_width + 2 + position.width() <= width;
+
+        // Prefer the longest form beside the whole title. Otherwise clip the title for the shortest form.
+        let mut position = positions
+            .iter()
+            .find(|position| fits(title.width(), position));
+        if position.is_none() {
+            position = positions
                 .last()
-                .filter(|place| MIN_TITLE_WIDTH + 2 + place.width() <= width)
-        });
-        let place = place.map_or_else(String::new, |place| format!("  {place}"));
-        let title = clip(title, width - place.width(), "…");
+                .filter(|position| fits(MIN_TITLE_WIDTH, position));
+        }
+        let position = position.map_or_else(String::new, |position| format!("  {position}"));
+        let title = clip(title, width - position.width(), "…");
         Line::from(vec![
             self.span(title, ColourRole::Title),
-            self.span(place, ColourRole::Dim),
+            self.span(position, ColourRole::Dim),
         ])
     }
 
     /// Returns the step of the script and the shown key, in ever shorter forms.
-    fn places(&self) -> Vec<String> {
+    fn positions(&self) -> Vec<String> {
         let (said, prompts) = self.snapshot.script.prompt_counts;
         let step = (said > 0).then(|| format!("{said}/{prompts}"));
         let keys = self.snapshot.view.keys.len();

@@ -1,4 +1,4 @@
-//! The last row: at most five keys that suit the moment and the open panel or tab, and help.
+//! The bottom row of the screen: up to five keys that are useful at this moment, and the key for help.
 
 use laggard_lab::{GoalAttempt, GoalProgress, Snapshot, sentences::News};
 use laggard_run::script::LessonPrompt;
@@ -67,7 +67,7 @@ impl Hints {
         });
     }
 
-    /// Adds an action under its usual name.
+    /// Adds an action with its default label.
     fn add_usual(&mut self, action: Action, snapshot: &Snapshot) {
         let label = match action {
             Action::PauseOrRun if snapshot.is_running() => "pause",
@@ -96,7 +96,7 @@ fn hint(layer: KeymapLayer, action: Action, label: &'static str) -> Option<KeyHi
         key if key == "Down" => "↓".to_owned(),
         key => key,
     };
-    // The name of a command of the palette needs no label.
+    // A palette command such as `:save` explains itself, so it needs no label.
     let label = if key.len() > 1 && key.starts_with(':') {
         ""
     } else {
@@ -119,6 +119,7 @@ impl<'a> KeyLine<'a> {
         if !ui.status.warnings.is_empty() {
             hints.add(Action::Close, "close the warning");
         }
+
         match layer {
             KeymapLayer::Main | KeymapLayer::Operations => add_main_keys(&mut hints, ui, snapshot),
             KeymapLayer::Question => {
@@ -149,6 +150,7 @@ impl<'a> KeyLine<'a> {
                 }
             }
         }
+
         hints.hints.truncate(MAX_KEYS);
         Self {
             styles: ui.styles(),
@@ -173,7 +175,9 @@ impl<'a> KeyLine<'a> {
 
     fn render_hint(&self, hint: &KeyHint, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) {
         self.line(hint, buffer.area.width).render(area, buffer);
-        frame.hints.extend(hint.action.map(|action| (area, action)));
+        if let Some(action) = hint.action {
+            frame.hints.push((area, action));
+        }
     }
 }
 
@@ -187,6 +191,7 @@ impl StatefulWidget for &KeyLine<'_> {
         let [mut rest, help_area] = Layout::horizontal([Fill(1), Length(help_width)])
             .spacing(2)
             .areas(area);
+
         for hint in &self.hints {
             if width(hint) > rest.width {
                 continue;
@@ -223,6 +228,7 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         hints.add(Action::Close, "close");
         return;
     }
+
     match ui.side_panel {
         SidePanel::Explanation => add_explanation_keys(hints, ui, snapshot),
         SidePanel::Inspector => {
@@ -312,11 +318,12 @@ fn add_tab_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         }
         View::Operations => {
             hints.add_group("↑↓", "choose");
-            let is_explaining = ui.views.operations.is_explaining;
-            hints.add(
-                Action::Inspect,
-                if is_explaining { "go there" } else { "explain" },
-            );
+            let label = if ui.views.operations.is_explaining {
+                "go there"
+            } else {
+                "explain"
+            };
+            hints.add(Action::Inspect, label);
             hints.add_all(&[Action::Explain, Action::Filter], snapshot);
         }
         View::Metrics => hints.add_all(
@@ -353,8 +360,9 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             snapshot,
         );
     }
-    let is_told = coach::is_within_story(snapshot) || snapshot.goal_attempt.is_some();
-    if !is_told && !snapshot.is_busy() {
+
+    let is_guided = coach::is_within_story(snapshot) || snapshot.goal_attempt.is_some();
+    if !is_guided && !snapshot.is_busy() {
         if let Some(action) = coach::advised_action(ui, snapshot) {
             hints.add_usual(action, snapshot);
         }
@@ -368,21 +376,21 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     if !snapshot.view.partitions.is_empty() {
         hints.add_usual(Action::Heal, snapshot);
     }
+
     if coach::is_within_story(snapshot) {
         if !snapshot.is_running() && snapshot.script.waits_for.is_some() {
             hints.add_usual(Action::PauseOrRun, snapshot);
         }
         hints.add_usual(Action::Explain, snapshot);
-        hints.add_usual(
-            if has_several_keys {
-                Action::NextKey
-            } else {
-                Action::Settings
-            },
-            snapshot,
-        );
+        let last = if has_several_keys {
+            Action::NextKey
+        } else {
+            Action::Settings
+        };
+        hints.add_usual(last, snapshot);
         return;
     }
+
     hints.add_all(&[Action::Write, Action::Read], snapshot);
     if has_several_keys {
         hints.add_usual(Action::NextKey, snapshot);

@@ -1,4 +1,4 @@
-//! The list that `laggard lesson` opens with: go on where the speaker left the course, or begin one of its lessons.
+//! The opening menu of `laggard lesson`. It offers to resume the course at its bookmark, or to begin any lesson.
 
 use std::path::Path;
 
@@ -12,57 +12,53 @@ use crate::{
 };
 
 impl Ui {
+    /// Opens the menu of the course that `bookmark` belongs to.
     #[must_use]
-    pub fn with_lesson_menu(mut self, bookmark: &Bookmark) -> Self {
-        let Bookmark {
-            lesson,
-            step,
-            said,
-            course,
-            ..
-        } = bookmark;
-        let begin = || ListChoice::Name(lesson.clone());
-        let (choice, label, text) = match bookmark.scenario() {
-            Ok(scenario) => {
-                let said = said.as_ref().map(|said| format!("\u{201c}{said}\u{201d}"));
-                let place = said.unwrap_or_else(|| "from its beginning".to_owned());
-                let choice = ListChoice::ResumeLesson(lesson.clone(), *step);
-                (choice, "go on", format!("{}: {place}", scenario.title))
-            }
-            Err(BookmarkError::Changed) => (
-                begin(),
-                "begin",
-                format!("it has changed since it was left: {}", title(lesson)),
-            ),
-            Err(BookmarkError::Unreadable) => {
-                let name = Path::new(lesson)
-                    .file_name()
-                    .map_or(lesson.into(), |name| name.to_string_lossy());
-                (
-                    begin(),
-                    "lost",
-                    format!("{name} cannot be read any more: Enter says why"),
-                )
-            }
-        };
-        let lessons = (1..).zip(course).map(|(number, lesson): (u32, _)| {
-            let label = format!("{number} {}", lesson_name(lesson));
-            ListEntry::new(ListChoice::Name(lesson.clone()), label, title(lesson))
-        });
-        let first = ListEntry::new(choice, label, text);
-        self.open_list(
-            ListKind::Preset,
-            std::iter::once(first).chain(lessons).collect(),
-        );
+    pub(crate) fn with_lesson_menu(mut self, bookmark: &Bookmark) -> Self {
+        let mut entries = vec![bookmark_entry(bookmark)];
+        for (index, lesson) in bookmark.course.iter().enumerate() {
+            let label = format!("{} {}", index + 1, lesson_name(lesson));
+            entries.push(ListEntry::new(
+                ListChoice::Name(lesson.clone()),
+                label,
+                title(lesson),
+            ));
+        }
+        self.open_list(ListKind::Preset, entries);
         self
     }
 }
 
+/// Returns the entry that resumes the bookmarked lesson, or that says why it cannot be resumed.
+fn bookmark_entry(bookmark: &Bookmark) -> ListEntry {
+    let lesson = &bookmark.lesson;
+    match bookmark.scenario() {
+        Ok(scenario) => {
+            let position = match &bookmark.said {
+                Some(said) => format!("\u{201c}{said}\u{201d}"),
+                None => "from its beginning".to_owned(),
+            };
+            let choice = ListChoice::ResumeLesson(lesson.clone(), bookmark.step);
+            ListEntry::new(choice, "go on", format!("{}: {position}", scenario.title))
+        }
+        Err(BookmarkError::Changed) => {
+            let text = format!("it has changed since it was left: {}", title(lesson));
+            ListEntry::new(ListChoice::Name(lesson.clone()), "begin", text)
+        }
+        Err(BookmarkError::Unreadable) => {
+            let name = Path::new(lesson)
+                .file_name()
+                .map_or(lesson.into(), |name| name.to_string_lossy());
+            let text = format!("{name} cannot be read any more: Enter says why");
+            ListEntry::new(ListChoice::Name(lesson.clone()), "lost", text)
+        }
+    }
+}
+
+/// Returns the title of a lesson, or its name if it cannot be loaded.
 fn title(lesson: &str) -> String {
-    let builtin = builtin_presets()
-        .find(|(name, _)| *name == lesson)
-        .map(|(_, title)| title);
-    builtin
-        .or_else(|| Some(find_preset(lesson).ok()?.title))
-        .unwrap_or_else(|| lesson.to_owned())
+    if let Some((_, title)) = builtin_presets().find(|(name, _)| *name == lesson) {
+        return title;
+    }
+    find_preset(lesson).map_or_else(|_| lesson.to_owned(), |scenario| scenario.title)
 }

@@ -4,13 +4,15 @@ use std::ops::Range;
 
 use ratatui::layout::{Position, Rect};
 
+use super::spacing::row_if;
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ListWindow {
-    /// The place of the first visible item in the list.
+    /// The index of the first visible item.
     pub(crate) top: usize,
     /// The number of rows for items.
     pub(crate) height: usize,
-    /// The area of each visible item, with the index by which its view knows it.
+    /// The area of each visible item, and the index that its view uses for it.
     pub(crate) items: Vec<(Rect, usize)>,
 }
 
@@ -29,7 +31,7 @@ impl ListWindow {
     /// Returns the items to draw in `height` rows. The list scrolls as little as possible, and
     /// keeps the selected item away from the edge.
     pub(crate) fn scrolled_to(&self, selected: usize, count: usize, height: usize) -> Range<usize> {
-        let margin = usize::from(height > 4);
+        let margin = usize::from(row_if(height > 4));
         let highest = selected.saturating_sub(margin);
         let lowest = (selected + margin + 1).saturating_sub(height);
         let top = self.top.clamp(lowest.min(highest), highest);

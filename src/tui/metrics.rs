@@ -1,7 +1,7 @@
 //! The Metrics tab: the time until a write is on every replica, the share of stale reads by the age
 //! of the newest write, the state of the run over time, and totals.
 
-use std::{iter, mem};
+use std::iter;
 
 use laggard_lab::{Snapshot, sentences::short_duration};
 use laggard_run::check::{Bucket, Meters, Reads, pluralize};
@@ -16,7 +16,10 @@ use ratatui::{
     widgets::{Bar, BarChart, Block, Paragraph, Sparkline, Widget},
 };
 
-use super::scale::{format_per_mille, round_up};
+use super::{
+    scale::{format_per_mille, round_up},
+    spacing::row_if,
+};
 use crate::terminal::{
     paint::cells,
     theme::{ColourRole, Styles},
@@ -24,7 +27,7 @@ use crate::terminal::{
 
 /// The rows of the sparklines and the totals, without the axis.
 const ROWS_BELOW: u16 = 7;
-/// The fewest rows and the most of a bar chart, with its two titles.
+/// The limits of a bar chart's height, which includes its title and its note.
 const MIN_CHART_HEIGHT: u16 = 5;
 const MAX_CHART_HEIGHT: u16 = 16;
 /// From this width on the two bar charts stand side by side.
@@ -42,7 +45,7 @@ pub(super) struct Metrics<'a> {
 /// One quantity over the whole run.
 struct Series {
     name: &'static str,
-    /// For each period of the run, in thousandths; `None` where there is nothing to measure.
+    /// The value in each period of the run, in thousandths. `None` if there was nothing to measure.
     shares: Vec<Option<u64>>,
     summary: String,
     role: ColourRole,
@@ -51,24 +54,27 @@ struct Series {
 impl Widget for Metrics<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let spare = area.height.saturating_sub(ROWS_BELOW + MIN_CHART_HEIGHT);
-        let blank = u16::from(spare >= 4);
-        let axis = u16::from(spare >= 2);
-        let height = (MIN_CHART_HEIGHT + spare - 2 * blank - axis).min(MAX_CHART_HEIGHT);
-        let heights = [height, blank, 4, axis, blank, 3];
+        let blank = row_if(spare >= 4);
+        let axis_height = row_if(spare >= 2);
+        let chart_height =
+            (MIN_CHART_HEIGHT + spare - 2 * blank - axis_height).min(MAX_CHART_HEIGHT);
+        let heights = [chart_height, blank, 4, axis_height, blank, 3];
+
+        // The parts take their rows from the top, so a low area cuts off the last ones.
         let mut rest = area;
         let [charts, _, series, axis, _, totals] = heights.map(|height| {
             let [part, below] = Layout::vertical([Length(height), Fill(1)]).areas(rest);
             rest = below;
             part
         });
-        let halves = if area.width >= MIN_WIDTH_FOR_TWO {
-            Some(Layout::horizontal([Fill(1); 2]).spacing(2))
+        let [first, second] = if area.width >= MIN_WIDTH_FOR_TWO {
+            Layout::horizontal([Fill(1); 2]).spacing(2).areas(charts)
         } else if charts.height >= 2 * MIN_CHART_HEIGHT {
-            Some(Layout::vertical([Fill(1); 2]))
+            Layout::vertical([Fill(1); 2]).areas(charts)
         } else {
-            None
+            [charts, Rect::ZERO]
         };
-        let [first, second] = halves.map_or([charts, Rect::ZERO], |it| it.areas(charts));
+
         self.draw_consistency_times(first, buffer);
         self.draw_staleness_by_age(second, buffer);
         self.draw_series(series, axis, buffer);
@@ -88,7 +94,10 @@ impl Metrics<'_> {
 
     /// Draws a label and a bar in each row. Returns the area of the bars.
     fn draw_bars(&self, bars: &[(String, u64)], max: u64, area: Rect, buffer: &mut Buffer) -> Rect {
-        let labels: Vec<Line<'_>> = bars.iter().map(|it| Line::from(it.0.as_str())).collect();
+        let labels: Vec<Line<'_>> = bars
+            .iter()
+            .map(|(label, _)| Line::from(label.as_str()))
+            .collect();
         let width = cells(labels.iter().map(Line::width).max().unwrap_or(0));
         let [left, right] = Layout::horizontal([Length(width), Fill(1)])
             .spacing(1)
@@ -116,6 +125,7 @@ impl Metrics<'_> {
             self.draw_titles("Time to consistency", note, area, buffer);
             return;
         }
+
         let writes = pluralize(times.len() as u64, "write");
         let title = format!("Time to consistency ({writes})");
         let quantiles = [50, 95, 99].map(|percent| {
@@ -123,6 +133,7 @@ impl Metrics<'_> {
             format!("p{percent} {}", short_duration(time))
         });
         let area = self.draw_titles(&title, &quantiles.join("  "), area, buffer);
+
         let buckets = time_buckets(&times, usize::from(area.height));
         let max = buckets.iter().map(|(_, count)| *count).max().unwrap_or(1);
         let digits = max.to_string().len();
@@ -145,6 +156,7 @@ impl Metrics<'_> {
         };
         let title = "Stale reads by age of the newest write";
         let area = self.draw_titles(title, &note, area, buffer);
+
         let measured = |age: &AgeBucket| match age.reads.all {
             0 => "none".to_owned(),
             all => format!("{} of {all}", age.reads.stale),
@@ -157,7 +169,7 @@ impl Metrics<'_> {
         let bar = |age: &AgeBucket| {
             let predicted = age
                 .predicted
-                .map(|it| format!(" │ {}", format_per_mille(it)));
+                .map(|share| format!(" │ {}", format_per_mille(share)));
             let label = format!(
                 "< {:>6}  {:>width$}{}",
                 age.upper.to_string(),
@@ -168,6 +180,7 @@ impl Metrics<'_> {
         };
         let bars: Vec<_> = ages.iter().map(bar).collect();
         let plot = self.draw_bars(&bars, WHOLE, area, buffer);
+
         for (row, age) in plot.rows().zip(&ages) {
             if let Some(predicted) = age.predicted
                 && row.width > 0
@@ -182,37 +195,48 @@ impl Metrics<'_> {
 
     fn series(&self) -> [Series; 4] {
         let buckets = &self.snapshot.run.meters().over_time()[..];
-        let peak = |of: fn(&Bucket) -> u64| buckets.iter().map(of).max().unwrap_or(0);
-        let levels = |of: fn(&Bucket) -> u64| {
-            let max = peak(of).max(1);
-            buckets.iter().map(|it| share(of(it), max)).collect()
+        let peak = |measure: fn(&Bucket) -> u64| buckets.iter().map(measure).max().unwrap_or(0);
+        let shares_of_peak = |measure: fn(&Bucket) -> u64| {
+            let max = peak(measure).max(1);
+            buckets
+                .iter()
+                .map(|bucket| share(measure(bucket), max))
+                .collect()
         };
-        let shares = |of: fn(&Bucket) -> Option<u64>| buckets.iter().map(of).collect();
+        let shares = |measure: fn(&Bucket) -> Option<u64>| buckets.iter().map(measure).collect();
+
         let tally = &self.snapshot.tally;
         let convergence = &self.snapshot.convergence;
-        let differ = convergence.other_keys_diverged + usize::from(!convergence.converged());
+        let mut differ = convergence.other_keys_diverged;
+        if !convergence.converged() {
+            differ += 1;
+        }
         let answered = tally.reads + tally.writes;
         let asked = answered + tally.refused + tally.timed_out;
+
         [
             Series {
                 name: "differ",
-                shares: levels(|it| it.diverged),
+                shares: shares_of_peak(|bucket| bucket.diverged),
                 summary: format!(
                     "{} now, {} at most",
                     pluralize(differ as u64, "key"),
-                    peak(|it| it.diverged)
+                    peak(|bucket| bucket.diverged)
                 ),
                 role: ColourRole::Dim,
             },
             Series {
                 name: "in flight",
-                shares: levels(|it| it.in_flight),
-                summary: format!("{} at most, idle gossip too", peak(|it| it.in_flight)),
+                shares: shares_of_peak(|bucket| bucket.in_flight),
+                summary: format!(
+                    "{} at most, idle gossip too",
+                    peak(|bucket| bucket.in_flight)
+                ),
                 role: ColourRole::Dim,
             },
             Series {
                 name: "stale",
-                shares: shares(|it| share(it.reads.stale, it.reads.all)),
+                shares: shares(|bucket| share(bucket.reads.stale, bucket.reads.all)),
                 summary: format!(
                     "{} of {} reads{}",
                     tally.stale_reads,
@@ -226,7 +250,7 @@ impl Metrics<'_> {
             },
             Series {
                 name: "answered",
-                shares: shares(|it| share(it.answered, it.answered + it.failed)),
+                shares: shares(|bucket| share(bucket.answered, bucket.answered + bucket.failed)),
                 summary: format!(
                     "{answered} of {asked}{}: refused {}, unknown {}",
                     percent(answered, asked),
@@ -256,6 +280,7 @@ impl Metrics<'_> {
                 .render(plot, buffer);
             Line::from(series.summary).render(summary, buffer);
         }
+
         let [_, plot, _, _] = columns.areas(axis);
         let rule = "─".repeat(usize::from(plot.width).saturating_sub(6));
         let text = format!("0 {rule} now");
@@ -274,6 +299,7 @@ impl Metrics<'_> {
         if counts.is_empty() {
             counts.push("none yet".to_owned());
         }
+
         let tally = &self.snapshot.tally;
         let dropped = format!(
             "lost {}  at a partition {}  at a replica that was down {}",
@@ -292,7 +318,7 @@ impl Metrics<'_> {
     }
 }
 
-/// Returns a share in thousandths; `None` of nothing.
+/// Returns `part / all` in thousandths, rounded up, or `None` if `all` is zero.
 fn share(part: u64, all: u64) -> Option<u64> {
     (all > 0).then(|| (part * WHOLE).div_ceil(all))
 }
@@ -311,26 +337,26 @@ fn levels_by_column(shares: &[Option<u64>], width: usize) -> Vec<u64> {
 
 /// Counts sorted times in at most `limit` buckets, each with its upper bound, which is a round number.
 fn time_buckets(times: &[SimDuration], limit: usize) -> Vec<(SimDuration, u64)> {
-    // Empty buckets have a row too.
-    let next = |upper: &u64| (times.last()?.0 > *upper).then(|| round_up(upper + 1));
-    let uppers: Vec<u64> =
-        iter::successors(times.first().map(|time| round_up(time.0)), next).collect();
-    let mut counted = 0;
-    let bucket = |upper: &u64| {
-        let up_to = times.partition_point(|time| time.0 <= *upper) as u64;
-        (
-            SimDuration(*upper),
-            up_to - mem::replace(&mut counted, up_to),
-        )
+    let (Some(shortest), Some(longest)) = (times.first(), times.last()) else {
+        return Vec::new();
     };
-    // The first bucket that has room also counts all shorter times.
-    uppers[uppers.len().saturating_sub(limit.max(1))..]
-        .iter()
-        .map(bucket)
-        .collect()
+    // Every round number in the range is a bound, so that empty buckets get a row too.
+    let next = |&bound: &u64| (bound < longest.0).then(|| round_up(bound + 1));
+    let bounds: Vec<u64> = iter::successors(Some(round_up(shortest.0)), next).collect();
+
+    // If there are too many bounds, the first bucket that is kept also counts all shorter times.
+    let first = bounds.len().saturating_sub(limit.max(1));
+    let mut buckets = Vec::new();
+    let mut counted = 0;
+    for &bound in &bounds[first..] {
+        let up_to_bound = times.partition_point(|time| time.0 <= bound) as u64;
+        buckets.push((SimDuration(bound), up_to_bound - counted));
+        counted = up_to_bound;
+    }
+    buckets
 }
 
-/// Reads by the age of the newest write of their key.
+/// The reads that happened between `from` and `upper` after the newest write of their key.
 #[derive(Debug, Clone, Copy)]
 struct AgeBucket {
     from: SimDuration,
@@ -340,34 +366,33 @@ struct AgeBucket {
     predicted: Option<u64>,
 }
 
-/// At most `limit` buckets, up to the last one with reads or predicted stale reads. A bucket without reads is merged with the
-/// next one if both have the same prediction. If there are still too many, the youngest are merged.
+/// Returns at most `limit` buckets, up to the last one that has reads or predicted stale reads.
+///
+/// A bucket without reads is merged with the next one if both have the same prediction. If there are still too many, the youngest are merged.
 fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
     let measured = snapshot.run.meters().staleness_by_age();
     let forecast = snapshot.forecast();
-    let of = |from, upper| {
-        (*forecast)
-            .as_ref()
-            .ok()
-            .map(|it| it.stale_between(from, upper))
+    let predict = |from, upper| {
+        let forecast = (*forecast).as_ref().ok()?;
+        Some(forecast.stale_between(from, upper))
     };
-    let bucket = |(from, upper)| {
-        let reads = measured
-            .iter()
-            .find(|(of, ..)| *of == from)
-            .map(|(.., reads)| *reads);
-        AgeBucket {
+
+    let mut all = Vec::new();
+    for (from, upper) in Meters::ages() {
+        let found = measured.iter().find(|(start, ..)| *start == from);
+        all.push(AgeBucket {
             from,
             upper,
-            reads: reads.unwrap_or_default(),
-            predicted: of(from, upper),
-        }
-    };
-    let mut all: Vec<AgeBucket> = Meters::ages().map(bucket).collect();
-    let tells = |age: &AgeBucket| age.reads.all > 0 || age.predicted.is_some_and(|share| share > 0);
-    let last = all.iter().rposition(tells).map_or(0, |last| last + 1);
-    // One more bucket shows that no stale reads follow.
-    all.truncate(if forecast.is_ok() { last + 1 } else { last });
+            reads: found.map(|(.., reads)| *reads).unwrap_or_default(),
+            predicted: predict(from, upper),
+        });
+    }
+    let has_data =
+        |age: &AgeBucket| age.reads.all > 0 || age.predicted.is_some_and(|share| share > 0);
+    let end = all.iter().rposition(has_data).map_or(0, |last| last + 1);
+    // With a prediction, one more bucket shows that no stale reads follow.
+    all.truncate(if forecast.is_ok() { end + 1 } else { end });
+
     let joined = |a: &AgeBucket, b: &AgeBucket| {
         let reads = Reads {
             all: a.reads.all + b.reads.all,
@@ -377,7 +402,7 @@ fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
             from: a.from,
             upper: b.upper,
             reads,
-            predicted: of(a.from, b.upper),
+            predicted: predict(a.from, b.upper),
         }
     };
     let mut rows: Vec<AgeBucket> = Vec::new();
@@ -396,6 +421,7 @@ fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
     rows
 }
 
+/// Returns a share in the form ` (12 %)`, or an empty string if `all` is zero.
 fn percent(part: u64, all: u64) -> String {
     (part * 100)
         .checked_div(all)
@@ -407,7 +433,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn classes_have_round_bounds_and_lose_no_time() {
+    fn buckets_have_round_bounds_and_count_every_time() {
         let times: Vec<SimDuration> = [1, 3, 4, 90, 100, 101].map(SimDuration).to_vec();
         let all = time_buckets(&times, 20);
         let bounds: Vec<u64> = all.iter().map(|(upper, _)| upper.0).collect();
@@ -424,7 +450,7 @@ mod tests {
                 (SimDuration(100), 2),
                 (SimDuration(200), 1)
             ],
-            "the first has all below it"
+            "the first bucket also counts all shorter times"
         );
         assert!(time_buckets(&[], 3).is_empty());
     }

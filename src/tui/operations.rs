@@ -1,9 +1,9 @@
 //! The operations of a run as a table.
 //!
 //! ```text
-//! row       one operation as cells, and the trait of their source
+//! row       one operation as cells, and the trait for a source of rows
 //! browser   filter and selection
-//! live      the operations of the run, and one of them in sentences
+//! live      the rows of a run, and the description of one operation
 //! table     the widget
 //! ```
 

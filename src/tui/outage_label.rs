@@ -4,14 +4,14 @@ use laggard_sim::{ReplicaView, action::NodeStatus, protocol::sql::ProcessState};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct OutageLabel {
-    /// For a sentence.
+    /// The form that is used within a sentence.
     pub(super) word: &'static str,
-    /// In capitals.
+    /// The form in capitals, for a card.
     pub(super) large: &'static str,
 }
 
 impl OutageLabel {
-    /// `None` for a replica that is up.
+    /// Returns the label of a status, or `None` for a replica that is up.
     pub(super) fn of(status: NodeStatus) -> Option<Self> {
         let large = match status {
             NodeStatus::Up => return None,
@@ -24,33 +24,28 @@ impl OutageLabel {
         })
     }
 
-    /// Also for a SQL server whose host is up, and whose database does not answer.
+    /// Like [`Self::of`], but also labels a SQL server whose host is up while its database is not.
     pub(super) fn of_replica(replica: &ReplicaView) -> Option<Self> {
-        Self::of(replica.status).or_else(|| {
-            let (word, large) = match replica.sql.as_ref()?.process {
-                ProcessState::Running => return None,
-                ProcessState::Starting(_) => ("starting", "STARTING"),
-                ProcessState::Stopping(_) => ("stopping", "STOPPING"),
-                ProcessState::Stopped | ProcessState::Killed => ("database down", "DB DOWN"),
-            };
-            Some(Self { word, large })
-        })
+        if replica.status != NodeStatus::Up {
+            return Self::of(replica.status);
+        }
+        let (word, large) = match replica.sql.as_ref()?.process {
+            ProcessState::Running => return None,
+            ProcessState::Starting(_) => ("starting", "STARTING"),
+            ProcessState::Stopping(_) => ("stopping", "STOPPING"),
+            ProcessState::Stopped | ProcessState::Killed => ("database down", "DB DOWN"),
+        };
+        Some(Self { word, large })
     }
 }
 
-/// What happened to the messages to a replica that is not up: in short, and in full.
-pub(super) fn describe_messages(replica: &ReplicaView) -> (String, String) {
+/// Describes what happened to the messages for a replica that is not up.
+pub(super) fn describe_messages(replica: &ReplicaView) -> String {
     if replica.status.queues_messages() {
-        (
-            format!(" {} wait", replica.inbox),
-            format!("{} messages wait", replica.inbox),
-        )
+        format!("{} messages wait", replica.inbox)
     } else if replica.status == NodeStatus::Up {
-        (String::new(), "its host is up".to_owned())
+        "its host is up".to_owned()
     } else {
-        (
-            String::new(),
-            format!("{} messages died here", replica.dropped),
-        )
+        format!("{} messages died here", replica.dropped)
     }
 }

@@ -1,5 +1,6 @@
-//! Pictures and animations of a run, without a terminal. They have no keys and no advice, and show nothing of the future. An
-//! animation pauses the run while its audience reads what the preset says.
+//! Draws single frames and animations of a run for export, without a terminal.
+//!
+//! Exported frames show no keys, no advice and nothing of the future. An animation pauses the run while its audience reads a caption.
 
 use std::time::Duration;
 
@@ -19,13 +20,12 @@ use super::{
 use crate::terminal::theme::{Glyphs, Theme};
 
 #[derive(Debug, Clone, Copy)]
-pub struct RenderOptions {
-    pub size: Size,
-    pub theme: Theme,
-    pub glyphs: &'static Glyphs,
-    pub view: View,
-
-    pub big: Toggle,
+pub(crate) struct RenderOptions {
+    pub(crate) size: Size,
+    pub(crate) theme: Theme,
+    pub(crate) glyphs: &'static Glyphs,
+    pub(crate) view: View,
+    pub(crate) big: Toggle,
 }
 
 impl RenderOptions {
@@ -36,43 +36,42 @@ impl RenderOptions {
         ui
     }
 
-    pub fn prompt_rows(self, said: &LessonPrompt) -> u16 {
+    /// Returns the number of rows that the caption needs for this prompt.
+    fn prompt_rows(self, said: &LessonPrompt) -> u16 {
         sentence_rows(&prompt_text(said), self.size.width)
     }
 }
 
-/// Draws the present moment of a timeline, below `rows` for the text of the preset.
-pub fn render_picture(
+/// Draws the present moment of a timeline, with `said` as its caption.
+pub(crate) fn render_frame(
     timeline: &Timeline,
     focus: KeyId,
     options: RenderOptions,
-    (said, rows): (Option<&LessonPrompt>, u16),
+    said: Option<&LessonPrompt>,
 ) -> Buffer {
-    let mut ui = options.ui();
-    render_for_export(
-        &mut ui,
-        &paused_snapshot(timeline, focus, said.cloned()),
-        options.size,
-        rows,
-    )
+    let snapshot = paused_snapshot(timeline, focus, said.cloned());
+    let caption_rows = said.map_or(0, |said| options.prompt_rows(said));
+    render_for_export(&mut options.ui(), &snapshot, options.size, caption_rows)
 }
 
-/// Draws the screen without keys and advice.
+/// Draws the screen without keys and advice. The caption gets at least `caption_rows` rows.
 pub(super) fn render_for_export(
     ui: &mut Ui,
     snapshot: &Snapshot,
     size: Size,
-    sentence: u16,
+    caption_rows: u16,
 ) -> Buffer {
     let mut buffer = Buffer::empty(Rect::from((Position::ORIGIN, size)));
     ui.assign_colours(snapshot);
-    ui.export = Some(ExportLayout { sentence });
+    ui.export = Some(ExportLayout {
+        sentence: caption_rows,
+    });
     draw(ui, snapshot, &mut buffer);
     ui.export = None;
     buffer
 }
 
-/// The text of the last picture, row by row.
+/// Returns the screen as plain text, at the size of the last frame.
 pub(super) fn visible_text(ui: &mut Ui, snapshot: &Snapshot) -> String {
     let size = ui.frame.size;
     buffer_text(&render_for_export(ui, snapshot, size, 1))
@@ -84,70 +83,71 @@ fn buffer_text(buffer: &Buffer) -> String {
         .collect()
 }
 
-/// Pauses before a text, for each of its letters, and at the end.
-const READING_TIMES: (Duration, Duration, Duration) = (
-    Duration::from_secs(1),
-    Duration::from_millis(45),
-    Duration::from_secs(3),
-);
+/// An animation pauses at a caption for this long, plus [`PAUSE_PER_LETTER`] for each letter.
+const PAUSE_PER_CAPTION: Duration = Duration::from_secs(1);
+const PAUSE_PER_LETTER: Duration = Duration::from_millis(45);
+/// How long the last frame of an animation stays.
+const FINAL_PAUSE: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
-pub struct AnimationFrame<'a> {
-    /// Since the animation began.
-    pub at: Duration,
-    pub picture: Buffer,
-    /// What the preset says.
-    pub caption: Option<&'a str>,
-    pub converged: bool,
+pub(crate) struct AnimationFrame<'a> {
+    /// The time since the animation began.
+    pub(crate) at: Duration,
+    pub(crate) buffer: Buffer,
+    /// The sentence of the script at this moment, if it has one.
+    pub(crate) caption: Option<&'a str>,
+    pub(crate) converged: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub struct Animation<'a> {
-    pub report: &'a RunReport,
-    pub focus: KeyId,
-    pub options: RenderOptions,
-    /// The first and the last moment.
-    pub range: (SimTime, SimTime),
-    /// Between two pictures without text.
-    pub frame_interval: SimDuration,
+pub(crate) struct Animation<'a> {
+    pub(crate) report: &'a RunReport,
+    pub(crate) focus: KeyId,
+    pub(crate) options: RenderOptions,
+    /// The simulated times of the first and the last frame.
+    pub(crate) range: (SimTime, SimTime),
+    /// The simulated time between two frames without a caption.
+    pub(crate) frame_interval: SimDuration,
 }
 
 impl<'a> Animation<'a> {
-    /// Calls `on_frame` for every picture; gives the duration.
-    pub fn play(self, mut on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
+    /// Calls `on_frame` for every frame. Returns the duration of the animation.
+    pub(crate) fn play(self, mut on_frame: impl FnMut(AnimationFrame<'a>)) -> Duration {
         let moments = self.moments();
-        // For the longest text of the preset: the cluster never moves.
-        let rows = moments
-            .iter()
-            .filter_map(|(_, said)| Some(self.options.prompt_rows((*said)?)))
-            .max();
-        let run_time = |at: SimTime| Duration::from_nanos(at.since(self.range.0).0);
+        // Every frame reserves the rows of the longest caption, so that the cluster never moves.
+        let prompts = moments.iter().filter_map(|(_, said)| *said);
+        let caption_rows = prompts
+            .map(|said| self.options.prompt_rows(said))
+            .max()
+            .unwrap_or(0);
+        let (start, end) = self.range;
+        let run_time = |at: SimTime| Duration::from_nanos(at.since(start).0);
+
         let mut playback = self.report.timeline.restarted();
         let mut pauses = Duration::ZERO;
-        // One screen draws all frames, so that each value keeps its colour.
+        // All frames share one `Ui`, so that each value keeps its colour.
         let mut ui = self.options.ui();
         for (moment, said) in moments {
             playback.replay_to(&self.report.timeline, moment);
             let snapshot = paused_snapshot(&playback, self.focus, said.cloned());
-            let picture =
-                render_for_export(&mut ui, &snapshot, self.options.size, rows.unwrap_or(0));
+            let buffer = render_for_export(&mut ui, &snapshot, self.options.size, caption_rows);
             let caption = said.map(LessonPrompt::text);
             let converged = playback.simulation().converged();
             on_frame(AnimationFrame {
                 at: run_time(moment.at) + pauses,
-                picture,
+                buffer,
                 caption,
                 converged,
             });
             if let Some(text) = caption {
                 let letters = u32::try_from(text.chars().count()).unwrap_or(u32::MAX);
-                pauses += READING_TIMES.0 + READING_TIMES.1.saturating_mul(letters);
+                pauses += PAUSE_PER_CAPTION + PAUSE_PER_LETTER.saturating_mul(letters);
             }
         }
-        run_time(self.range.1) + pauses + READING_TIMES.2
+        run_time(end) + pauses + FINAL_PAUSE
     }
 
-    /// The moment of each picture: both ends, each text of the preset, and the steps between them.
+    /// Returns the position and the caption of each frame: both ends of the range, each prompt of the script, and regular steps between them.
     fn moments(self) -> Vec<(RunPosition, Option<&'a LessonPrompt>)> {
         let (from, to) = self.range;
         let silent = |at| (RunPosition::end_of_instant(at), None);
@@ -162,13 +162,13 @@ impl<'a> Animation<'a> {
                 .next_if(|(at, _)| at.at == from)
                 .unwrap_or(silent(from)),
         ];
-        for next in texts.chain([silent(to)]) {
+        for (position, said) in texts.chain([silent(to)]) {
             while let Some((last, _)) = moments.last()
-                && last.at + self.frame_interval < next.0.at
+                && last.at + self.frame_interval < position.at
             {
                 moments.push(silent(last.at + self.frame_interval));
             }
-            moments.push(next);
+            moments.push((position, said));
         }
         moments
     }
@@ -188,9 +188,9 @@ mod tests {
         tui::tests::every,
     };
 
-    /// The picture of a moment of a finished run is the one that could have been taken then.
+    /// A frame of a past moment equals the frame that would have been drawn at that moment.
     #[test]
-    fn a_picture_knows_no_key_and_nothing_that_is_yet_to_happen() {
+    fn an_exported_frame_shows_no_keys_and_nothing_of_the_future() {
         for (name, _) in builtin_presets().step_by(every(4)) {
             let scenario = Arc::new(crate::presets::find(name).expect("built in"));
             let report = laggard_lab::run(&scenario, scenario.seed, |_, _| {});
@@ -206,7 +206,7 @@ mod tests {
                 .copied()
                 .filter(|view| *view != View::Events)
             {
-                let look = RenderOptions {
+                let options = RenderOptions {
                     size: Size {
                         width: 80,
                         height: 24,
@@ -214,11 +214,10 @@ mod tests {
                     theme: Theme::new(ThemeKind::Dark, ColourDepth::True),
                     glyphs: &UNICODE,
                     view,
-
                     big: Toggle::Off,
                 };
-                let picture = render_picture(&then, scenario.focus, look, (None, 0));
-                let text = buffer_text(&picture);
+                let frame = render_frame(&then, scenario.focus, options, None);
+                let text = buffer_text(&frame);
                 for key in [
                     "PAST", "PAUSED", "Tab", "Esc", "Enter", "heals", "next: ", "›",
                 ] {
@@ -228,11 +227,11 @@ mod tests {
                         view.name()
                     );
                 }
-                // As the key `S` takes it, in the past of a run that has gone on.
-                let mut ui = Ui::new(look.theme, look.glyphs);
+                // This is how the key `S` takes a screenshot in the past of a longer run.
+                let mut ui = Ui::new(options.theme, options.glyphs);
                 ui.view = view;
                 let known = paused_snapshot(&finished, scenario.focus, None).without_future();
-                let late = render_for_export(&mut ui, &known, look.size, 0);
+                let late = render_for_export(&mut ui, &known, options.size, 0);
                 assert_eq!(buffer_text(&late), text, "{name}, {}", view.name());
             }
         }

@@ -1,5 +1,5 @@
-//! The picture of the cluster for a handout, and the same in sentences. The page itself has a title
-//! and a clock.
+//! Draws the figures ("plates") of a handout, and describes them in sentences. A plate has no
+//! header, because the page around it shows the title and the time.
 
 use laggard_lab::Snapshot;
 use ratatui::{
@@ -19,16 +19,16 @@ use crate::terminal::theme::{ColourDepth, Theme, ThemeKind, UNICODE};
 
 const COMPARISON_SIZE: Size = Size::new(78, 20);
 
-/// Draws the pictures of one handout, through which each value keeps its colour.
+/// Draws the plates of one handout. Each value has the same colour in all of them.
 #[derive(Debug)]
-pub struct Plates {
+pub(crate) struct Plates {
     ui: Ui,
     /// True if only the characters of the pictures are kept, without their styles.
     is_plain: bool,
 }
 
 impl Plates {
-    pub fn new(theme: Theme) -> Self {
+    pub(crate) fn new(theme: Theme) -> Self {
         let mut ui = Ui::new(theme, &UNICODE);
         ui.export = Some(ExportLayout { sentence: 0 });
         Self {
@@ -37,15 +37,15 @@ impl Plates {
         }
     }
 
-    /// Returns plates whose characters alone show everything: all cards are outlined.
-    pub fn plain() -> Self {
+    /// Returns plates for plain text, in which cards have outlines instead of colours.
+    pub(crate) fn plain() -> Self {
         Self {
             is_plain: true,
             ..Self::new(Theme::new(ThemeKind::Mono, ColourDepth::None))
         }
     }
 
-    pub fn cluster(&mut self, snapshot: &Snapshot) -> Buffer {
+    pub(crate) fn cluster(&mut self, snapshot: &Snapshot) -> Buffer {
         self.assign_colours(snapshot);
         let mut buffer = empty_buffer(size(snapshot.view.replicas.len()));
         let picture = ClusterPicture::new(snapshot, self.ui.styles());
@@ -54,13 +54,13 @@ impl Plates {
     }
 
     fn assign_colours(&mut self, snapshot: &Snapshot) {
-        // Without an assignment no value is the newest, which would be in reverse video.
+        // Plain plates assign no colours, because the newest value would be drawn in reverse video.
         if !self.is_plain {
             self.ui.assign_colours(snapshot);
         }
     }
 
-    /// Block letters consist partly of reversed cells, which plain text must spell with other blocks.
+    /// In a plain plate, replaces the reversed cells of block letters with characters that look the same.
     fn finish(&self, mut buffer: Buffer) -> Buffer {
         if !self.is_plain {
             return buffer;
@@ -70,7 +70,7 @@ impl Plates {
             .content
             .chunk_by_mut(|one, other| is_reversed(one) == is_reversed(other))
         {
-            // A reversed label has other characters, and keeps its blanks.
+            // A reversed run with other characters is a label, whose spaces must stay.
             let is_block = |cell: &Cell| is_reversed(cell) && matches!(cell.symbol(), " " | "▄");
             if run.iter().all(is_block) {
                 for cell in run {
@@ -83,7 +83,7 @@ impl Plates {
     }
 
     /// Draws both runs of a snapshot's comparison, with their figures.
-    pub fn comparison(&mut self, snapshot: &Snapshot) -> Buffer {
+    pub(crate) fn comparison(&mut self, snapshot: &Snapshot) -> Buffer {
         self.assign_colours(snapshot);
         let mut buffer = empty_buffer(COMPARISON_SIZE);
         if let Some(comparison) = &snapshot.comparison {
@@ -94,8 +94,8 @@ impl Plates {
     }
 }
 
-/// Returns the size of the picture of a cluster. It is narrow, because the page may be on a phone.
-pub fn size(replicas: usize) -> Size {
+/// Returns the size of a cluster's plate. It is narrow, because the page may be read on a phone.
+fn size(replicas: usize) -> Size {
     match replicas {
         0..=3 => Size::new(66, 15),
         4..=6 => Size::new(78, 15),
@@ -104,7 +104,7 @@ pub fn size(replicas: usize) -> Size {
 }
 
 /// Returns the cluster in sentences, for a screen reader.
-pub fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
+pub(crate) fn describe_cluster(snapshot: &Snapshot) -> Vec<String> {
     let mut lines = Vec::new();
     let ui = Ui {
         export: Some(ExportLayout { sentence: 0 }),

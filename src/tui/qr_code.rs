@@ -7,8 +7,10 @@ use ratatui::{
     widgets::Widget,
 };
 
-use crate::terminal::paint::cells;
-use crate::terminal::theme::{ColourByDepth, Styles, Theme};
+use crate::terminal::{
+    paint::cells,
+    theme::{ColourByDepth, Styles, Theme},
+};
 
 /// The widths of the quiet zone, in modules. The standard asks for four, but readers accept two,
 /// which may allow larger modules.
@@ -73,9 +75,9 @@ impl QrCodeWidget {
     }
 
     fn colour_at(&self, column: u16, half_row: u16) -> ColourByDepth {
-        let module = |place: u16| {
-            let module = (place / self.scale).checked_sub(self.quiet_zone)?;
-            Some(usize::from(module)).filter(|module| *module < self.code.width())
+        let module = |cell: u16| {
+            let module = usize::from((cell / self.scale).checked_sub(self.quiet_zone)?);
+            (module < self.code.width()).then_some(module)
         };
         match (module(column), module(half_row)) {
             (Some(x), Some(y)) if self.code[(x, y)] == Color::Dark => ColourByDepth::BLACK,
@@ -102,7 +104,7 @@ impl Widget for QrCodeWidget {
 }
 
 /// Encodes `link` in as few modules as possible, with the most error correction that they allow.
-/// The scheme and the host are written in capitals, which mean the same and take less room.
+/// The scheme and the host ignore case, so they are written in capitals, which take fewer modules.
 fn encode(link: &str) -> Option<QrCode> {
     let host = link.find("://").map_or(0, |scheme| scheme + 3);
     let path = link[host..]

@@ -1,4 +1,4 @@
-//! Everything about the selected replica as named fields, for the panel of details and for the clipboard.
+//! Describes the selected replica as a list of named fields, for the details panel and the clipboard.
 
 use std::collections::BTreeMap;
 
@@ -27,29 +27,40 @@ use crate::tui::role_label::RoleLabel;
 pub(super) struct Field {
     /// Empty if the field continues the one before it.
     pub(super) name: &'static str,
-    /// A value that stands before the text, in its colour.
+    /// A stored value, which is drawn in its colour before the text.
     pub(super) value: Option<String>,
     pub(super) text: String,
     pub(super) is_trouble: bool,
+}
+
+impl Field {
+    fn plain(name: &'static str, text: &str) -> Self {
+        Self {
+            name,
+            value: None,
+            text: text.to_owned(),
+            is_trouble: false,
+        }
+    }
+
+    fn trouble(name: &'static str, text: &str) -> Self {
+        Self {
+            is_trouble: true,
+            ..Self::plain(name, text)
+        }
+    }
 }
 
 #[derive(Default)]
 struct Fields(Vec<Field>);
 
 impl Fields {
-    fn add(&mut self, name: &'static str, text: &str) -> &mut Field {
-        self.0.push(Field {
-            name,
-            value: None,
-            text: text.to_owned(),
-            is_trouble: false,
-        });
-        let last = self.0.len() - 1;
-        &mut self.0[last]
+    fn add(&mut self, name: &'static str, text: &str) {
+        self.0.push(Field::plain(name, text));
     }
 
     fn add_trouble(&mut self, name: &'static str, text: &str) {
-        self.add(name, text).is_trouble = true;
+        self.0.push(Field::trouble(name, text));
     }
 }
 
@@ -57,15 +68,12 @@ pub(super) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     let node = ui.selection.replica;
     let view = snapshot.replica(node);
     let mut fields = Fields::default();
-    if let Some(away) = OutageLabel::of_replica(view) {
-        fields.add_trouble(
-            "status",
-            &format!("{}; {}", away.large, describe_messages(view).1),
-        );
+    if let Some(outage) = OutageLabel::of_replica(view) {
+        let text = format!("{}; {}", outage.large, describe_messages(view));
+        fields.add_trouble("status", &text);
     }
     add_contents(&mut fields, node, snapshot);
-    let (state, is_trouble) = freshness_text(node, snapshot);
-    fields.add("state", &state).is_trouble = is_trouble;
+    fields.0.push(freshness_field(node, snapshot));
     match SqlStatus::of(node, snapshot) {
         Some(sql) => {
             for (name, text) in sql.fields() {
@@ -78,6 +86,7 @@ pub(super) fn replica_fields(ui: &Ui, snapshot: &Snapshot) -> Vec<Field> {
     add_hints(&mut fields, view, snapshot);
     add_waiting_writes(&mut fields, view, snapshot);
     add_session(&mut fields, ui, snapshot);
+
     let side = snapshot.view.sides.iter().find(|side| side.contains(&node));
     if let Some(side) = side
         && snapshot.view.sides.len() > 1
@@ -106,22 +115,24 @@ fn add_contents(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
         "value"
     };
     for version in held.all_versions() {
-        fields.add(name, &origin_text(version, snapshot)).value = Some(version.value.to_string());
+        fields.0.push(Field {
+            value: Some(version.value.to_string()),
+            ..Field::plain(name, &origin_text(version, snapshot))
+        });
         if version.value.is_tombstone() {
             add_tombstone(fields, node, version.stamp, snapshot);
         }
     }
     if held.is_empty() {
         let owns_key = snapshot.replica(node).owns[snapshot.focus.index()];
-        fields.add(
-            "value",
-            if owns_key {
-                "nothing"
-            } else {
-                "holds no copy of this key"
-            },
-        );
+        let text = if owns_key {
+            "nothing"
+        } else {
+            "holds no copy of this key"
+        };
+        fields.add("value", text);
     }
+
     let vector = snapshot.vector(node);
     let entry = |(actor, counter)| format!("{} {counter}", snapshot.actor_name(actor));
     fields.add(
@@ -143,6 +154,7 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
         parts.push("the initial value".into());
         return parts.join(", ");
     }
+
     let Timestamp { time, count } = version.stamp;
     let mut stamp = if snapshot.view.settings.clocks == ClockKind::Lamport {
         time.to_string()
@@ -156,6 +168,7 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
     if count > 0 {
         stamp = format!("{stamp} + {count}");
     }
+
     parts.push(format!("timestamp {stamp}"));
     parts.push(format!(
         "dot {}·{}",
@@ -168,25 +181,22 @@ fn origin_text(version: &Version, snapshot: &Snapshot) -> String {
     parts.join(", ")
 }
 
-/// Returns how the replica compares with the acknowledged writes, and whether that is trouble.
-fn freshness_text(node: NodeId, snapshot: &Snapshot) -> (String, bool) {
+/// Returns the field that compares the replica with the acknowledged writes.
+fn freshness_field(node: NodeId, snapshot: &Snapshot) -> Field {
+    let name = "state";
     match snapshot.freshness(node) {
-        ReplicaFreshness::Fresh => ("fresh: no acknowledged write is newer".into(), false),
-        ReplicaFreshness::Hidden => ("hidden for the question".into(), false),
-        ReplicaFreshness::InConflict => (
-            "IN CONFLICT: another replica holds a concurrent write".into(),
-            true,
+        ReplicaFreshness::Fresh => Field::plain(name, "fresh: no acknowledged write is newer"),
+        ReplicaFreshness::Hidden => Field::plain(name, "hidden for the question"),
+        ReplicaFreshness::InConflict => Field::trouble(
+            name,
+            "IN CONFLICT: another replica holds a concurrent write",
         ),
         ReplicaFreshness::Stale(stale) => {
-            let behind = short_duration(snapshot.view.position.at.since(stale.since));
+            let versions = stale.versions;
+            let age = short_duration(snapshot.view.position.at.since(stale.since));
             let missing = version_list(&stale.missing, snapshot);
-            (
-                format!(
-                    "STALE: {} behind for {behind}; misses {missing}",
-                    stale.versions
-                ),
-                true,
-            )
+            let text = format!("STALE: {versions} behind for {age}; misses {missing}");
+            Field::trouble(name, &text)
         }
     }
 }
@@ -208,6 +218,7 @@ fn traffic_text(node: NodeId, snapshot: &Snapshot) -> String {
         .iter()
         .filter(|(_, coordinator)| *coordinator == node)
         .count();
+
     let traffic = format!("{incoming} in, {outgoing} out");
     match waiting {
         0 => traffic,
@@ -224,11 +235,12 @@ fn run_text(snapshot: &Snapshot) -> String {
         pluralize(tally.writes, "write"),
         pluralize(tally.reads, "read"),
     ];
+
     let mut counts = vec![
         (tally.refused + tally.timed_out, "failed operation"),
         (tally.lost + tally.partition + tally.down, "dropped message"),
     ];
-    // These would help to answer a question.
+    // These counts would give away the answer to an open question.
     if !snapshot.has_question() {
         counts.push((tally.stale_reads, "stale read"));
         counts.push((
@@ -236,6 +248,7 @@ fn run_text(snapshot: &Snapshot) -> String {
             "lost write",
         ));
     }
+
     for (count, noun) in counts {
         if count > 0 {
             parts.push(pluralize(count, noun));
@@ -244,34 +257,31 @@ fn run_text(snapshot: &Snapshot) -> String {
     parts.join(", ")
 }
 
-/// The replicas that it believes down, and its wrong beliefs.
+/// Adds the replicas that this one believes to be down, and those that it wrongly believes to be up.
 fn add_beliefs(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
     let view = snapshot.replica(node);
     if view.status != NodeStatus::Up || !snapshot.view.settings.protocol.has_no_leader() {
         return;
     }
-    let belief = |(index, other): (usize, &ReplicaView)| {
-        let believes_down = view.believes_down.contains(&NodeId::at(index));
+    let mut beliefs = Vec::new();
+    for id in snapshot.node_ids().filter(|id| *id != node) {
+        let other = snapshot.replica(id);
+        let believes_down = view.believes_down.contains(&id);
         let text = match (believes_down, OutageLabel::of(other.status)) {
-            _ if index == node.index() => return None,
-            (false, None) => return None,
+            (false, None) => continue,
             (true, None) => "down, yet it is up".to_owned(),
             (true, Some(_)) if other.status == NodeStatus::Crashed => "down".to_owned(),
-            (true, Some(away)) => format!("down; it is {}", away.word),
-            (false, Some(away)) => format!("up, yet it is {}", away.word),
+            (true, Some(outage)) => format!("down; it is {}", outage.word),
+            (false, Some(outage)) => format!("up, yet it is {}", outage.word),
         };
-        Some(format!("{} {text}", other.name))
-    };
-    let beliefs = join(
-        snapshot.view.replicas.iter().enumerate().filter_map(belief),
-        "; ",
-    );
+        beliefs.push(format!("{} {text}", other.name));
+    }
     if !beliefs.is_empty() {
-        fields.add("believes", &beliefs);
+        fields.add("believes", &beliefs.join("; "));
     }
 }
 
-/// How long the replica keeps a tombstone.
+/// Adds how much longer the replica keeps a tombstone.
 fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: &Snapshot) {
     let settings = &snapshot.view.settings;
     if !settings.protocol.has_no_leader() {
@@ -284,23 +294,22 @@ fn add_tombstone(fields: &mut Fields, node: NodeId, stamp: Timestamp, snapshot: 
     if settings.clocks == ClockKind::Lamport {
         return;
     }
+
     let now = i128::from(snapshot.view.position.at.0) + i128::from(snapshot.replica(node).skew);
     let left = i128::from(stamp.time) + i128::from(rules.gc_grace.0) - now;
     if let Ok(left @ 1..) = u64::try_from(left) {
-        fields.add(
-            "",
-            &format!(
-                "deleted; remembered for {} more at least",
-                SimDuration(left)
-            ),
+        let text = format!(
+            "deleted; remembered for {} more at least",
+            SimDuration(left)
         );
+        fields.add("", &text);
     } else {
         let text = "deleted; its grace is over: it may be forgotten any time";
         fields.add_trouble("", text);
     }
 }
 
-/// Its role in a replica set: term, data set, offset, lag.
+/// Adds the replica's role in its replica set, with its term, data set, offset and lag.
 fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     use MemberRole::{Primary, Replica};
     let Some(member) = &view.member else {
@@ -309,6 +318,7 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         }
         return;
     };
+
     let title = snapshot
         .view
         .settings
@@ -325,6 +335,7 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         "role",
         &format!("{role}, term {}, data set {}", member.term, member.replid),
     );
+
     let behind = match (member.role, member.behind) {
         (Primary, _) | (_, Some(0)) => String::new(),
         (Replica { of: None }, None) => ", nobody to compare with".into(),
@@ -332,19 +343,20 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
         (Replica { of: Some(_) }, None) => format!(", its log and its {title}'s have parted"),
     };
     fields.add("offset", &format!("{}{behind}", member.offset));
-    if let Replica { of: Some(of) } = member.role {
-        let of = snapshot.replica_name(of);
-        let heard = member.lag.map_or_else(
-            || format!("{of} does not know how far it is"),
-            |lag| format!("{of} heard its offset {lag} ago"),
-        );
+    if let Replica { of: Some(primary) } = member.role {
+        let primary = snapshot.replica_name(primary);
+        let report = match member.lag {
+            Some(lag) => format!("{primary} heard its offset {lag} ago"),
+            None => format!("{primary} does not know how far it is"),
+        };
         let link = match member.link {
             ConnectionState::Up { .. } => "up",
             ConnectionState::Connecting { .. } => "connecting",
             ConnectionState::Down => "down",
         };
-        fields.add("link", &format!("{link}; {heard}"));
+        fields.add("link", &format!("{link}; {report}"));
     }
+
     if let Some(view) = &member.region {
         add_region(fields, view, member.role, snapshot);
     }
@@ -362,7 +374,7 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     }
 }
 
-/// How its region takes writes. A leader also shows how far it has applied the logs of other regions.
+/// Adds how the replica's region takes writes. For a leader, also adds how far it has applied the logs of other regions.
 fn add_region(fields: &mut Fields, view: &RegionView, role: MemberRole, snapshot: &Snapshot) {
     let Some(regions) = snapshot.view.settings.regions() else {
         return;
@@ -401,7 +413,7 @@ fn describe_upstream(upstream: &UpstreamView) -> String {
     format!("from {}: {link}; {behind}", upstream.from)
 }
 
-/// `hints  2 for nyc: v4 v5`.
+/// Adds the hints that the replica holds, one line for each target: `hints  2 for nyc: v4 v5`.
 fn add_hints(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     let mut targets: BTreeMap<NodeId, Vec<WriteId>> = BTreeMap::new();
     for hint in &view.hints {
@@ -418,7 +430,7 @@ fn add_hints(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     }
 }
 
-/// Writes that wait for others on which they depend.
+/// Adds the writes that are held back until the writes that they depend on arrive.
 fn add_waiting_writes(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     for (index, waiting) in view.held_back.iter().enumerate() {
         let name = if index == 0 { "waiting" } else { "" };
@@ -437,7 +449,7 @@ fn add_waiting_writes(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapsh
     }
 }
 
-/// The selected client's verdicts, its session guarantees and its token.
+/// Adds the selected client's verdicts, its session guarantees and its token.
 fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
     let Some(client) = snapshot.view.clients.get(ui.selection.client.index()) else {
         return;
@@ -448,6 +460,7 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
         let badges = badges(ui.selection.client, ui.glyphs, snapshot);
         fields.add("verdicts", &format!("{}: {badges}", client.name));
     }
+
     if policy.guarantees.is_empty() {
         return;
     }
@@ -466,41 +479,37 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
             policy.mechanism.name()
         ),
     );
+
     if policy.mechanism == SessionMechanism::Token {
         let entries = client
             .required_versions
             .iter()
             .filter(|(_, writes)| !writes.is_empty());
         let entry = |(_, writes): &(KeyId, Vec<WriteId>)| version_list(writes, snapshot);
-        let token = join(entries.map(entry), ", ");
-        fields.add(
-            "token",
-            if token.is_empty() {
-                "empty: any replica may serve it"
-            } else {
-                &token
-            },
-        );
+        let mut token = join(entries.map(entry), ", ");
+        if token.is_empty() {
+            token = "empty: any replica may serve it".into();
+        }
+        fields.add("token", &token);
     }
 }
 
-/// Returns what is copied and its text: the selected replica in one line, or its details if they are open.
+/// Returns a label and a text for the clipboard. The text is one line about the selected replica, or all its fields if the details panel is open.
 pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String, String) {
     let node = ui.selection.replica;
     let name = snapshot.replica_name(node);
     if ui.side_panel == SidePanel::Inspector {
         let mut lines = vec![format!("replica   {name}")];
-        for Field {
-            name, value, text, ..
-        } in replica_fields(ui, snapshot)
-        {
-            lines.push(format!(
-                "{name:<9} {}",
-                join(value.into_iter().chain([text]), " ")
-            ));
+        for field in replica_fields(ui, snapshot) {
+            let text = match field.value {
+                Some(value) => format!("{value} {}", field.text),
+                None => field.text,
+            };
+            lines.push(format!("{:<9} {text}", field.name));
         }
         return (format!("all about {name}"), lines.join("\n"));
     }
+
     let view = snapshot.replica(node);
     let mut parts = vec![format!("{} {name}", node.index() + 1)];
     if snapshot.hidden_replica() != Some(node) {
@@ -513,7 +522,7 @@ pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String,
         );
     }
     parts.extend(view.role.map(|role| RoleLabel::of(role).name.into_owned()));
-    parts.extend(OutageLabel::of_replica(view).map(|away| away.large.to_owned()));
-    parts.push(freshness_text(node, snapshot).0);
+    parts.extend(OutageLabel::of_replica(view).map(|outage| outage.large.to_owned()));
+    parts.push(freshness_field(node, snapshot).text);
     (format!("the line of {name}"), parts.join("  "))
 }

@@ -1,4 +1,4 @@
-//! The screen's part in the journal: it offers the last session, and keeps the course and the votes by hand.
+//! Resumes the last session, and records the screen's own state in the journal: the preset, the course and the votes by show of hands.
 
 use std::sync::Arc;
 
@@ -24,8 +24,9 @@ pub(super) struct SessionResumer {
     last_session: Option<EndedSession>,
     /// The run that the actor is replaying.
     resuming: Option<Arc<SavedRun>>,
-    /// The state and the warning that the journal and the user have got last.
+    /// The state that was last written to the journal.
     kept: Option<ScreenState>,
+    /// The journal failure that the user was last warned about.
     warned: Option<Arc<str>>,
 }
 
@@ -52,42 +53,41 @@ impl SessionResumer {
         let (run, file) = session
             .open()
             .map_err(|why| format!("the session cannot be resumed: {why}"))?;
-        actor.resume(Arc::clone(self.resuming.insert(Arc::new(run))), file);
+        let run = Arc::new(run);
+        self.resuming = Some(Arc::clone(&run));
+        actor.resume(run, file);
         Ok(())
     }
 
-    /// Lets the screen follow a snapshot. During the replay it must not touch the class, which the actor restores.
+    /// Passes a snapshot to the UI, and records the UI's state if it has changed.
+    ///
+    /// Does nothing while a session is being replayed, because the actor is still restoring the class.
     pub(super) fn on_snapshot(&mut self, ui: &mut Ui, snapshot: &Snapshot, actor: &ActorHandle) {
         if self.resuming.is_some() && snapshot.replay_status.is_some() {
             return;
         }
-        if let Some(run) = self
-            .resuming
-            .take()
-            .filter(|run| Arc::ptr_eq(&run.scenario, &snapshot.scenario))
+        if let Some(run) = self.resuming.take()
+            && Arc::ptr_eq(&run.scenario, &snapshot.scenario)
         {
             self.last_session = None;
             self.kept = None;
             restore(ui, &run);
         }
         ui.on_snapshot(snapshot);
-        if let Some(failure) = snapshot
-            .journal_failure
-            .as_ref()
-            .filter(|it| self.warned.as_ref() != Some(it))
+        if let Some(failure) = &snapshot.journal_failure
+            && self.warned.as_ref() != Some(failure)
         {
             ui.status.warn(failure.to_string());
         }
         self.warned.clone_from(&snapshot.journal_failure);
-        let preset = ui.preset.clone();
-        let course = Arc::clone(&ui.options.course);
         let state = ScreenState {
-            preset,
-            course,
+            preset: ui.preset.clone(),
+            course: Arc::clone(&ui.options.course),
             question: ui.question.clone(),
         };
         if self.kept.as_ref() != Some(&state) {
-            actor.keep_state(StatePart::Screen, self.kept.insert(state));
+            actor.keep_state(StatePart::Screen, &state);
+            self.kept = Some(state);
         }
     }
 }
@@ -107,7 +107,7 @@ fn restore(ui: &mut Ui, run: &SavedRun) {
     if ui.question.is_open() {
         ui.overlay = Overlay::Question;
     }
-    run.damage_warning()
-        .into_iter()
-        .for_each(|warning| ui.status.warn(warning));
+    if let Some(warning) = run.damage_warning() {
+        ui.status.warn(warning);
+    }
 }

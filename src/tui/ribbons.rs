@@ -1,4 +1,4 @@
-//! Time as ribbons: one for each replica, in the colour of the value that it held at each time.
+//! The timeline. Each replica has a ribbon, coloured by the value that it held at each time.
 //!
 //! ```text
 //!                      ▼ Ann wrote
@@ -57,7 +57,7 @@ const LOOKAHEAD: SimDuration = SimDuration::secs(10);
 /// While a workload runs, the axis reaches at least this far.
 const WORKLOAD_SPAN: SimTime = SimTime(SimDuration::secs(5).0);
 
-/// The ribbons of the shown key. The widget reports where they stand, for the mouse.
+/// The ribbons of the shown key. Their state receives their layout, which the mouse needs.
 pub(super) struct Ribbons<'a> {
     snapshot: &'a Snapshot,
     styles: Styles<'a>,
@@ -65,6 +65,14 @@ pub(super) struct Ribbons<'a> {
     bookmarks: Vec<Bookmark>,
     shows_causes: bool,
     shows_luck_curve: bool,
+}
+
+/// The highlighted causes of an event.
+#[derive(Default)]
+struct Causes {
+    past: Option<CausalPast>,
+    /// The sentence below the ribbons. It is empty unless the user has asked for causes.
+    legend: String,
 }
 
 impl<'a> Ribbons<'a> {
@@ -95,13 +103,13 @@ impl<'a> Ribbons<'a> {
         self
     }
 
-    /// Draws the luck curve below the axis, if the snapshot has one.
+    /// Also draws, below the axis, how often the anomaly recurs with other seeds, if that has been measured.
     pub(super) fn with_luck_curve(mut self) -> Self {
         self.shows_luck_curve = true;
         self
     }
 
-    /// Returns the last position that may be shown. The future would answer an open question.
+    /// Returns the last position that may be shown. During a question this is the playhead, because the future would give away the answer.
     fn end(&self) -> RunPosition {
         let playhead = self.snapshot.run.position();
         if self.snapshot.has_question() || !self.snapshot.is_in_past() {
@@ -111,19 +119,21 @@ impl<'a> Ribbons<'a> {
         }
     }
 
-    /// Returns the replicas from top to bottom, sorted by the sides of the latest partition. Those
-    /// without a copy of the key are left out unless all have two rows.
+    /// Returns the replicas from top to bottom, sorted by the sides of the latest partition.
+    ///
+    /// If there are fewer than two rows for each, replicas without a copy of the key are left out.
     fn replicas(&self, chart: &KeyChart, height: u16) -> Vec<NodeId> {
         let mut nodes: Vec<NodeId> = self.snapshot.node_ids().collect();
         if 2 * nodes.len() > usize::from(height) {
             let simulation = self.snapshot.run.simulation();
-            let has_value = |it: &Holding| it.held.as_ref().is_some_and(|held| !held.is_empty());
+            let has_value =
+                |holding: &Holding| holding.held.as_ref().is_some_and(|held| !held.is_empty());
             nodes.retain(|node| {
                 simulation.is_owner(*node, self.snapshot.focus)
                     || chart.holdings[node.index()].iter().any(has_value)
             });
         }
-        // A group is named by its first and last replica, so groups keep the order.
+        // With too few rows, replicas share a ribbon named like `1–4`, which needs their original order.
         if nodes.len() <= usize::from(height) {
             let cuts = chart.cuts.iter();
             for cut in cuts.filter(|cut| cut.from.step <= self.end().step) {
@@ -143,7 +153,11 @@ impl<'a> Ribbons<'a> {
             let period = SimTime::ZERO..WORKLOAD_SPAN;
             return TimeAxis::new(width, period.clone(), &[period]);
         }
-        for wire in chart.in_flight.iter().filter(|it| it.sent.step <= end.step) {
+        for wire in chart
+            .in_flight
+            .iter()
+            .filter(|wire| wire.sent.step <= end.step)
+        {
             if looks_ahead && self.snapshot.scenario.workload.is_none() {
                 last = last.max(wire.due.min(end.at + LOOKAHEAD));
             }
@@ -174,20 +188,23 @@ impl<'a> Ribbons<'a> {
         }
     }
 
-    /// Returns the highlighted causal past, if there is one, and a sentence about it.
-    fn causes(&self, chart: &KeyChart) -> Option<(Option<CausalPast>, String)> {
-        let node = self.selected?;
+    /// Returns the causal past to highlight, and the sentence that explains it.
+    fn causes(&self, chart: &KeyChart) -> Causes {
+        let only_legend = |legend: String| Causes { past: None, legend };
+        let Some(node) = self.selected else {
+            return Causes::default();
+        };
         if !self.shows_causes || self.snapshot.has_question() {
-            return None;
+            return Causes::default();
         }
         if self.snapshot.is_running() {
-            let sentence = "The causes of an event appear when the clock stops.";
-            return Some((None, sentence.to_owned()));
+            return only_legend("The causes of an event appear when the clock stops.".to_owned());
         }
         let name = self.snapshot.replica_name(node);
         let Some(event) = chart.last_event_at(node, self.snapshot.run.position()) else {
-            return Some((None, format!("No event at {name} is shown up to here.")));
+            return only_legend(format!("No event at {name} is shown up to here."));
         };
+
         let past = CausalPast::of(&self.snapshot.run, node, event);
         let time = |at: RunPosition| short_duration(at.at.since(SimTime::ZERO));
         let limit = match past.known_since.step {
@@ -195,8 +212,10 @@ impl<'a> Ribbons<'a> {
             _ => format!(", traced back to {}", time(past.known_since)),
         };
         let at = time(event);
-        let sentence = format!("Bright: what may have caused the event at {name} at {at}{limit}.");
-        Some((Some(past), sentence))
+        Causes {
+            past: Some(past),
+            legend: format!("Bright: what may have caused the event at {name} at {at}{limit}."),
+        }
     }
 }
 
@@ -207,22 +226,22 @@ impl StatefulWidget for Ribbons<'_> {
         let area = area.intersection(buffer.area);
         let snapshot = self.snapshot;
         let chart = snapshot.chart();
-        let (causes, legend) = self.causes(&chart).unwrap_or_default();
+        let Causes { past, legend } = self.causes(&chart);
         let legend_height = cells(legend.width().div_ceil(usize::from(area.width.max(1))));
         let mut curve = snapshot.luck_curve.as_ref();
         if !self.shows_luck_curve || snapshot.has_question() {
             curve = None;
         }
-        let curve_height = curve.map_or(0, |it| luck::height(it, self.styles, area.width));
-        let least = cells(chart.holdings.len()).min(3) + ruler::HEIGHT;
-        let below = (legend_height + curve_height).min(area.height.saturating_sub(least));
+        let curve_height = curve.map_or(0, |curve| luck::height(curve, self.styles, area.width));
+        let min_height = cells(chart.holdings.len()).min(3) + ruler::HEIGHT;
+        let below = (legend_height + curve_height).min(area.height.saturating_sub(min_height));
         let height = area.height.saturating_sub(below + ruler::HEIGHT);
         if height == 0 {
             return;
         }
 
         let rows = Rows::new(&self.replicas(&chart, height), area.y..area.y + height);
-        let longest_name = rows.lanes.iter().map(|it| self.name(it).width()).max();
+        let longest_name = rows.lanes.iter().map(|lane| self.name(lane).width()).max();
         let names_width = (cells(longest_name.unwrap_or(0)) + 2).min(area.width / 4);
         let [drawn, below] =
             Layout::vertical([Length(rows.all.end - area.y + ruler::HEIGHT), Fill(1)]).areas(area);
@@ -242,7 +261,7 @@ impl StatefulWidget for Ribbons<'_> {
             layout: &layout,
             end: self.end(),
             hidden: snapshot.hidden_replica(),
-            causes: causes.as_ref(),
+            causes: past.as_ref(),
         };
 
         for lane in &layout.rows.lanes {
@@ -270,10 +289,14 @@ fn sort_by_side(nodes: &mut [NodeId], shape: &PartitionShape) {
         PartitionShape::Groups(_) | PartitionShape::Isolate(_)
     ) {
         let before = nodes.to_vec();
-        nodes.shared_sort_by_key(|node| before.iter().position(|it| !shape.blocks(*it, *node)));
+        // The first replica that can reach a node identifies its side.
+        nodes.shared_sort_by_key(|node| {
+            before.iter().position(|other| !shape.blocks(*other, *node))
+        });
     }
 }
 
+/// Draws the partitions, the messages, the marks and the note in the rows between the ribbons.
 fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
     let layout = scene.layout;
     let mut grid = Grid::new(layout.area, &layout.rows, buffer);
@@ -287,7 +310,7 @@ fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
         let note = Line::from(scene.styles.span(format!(" {note}"), ColourRole::Dim));
         let width = cells(note.width());
         let y = layout.area.y;
-        let is_free = |x: &u16| grid.all(*x..x + width, y, |it| it == Content::Free);
+        let is_free = |x: &u16| grid.all(*x..x + width, y, |content| content == Content::Free);
         let mut starts = layout.area.x..=layout.area.right().saturating_sub(width);
         if let Some(x) = starts.rfind(is_free) {
             grid.text(x, y, &note);
@@ -295,20 +318,27 @@ fn draw_between_ribbons(scene: Scene<'_>, buffer: &mut Buffer) {
     }
 }
 
-/// Returns the remark above the ribbons. Mostly it says how long the replicas have differed.
+/// Returns the note above the ribbons, which usually says how long the replicas have differed.
 fn note(scene: Scene<'_>) -> Option<String> {
     if scene.snapshot.has_question() {
         return None;
     }
-    if scene.layout.rows.lanes.iter().any(|it| it.nodes.len() > 1) {
+    if scene
+        .layout
+        .rows
+        .lanes
+        .iter()
+        .any(|lane| lane.nodes.len() > 1)
+    {
         return Some("a ribbon shows the oldest value in its group".to_owned());
     }
     if scene.chart.marks.is_none() {
         return Some("too much has happened to mark each operation".to_owned());
     }
+
     let now = scene.playhead();
     let mut periods = scene.chart.disagreements.iter().rev();
-    let last = periods.find(|it| it.from.is_none_or(|from| from.step <= now.step))?;
+    let last = periods.find(|period| period.from.is_none_or(|from| from.step <= now.step))?;
     let from = last.from?.at;
     let (verb, to) = match last.to {
         Some(to) if to.step <= now.step => ("last differed", to.at),

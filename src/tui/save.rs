@@ -1,9 +1,8 @@
-//! Files that the screen writes. A key saves sessions, pictures and recordings in the working directory and never overwrites a
-//! file.
+//! Saves sessions, screenshots and recordings in the working directory. It never overwrites a file.
 
 use std::{
     fs::{self, File},
-    io::{ErrorKind, Write},
+    io::{self, ErrorKind, Write},
 };
 
 use laggard_lab::{JOURNAL_ENDING, Snapshot, encode_journal, encode_session};
@@ -22,8 +21,29 @@ use crate::terminal::{
     svg,
 };
 
-/// Saves the screen as SVG; gives the confirmation.
-pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result<String, String> {
+/// The reason why a file was not saved, or why a recording ended.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum SaveError {
+    #[error("nothing is saved: {reason}")]
+    CommandsUnavailable { reason: String },
+    #[error("not saved: {} ({name})", describe_io_error(.source))]
+    NotWritten { name: String, source: io::Error },
+    #[error("there are too many files named {stem} here already")]
+    NoFreeName { stem: String },
+    #[error("nothing was recorded: {}", describe_io_error(.source))]
+    NothingRecorded { source: io::Error },
+    #[error("the recording ended: {} ({name} plays up to here)", describe_io_error(.source))]
+    RecordingCutShort { name: String, source: io::Error },
+    #[error("the recording ended: {} (the last line of {name} is torn)", describe_io_error(.source))]
+    RecordingTorn { name: String, source: io::Error },
+}
+
+/// Saves the screen as SVG. Returns the confirmation for the user.
+pub(super) fn screenshot(
+    size: Size,
+    ui: &mut Ui,
+    snapshot: &Snapshot,
+) -> Result<String, SaveError> {
     let at = snapshot.view.position.at;
     let title = format!("laggard: {} at {at}", snapshot.scenario.title);
     let said = snapshot.script.said.as_ref().map(prompt_text);
@@ -35,11 +55,13 @@ pub(super) fn screenshot(size: Size, ui: &mut Ui, snapshot: &Snapshot) -> Result
     Ok(format!("saved {name}"))
 }
 
-/// Saves the session up to the playhead as a preset, or as a journal if no preset can hold it. Gives the confirmation.
-pub(super) fn session(snapshot: &Snapshot) -> Result<String, String> {
+/// Saves the session up to the playhead as a preset, or as a journal if no preset can express it. Returns the confirmation for the user.
+pub(super) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
     let log = snapshot
         .commands_so_far()
-        .map_err(|why| format!("nothing is saved: {why}"))?;
+        .map_err(|why| SaveError::CommandsUnavailable {
+            reason: why.to_string(),
+        })?;
     let scenario = &snapshot.scenario;
     let end = snapshot.view.position;
     let (ending, text) = match encode_session(scenario, snapshot.seed, log, end) {
@@ -49,50 +71,42 @@ pub(super) fn session(snapshot: &Snapshot) -> Result<String, String> {
             encode_journal(scenario, snapshot.seed, log, end),
         ),
     };
-    let (name, _) = write_new(
-        &format!("laggard-{}", file_stem(&scenario.title)),
-        ending,
-        text.as_bytes(),
-    )?;
+    let stem = format!("laggard-{}", file_stem(&scenario.title));
+    let (name, _) = write_new(&stem, ending, text.as_bytes())?;
     Ok(format!("saved {name}; `laggard {name}` does it all again"))
 }
 
-/// An asciicast file. Each picture is written at once.
+/// An asciicast file that is being recorded. Each frame is written to it immediately.
 #[derive(Debug)]
 pub(super) struct ScreenRecording {
     pub(super) name: String,
     file: File,
-    /// In bytes, of whole lines only.
+    /// The number of bytes in the lines that were written completely.
     complete_length: u64,
     header_length: u64,
     cast: AsciicastWriter,
     began: Instant,
-    /// The text of the preset at the last marker.
+    /// The sentence of the script that the last marker was written for.
     last_marker: Option<String>,
 }
 
 impl ScreenRecording {
-    /// The next picture must be the whole screen.
+    /// Creates the file and writes its header. The first frame must then cover the whole screen.
     pub(super) fn start(
         size: Size,
         version: AsciicastVersion,
         snapshot: &Snapshot,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, SaveError> {
         let title = &snapshot.scenario.title;
         let cast = AsciicastWriter::new(version);
         let header = cast.header(size, title);
-        let (name, file) = write_new(
-            &format!("laggard-{}", file_stem(title)),
-            "cast",
-            header.as_bytes(),
-        )?;
-        let length = header.len() as u64;
-        let complete_length = length;
-        let header_length = length;
+        let stem = format!("laggard-{}", file_stem(title));
+        let (name, file) = write_new(&stem, "cast", header.as_bytes())?;
+        let header_length = header.len() as u64;
         Ok(Self {
             name,
             file,
-            complete_length,
+            complete_length: header_length,
             header_length,
             cast,
             began: now(),
@@ -100,8 +114,12 @@ impl ScreenRecording {
         })
     }
 
-    /// Records the bytes that the terminal got, and a marker if the preset says something new.
-    pub(super) fn write_frame(&mut self, bytes: &[u8], snapshot: &Snapshot) -> Result<(), String> {
+    /// Records the bytes that were sent to the terminal, and a marker if the script has a new sentence.
+    pub(super) fn write_frame(
+        &mut self,
+        bytes: &[u8],
+        snapshot: &Snapshot,
+    ) -> Result<(), SaveError> {
         let at = now() - self.began;
         let text = snapshot
             .script
@@ -109,44 +127,46 @@ impl ScreenRecording {
             .as_ref()
             .map(|said| said.text().to_owned());
         let mut lines = self.cast.output(at, bytes);
-        if let Some(text) = text.as_ref().filter(|_| self.last_marker != text) {
+        if self.last_marker != text
+            && let Some(text) = &text
+        {
             lines += &self.cast.marker(at, text);
         }
         self.last_marker = text;
         self.write(&lines)
     }
 
-    pub(super) fn write_resize(&mut self, size: Size) -> Result<(), String> {
+    pub(super) fn write_resize(&mut self, size: Size) -> Result<(), SaveError> {
         let line = self.cast.resized(now() - self.began, size);
         self.write(&line)
     }
 
-    pub(super) fn finish(mut self, size: Size) -> Result<String, String> {
+    /// Ends the recording. Returns the confirmation for the user.
+    pub(super) fn finish(mut self, size: Size) -> Result<String, SaveError> {
         let line = self.cast.end(now() - self.began, size);
         self.write(&line)?;
         Ok(format!("recorded {}", self.name))
     }
 
-    /// After an error the file ends with its last whole line, so that it plays. A file without a picture is removed.
-    fn write(&mut self, lines: &str) -> Result<(), String> {
-        let Err(error) = self.file.write_all(lines.as_bytes()) else {
+    /// Appends `lines`. After an error the file is cut back to its last complete line, so that it still plays, or removed if it has no frame yet.
+    fn write(&mut self, lines: &str) -> Result<(), SaveError> {
+        let Err(source) = self.file.write_all(lines.as_bytes()) else {
             self.complete_length += lines.len() as u64;
             return Ok(());
         };
-        let why = describe_io_error(&error);
-        let name = &self.name;
+        let name = self.name.clone();
         if self.complete_length == self.header_length {
             let _ = fs::remove_file(name);
-            return Err(format!("nothing was recorded: {why}"));
+            return Err(SaveError::NothingRecorded { source });
         }
         Err(match self.file.set_len(self.complete_length) {
-            Ok(()) => format!("the recording ended: {why} ({name} plays up to here)"),
-            Err(_) => format!("the recording ended: {why} (the last line of {name} is torn)"),
+            Ok(()) => SaveError::RecordingCutShort { name, source },
+            Err(_) => SaveError::RecordingTorn { name, source },
         })
     }
 }
 
-/// `Seat 12A is sold twice!` becomes `seat-12a-is-sold-twice`.
+/// Turns a title into a file name: `Seat 12A is sold twice!` becomes `seat-12a-is-sold-twice`.
 fn file_stem(title: &str) -> String {
     let words = title
         .split(|c: char| !c.is_ascii_alphanumeric())
@@ -159,28 +179,34 @@ fn file_stem(title: &str) -> String {
     }
 }
 
-/// Writes a new file `stem.ending`, or `stem-2.ending` and so on. After an error no part of the file stays.
-fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), String> {
+/// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken. Returns the name and the open file.
+fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), SaveError> {
     for number in 1..1_000_u32 {
         let name = if number == 1 {
             format!("{stem}.{ending}")
         } else {
             format!("{stem}-{number}.{ending}")
         };
-        let write = |mut file: File| {
-            file.write_all(bytes)
-                .map(|()| file)
-                .inspect_err(|_| drop(fs::remove_file(&name)))
-        };
-        match File::create_new(&name).and_then(write) {
+        match create_with(&name, bytes) {
             Ok(file) => return Ok((name, file)),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(format!("not saved: {} ({name})", describe_io_error(&error))),
+            Err(source) => return Err(SaveError::NotWritten { name, source }),
         }
     }
-    Err(format!(
-        "there are too many files named {stem} here already"
-    ))
+    Err(SaveError::NoFreeName {
+        stem: stem.to_owned(),
+    })
+}
+
+/// Creates a file that holds `bytes`. If writing fails, the file is removed again.
+fn create_with(name: &str, bytes: &[u8]) -> io::Result<File> {
+    let mut file = File::create_new(name)?;
+    if let Err(error) = file.write_all(bytes) {
+        drop(file);
+        let _ = fs::remove_file(name);
+        return Err(error);
+    }
+    Ok(file)
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
-//! The state of a SQL server in words, for its card, the inspector and `--linear`. Monitoring figures stand as operators see
-//! them, wrong where they are wrong.
+//! Describes the state of a SQL server, for its card, the details panel and `--linear`.
+//!
+//! Monitoring figures are shown as an operator would see them, even where they are misleading.
 
 use laggard_lab::{Snapshot, sentences::fault_text, text::join};
 use laggard_run::check::pluralize;
@@ -11,7 +12,7 @@ use laggard_sim::{
     },
 };
 
-/// The inspector names at most this many writes that wait to be applied.
+/// The details panel names at most this many writes that wait to be applied.
 const MAX_NAMED_WRITES: usize = 4;
 
 #[derive(Clone, Copy)]
@@ -23,7 +24,7 @@ pub(super) struct SqlStatus<'a> {
 }
 
 impl<'a> SqlStatus<'a> {
-    /// `None` under another protocol.
+    /// Returns the status of one server, or `None` if the cluster is not a SQL cluster.
     pub(super) fn of(node: NodeId, snapshot: &'a Snapshot) -> Option<Self> {
         let view = snapshot.view.replicas.get(node.index())?.sql.as_ref()?;
         Some(Self {
@@ -34,7 +35,7 @@ impl<'a> SqlStatus<'a> {
         })
     }
 
-    /// Empty under another protocol.
+    /// Returns the status of every server, or nothing if the cluster is not a SQL cluster.
     pub(super) fn all(snapshot: &'a Snapshot) -> impl Iterator<Item = Self> {
         (0..snapshot.view.replicas.len()).map_while(|index| Self::of(NodeId::at(index), snapshot))
     }
@@ -43,7 +44,7 @@ impl<'a> SqlStatus<'a> {
         self.snapshot.replica(self.node).status
     }
 
-    /// True if the host is up and its database answers.
+    /// Returns true if the host is up and its database answers.
     pub(super) fn is_running(self) -> bool {
         self.host() == NodeStatus::Up && self.view.process == ProcessState::Running
     }
@@ -52,34 +53,35 @@ impl<'a> SqlStatus<'a> {
         self.is_running() && self.view.role == role
     }
 
-    /// True if it has received writes, and nothing but time keeps it from applying them.
+    /// Returns true if this standby is busy applying writes that it has received.
     pub(super) fn is_applying(self) -> bool {
         self.is_running_as(SqlRole::Standby)
             && self.view.apply == ApplyState::Running
             && !self.view.hidden.is_empty()
     }
 
-    /// A standby's lag as operators see it, the longest form first. That one has the age of the last applied commit, too.
+    /// Returns a standby's lag as operators see it, in ever shorter forms. The longest form includes the age of the last applied commit.
     pub(super) fn lag_forms(self) -> Vec<String> {
         let mut forms = self.monitored_lag_forms();
         let is_visible = self.is_running() && self.snapshot.hidden_replica() != Some(self.node);
-        if let Some((lag, age)) = forms
-            .first()
-            .zip(self.view.last_commit_age.filter(|_| is_visible))
+        if is_visible
+            && let Some(lag) = forms.first()
+            && let Some(age) = self.view.last_commit_age
         {
             forms.insert(0, format!("{lag}, last commit {}s ago", whole_seconds(age)));
         }
         forms
     }
 
-    /// PostgreSQL's primary reports the lag. MariaDB's replica does so itself, and only while it runs.
+    /// Returns the lag that monitoring reports, in ever shorter forms.
+    ///
+    /// In PostgreSQL the primary reports it. In MariaDB the replica does, so only while it runs.
     pub(super) fn monitored_lag_forms(self) -> Vec<String> {
         let is_postgres = self.policy.is_postgres();
-        let Some(lag) = self
-            .view
-            .monitored_lag
-            .filter(|_| is_postgres || self.is_running())
-        else {
+        if !is_postgres && !self.is_running() {
+            return Vec::new();
+        }
+        let Some(lag) = self.view.monitored_lag else {
             return Vec::new();
         };
         let figure = match lag {
@@ -103,8 +105,11 @@ impl<'a> SqlStatus<'a> {
             .collect()
     }
 
-    /// Whom the commits of a running primary wait for.
+    /// Describes which standbys a commit waits for. Returns `None` unless this is a running primary.
     pub(super) fn commit_rule(self) -> Option<String> {
+        if !self.is_running_as(SqlRole::Primary) {
+            return None;
+        }
         let standbys = join(
             self.view
                 .synchronous
@@ -112,14 +117,13 @@ impl<'a> SqlStatus<'a> {
                 .map(|node| self.snapshot.replica_name(*node)),
             " ",
         );
-        self.is_running_as(SqlRole::Primary)
-            .then(|| match self.policy.synchronous_standbys() {
-                0 => "asynchronous".to_owned(),
-                _ if self.view.is_semi_sync_suspended => "fell back to asynchronous".to_owned(),
-                _ if !self.policy.is_postgres() => "semi-synchronous".to_owned(),
-                _ if standbys.is_empty() => "no synchronous standby".to_owned(),
-                _ => format!("synchronous: {standbys}"),
-            })
+        Some(match self.policy.synchronous_standbys() {
+            0 => "asynchronous".to_owned(),
+            _ if self.view.is_semi_sync_suspended => "fell back to asynchronous".to_owned(),
+            _ if !self.policy.is_postgres() => "semi-synchronous".to_owned(),
+            _ if standbys.is_empty() => "no synchronous standby".to_owned(),
+            _ => format!("synchronous: {standbys}"),
+        })
     }
 
     /// Returns what keeps this server from replicating as it should, in a long and a short form.
@@ -130,10 +134,13 @@ impl<'a> SqlStatus<'a> {
         self.obstacle()
     }
 
-    /// What keeps a running standby from getting the writes of the newest primary.
+    /// Returns what keeps a running standby from receiving the writes of the newest primary.
     fn obstacle(self) -> Option<[String; 2]> {
         let forms = |long: &str, short: &str| Some([long.to_owned(), short.to_owned()]);
-        let view = self.is_running_as(SqlRole::Standby).then_some(self.view)?;
+        if !self.is_running_as(SqlRole::Standby) {
+            return None;
+        }
+        let view = self.view;
         let Some(upstream) = view.follows else {
             return forms("follows nobody", "follows nobody");
         };
@@ -157,7 +164,7 @@ impl<'a> SqlStatus<'a> {
         }
     }
 
-    /// Everything about it, as the names and texts of fields.
+    /// Returns the name and the text of each field that the details panel shows for this server.
     pub(super) fn fields(self) -> Vec<(&'static str, String)> {
         let is_covered = self.snapshot.hidden_replica() == Some(self.node);
         let names = self.snapshot.run.simulation().names();
@@ -234,7 +241,7 @@ impl<'a> SqlStatus<'a> {
         }
     }
 
-    /// As the standby believes: a partition ends no connection before a timeout does.
+    /// Describes the connection as the standby sees it. During a partition it counts as connected until a timeout expires.
     fn link(self) -> Option<String> {
         let state = match self.view.receiver {
             ReceiverState::Streaming => "connected, as far as it knows",
@@ -287,7 +294,7 @@ fn whole_seconds(span: SimDuration) -> u64 {
     span.0 / SimDuration::secs(1).0
 }
 
-/// In at most four columns below 1000 s, so that it fits on the edge of a card.
+/// Formats a lag in at most four columns (below 1000 s), so that it fits on the edge of a card.
 fn rounded(lag: SimDuration) -> String {
     match lag.0 / SimDuration::millis(1).0 {
         0 => "<1ms".to_owned(),

@@ -2,7 +2,6 @@
 //! keys and to the mouse.
 
 mod compare;
-
 mod events;
 mod join;
 mod operations;
@@ -45,7 +44,7 @@ pub(super) fn on_action(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Opt
     }
 }
 
-/// Lets the view under the pointer handle a click. Returns `None` if it has no use for it.
+/// Lets the view under the pointer handle a click. Returns `None` if the view ignores it.
 pub(super) fn on_click(ui: &mut Ui, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     match ui.frame.view_at(at)? {
         View::Events => ui.click_event(at, snapshot),
@@ -54,7 +53,7 @@ pub(super) fn on_click(ui: &mut Ui, at: Position, snapshot: &Snapshot) -> Option
     }
 }
 
-/// Scrolls the current view down by this number of rows.
+/// Scrolls the current view down by `by` rows, or up if `by` is negative.
 pub(super) fn on_scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
     match ui.view {
         View::Events => ui.move_event_choice(by, snapshot),
@@ -63,7 +62,7 @@ pub(super) fn on_scroll(ui: &mut Ui, by: isize, snapshot: &Snapshot) {
     }
 }
 
-/// Returns the text of what is selected, after a name for it.
+/// Returns a label and a text for copying the selected item to the clipboard.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
     if ui.views.join.is_open {
         return join::copied_text(ui);

@@ -21,7 +21,7 @@ use crate::{
         theme::{ColourDepth, Theme, ThemeKind, UNICODE},
     },
     tui::{
-        picture::{Animation, RenderOptions, render_picture},
+        picture::{Animation, RenderOptions, render_frame},
         ui::{Toggle, View},
     },
 };
@@ -140,8 +140,7 @@ fn still_svg(export: &PictureExport) -> String {
         .iter()
         .rfind(|(at, _)| *at == here)
         .map(|(_, prompt)| prompt);
-    let rows = prompt.map_or(0, |prompt| options.prompt_rows(prompt));
-    let buffer = render_picture(&run, *focus, *options, (prompt, rows));
+    let buffer = render_frame(&run, *focus, *options, prompt);
     let title = format!(
         "laggard: {}, {} at {}",
         export.title(),
@@ -159,7 +158,7 @@ fn animated_svg(export: &PictureExport, frame_interval: SimDuration) -> String {
         (options.size.width, options.size.height),
     );
     let length = export.animation(frame_interval).play(|frame| {
-        moving.add(frame.at, &frame.picture);
+        moving.add(frame.at, &frame.buffer);
         if !frame.converged {
             moving.set_still_frame(frame.at);
         }
@@ -220,7 +219,7 @@ pub(super) fn export_cast(args: &ExportArgs, version: AsciicastVersion) -> CliRe
     let mut text = cast.header(size, export.title());
     let length = export.animation(SimDuration::millis(100)).play(|frame| {
         let bytes = screen.draw(|buffer| {
-            buffer.content.clone_from(&frame.picture.content);
+            buffer.content.clone_from(&frame.buffer.content);
             None
         });
         if !bytes.is_empty() {

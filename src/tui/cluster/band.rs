@@ -1,4 +1,4 @@
-//! The band below a row of cards. It shows what decides at this moment, and the messages in flight.
+//! The band below a row of cards. It shows a read's quorum, a conflict or the logs if there are any, and the messages in flight.
 
 use laggard_lab::sentences::short_duration;
 use laggard_sim::{NodeId, NodeStatus, SimTime};
@@ -18,16 +18,16 @@ use super::{
     scene::{Placement, Scene},
     wires::Wires,
 };
-use crate::terminal::theme::ColourRole;
+use crate::{terminal::theme::ColourRole, tui::spacing::row_if};
 
-/// A write to more replicas than this would need too many wires.
+/// If one side of the cluster has more cards than this, a write would need too many wires.
 const MAX_WIRED_REPLICAS: usize = 4;
 
 pub(super) struct Band<'a> {
     pub(super) scene: &'a Scene<'a>,
     pub(super) quorums: &'a Quorums<'a>,
     pub(super) cards: &'a [Placement],
-    /// The column of each wall.
+    /// The column of each wall, which is the line of a partition.
     pub(super) walls: &'a [u16],
 }
 
@@ -37,14 +37,7 @@ impl Widget for Band<'_> {
             return;
         }
         if self.quorums.read.is_some() {
-            let rows = draw_read(
-                self.scene,
-                self.quorums,
-                self.cards,
-                self.walls,
-                area,
-                buffer,
-            );
+            let rows = draw_read(&self, area, buffer);
             let [_, rest] = split_top(area, rows);
             return self.lanes().render(rest, buffer);
         }
@@ -52,15 +45,16 @@ impl Widget for Band<'_> {
             && area.height >= Fork::MIN_HEIGHT
         {
             let has_spare_row = ![Fork::MIN_HEIGHT, Fork::HEIGHT].contains(&area.height);
-            let [arrivals, rest] = split_top(area, u16::from(has_spare_row));
+            let [arrivals, rest] = split_top(area, row_if(has_spare_row));
             self.lanes().render(arrivals, buffer);
             return fork.render(rest, buffer);
         }
-        // Only a wire can show what a player has done to a message.
+        // If the player has interfered with a message, wires replace the logs, because only a wire can show that.
         let has_move = self.scene.chips.iter().any(|chip| chip.note.is_some());
         if !has_move && let Some(logs) = self.scene.logs(self.cards) {
             return logs.spaced().render(area, buffer);
         }
+
         let mut area = area;
         if let Some(sums) = CounterSums::new(self.scene, self.cards)
             && sums.height() + 2 <= area.height
@@ -85,25 +79,26 @@ impl Band<'_> {
         }
     }
 
-    /// Returns true where wires would come and go all the time, or could not show an obstacle.
+    /// Returns true if lanes must replace the wires, because wires would flicker, be too many, or fail to show an obstacle.
     fn needs_lanes(&self) -> bool {
         let snapshot = self.scene.snapshot;
         let shown_of = |side: &Vec<NodeId>| {
             self.cards
                 .iter()
-                .filter(|it| side.contains(&it.node))
+                .filter(|card| side.contains(&card.node))
                 .count()
         };
         let has_obstacle = |card: &Placement| {
             snapshot.replica(card.node).status == NodeStatus::Frozen
                 || !self.scene.cut_senders(card.node).is_empty()
         };
+        let has_large_side = snapshot
+            .view
+            .sides
+            .iter()
+            .any(|side| shown_of(side) > MAX_WIRED_REPLICAS);
         snapshot.run.simulation().workload_running()
-            || snapshot
-                .view
-                .sides
-                .iter()
-                .any(|side| shown_of(side) > MAX_WIRED_REPLICAS)
+            || has_large_side
             || self.cards.iter().any(has_obstacle)
     }
 
@@ -128,6 +123,7 @@ impl Band<'_> {
         {
             return;
         }
+
         let owners = self.cards.iter().map(|card| card.node);
         let members: Vec<NodeId> = owners
             .filter(|node| scene.focus().is_owner(*node))
@@ -140,6 +136,7 @@ impl Band<'_> {
         let Some((left, right)) = bracket.span() else {
             return;
         };
+
         let mut canvas = Canvas::new(area, buffer);
         bracket.draw(&mut canvas, area.y + 1, ColourRole::Border, scene.styles);
         let centre = left.midpoint(right);

@@ -1,4 +1,4 @@
-//! Free placement of text and lines inside an area. Whatever would leave the area is cut off.
+//! Draws text and lines at any position inside an area. Whatever would leave the area is cut off.
 
 use ratatui::{
     buffer::Buffer,
@@ -14,7 +14,7 @@ const DOWN: usize = 2;
 const LEFT: usize = 4;
 const RIGHT: usize = 8;
 
-/// The glyph for each sum of directions.
+/// The box-drawing character for each combination of directions, indexed by their bits.
 const JUNCTIONS: [&str; 16] = [
     " ", "│", "│", "│", "─", "╯", "╮", "┤", "─", "╰", "╭", "├", "─", "┴", "┬", "┼",
 ];
@@ -39,7 +39,7 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a line of text unless it would be cut off or touch something. Returns true if it did.
+    /// Draws a line of text unless it would be cut off or touch something. Returns true if it was drawn.
     pub(super) fn put_if_free(&mut self, x: u16, y: u16, text: &Line<'_>) -> bool {
         let width = cells(text.width());
         let place = Rect::new(x, y, width, 1);
@@ -54,7 +54,7 @@ impl<'a> Canvas<'a> {
         is_free
     }
 
-    /// Draws one sign unless that would break into a text.
+    /// Draws one character, unless it would cover a text or stand between two of its words.
     pub(super) fn put_behind_text(&mut self, x: u16, y: u16, sign: Span<'_>) {
         let is_text = |x: u16| {
             let at = Position::new(x, y);
@@ -83,8 +83,8 @@ impl<'a> Canvas<'a> {
             && !cell.modifier.contains(Modifier::REVERSED)
     }
 
-    /// Draws a line through `corners`, each in the row or the column of the one before. It joins
-    /// the lines that it meets, and passes behind text.
+    /// Draws a line through `corners`. Each corner must share a row or a column with the one before it.
+    /// The line joins other lines that it meets, and passes behind text.
     pub(super) fn path(&mut self, corners: &[Position], style: Style) {
         let Some(mut at) = corners.first().copied() else {
             return;
@@ -92,10 +92,10 @@ impl<'a> Canvas<'a> {
         let mut came_from = 0;
         for corner in &corners[1..] {
             while at != *corner {
-                let (next, forth, back) = step_towards(at, *corner);
-                self.join(at, came_from | forth, style);
-                at = next;
-                came_from = back;
+                let step = step_towards(at, *corner);
+                self.join(at, came_from | step.forth, style);
+                at = step.next;
+                came_from = step.back;
             }
         }
         self.join(at, if came_from == 0 { UP } else { came_from }, style);
@@ -107,7 +107,7 @@ impl<'a> Canvas<'a> {
         }
         let is_blank = self.is_blank(at);
         let cell = &mut self.buffer[at];
-        let present = JUNCTIONS.iter().rposition(|it| *it == cell.symbol());
+        let present = JUNCTIONS.iter().rposition(|glyph| *glyph == cell.symbol());
         if let Some(present) = present
             && (present != 0 || is_blank)
         {
@@ -117,17 +117,30 @@ impl<'a> Canvas<'a> {
     }
 }
 
-/// Returns the next cell, the direction to it, and the direction back.
-fn step_towards(from: Position, to: Position) -> (Position, usize, usize) {
+/// A move from one cell to its neighbour.
+struct Step {
+    next: Position,
+    /// The direction of the move.
+    forth: usize,
+    /// The opposite direction.
+    back: usize,
+}
+
+fn step_towards(from: Position, to: Position) -> Step {
     let Position { x, y } = from;
+    let step = |x, y, forth, back| Step {
+        next: Position::new(x, y),
+        forth,
+        back,
+    };
     if to.x > x {
-        (Position::new(x + 1, y), RIGHT, LEFT)
+        step(x + 1, y, RIGHT, LEFT)
     } else if to.x < x {
-        (Position::new(x - 1, y), LEFT, RIGHT)
+        step(x - 1, y, LEFT, RIGHT)
     } else if to.y > y {
-        (Position::new(x, y + 1), DOWN, UP)
+        step(x, y + 1, DOWN, UP)
     } else {
-        (Position::new(x, y - 1), UP, DOWN)
+        step(x, y - 1, UP, DOWN)
     }
 }
 

@@ -20,9 +20,9 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-/// The most siblings that get a band each.
+/// At most this many siblings get a band of their own.
 const MAX_BANDS: usize = 3;
-/// The most badges on one card.
+/// A card shows at most this many badges.
 const MAX_BADGES: usize = 2;
 /// From this width on, the footer spells out `version`.
 const WIDE_CARD: u16 = 20;
@@ -52,10 +52,10 @@ pub(super) enum Face {
     Fields(Fields),
     Siblings(Vec<Sibling>),
     Set(Vec<SetElement>),
-    /// The viewer is not to know the value.
+    /// The value is hidden by a question or by the fog.
     #[default]
     Unknown,
-    /// The replica is none of the key's owners.
+    /// The replica is not an owner of the key.
     NoCopy,
 }
 
@@ -94,13 +94,13 @@ impl Card {
         match &self.face {
             Face::Value(text) => text.clone(),
             Face::Absent(word) => (*word).to_owned(),
-            Face::Fields(fields) => joined(fields.differing.iter().map(|(_, it)| it), ", "),
-            Face::Siblings(siblings) => joined(siblings.iter().map(|it| &it.text), " | "),
+            Face::Fields(fields) => joined(fields.differing.iter().map(|(_, value)| value), ", "),
+            Face::Siblings(siblings) => joined(siblings.iter().map(|sibling| &sibling.text), " | "),
             Face::Set(elements) => {
                 let present = elements
                     .iter()
-                    .filter(|it| it.change != Some(SetChange::Removed));
-                format!("{{{}}}", joined(present.map(|it| &it.text), ", "))
+                    .filter(|element| element.change != Some(SetChange::Removed));
+                format!("{{{}}}", joined(present.map(|element| &element.text), ", "))
             }
             Face::Unknown => "?".to_owned(),
             Face::NoCopy => "no copy".to_owned(),
@@ -190,6 +190,7 @@ impl CardWidget<'_> {
         if let (Some(word), Some(size)) = (word, self.letters) {
             return BlockLetters { word, size, style }.render(area, buffer);
         }
+
         let mut inner = area.inner(Margin::new(1, 0));
         if !self.is_filled() && inner.height > 1 {
             [_, inner] = inner.layout(&Layout::vertical([
@@ -219,12 +220,16 @@ impl CardWidget<'_> {
         let inner = area.inner(Margin::new(1, 0));
         let room = usize::from(inner.width);
         let forms = &self.card.version;
-        let skipped = usize::from(area.width < WIDE_CARD);
-        let mut versions = forms.iter().skip(skipped).chain(forms.last());
+        // A narrow card skips the longest form, unless that is the only one.
+        let candidates = match &forms[..] {
+            [_, shorter @ ..] if area.width < WIDE_CARD && !shorter.is_empty() => shorter,
+            all => all,
+        };
+        let mut versions = candidates.iter();
         let version = versions
-            .find(|it| it.width() <= room)
+            .find(|form| form.width() <= room)
             .map_or("", String::as_str);
-        // On an outline, blanks part the words from the line.
+        // On an outlined card, a space separates the words from the border.
         let padding = if self.is_filled() || area.width < WIDE_CARD {
             ""
         } else {
@@ -232,7 +237,7 @@ impl CardWidget<'_> {
         };
         Line::from(Span::styled(format!("{version}{padding}"), Modifier::BOLD))
             .render(inner, buffer);
-        // "no version" must not run into "1 behind".
+        // The gap keeps "no version" from running into "1 behind".
         let gap = if area.width < WIDE_CARD { 1 } else { 2 };
         let fits = |note: &&String| version.width() + gap + note.width() <= room;
         if let Some(note) = self.card.note.iter().find(fits) {
@@ -263,7 +268,7 @@ impl CardWidget<'_> {
         row.render(area, buffer);
     }
 
-    /// Draws a band for each sibling: one below the other, or side by side in a low card.
+    /// Draws a band for each sibling: one below the other, or side by side in a card of one row.
     fn render_siblings(&self, siblings: &[Sibling], area: Rect, buffer: &mut Buffer) {
         let is_low = area.height < 2;
         let room = if is_low { area.width / 8 } else { area.height };
@@ -274,6 +279,7 @@ impl CardWidget<'_> {
             (room - 1).clamp(1, MAX_BANDS)
         };
         let more = siblings.len() - shown;
+
         let mut constraints = vec![Constraint::Fill(1); shown];
         if more > 0 {
             constraints.push(Constraint::Length(if is_low { 3 } else { 1 }));
@@ -284,6 +290,7 @@ impl CardWidget<'_> {
             Layout::vertical(constraints)
         };
         let bands = layout.split(area);
+
         for (sibling, band) in siblings.iter().take(shown).zip(bands.iter()) {
             let style = self.styles.fill(&sibling.colour);
             buffer.set_style(*band, style);
@@ -305,7 +312,7 @@ impl CardWidget<'_> {
         }
     }
 
-    /// Draws a dashed outline around what the disk holds.
+    /// Draws a crashed replica: a dashed outline around the value on its disk.
     fn render_crashed(&self, area: Rect, buffer: &mut Buffer) {
         let outline = Block::bordered()
             .border_type(BorderType::LightDoubleDashed)
@@ -315,6 +322,7 @@ impl CardWidget<'_> {
             inner = outline.inner(area);
             outline.render(area, buffer);
         }
+
         let has_version = !matches!(self.card.face, Face::Absent(_) | Face::Siblings(_));
         let version = if has_version {
             self.card.short_version()

@@ -11,7 +11,7 @@ use super::key_view::{KeyView, colour_of, find_version};
 use crate::terminal::theme::Styles;
 
 const MAX_VALUE_WIDTH: usize = 12;
-/// More chips than this would fill the lanes.
+/// With more chips than this, the lanes would overflow, so only the most relevant are kept.
 const CROWD: usize = 20;
 
 /// The player's move on a message, which is drawn beside its chip.
@@ -25,7 +25,7 @@ pub(super) struct MessageNote {
 #[derive(Debug, Clone)]
 pub(super) struct Chip {
     pub(super) message: MessageView,
-    /// Why the message is late, if somebody has interfered.
+    /// The reason why the message is late, if the user has interfered with it.
     pub(super) note: Option<String>,
 }
 
@@ -33,7 +33,7 @@ pub(super) struct Chip {
 pub(super) struct ChipLabel {
     /// Empty for a grey chip.
     pub(super) colour: String,
-    /// The longest first.
+    /// The forms of the text, the longest first.
     pub(super) forms: Vec<String>,
 }
 
@@ -56,7 +56,7 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             _ => message.held_since().map(|_| "held".to_owned()),
         };
         let has_data = message.carries.is_some() && carries_data(message.kind);
-        // An answer may tell what a question hides, and one that comes too late has no effect.
+        // A reply to a read could give away the answer to a question. One that comes after the read has ended has no effect.
         let is_pointless = message.kind == MessageKind::ReadReply
             && (snapshot.has_question() || !has_open_read(snapshot, message.to));
         if (has_data || note.is_some()) && !is_pointless && message.from != message.to {
@@ -66,12 +66,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             });
         }
     }
-    chips.shared_sort_by_key(|it| {
-        (
-            it.message.held_since().is_some(),
-            it.message.arrives,
-            it.message.id,
-        )
+    chips.shared_sort_by_key(|Chip { message, .. }| {
+        (message.held_since().is_some(), message.arrives, message.id)
     });
     chips
 }
@@ -86,7 +82,7 @@ fn has_open_read(snapshot: &Snapshot, coordinator: NodeId) -> bool {
         .any(|operation| operation.act.is_read())
 }
 
-/// Among many messages, only the writes of the shown keys keep their chips.
+/// If there are too many chips, keeps only the writes of the shown keys and the chips with a note.
 pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView]) {
     if chips.len() <= CROWD {
         return;
@@ -95,9 +91,10 @@ pub(super) fn keep_shown_keys_if_crowded(chips: &mut Vec<Chip>, views: &[KeyView
         let message = &chip.message;
         let version = message
             .carries
-            .and_then(|it| find_version(&views[0].snapshot, it));
-        let is_shown = version.is_some_and(|it| views.iter().any(|view| view.key() == it.key));
-        is_shown && message.kind != MessageKind::ReadReply || chip.note.is_some()
+            .and_then(|write| find_version(&views[0].snapshot, write));
+        let is_shown =
+            version.is_some_and(|version| views.iter().any(|view| view.key() == version.key));
+        (is_shown && message.kind != MessageKind::ReadReply) || chip.note.is_some()
     });
 }
 
@@ -164,9 +161,10 @@ impl Chip {
         let Some(view) = views.iter().find(|view| view.key() == version.key) else {
             return grey(snapshot.key_name(version.key));
         };
+
         let text = view.labels.short(&version.value, MAX_VALUE_WIDTH);
         if let Value::Update(_) = version.value {
-            // The whole state travels. Its value is known while the sender still has that state.
+            // A CRDT message carries the sender's whole state. Its colour is known only while the sender still has that state.
             let state = view.held(self.message.from).versions().first();
             let state = state.filter(|state| state.id == version.id);
             return ChipLabel {
@@ -176,6 +174,7 @@ impl Chip {
                 ..grey(&text)
             };
         }
+
         let number = format!("v{}", version.number);
         let mut forms = vec![format!("{text} {number}"), number];
         let purpose = match self.message.kind {

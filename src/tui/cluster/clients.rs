@@ -21,12 +21,12 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-/// The number of recent operations on the shown keys among which the clients' last ones are sought.
+/// The last operation of each client is looked for among this many recent operations on the shown keys.
 const SEARCHED_OPERATIONS: usize = 64;
-/// The most siblings of an answer that get a chip.
+/// At most this many siblings of an answer get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
 const MAX_NAME_WIDTH: usize = 12;
-/// The free columns between two lines.
+/// The number of free columns between the texts of two clients.
 const GAP: u16 = 2;
 
 /// How much of an operation a line says.
@@ -35,7 +35,7 @@ enum Detail {
     Full,
     /// Without the replicas that were asked.
     Brief,
-    /// Without the verb, too.
+    /// Without the verb and without the replicas.
     Bare,
 }
 
@@ -43,7 +43,7 @@ impl Detail {
     const ALL: [Self; 3] = [Self::Full, Self::Brief, Self::Bare];
 }
 
-/// The line of a client at one replica.
+/// The line of text about a client, above the replica that it uses.
 #[derive(Debug, Clone)]
 pub(super) struct ClientLine {
     pub(super) node: NodeId,
@@ -53,7 +53,7 @@ pub(super) struct ClientLine {
     pub(super) forms: [Line<'static>; 3],
     /// True if a load balancer chose the replica.
     pub(super) is_balanced: bool,
-    /// True if the answer is a thing of the past.
+    /// True if the answer is outdated, because the replica has changed since.
     pub(super) is_faded: bool,
 }
 
@@ -79,10 +79,9 @@ pub(super) fn recent_operations(
 
 /// Returns at most one line for each replica, the newest first.
 ///
-/// A client appears with its last read and its last write. An older one would look like the
-/// present answer.
+/// A client appears only with its last read and its last write, because an older operation would look like the present answer.
 ///
-/// The writer with a bracket keeps its line, and the reader with a bracket is drawn elsewhere.
+/// A write with a quorum bracket takes precedence at its replica. A read with a bracket is left out, because it is drawn below the cards.
 pub(super) fn client_lines(
     views: &[KeyView],
     bracketed: BracketedOperations,
@@ -92,6 +91,7 @@ pub(super) fn client_lines(
     let mut lines: Vec<ClientLine> = Vec::new();
     let mut seen = Vec::new();
     let mut operations: Vec<_> = recent_operations(views).collect();
+    // Move the bracketed write to the front.
     operations.shared_sort_by_key(|(_, operation)| Some(operation.op) != bracketed.write);
     for (view, operation) in operations {
         let kind = (operation.client, operation.act.is_read());
@@ -108,6 +108,7 @@ pub(super) fn client_lines(
             lines.push(line);
         }
     }
+
     for (client, view) in snapshot.view.active_clients() {
         let is_idle = seen.iter().all(|(other, _)| *other != client);
         if is_idle && !is_balanced(view) && lines.iter().all(|line| line.node != view.node) {
@@ -130,17 +131,19 @@ pub(super) fn operation_line(
     styles: Styles<'_>,
 ) -> Option<ClientLine> {
     let node = *operation.contacts.last()?;
-    let words = OperationWords {
+    let mut words = OperationWords {
         view,
         operation,
         node,
         styles,
+        is_faded: false,
     };
+    words.is_faded = words.is_outdated();
     Some(ClientLine {
         node,
         operation: Some(operation.op),
         forms: Detail::ALL.map(|detail| words.line(detail)),
-        is_faded: words.is_outdated(),
+        is_faded: words.is_faded,
         is_balanced: went_through_balancer(&view.snapshot, operation),
     })
 }
@@ -159,7 +162,7 @@ pub(super) fn is_balanced(client: &ClientView) -> bool {
     )
 }
 
-/// A command that names a replica passes the balancer by.
+/// Returns true if a load balancer chose the replica. A command that names a replica bypasses the balancer.
 fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let client = snapshot.view.clients.get(operation.client.index());
     if !client.is_some_and(is_balanced) {
@@ -180,31 +183,33 @@ fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool 
     })
 }
 
+/// Puts one operation into words.
 struct OperationWords<'a> {
     view: &'a KeyView,
     operation: &'a RunOperation,
     /// The replica that answers.
     node: NodeId,
     styles: Styles<'a>,
+    /// The result of [`Self::is_outdated`].
+    is_faded: bool,
 }
 
 impl OperationWords<'_> {
     fn line(&self, detail: Detail) -> Line<'static> {
-        let is_faded = self.is_outdated();
+        let is_faded = self.is_faded;
         let role = |role| if is_faded { ColourRole::Dim } else { role };
         let name = self.view.snapshot.client_name(self.operation.client);
         let mut parts = vec![
             self.styles
                 .span(clip(&name, MAX_NAME_WIDTH, "…"), role(ColourRole::Title)),
         ];
-        let chips = self.chips(detail, is_faded);
+        let chips = self.chips(detail);
         if detail != Detail::Bare || chips.is_empty() {
-            let verb = self.verb(is_faded);
-            // The client of a preset without clients is called "you".
-            let verb = match verb {
+            // In a preset without clients, the client is called "You", which needs another form of the verb.
+            let verb = match self.verb() {
                 "reads" if name == "You" => "are reading",
-                _ if name == "You" => verb.trim_end_matches('s'),
-                _ => verb,
+                verb if name == "You" => verb.trim_end_matches('s'),
+                verb => verb,
             };
             parts.push(self.styles.span(verb, role(ColourRole::Text)));
         }
@@ -214,21 +219,18 @@ impl OperationWords<'_> {
                 parts.push(self.styles.span(word, role(word_role)));
             }
         }
+        let mut remarks = Vec::new();
         if detail != Detail::Bare {
-            parts.extend(
-                self.token()
-                    .map(|token| self.styles.span(token, ColourRole::Dim)),
-            );
+            remarks.extend(self.token());
         }
         if detail == Detail::Full {
-            parts.extend(
-                self.responders()
-                    .map(|text| self.styles.span(text, ColourRole::Dim)),
-            );
-            parts.extend(
-                waiting_time(self.operation).map(|text| self.styles.span(text, ColourRole::Dim)),
-            );
+            remarks.extend(self.responders());
+            remarks.extend(waiting_time(self.operation));
         }
+        for remark in remarks {
+            parts.push(self.styles.span(remark, ColourRole::Dim));
+        }
+
         let mut line = Line::default();
         for part in parts {
             if !line.spans.is_empty() {
@@ -239,9 +241,16 @@ impl OperationWords<'_> {
         line
     }
 
-    fn verb(&self, is_faded: bool) -> &'static str {
+    fn has_succeeded(&self) -> bool {
+        self.operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok)
+    }
+
+    fn verb(&self) -> &'static str {
         let (present, past) = match &*self.operation.act {
-            KeyOperation::Read if is_faded => ("reads", "had read"),
+            KeyOperation::Read if self.is_faded => ("reads", "had read"),
             KeyOperation::Read => ("reads", "read"),
             KeyOperation::Write { value, .. } if value.is_tombstone() => ("deletes", "deleted it"),
             KeyOperation::Write { .. } => ("writes", "wrote"),
@@ -249,19 +258,10 @@ impl OperationWords<'_> {
             KeyOperation::Update(CrdtUpdate::Remove(_)) => ("removes", "removed"),
             KeyOperation::Update(_) => ("counts", "counted"),
         };
-        if self
-            .operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok)
-        {
-            past
-        } else {
-            present
-        }
+        if self.has_succeeded() { past } else { present }
     }
 
-    fn chips(&self, detail: Detail, is_faded: bool) -> Vec<Span<'static>> {
+    fn chips(&self, detail: Detail) -> Vec<Span<'static>> {
         let width = match detail {
             Detail::Full => 16,
             Detail::Brief => 12,
@@ -269,7 +269,7 @@ impl OperationWords<'_> {
         };
         let chip = |value: &Value| {
             let label = self.view.labels.short(value, width);
-            if is_faded {
+            if self.is_faded {
                 self.styles.faded_chip(&colour_of(value), label)
             } else {
                 self.styles.chip(&colour_of(value), label)
@@ -279,17 +279,17 @@ impl OperationWords<'_> {
         match (&*self.operation.act, &self.operation.answer) {
             (KeyOperation::Write { value, .. }, _) if value.is_tombstone() => Vec::new(),
             (KeyOperation::Write { value, .. }, _) => vec![chip(value)],
-            (KeyOperation::Update(CrdtUpdate::Add(it) | CrdtUpdate::Remove(it)), _) => {
-                vec![plain(&it.to_string())]
+            (KeyOperation::Update(CrdtUpdate::Add(element) | CrdtUpdate::Remove(element)), _) => {
+                vec![plain(&element.to_string())]
             }
             (KeyOperation::Update(update), _) => vec![plain(&update.to_string())],
             (KeyOperation::Read, Some(OperationOutcome::Found(found))) => {
                 let versions = found.versions();
-                if versions.iter().all(|it| it.value.is_tombstone()) {
+                if versions.iter().all(|version| version.value.is_tombstone()) {
                     return vec![self.styles.grey_chip("nothing")];
                 }
                 let shown = versions.iter().take(MAX_ANSWER_CHIPS);
-                let mut chips: Vec<_> = shown.map(|it| chip(&it.value)).collect();
+                let mut chips: Vec<_> = shown.map(|version| chip(&version.value)).collect();
                 if versions.len() > chips.len() {
                     chips.push(plain(&format!("+{}", versions.len() - chips.len())));
                 }
@@ -344,18 +344,13 @@ impl OperationWords<'_> {
     /// Returns the replicas that made a quorum: `via ams+lon`.
     fn responders(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
-        let is_done = self
-            .operation
-            .answer
-            .as_ref()
-            .is_some_and(OperationOutcome::is_ok);
         let answered = &self.operation.answered;
         let settings = &snapshot.view.settings;
-        if !is_done || !settings.protocol.has_no_leader() {
+        if !self.has_succeeded() || !settings.protocol.has_no_leader() {
             return None;
         }
         if answered.len() < 2 {
-            // The header names the usual level, which this read did not use.
+            // Point out a read that asked one replica although the level in the header asks more.
             let usual = settings.block_for(settings.read_level, snapshot.zone_of(self.node));
             let is_unusual =
                 self.operation.act.is_read() && self.operation.required == 1 && usual.count > 1;
@@ -363,12 +358,12 @@ impl OperationWords<'_> {
         }
         let names: Vec<&str> = answered
             .iter()
-            .map(|it| snapshot.replica_name(*it))
+            .map(|node| snapshot.replica_name(*node))
             .collect();
         Some(format!("via {}", names.join("+")))
     }
 
-    /// Returns the version that the client's session token demands, beside its last operation.
+    /// Returns the version that the client's session token demands, if this is the client's last operation.
     fn token(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
         let client = snapshot.view.clients.get(self.operation.client.index())?;
@@ -376,7 +371,7 @@ impl OperationWords<'_> {
             return None;
         }
         let operations = snapshot.operations.operations.iter().rev();
-        let mut own = operations.filter(|it| it.client == self.operation.client);
+        let mut own = operations.filter(|operation| operation.client == self.operation.client);
         if own.next()?.op != self.operation.op {
             return None;
         }
@@ -390,7 +385,7 @@ impl OperationWords<'_> {
         last_change.is_some_and(|change| self.operation.returned < Some(change.at))
     }
 
-    /// Returns true if the replica has moved on since its answer.
+    /// Returns true if the replica has changed since it answered.
     fn is_outdated(&self) -> bool {
         let snapshot = &self.view.snapshot;
         if snapshot.hidden_replica() == Some(self.node) || self.is_lost() {
@@ -405,7 +400,7 @@ impl OperationWords<'_> {
         };
         let is_ahead_of = |found: &KeyState| {
             let mut versions = held.versions().iter();
-            versions.any(|it| !found.reflects(it, conflicts) && came_later(it))
+            versions.any(|version| !found.reflects(version, conflicts) && came_later(version))
         };
         match (&self.operation.answer, &self.operation.accepted) {
             (Some(OperationOutcome::Found(found)), _) => is_ahead_of(found),
@@ -426,8 +421,9 @@ pub(super) struct AnchoredLine<'a> {
     pub(super) anchor: u16,
 }
 
-/// Draws as many lines as fit into the first row of `canvas`, with stems down to its last row.
-/// `lines` has the newest first, and the oldest are left out first. Returns the number drawn.
+/// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last row. Returns the number drawn.
+///
+/// `lines` has the newest first, and the oldest are left out first.
 pub(super) fn draw_lines(
     canvas: &mut Canvas<'_>,
     lines: &[AnchoredLine<'_>],
@@ -437,10 +433,10 @@ pub(super) fn draw_lines(
     if area.is_empty() {
         return 0;
     }
-    // The mere names of idle clients are no reason to shorten an answer.
+    // The name of an idle client is dropped before any answer is cut to its shortest form.
     let answers = lines
         .iter()
-        .filter(|it| it.line.operation.is_some())
+        .filter(|anchored| anchored.line.operation.is_some())
         .count();
     for count in (1..=lines.len()).rev() {
         let shown = &lines[..count];
@@ -453,10 +449,11 @@ pub(super) fn draw_lines(
             let Some(columns) = place_lines(canvas, shown, detail) else {
                 continue;
             };
-            for (it, x) in shown.iter().zip(columns) {
-                canvas.put(x, area.y, it.line.forms[detail].clone());
+            for (anchored, x) in shown.iter().zip(columns) {
+                canvas.put(x, area.y, anchored.line.forms[detail].clone());
                 if area.height > 1 {
-                    let stem = [area.y + 1, area.bottom() - 1].map(|y| Position::new(it.anchor, y));
+                    let stem =
+                        [area.y + 1, area.bottom() - 1].map(|y| Position::new(anchored.anchor, y));
                     canvas.path(&stem, styles.style(ColourRole::Border));
                 }
             }
@@ -466,14 +463,16 @@ pub(super) fn draw_lines(
     0
 }
 
-/// Returns the first column of each line, so that no two touch and each stands over its anchor.
+/// Returns the first column of each line, so that no two lines touch and each covers its anchor. Returns `None` if they do not fit.
 fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -> Option<Vec<u16>> {
     let widths: Vec<u16> = lines
         .iter()
-        .map(|it| cells(it.line.forms[detail].width()))
+        .map(|anchored| cells(anchored.line.forms[detail].width()))
         .collect();
     let mut order: Vec<usize> = (0..lines.len()).collect();
     order.shared_sort_by_key(|index| lines[*index].anchor);
+
+    // From the left, centre each line on its anchor, or push it right of the previous line.
     let mut columns = vec![0; lines.len()];
     let mut free_from = canvas.area.left();
     for &index in &order {
@@ -481,6 +480,8 @@ fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -
         columns[index] = centred.max(free_from);
         free_from = columns[index].saturating_add(widths[index] + GAP);
     }
+
+    // From the right, pull back the lines that overflow or that have left their anchor.
     let mut free_until = canvas.area.right();
     for &index in order.iter().rev() {
         let anchor = lines[index].anchor;

@@ -1,4 +1,4 @@
-//! The sums from which each replica of a counter computes its value.
+//! Shows, below each card of a counter, the sums from which the replica computes its value.
 
 use std::collections::BTreeMap;
 
@@ -19,13 +19,13 @@ use super::{
 };
 use crate::terminal::{paint::cells, theme::ColourRole};
 
-/// The rows below each card: one for each replica that has counted.
+/// The rows to reserve below the cards. Each replica that has accepted an update needs one.
 pub(super) const SUM_ROWS: u16 = 2;
 
 pub(super) struct CounterSums<'a> {
     scene: &'a Scene<'a>,
     cards: &'a [Placement],
-    /// The updates by the replica that accepted them.
+    /// The updates, grouped by the replica that accepted them.
     updates: BTreeMap<NodeId, Vec<&'a Version>>,
 }
 
@@ -102,9 +102,11 @@ impl Widget for CounterSums<'_> {
                 let name = snapshot.replica_name(*origin);
                 let labels = [format!("counted at {name}"), name.to_owned()];
                 let labels =
-                    labels.map(|it| Line::from(self.scene.styles.span(it, ColourRole::Dim)));
-                first_fitting(labels, row.width.saturating_sub(cells(sums.width() + 1)))
-                    .render(row, buffer);
+                    labels.map(|label| Line::from(self.scene.styles.span(label, ColourRole::Dim)));
+                let room = row.width.saturating_sub(cells(sums.width() + 1));
+                if let Some(label) = first_fitting(labels, room) {
+                    label.render(row, buffer);
+                }
                 sums.render(row, buffer);
             }
         }

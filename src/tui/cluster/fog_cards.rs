@@ -1,4 +1,4 @@
-//! Cards in the fog of war. Each shows what its replica told the observer last, or `?`.
+//! Cards in the fog of war. Each shows what its replica last reported to the observer, or `?`.
 
 use laggard_lab::{LastKnownState, Observer, ReportKind, sentences::short_duration};
 use laggard_sim::{NodeId, SimTime};
@@ -29,7 +29,7 @@ pub(super) fn fog_cards(view: &KeyView, observer: Observer, styles: Styles<'_>) 
 struct Fog<'a> {
     view: &'a KeyView,
     observer: Observer,
-    /// False if the observer's early messages are forgotten.
+    /// False if the run no longer keeps the observer's earliest messages.
     is_complete: bool,
     styles: Styles<'a>,
 }
@@ -57,7 +57,7 @@ impl Fog<'_> {
                 notes = vec!["believed down".to_owned(), "down?".to_owned()];
             }
         }
-        // The number of all updates of a counter or a set is more than the observer can know.
+        // The footer of a CRDT counts all updates in the cluster, which the observer cannot know.
         if snapshot.view.settings.is_crdt(self.view.key()) {
             card.version.clear();
         }
@@ -66,7 +66,7 @@ impl Fog<'_> {
         card
     }
 
-    /// Returns the forms of the note on when the observer last heard from a replica.
+    /// Returns the forms of a note that says when the observer last received something from a replica.
     fn report_note(&self, known: &LastKnownState) -> Vec<String> {
         let is_client = matches!(self.observer, Observer::Client(_));
         if let Some(report) = &known.report {

@@ -1,4 +1,4 @@
-//! A conflict as a fork: the common ancestor, both writes, what decided between them, and what became of each.
+//! Draws a conflict as a fork: the common ancestor, both writes, what decided between them, and the fate of each.
 //!
 //! ```text
 //!             ╭─►  green v2   stamped 2.1 s   [oslo 0, lima 1, tokyo 0]   LOST
@@ -27,9 +27,9 @@ use unicode_width::UnicodeWidthStr;
 use super::labels::ValueLabels;
 use crate::terminal::theme::{ColourRole, Styles};
 
-/// The widest value on a chip.
+/// A value on a chip is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 18;
-/// Vectors of a cluster up to this size also name the replicas that have written nothing.
+/// In a cluster up to this size, version vectors also list the replicas that have written nothing.
 const MAX_FULL_VECTOR: usize = 3;
 
 /// The picture of the latest conflict of the shown key.
@@ -39,10 +39,11 @@ pub(crate) struct Fork<'a> {
     ancestor: Option<Chip>,
     /// The two writes, in the order in which they were made.
     writes: [Chip; 2],
-    /// True if the second write was made on top of the first, so that they form a line.
+    /// True if the second write descends from the first, so that they are drawn as a sequence.
     is_sequence: bool,
-    /// The most important first.
+    /// The facts about both writes, the most important first.
     columns: Vec<Column>,
+    /// What became of each write, such as `kept` or `LOST`.
     fates: [Span<'static>; 2],
     /// The sentence between the writes, the longest form first.
     sentences: Vec<String>,
@@ -63,7 +64,7 @@ struct Column {
     role: ColourRole,
 }
 
-/// The widths that a fork chooses for its area.
+/// The widths and options with which a fork fits its area.
 #[derive(Clone, Copy)]
 struct Measure {
     value_width: usize,
@@ -101,7 +102,7 @@ impl Column {
 impl<'a> Fork<'a> {
     /// The rows of the full form.
     pub(crate) const HEIGHT: u16 = 5;
-    /// The rows of the low form. A lower area stays empty.
+    /// The rows of the compact form. Nothing is drawn in a lower area.
     pub(crate) const MIN_HEIGHT: u16 = 3;
 
     /// Returns the fork of the shown key, from the moment when two writes meet until the next write of that key.
@@ -130,7 +131,7 @@ impl<'a> Fork<'a> {
         })
     }
 
-    /// Returns the most generous measure with which the chips, the first column and the fates fit.
+    /// Returns the roomiest measure with which the chips, the first column and the fates fit into `width`.
     fn measure(&self, width: usize) -> Measure {
         let mut measure = Measure {
             value_width: MAX_VALUE_WIDTH,
@@ -139,7 +140,10 @@ impl<'a> Fork<'a> {
             gap: 3,
         };
         loop {
-            let first_column = self.columns.first().map_or(0, |it| it.width(measure));
+            let first_column = self
+                .columns
+                .first()
+                .map_or(0, |column| column.width(measure));
             if self.fixed_width(measure) + first_column <= width {
                 return measure;
             }
@@ -168,7 +172,7 @@ impl<'a> Fork<'a> {
         let widths = self
             .writes
             .iter()
-            .map(|it| it.label(measure.value_width).width());
+            .map(|chip| chip.label(measure.value_width).width());
         widths.max().unwrap_or(0)
     }
 
@@ -216,7 +220,7 @@ impl<'a> Fork<'a> {
     }
 
     fn sentence(&self, width: usize) -> Span<'static> {
-        let fitting = self.sentences.iter().find(|it| it.width() <= width);
+        let fitting = self.sentences.iter().find(|form| form.width() <= width);
         self.styles
             .span(fitting.cloned().unwrap_or_default(), ColourRole::Text)
     }
@@ -278,7 +282,7 @@ fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
-/// Returns what has become of one of the two writes, and the role of that word.
+/// Returns the word for what has become of one of the two writes, and its colour.
 fn fate(
     record: &WriteRecord,
     conflict: &Conflict<'_>,
@@ -294,7 +298,7 @@ fn fate(
     } else if snapshot.losses.iter().any(|loss| loss.write == write) {
         ("LOST", ColourRole::Trouble)
     } else {
-        // Some replica still holds it, or its client has no acknowledgement.
+        // It is not a lost write, because some replica still holds it or it was never acknowledged.
         ("loses", ColourRole::Trouble)
     }
 }
@@ -309,6 +313,7 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
     };
     let writers = secondary(records.map(|record| writer(record, snapshot)));
     let vectors = vectors(records, snapshot).map(secondary);
+
     let mut columns = Vec::new();
     if conflict.rule.uses_timestamps() {
         columns.push(Column {
@@ -316,7 +321,7 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
             cells: conflict.stamps(),
             role: ColourRole::Title,
         });
-        // Where the later write loses, it matters whose clock has stamped it.
+        // If the later write loses, the writers come first, because it matters whose clock stamped it.
         if conflict.loser.version.id > conflict.winner.version.id {
             columns.push(writers);
             columns.extend(vectors);
@@ -347,14 +352,17 @@ fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
     }
 }
 
-/// Returns the version vectors of both writes, or `None` if they would mislead. One vector can include the other
-/// although the writes are concurrent, because a dotted version does not claim its coordinator's earlier writes.
+/// Returns the version vectors of both writes, or `None` if they would mislead.
+///
+/// One vector can include the other although the writes are concurrent, because a dotted version does not claim its coordinator's earlier writes.
 fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2]> {
     let [earlier, later] = records.map(|record| record.version.history());
     let is_sequence = records[1].version.descends_from(&records[0].version);
-    if earlier.includes(&later) || later.includes(&earlier) != is_sequence {
+    let looks_like_sequence = later.includes(&earlier);
+    if earlier.includes(&later) || looks_like_sequence != is_sequence {
         return None;
     }
+
     let mut actors: BTreeSet<NodeId> = BTreeSet::new();
     actors.extend(earlier.entries().map(|(actor, _)| actor));
     actors.extend(later.entries().map(|(actor, _)| actor));

@@ -1,4 +1,4 @@
-//! The arrangement in several rows: low cards by zone or side, or one stack on a narrow screen.
+//! Arranges low cards in several rows, grouped by zone or by side, or in one stack on a narrow screen.
 
 use laggard_lab::text::clip;
 use laggard_sim::{NodeId, SharedSort};
@@ -28,11 +28,11 @@ const LOG_ROWS: u16 = 2;
 pub(super) struct CardGrid<'a> {
     scene: &'a Scene<'a>,
     area: Rect,
-    /// Each with the row of its name.
+    /// The area of each card, including the row of its name.
     cards: Vec<Placement>,
     dividers: Vec<Divider>,
     is_stack: bool,
-    /// The rows under each card.
+    /// The number of rows under each card.
     gap: u16,
 }
 
@@ -43,16 +43,24 @@ struct Divider {
     zone: Option<String>,
 }
 
+/// Replicas whose cards stay together.
 struct Group {
     nodes: Vec<NodeId>,
     is_behind_wall: bool,
     zone: Option<String>,
 }
 
+/// Whether the cards on one side of a partition are divided further.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Grouping {
+    BySide,
+    BySideAndZone,
+}
+
 impl<'a> CardGrid<'a> {
-    /// Arranges the cards one below the other; `None` if they do not fit.
+    /// Arranges the cards one below the other. Returns `None` if they do not fit.
     pub(super) fn stack(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
-        let groups = groups(scene, nodes, false);
+        let groups = groups(scene, nodes, Grouping::BySide);
         let cards = Rect::new(
             area.x,
             area.y,
@@ -67,27 +75,34 @@ impl<'a> CardGrid<'a> {
         })
     }
 
-    /// Arranges the cards in rows; `None` if they do not fit.
+    /// Arranges the cards in rows, by zone if there is room for that. Returns `None` if they do not fit.
     pub(super) fn rows(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
-        let most = usize::from((area.width + 1) / (MIN_CARD_WIDTH + 1)).max(1);
-        [scene.has_zones(), false].into_iter().find_map(|by_zone| {
-            let groups = groups(scene, nodes, by_zone);
-            let largest = groups.iter().map(|group| group.nodes.len()).max()?;
-            let columns = largest.div_ceil(largest.div_ceil(most));
-            let grid = Self::arrange(scene, &groups, area, columns)?;
-            (grid.cards[0].area.height > 2).then_some(grid)
-        })
+        if scene.has_zones() {
+            let zones = groups(scene, nodes, Grouping::BySideAndZone);
+            if let Some(grid) = Self::rows_of(scene, &zones, area) {
+                return Some(grid);
+            }
+        }
+        Self::rows_of(scene, &groups(scene, nodes, Grouping::BySide), area)
+    }
+
+    fn rows_of(scene: &'a Scene<'a>, groups: &[Group], area: Rect) -> Option<Self> {
+        let max_columns = usize::from((area.width + 1) / (MIN_CARD_WIDTH + 1)).max(1);
+        let largest = groups.iter().map(|group| group.nodes.len()).max()?;
+        // Spread the largest group evenly over the rows that it needs.
+        let columns = largest.div_ceil(largest.div_ceil(max_columns));
+        let grid = Self::arrange(scene, groups, area, columns)?;
+        (grid.cards[0].area.height > 2).then_some(grid)
     }
 
     fn arrange(scene: &'a Scene<'a>, groups: &[Group], area: Rect, columns: usize) -> Option<Self> {
         let rows: usize = groups
             .iter()
-            .map(|it| it.nodes.len().div_ceil(columns))
+            .map(|group| group.nodes.len().div_ceil(columns))
             .sum();
-        let dividers: usize = groups
-            .iter()
-            .map(|it| usize::from(it.is_behind_wall) + usize::from(it.zone.is_some()))
-            .sum();
+        let walls = groups.iter().filter(|group| group.is_behind_wall).count();
+        let zones = groups.iter().filter(|group| group.zone.is_some()).count();
+        let dividers = walls + zones;
         let pitch = area
             .height
             .checked_sub(cells(dividers))?
@@ -102,6 +117,7 @@ impl<'a> CardGrid<'a> {
         if height < 2 || width < MIN_CARD_WIDTH {
             return None;
         }
+
         let mut grid = Self {
             scene,
             area,
@@ -110,6 +126,7 @@ impl<'a> CardGrid<'a> {
             is_stack: false,
             gap,
         };
+
         let mut y = area.y;
         for group in groups {
             if group.is_behind_wall {
@@ -134,7 +151,7 @@ impl<'a> CardGrid<'a> {
         Some(grid)
     }
 
-    /// Draws the picture. Returns the place of each replica.
+    /// Draws the cards. Returns the area of each replica.
     pub(super) fn draw(self, buffer: &mut Buffer) -> Vec<Placement> {
         let scene = self.scene;
         let has_wires = self.is_stack && self.wired_chips().count() <= MAX_WIRES;
@@ -158,6 +175,7 @@ impl<'a> CardGrid<'a> {
             let area = Rect::new(area.x, area.y + 1, area.width, area.height - 1);
             bodies.push(Placement { node, area });
         }
+
         scene.draw_cards(scene.focus(), &bodies, buffer);
         for row in bodies.chunk_by(|one, other| one.area.y == other.area.y) {
             let cards = row[0].area.union(row[row.len() - 1].area);
@@ -168,6 +186,7 @@ impl<'a> CardGrid<'a> {
                 );
             }
         }
+
         let mut canvas = Canvas::new(self.area, buffer);
         for divider in &self.dividers {
             self.draw_divider(&mut canvas, divider);
@@ -181,17 +200,13 @@ impl<'a> CardGrid<'a> {
     fn draw_divider(&self, canvas: &mut Canvas<'_>, divider: &Divider) {
         let styles = self.scene.styles;
         let Rect { x, width, .. } = self.area;
-        let (sign, role, label) = match &divider.zone {
-            Some(zone) => (
-                "─",
-                ColourRole::Border,
-                Some(styles.span(zone, ColourRole::Title).into()),
-            ),
-            None => (
-                "━",
-                ColourRole::Trouble,
-                first_fitting(self.scene.wall_labels(), width),
-            ),
+        let (sign, role) = match divider.zone {
+            Some(_) => ("─", ColourRole::Border),
+            None => ("━", ColourRole::Trouble),
+        };
+        let label = match &divider.zone {
+            Some(zone) => Some(Line::from(styles.span(zone, ColourRole::Title))),
+            None => first_fitting(self.scene.wall_labels(), width),
         };
         canvas.put(x, divider.y, styles.span(sign.repeat(width.into()), role));
         if let Some(mut label) = label {
@@ -221,6 +236,7 @@ impl<'a> CardGrid<'a> {
             .filter_map(|chip| Some((chip, card_of(chip.message.from)?, card_of(chip.message.to)?)))
             .collect();
         wires.shared_sort_by_key(|(_, from, to)| from.y.abs_diff(to.y));
+
         let mut chips = Vec::new();
         for (index, (chip, from, to)) in (0..).zip(wires) {
             let edge = from.right();
@@ -241,6 +257,7 @@ impl<'a> CardGrid<'a> {
             };
             chips.push((chip, Position::new(x - 1, y)));
         }
+
         for (chip, at) in chips {
             let label = chip.label(&self.scene.views);
             let text = clip(label.forms.last().map_or("", String::as_str), 2, "…");
@@ -249,7 +266,9 @@ impl<'a> CardGrid<'a> {
     }
 }
 
-fn groups(scene: &Scene<'_>, nodes: &[NodeId], by_zone: bool) -> Vec<Group> {
+/// Divides `nodes` into the groups that dividers separate.
+fn groups(scene: &Scene<'_>, nodes: &[NodeId], grouping: Grouping) -> Vec<Group> {
+    let by_zone = grouping == Grouping::BySideAndZone;
     let mut groups = Vec::new();
     let is_together =
         |one: &NodeId, other: &NodeId| !by_zone || scene.zone_name(*one) == scene.zone_name(*other);

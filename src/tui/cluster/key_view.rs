@@ -1,4 +1,4 @@
-//! One key of a snapshot, and the cards that show it.
+//! Builds the cards for one key of a snapshot.
 
 use laggard_lab::{ReplicaFreshness, Snapshot, sentences::short_duration, text::clip};
 use laggard_sim::{
@@ -14,10 +14,10 @@ use super::{
 };
 use crate::terminal::theme::{ColourRole, Styles};
 
-/// The columns of a value in a note or a badge.
+/// A value in a note or a badge is clipped to this width.
 const NOTE_VALUE_WIDTH: usize = 8;
 
-/// A snapshot whose answers are about one key.
+/// A snapshot that is focused on one key, with the labels of that key's values.
 pub(super) struct KeyView {
     pub(super) snapshot: Snapshot,
     pub(super) labels: ValueLabels,
@@ -32,7 +32,7 @@ pub(super) fn colour_of(value: &Value) -> String {
     }
 }
 
-/// Returns the version that a write made, while the ledger remembers it.
+/// Returns the version that a write created, if the ledger still has it.
 pub(super) fn find_version(snapshot: &Snapshot, write: WriteId) -> Option<&Version> {
     let ledger = snapshot.run.ledger();
     if let Some(record) = ledger.find(write) {
@@ -43,7 +43,7 @@ pub(super) fn find_version(snapshot: &Snapshot, write: WriteId) -> Option<&Versi
         .find(|version| version.id == write)
 }
 
-/// Returns `v2`, or nothing for a write that is forgotten.
+/// Returns a version such as `v2`, or an empty string if the ledger no longer has the write.
 pub(super) fn short_version(snapshot: &Snapshot, write: WriteId) -> String {
     let number = snapshot.version_number(write);
     number.map_or_else(String::new, |number| format!("v{number}"))
@@ -70,7 +70,7 @@ impl KeyView {
         self.snapshot.replica(node).owns[self.key().index()]
     }
 
-    /// Returns the card of a replica as the observer of the whole run sees it.
+    /// Returns the card of a replica with its true state, without fog.
     pub(super) fn card(&self, node: NodeId, styles: Styles<'_>) -> Card {
         if self.snapshot.hidden_replica() == Some(node) {
             return Card::default();
@@ -118,7 +118,7 @@ impl KeyView {
                     version: format!("v{}", version.number),
                 };
                 Card {
-                    face: Face::Siblings(versions.iter().map(|it| sibling(it)).collect()),
+                    face: Face::Siblings(versions.iter().map(|version| sibling(version)).collect()),
                     ..Card::default()
                 }
             }
@@ -137,7 +137,7 @@ impl KeyView {
 
     fn crdt_card(&self, state: &CrdtState) -> Card {
         let records = || self.snapshot.run.ledger().records(self.key());
-        let missing = records().filter(|it| !state.seen().covers(it.version.dot));
+        let missing = records().filter(|record| !state.seen().covers(record.version.dot));
         let total = self.update_count();
         let seen = total.saturating_sub(missing.count());
         let noun = if total == 1 { "update" } else { "updates" };
@@ -162,12 +162,16 @@ impl KeyView {
         }
     }
 
-    /// Returns the number of updates of a counter or a set, forgotten ones included.
+    /// Returns the number of updates of a counter or a set, including those that the ledger no longer has.
     pub(super) fn update_count(&self) -> usize {
         let ledger = self.snapshot.run.ledger();
-        let initial = ledger.initial_version(self.key()).map_or(0, |it| it.number);
+        let initial = ledger
+            .initial_version(self.key())
+            .map_or(0, |version| version.number);
         let newest = ledger.records(self.key()).last();
-        newest.map_or(0, |it| it.version.number.saturating_sub(initial) as usize)
+        newest.map_or(0, |record| {
+            record.version.number.saturating_sub(initial) as usize
+        })
     }
 
     /// Lists the elements of a set, and marks the changes that some replica has yet to receive.
@@ -176,7 +180,8 @@ impl KeyView {
             text: value.to_string(),
             change,
         };
-        let mut listed: Vec<SetElement> = elements.iter().map(|it| element(it, None)).collect();
+        let mut listed: Vec<SetElement> =
+            elements.iter().map(|value| element(value, None)).collect();
         for record in self.snapshot.run.ledger().records(self.key()) {
             let Value::Update(update) = &record.version.value else {
                 continue;
@@ -186,7 +191,7 @@ impl KeyView {
             }
             match &**update {
                 CrdtUpdate::Add(value) => {
-                    if let Some(index) = elements.iter().position(|it| it == value) {
+                    if let Some(index) = elements.iter().position(|element| element == value) {
                         listed[index].change = Some(SetChange::Added);
                     }
                 }
@@ -205,7 +210,11 @@ impl KeyView {
     fn note(&self, node: NodeId) -> Vec<String> {
         let snapshot = &self.snapshot;
         let held = self.held(node);
-        let term = snapshot.replica(node).member.as_ref().map(|it| it.term);
+        let term = snapshot
+            .replica(node)
+            .member
+            .as_ref()
+            .map(|member| member.term);
         let term_note = term.map(|term| vec![format!("term {term}")]);
         if held.as_crdt().is_some() {
             return Vec::new();
@@ -213,6 +222,7 @@ impl KeyView {
         if self.has_rival_primaries() {
             return term_note.unwrap_or_default();
         }
+
         match snapshot.freshness(node) {
             ReplicaFreshness::Hidden => return Vec::new(),
             ReplicaFreshness::InConflict => return vec!["conflict".to_owned()],
@@ -222,11 +232,12 @@ impl KeyView {
             ReplicaFreshness::Stale(_) => return vec!["behind".to_owned()],
             ReplicaFreshness::Fresh => {}
         }
+
         let unconfirmed = &snapshot.convergence.unconfirmed;
         if held
             .versions()
             .iter()
-            .any(|it| unconfirmed.contains(&it.id))
+            .any(|version| unconfirmed.contains(&version.id))
         {
             return vec!["unconfirmed".to_owned(), "no OK".to_owned()];
         }
@@ -249,13 +260,13 @@ impl KeyView {
         view.settings.regions().is_none() && leaders.count() > 1
     }
 
-    /// Returns the value of a lost write that this replica had accepted, while it holds the winner.
+    /// Returns the value of a lost write that this replica accepted, as long as the replica holds the write that beat it.
     fn value_lost_at(&self, node: NodeId) -> Option<&Value> {
         let loss = self
             .snapshot
             .losses
             .iter()
-            .rfind(|it| it.key == self.key())?;
+            .rfind(|loss| loss.key == self.key())?;
         let (winner, ..) = loss.dropped_for?;
         let record = self.snapshot.run.ledger().record(loss.key, loss.write)?;
         let was_held =
@@ -264,6 +275,7 @@ impl KeyView {
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }
 
+    /// Returns the badges of a card: hints, held-back writes, a false suspicion and a skewed clock. Each has several forms, the longest first.
     fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
         let replica = snapshot.replica(node);
@@ -282,7 +294,11 @@ impl KeyView {
             let leads = ["holds back ".to_owned(), "waits".to_owned()];
             badges.extend(self.write_badge(waiting.write, &leads, styles));
         }
-        let suspected = replica.believes_down.iter().find(|it| snapshot.is_up(**it));
+
+        let suspected = replica
+            .believes_down
+            .iter()
+            .find(|other| snapshot.is_up(**other));
         if let Some(other) = suspected
             && snapshot.is_up(node)
         {
@@ -294,6 +310,7 @@ impl KeyView {
             ];
             badges.push(forms.map(|form| Line::from(text(form))).into());
         }
+
         if replica.skew != 0 {
             let amount = short_duration(SimDuration(replica.skew.unsigned_abs()));
             let (word, sign) = if replica.skew > 0 {
@@ -315,14 +332,15 @@ impl KeyView {
         badges
     }
 
-    /// Returns the forms of a badge with a write of this key: each of `leads`, and the write's chip.
+    /// Returns the forms of a badge about a write: each of `leads`, followed by the write's chip. Returns `None` for a write of another key.
     fn write_badge(
         &self,
         write: WriteId,
         leads: &[String],
         styles: Styles<'_>,
     ) -> Option<Vec<Line<'static>>> {
-        let version = find_version(&self.snapshot, write).filter(|it| it.key == self.key())?;
+        let version =
+            find_version(&self.snapshot, write).filter(|version| version.key == self.key())?;
         let colour = colour_of(&version.value);
         let labels = [
             self.labels.short(&version.value, NOTE_VALUE_WIDTH),

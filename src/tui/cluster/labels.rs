@@ -1,4 +1,4 @@
-//! Short texts for the values of a key. Of long values they keep the part that differs.
+//! Short labels for the values of a key. A long value is reduced to the part in which the values differ.
 
 use laggard_lab::{
     Snapshot, offers,
@@ -13,9 +13,9 @@ use unicode_width::UnicodeWidthStr;
 
 /// The number of recent writes that are compared.
 const COMPARED_WRITES: usize = 8;
-/// Letters are sized for this many likely values, so that they do not change size with a write.
+/// Block letters are sized for this many upcoming values too, so that a write does not change their size.
 const UPCOMING_VALUES: usize = 2;
-/// A shorter beginning that all values share is not worth leaving out.
+/// A prefix that all values share is left out only if it is at least this wide.
 const MIN_SHARED_PREFIX: usize = 12;
 
 /// What the values of one key have in common.
@@ -34,7 +34,9 @@ pub(super) struct ValueLabels {
 /// The fields of a JSON object that are worth showing.
 #[derive(Debug, Clone)]
 pub(super) struct Fields {
+    /// The name and the text of each field that differs between the values.
     pub(super) differing: Vec<(String, String)>,
+    /// The number of fields that are left out, because they are equal in all values.
     pub(super) equal: usize,
 }
 
@@ -42,7 +44,10 @@ impl ValueLabels {
     pub(super) fn of(snapshot: &Snapshot, key: KeyId) -> Self {
         let ledger = snapshot.run.ledger();
         let simulation = snapshot.run.simulation();
-        let mut values: Vec<&Value> = ledger.records(key).map(|it| &it.version.value).collect();
+        let mut values: Vec<&Value> = ledger
+            .records(key)
+            .map(|record| &record.version.value)
+            .collect();
         values.reverse();
         values.extend(ledger.initial_version(key).map(|version| &version.value));
         values.truncate(COMPARED_WRITES);
@@ -76,7 +81,11 @@ impl ValueLabels {
             _ => value.to_string(),
         };
         if let Some(fields) = self.fields(value) {
-            let values: Vec<String> = fields.differing.into_iter().map(|(_, it)| it).collect();
+            let values: Vec<String> = fields
+                .differing
+                .into_iter()
+                .map(|(_, value)| value)
+                .collect();
             return values.join(", ");
         }
         match text.strip_prefix(&self.shared_prefix) {
@@ -90,7 +99,7 @@ impl ValueLabels {
         clip(&self.text(value), width, "…")
     }
 
-    /// Returns the fields of a JSON object that has several.
+    /// Returns the fields of a value if it is a JSON object with more than one.
     pub(super) fn fields(&self, value: &Value) -> Option<Fields> {
         let Value::Text(text) = value else {
             return None;

@@ -1,4 +1,4 @@
-//! Arrival lanes: below each card, the messages for it rise in the order of their arrival.
+//! Draws a lane below each card, in which the messages for that replica rise in the order of their arrival.
 
 use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{
@@ -15,7 +15,7 @@ use super::{
 };
 use crate::terminal::{paint::cells, theme::ColourRole};
 
-/// More rows would only make the eye travel further.
+/// A taller lane would only be harder to follow.
 const MAX_HEIGHT: u16 = 9;
 
 pub(super) struct Lanes<'a> {
@@ -72,9 +72,10 @@ impl Lanes<'_> {
         let lane = canvas.area;
         let chips: Vec<&Chip> = arrivals(scene, node).collect();
         let mut heads = self.obstacles(node, lane.width);
-        if lane.is_empty() || chips.is_empty() && heads.is_empty() {
+        if lane.is_empty() || (chips.is_empty() && heads.is_empty()) {
             return;
         }
+
         let is_low = lane.height < 3;
         if heads.is_empty() && !is_low {
             heads.push(Line::from(scene.styles.span(" ▲", ColourRole::Dim)));
@@ -94,35 +95,47 @@ impl Lanes<'_> {
             let ends = [next_row, lane.bottom() - 1].map(|y| Position::new(lane.x + 1, y));
             canvas.path(&ends, scene.styles.style(ColourRole::Border));
         }
-        let rows = lane.bottom() - next_row;
-        let is_full = chips.len() > usize::from(rows) && rows > 1;
-        let shown = if is_full {
-            rows - 1
-        } else {
-            rows.min(cells(chips.len()))
+        let free_rows = Rect {
+            y: next_row,
+            height: lane.bottom() - next_row,
+            ..lane
         };
-        let last_row = lane.bottom() - 1;
-        let first_row = next_row;
-        for (index, chip) in (1..=shown).zip(&chips) {
-            let risen = chip.covered(rows, scene.snapshot.view.position.at);
-            let rows_below = shown - index + u16::from(is_full);
-            let y = last_row
-                .saturating_sub(risen)
-                .max(first_row)
-                .clamp(next_row, last_row - rows_below);
-            let forms = arrival_forms(scene, chip, if is_low { "▲ " } else { "" });
-            if let Some(line) = first_fitting(forms, lane.width) {
-                canvas.put(lane.x, y, line);
+        let arrow = if is_low { "▲ " } else { "" };
+        self.draw_chips(canvas, &chips, free_rows, arrow);
+    }
+
+    /// Draws each chip in a row of its own in `area`, the higher the further its message has come.
+    fn draw_chips(&self, canvas: &mut Canvas<'_>, chips: &[&Chip], area: Rect, arrow: &str) {
+        let scene = self.scene;
+        let last_row = area.bottom() - 1;
+        // If not all chips fit, the last row counts the rest.
+        let is_full = chips.len() > usize::from(area.height) && area.height > 1;
+        let chip_rows = if is_full {
+            area.height - 1
+        } else {
+            area.height
+        };
+        let shown = chip_rows.min(cells(chips.len()));
+
+        let mut next_row = area.y;
+        for (index, chip) in (0..shown).zip(chips) {
+            let risen = chip.covered(area.height, scene.snapshot.view.position.at);
+            // The chip must leave a row for each one that follows.
+            let lowest = area.y + chip_rows - (shown - index);
+            let y = last_row.saturating_sub(risen).clamp(next_row, lowest);
+            let forms = arrival_forms(scene, chip, arrow);
+            if let Some(line) = first_fitting(forms, area.width) {
+                canvas.put(area.x, y, line);
             }
             next_row = y + 1;
         }
         if is_full {
             let more = format!("+{} more", chips.len() - usize::from(shown));
-            canvas.put(lane.x, last_row, scene.styles.span(more, ColourRole::Dim));
+            canvas.put(area.x, last_row, scene.styles.span(more, ColourRole::Dim));
         }
     }
 
-    /// Returns a line for each thing that keeps messages from a replica.
+    /// Returns a line for each obstacle that keeps messages from a replica.
     fn obstacles(&self, node: NodeId, width: u16) -> Vec<Line<'static>> {
         let scene = self.scene;
         let snapshot = scene.snapshot;
@@ -138,7 +151,7 @@ impl Lanes<'_> {
         if !senders.is_empty() {
             let names: Vec<&str> = senders
                 .iter()
-                .map(|it| snapshot.replica_name(*it))
+                .map(|sender| snapshot.replica_name(*sender))
                 .collect();
             let names = names.join(", ");
             obstacles.push(vec![
@@ -150,6 +163,7 @@ impl Lanes<'_> {
         if has_lost_message(snapshot, node) {
             obstacles.push(vec![" × lost".to_owned()]);
         }
+
         let line = |text: String| Line::from(scene.styles.span(text, ColourRole::Trouble));
         let fitting = |forms: Vec<String>| first_fitting(forms.into_iter().map(line), width);
         obstacles.into_iter().filter_map(fitting).collect()

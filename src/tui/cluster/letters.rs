@@ -7,9 +7,9 @@ use ratatui::{
     widgets::Widget,
 };
 
-/// The pixels from the top of a capital to the baseline.
+/// The height of a capital letter, in pixels.
 const CAPITAL_HEIGHT: usize = 7;
-/// The same with the part below the baseline.
+/// The height of a letter including its descender, in pixels.
 const FULL_HEIGHT: usize = 9;
 /// The free columns on each side of a word.
 const MARGIN: usize = 2;
@@ -98,11 +98,17 @@ pub(super) struct LetterSize {
 }
 
 impl LetterSize {
-    /// Returns the largest size at which each of `words` fits into `room`; `None` if there is none.
+    /// Returns the largest size at which each of `words` fits into `room`, or `None` if there is none.
     pub(super) fn largest(words: &[String], room: Size) -> Option<Self> {
-        let sizes = [2, 1].map(|scale| [3, 2, 1].map(|stretch| Self { scale, stretch }));
-        let fits = |size: &Self| words.iter().all(|word| size.fits(word, room));
-        sizes.into_iter().flatten().find(fits)
+        for scale in [2, 1] {
+            for stretch in [3, 2, 1] {
+                let size = Self { scale, stretch };
+                if words.iter().all(|word| size.fits(word, room)) {
+                    return Some(size);
+                }
+            }
+        }
+        None
     }
 
     fn fits(self, word: &str, room: Size) -> bool {
@@ -116,7 +122,7 @@ impl LetterSize {
                 .is_some_and(|columns| columns.len() + 2 * MARGIN <= room_width)
     }
 
-    /// Returns the columns of a word, each with one bit for a pixel and the top pixel lowest.
+    /// Returns the pixel columns of a word as bit masks, in which the lowest bit is the top pixel.
     /// Returns `None` if the word has a letter that the font lacks.
     fn columns(self, word: &str) -> Option<Vec<u16>> {
         let mut columns = Vec::new();
@@ -149,7 +155,7 @@ fn column_bits(rows: &str, x: usize) -> u16 {
 pub(super) struct BlockLetters<'a> {
     pub(super) word: &'a str,
     pub(super) size: LetterSize,
-    /// The letters have its text colour.
+    /// The letters are drawn in this style's foreground colour.
     pub(super) style: Style,
 }
 
@@ -169,7 +175,7 @@ impl Widget for BlockLetters<'_> {
         let margin = usize::from(area.width).saturating_sub(columns.len()) / 2;
         for (x, bits) in (area.left()..area.right()).skip(margin).zip(columns) {
             for (row, y) in (area.top()..area.bottom()).enumerate() {
-                // Backgrounds and lower half blocks leave no seams between rows; full blocks do.
+                // Many fonts leave seams between full blocks, so only backgrounds and lower half blocks are used.
                 let (symbol, style) = match (is_set(bits, 2 * row), is_set(bits, 2 * row + 1)) {
                     (false, false) => continue,
                     (false, true) => ('▄', self.style),

@@ -1,5 +1,5 @@
-//! The log under each replica of a primary: applied entries are filled, received ones stand in brackets, and discarded
-//! ones branch off. Notes below say what the replica waits for, and what its monitor believes.
+//! Draws the replication log under each card. Applied entries are filled, entries that are only received are in brackets, and discarded
+//! entries branch off. Notes below say what the replica waits for, and what its monitor believes.
 //!
 //! ```text
 //! log  #1   #2 bob           log  #1  [#2 bob]
@@ -20,10 +20,13 @@ use ratatui::{
     widgets::Widget,
 };
 
-use super::canvas::first_fitting;
-use crate::terminal::{
-    paint::cells,
-    theme::{ColourRole, Styles},
+use super::{canvas::first_fitting, scene::Placement};
+use crate::{
+    terminal::{
+        paint::cells,
+        theme::{ColourRole, Styles},
+    },
+    tui::spacing::row_if,
 };
 
 /// The logs of all replicas, each under its card.
@@ -32,22 +35,32 @@ pub(crate) struct ReplicaLogs<'a> {
     styles: Styles<'a>,
     keys: ShownKeys,
     /// The replicas that have a card, from left to right.
-    cards: Vec<(NodeId, Rect)>,
+    cards: Vec<Placement>,
     is_spaced: bool,
 }
 
 /// The rows under one card.
 struct Column {
     x: u16,
-    /// The width up to which its discarded branch may reach under other cards.
+    /// The width that a discarded branch may take. It can extend under the following cards.
     reach: u16,
     rows: Vec<Line<'static>>,
-    /// The belief of its monitor. All monitors stand in one row.
+    /// What the replica's monitor believes. This goes in the same row for all replicas.
     monitor: Option<Line<'static>>,
 }
 
+/// The room for the log under one card.
+#[derive(Clone, Copy)]
+struct Room {
+    width: u16,
+    /// The width that a discarded branch may take.
+    reach: u16,
+    /// True if the branch of another log occupies the second row.
+    is_under_branch: bool,
+}
+
 impl<'a> ReplicaLogs<'a> {
-    /// The rows that the logs can fill.
+    /// The number of rows that the logs can fill.
     pub(crate) const HEIGHT: u16 = 4;
 
     /// Returns true if the protocol keeps a log.
@@ -56,7 +69,7 @@ impl<'a> ReplicaLogs<'a> {
         first.is_some_and(|replica| replica.member.is_some() || replica.sql.is_some())
     }
 
-    /// Returns `None` if the protocol keeps no log. The entries of `keys` have their colours.
+    /// Returns `None` if the protocol keeps no log. Entries of `keys` are coloured, and the others are grey.
     pub(crate) fn of(
         snapshot: &'a Snapshot,
         keys: impl IntoIterator<Item = KeyId>,
@@ -76,7 +89,8 @@ impl<'a> ReplicaLogs<'a> {
 
     /// Puts the log of each of these replicas under its card. The cards go from left to right.
     pub(crate) fn under(mut self, cards: impl IntoIterator<Item = (NodeId, Rect)>) -> Self {
-        self.cards = cards.into_iter().collect();
+        let placement = |(node, area)| Placement { node, area };
+        self.cards = cards.into_iter().map(placement).collect();
         self
     }
 
@@ -100,10 +114,10 @@ impl<'a> ReplicaLogs<'a> {
         let logs: Vec<Option<LogView>> = self
             .cards
             .iter()
-            .map(|(node, _)| simulation.log_view(*node))
+            .map(|card| simulation.log_view(card.node))
             .collect();
         let has_branch = |index: usize| {
-            let node = self.cards[index].0;
+            let node = self.cards[index].node;
             let log = logs[index].as_ref();
             log.is_some_and(|log| recent_branch(log, node, self.snapshot).is_some())
         };
@@ -113,10 +127,11 @@ impl<'a> ReplicaLogs<'a> {
         } else {
             Token::of_latest_client(self.snapshot)
         };
+
         let mut columns = Vec::new();
-        // The right end of the branches so far. A column under a branch begins its notes one row lower.
+        // The right end of the branches drawn so far. Where a branch passes under a card, that card's notes begin one row lower.
         let mut branches_end = 0;
-        for (index, &(node, card)) in self.cards.iter().enumerate() {
+        for (index, &Placement { node, area: card }) in self.cards.iter().enumerate() {
             let Some(log) = &logs[index] else {
                 continue;
             };
@@ -128,10 +143,12 @@ impl<'a> ReplicaLogs<'a> {
                 log,
             };
             let width = self.width_of(index);
-            let stop = (index + 1..self.cards.len())
-                .find(|next| has_branch(*next) || !self.are_on_one_side(node, self.cards[*next].0));
+            // A branch may extend up to the next branch or wall.
+            let stop = (index + 1..self.cards.len()).find(|next| {
+                has_branch(*next) || !self.are_on_one_side(node, self.cards[*next].node)
+            });
             let last = stop.unwrap_or(self.cards.len()) - 1;
-            let right = self.cards[last].1.x + self.width_of(last);
+            let right = self.cards[last].area.x + self.width_of(last);
             let mut column = Column {
                 x: card.x,
                 reach: right.saturating_sub(card.x),
@@ -139,9 +156,12 @@ impl<'a> ReplicaLogs<'a> {
                 monitor: first_fitting(notes.monitor(), width),
             };
             if hidden != Some(node) {
-                let is_under_branch = branches_end > card.x;
-                column.rows =
-                    self.rows(notes, token.as_ref(), width, column.reach, is_under_branch);
+                let room = Room {
+                    width,
+                    reach: column.reach,
+                    is_under_branch: branches_end > card.x,
+                };
+                column.rows = self.rows(notes, token.as_ref(), room);
             }
             if let Some(row) = column.rows.get(1) {
                 branches_end = branches_end.max(card.x.saturating_add(cells(row.width())));
@@ -153,9 +173,9 @@ impl<'a> ReplicaLogs<'a> {
 
     /// Returns the width of a log. It may take one column of the gap before a wall.
     fn width_of(&self, index: usize) -> u16 {
-        let card = self.cards[index].1;
+        let card = self.cards[index].area;
         let limit = match self.cards.get(index + 1) {
-            Some((_, next)) => next.x.saturating_sub(3).max(card.right()),
+            Some(next) => next.area.x.saturating_sub(3).max(card.right()),
             None => card.right(),
         };
         limit
@@ -169,26 +189,20 @@ impl<'a> ReplicaLogs<'a> {
     }
 
     /// Returns the entries of a log, and below them its notes with the most important first.
-    fn rows(
-        &self,
-        notes: Notes<'_>,
-        token: Option<&Token>,
-        width: u16,
-        reach: u16,
-        is_under_branch: bool,
-    ) -> Vec<Line<'static>> {
-        let entries = self.chips().row(notes.log, usize::from(width));
+    fn rows(&self, notes: Notes<'_>, token: Option<&Token>, room: Room) -> Vec<Line<'static>> {
+        let entries = self.chips().row(notes.log, usize::from(room.width));
         let mut rows = vec![entries.line.clone()];
         let mut below = Vec::new();
         if let Some(branch) = recent_branch(notes.log, notes.node, self.snapshot) {
             let anchor = entries.anchor(branch.after).unwrap_or(1);
-            let (line, note) = self.chips().branch(branch, anchor, usize::from(reach));
-            rows.push(line);
+            let drawn = self.chips().branch(branch, anchor, usize::from(room.reach));
+            rows.push(drawn.line);
             let trouble = |text| Line::from(self.styles.span(text, ColourRole::Trouble));
-            below.push(note.into_iter().flatten().map(trouble).collect());
-        } else if is_under_branch {
+            below.push(drawn.note_below.into_iter().map(trouble).collect());
+        } else if room.is_under_branch {
             rows.push(Line::default());
         }
+
         if let Some(token) = token.filter(|token| token.node == notes.node) {
             below.push(self.token_note(token, notes.log, &entries));
         }
@@ -202,12 +216,12 @@ impl<'a> ReplicaLogs<'a> {
         rows.extend(
             below
                 .into_iter()
-                .filter_map(|note| first_fitting(note, width)),
+                .filter_map(|note| first_fitting(note, room.width)),
         );
         rows
     }
 
-    /// Points at the entry of a token, or says that the log lacks that entry.
+    /// Returns a note that points at the entry which a session token requires, or says that the log lacks it.
     fn token_note(&self, token: &Token, log: &LogView, entries: &EntryRow) -> Note {
         let text = |text: String| self.styles.span(text, ColourRole::Text);
         let name = format!("{}'s token", token.owner);
@@ -227,6 +241,7 @@ impl<'a> ReplicaLogs<'a> {
         let Some(anchor) = entries.anchor(entry.number) else {
             return vec![Line::from(text(format!("{name}: #{}", entry.number)))];
         };
+
         let indented =
             |indent: usize, form| Line::from(vec![Span::raw(" ".repeat(indent)), text(form)]);
         let mut forms = Note::new();
@@ -258,8 +273,9 @@ impl Widget for ReplicaLogs<'_> {
                 column.rows.push(monitor);
             }
         }
+
         let has_spare_row = columns.iter().all(|column| column.rows.len() < height);
-        let blank_rows = usize::from(self.is_spaced && has_spare_row);
+        let blank_rows = usize::from(row_if(self.is_spaced && has_spare_row));
         for column in &columns {
             for (row, line) in area.rows().skip(blank_rows).zip(&column.rows) {
                 let place = Rect::new(column.x, row.y, column.reach.min(cells(line.width())), 1);

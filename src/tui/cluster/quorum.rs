@@ -1,4 +1,4 @@
-//! Quorums as brackets: above the replicas that confirmed the last write, and below those that
+//! Draws quorums as brackets: above the replicas that acknowledged the last write, and below those that
 //! answered the read after it. The read is fresh if the two share a replica.
 
 use laggard_run::check::run_history::RunOperation;
@@ -10,8 +10,9 @@ use ratatui::{
 };
 
 use super::{
+    band::Band,
     canvas::{Canvas, first_fitting, middle},
-    clients::{operation_line, recent_operations, waiting_time},
+    clients::{ClientLine, operation_line, recent_operations, waiting_time},
     scene::{Placement, Scene},
 };
 use crate::terminal::{
@@ -29,7 +30,7 @@ pub(super) struct Quorums<'a> {
 }
 
 impl<'a> Quorums<'a> {
-    /// Returns the operations that get brackets: none, unless one of them needs several replicas.
+    /// Returns the operations that get brackets. There are none unless one of them needs several replicas.
     pub(super) fn of(scene: &'a Scene<'_>) -> Self {
         let snapshot = scene.snapshot;
         let has_quorums = snapshot.view.settings.protocol.has_no_leader();
@@ -37,6 +38,7 @@ impl<'a> Quorums<'a> {
         if !has_quorums || is_busy || scene.is_foggy() || scene.views.len() > 1 {
             return Self::default();
         }
+
         let mut quorums = Self::default();
         for (_, operation) in recent_operations(&scene.views) {
             if !operation.act.is_read() {
@@ -45,11 +47,11 @@ impl<'a> Quorums<'a> {
             }
             quorums.read.get_or_insert(operation);
         }
-        let mut both = quorums.write.iter().chain(&quorums.read);
-        if !both.any(|operation| operation.required > 1) {
+        let needs_several = |operation: &RunOperation| operation.required > 1;
+        if !quorums.write.is_some_and(needs_several) && !quorums.read.is_some_and(needs_several) {
             return Self::default();
         }
-        // The line of the bracketed write would hide a later read that was refused.
+        // If a later read was refused, draw no brackets, because the write's line would hide that read.
         if quorums
             .read
             .is_some_and(|read| read.answer.is_some() && read.answered.is_empty())
@@ -58,9 +60,9 @@ impl<'a> Quorums<'a> {
         }
         quorums.write.take_if(|write| write.answered.is_empty());
         quorums.read.take_if(|read| read.answered.is_empty());
-        // Brackets explain an answer only as long as the cards show what led to it.
+        // Once the cards have changed, the brackets no longer explain the answer.
         let is_faded = |operation: &RunOperation| {
-            operation_line(scene.focus(), operation, scene.styles).is_some_and(|it| it.is_faded)
+            operation_line(scene.focus(), operation, scene.styles).is_some_and(|line| line.is_faded)
         };
         if quorums.read.or(quorums.write).is_some_and(is_faded) {
             return Self::default();
@@ -68,7 +70,7 @@ impl<'a> Quorums<'a> {
         quorums
     }
 
-    /// Returns true if a replica confirmed the write before it answered the read.
+    /// Returns true if a replica acknowledged the write before it answered the read.
     pub(super) fn is_in_both(&self, node: NodeId) -> bool {
         let (Some(write), Some(read)) = (self.write, self.read) else {
             return false;
@@ -89,12 +91,12 @@ pub(super) struct Bracket<'a> {
 }
 
 impl Bracket<'_> {
-    /// Returns the first and the last column; `None` if no member has a card.
+    /// Returns the first and the last column, or `None` if no member has a card.
     pub(super) fn span(&self) -> Option<(u16, u16)> {
         let members = || {
             self.cards
                 .iter()
-                .filter(|it| self.members.contains(&it.node))
+                .filter(|card| self.members.contains(&card.node))
         };
         let left = members().map(|card| card.area.left()).min()?;
         let right = members()
@@ -103,7 +105,7 @@ impl Bracket<'_> {
         Some((left, right))
     }
 
-    /// Draws the bracket. It is dashed where it passes a card that is no member.
+    /// Draws the bracket. It is dashed where it passes a card that is not a member.
     pub(super) fn draw(
         &self,
         canvas: &mut Canvas<'_>,
@@ -132,14 +134,13 @@ impl Bracket<'_> {
 }
 
 /// Draws the bracket of a read, and its client below. Returns the number of rows that it took.
-pub(super) fn draw_read(
-    scene: &Scene<'_>,
-    quorums: &Quorums<'_>,
-    cards: &[Placement],
-    walls: &[u16],
-    area: Rect,
-    buffer: &mut Buffer,
-) -> u16 {
+pub(super) fn draw_read(band: &Band<'_>, area: Rect, buffer: &mut Buffer) -> u16 {
+    let Band {
+        scene,
+        quorums,
+        cards,
+        walls,
+    } = *band;
     let styles = scene.styles;
     let Some(read) = quorums.read else {
         return 0;
@@ -149,52 +150,72 @@ pub(super) fn draw_read(
         cards,
         corners: ["╰", "╯"],
     };
-    let (Some((left, right)), Some(line)) =
-        (bracket.span(), operation_line(scene.focus(), read, styles))
-    else {
+    let Some((left, right)) = bracket.span() else {
         return 0;
     };
+    let Some(line) = operation_line(scene.focus(), read, styles) else {
+        return 0;
+    };
+
     let mut canvas = Canvas::new(area, buffer);
     bracket.draw(&mut canvas, area.y, ColourRole::Text, styles);
-    let members = cards.iter().filter(|it| read.answered.contains(&it.node));
+
+    // The stem is in the middle of the bracket, unless that is below a replica that did not answer.
+    let members = cards
+        .iter()
+        .filter(|card| read.answered.contains(&card.node));
     let centre = left.midpoint(right);
-    let is_over_stranger = |it: &Placement| {
-        !read.answered.contains(&it.node) && (it.area.left()..it.area.right()).contains(&centre)
+    let is_over_stranger = |card: &Placement| {
+        !read.answered.contains(&card.node)
+            && (card.area.left()..card.area.right()).contains(&centre)
     };
-    let stem = match members.map(|it| middle(it.area)).next_back() {
+    let stem = match members.map(|card| middle(card.area)).next_back() {
         Some(last) if cards.iter().any(is_over_stranger) => last,
         _ => centre,
     };
     canvas.put(stem, area.y, styles.span("┬", ColourRole::Text));
-    let [_, brief, bare] = line.forms;
-    let remark = read_remark(scene, quorums, read);
-    let mut forms = Vec::new();
-    if let Some(remark) = &remark {
-        let remarked = brief.clone() + styles.span(format!(" · {remark}"), ColourRole::Dim);
-        if let Some(time) = waiting_time(read) {
-            forms.push(remarked.clone() + styles.span(format!(" {time}"), ColourRole::Dim));
-        }
-        forms.push(remarked);
-    }
     let mut canvas = Canvas::new(side_at(stem, walls, area), buffer);
-    let width = canvas.area.width;
-    let mut lines = Vec::from_iter(first_fitting(forms, width));
-    if lines.is_empty() {
-        lines.extend(first_fitting([brief, bare], width));
-        let mut remarks = Vec::from_iter(remark.as_deref());
-        if remarks.iter().any(|it| it.contains(NO_OVERLAP)) {
-            remarks.push(NO_OVERLAP);
-        }
-        let remarks = remarks
-            .into_iter()
-            .map(|it| styles.span(it, ColourRole::Dim).into());
-        lines.extend(first_fitting(remarks, width));
-    }
+    let remark = read_remark(scene, quorums, read);
+    let lines = reader_lines(line, remark, read, canvas.area.width, styles);
     let height = 1 + cells(lines.len());
     for (y, line) in (area.y + 1..).zip(lines) {
         canvas.put(canvas.centred_on(stem, line.width()), y, line);
     }
     height
+}
+
+/// Returns the reader's line with `remark` at its end, or below it if `width` is too small for both.
+fn reader_lines(
+    line: ClientLine,
+    remark: Option<String>,
+    read: &RunOperation,
+    width: u16,
+    styles: Styles<'_>,
+) -> Vec<Line<'static>> {
+    let dim = |text: &str| styles.span(text, ColourRole::Dim);
+    let [_, brief, bare] = line.forms;
+    let Some(remark) = remark else {
+        return Vec::from_iter(first_fitting([brief, bare], width));
+    };
+
+    let with_remark = brief.clone() + dim(&format!(" · {remark}"));
+    let mut forms = Vec::new();
+    if let Some(time) = waiting_time(read) {
+        forms.push(with_remark.clone() + dim(&format!(" {time}")));
+    }
+    forms.push(with_remark);
+    if let Some(line) = first_fitting(forms, width) {
+        return vec![line];
+    }
+
+    let mut remarks = vec![Line::from(dim(&remark))];
+    if remark.contains(NO_OVERLAP) {
+        remarks.push(Line::from(dim(NO_OVERLAP)));
+    }
+    let mut lines = Vec::new();
+    lines.extend(first_fitting([brief, bare], width));
+    lines.extend(first_fitting(remarks, width));
+    lines
 }
 
 /// Returns the part of an area that lies on the same side of all walls as the column `x`.
@@ -210,13 +231,18 @@ fn side_at(x: u16, walls: &[u16], area: Rect) -> Rect {
     Rect::new(left, area.y, right.saturating_sub(left), area.height)
 }
 
+/// Says how many replicas answered a read, and whether none of them had acknowledged the write.
 fn read_remark(scene: &Scene<'_>, quorums: &Quorums<'_>, read: &RunOperation) -> Option<String> {
     if !matches!(read.answer, Some(OperationOutcome::Found(_))) {
         return None;
     }
     let answered = format!("{} answered", read.answered.len());
     let misses = quorums.write.is_some_and(|write| {
-        write.returned.is_some() && write.answered.iter().all(|it| !read.answered.contains(it))
+        write.returned.is_some()
+            && write
+                .answered
+                .iter()
+                .all(|node| !read.answered.contains(node))
     });
     if misses && !scene.snapshot.has_question() {
         Some(format!("{answered}, {NO_OVERLAP} with the write"))
@@ -235,7 +261,7 @@ pub(super) fn write_remark(
         return Line::default();
     }
     let mut text = format!(" · {} confirmed", write.answered.len());
-    // After a read, the row is needed for other readers.
+    // Once there is a read, the time is left out to make room for the lines of other clients.
     if let Some(time) = waiting_time(write)
         && quorums.read.is_none()
     {

@@ -1,4 +1,4 @@
-//! The arrangement with all cards in one row.
+//! Arranges all cards in one row.
 //!
 //! ```text
 //! eu ──────────────────────   us ─────────   zones
@@ -33,19 +33,23 @@ use super::{
     scene::{Placement, Scene},
     strip::{STRIP_HEIGHT, Strip, strip_cells},
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::spacing::row_if,
+};
 
 const MIN_CARD_WIDTH: u16 = 11;
-/// A single card is no wider than one of two.
+/// Keeps a single card from becoming wider than each of two cards would be on a large screen.
 const MAX_CARD_WIDTH: u16 = 96;
 const MAX_KEY_WIDTH: usize = 9;
-/// The rows of a card, and the fewest that still hold block letters.
+/// The usual height of a card.
 const CARD_HEIGHT: u16 = 8;
+/// The smallest height of a card that still holds block letters.
 const LOW_CARD_HEIGHT: u16 = 6;
 const BAND_HEIGHT: u16 = 4;
-/// The rows of clients, names, two-row cards, and a fork or logs.
+/// The height that is needed for clients, names, cards of two rows, and a fork or logs.
 const MIN_DECISION_HEIGHT: u16 = 7;
-/// The time for which the bracket of a finished read hides a fork.
+/// After a read has finished, its bracket hides a fork for this long.
 const READ_BEFORE_FORK: SimDuration = SimDuration::millis(500);
 
 /// The rows of each part, from the top.
@@ -61,6 +65,27 @@ struct Heights {
     cards: u16,
 }
 
+/// The rows that have not been given to any part yet.
+struct RowBudget {
+    left: u16,
+}
+
+impl RowBudget {
+    /// Takes `rows` and returns that number. Returns 0 if not enough are left.
+    fn take(&mut self, rows: u16) -> u16 {
+        if rows > self.left {
+            return 0;
+        }
+        self.left -= rows;
+        rows
+    }
+
+    /// Takes as many rows as are left, but at most `rows`. Returns their number.
+    fn take_up_to(&mut self, rows: u16) -> u16 {
+        self.take(rows.min(self.left))
+    }
+}
+
 pub(super) struct CardRow<'a> {
     scene: &'a Scene<'a>,
     area: Rect,
@@ -71,7 +96,7 @@ pub(super) struct CardRow<'a> {
 }
 
 impl<'a> CardRow<'a> {
-    /// Arranges a card for each of `nodes`; `None` if the cards would be too narrow.
+    /// Arranges a card for each of `nodes`. Returns `None` if the cards would be too narrow.
     pub(super) fn new(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
         let sides = scene.sides(nodes);
         let count = cells(nodes.len());
@@ -86,10 +111,11 @@ impl<'a> CardRow<'a> {
         let wall_gap = if gap == 1 { 3 } else { 5 };
         let gaps = (count.checked_sub(1)? - wall_count) * gap + wall_count * wall_gap;
         let width = (room.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
-        // A partition may narrow the cards a little, so that it does not change the arrangement.
+        // Walls may make the cards two columns too narrow, so that a partition does not change the arrangement.
         if (room + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
             return None;
         }
+
         let mut x = area.x + key_width + (room - gaps - width * count) / 2;
         let mut columns = Vec::new();
         let mut walls = Vec::new();
@@ -116,81 +142,80 @@ impl<'a> CardRow<'a> {
         self.columns.len() < self.scene.snapshot.view.replicas.len()
     }
 
-    /// Gives out the rows, to the most important part first.
+    /// Divides the rows among the parts, the most important first. The band gets all that remain.
     fn heights(&self) -> Heights {
         let scene = self.scene;
         let snapshot = scene.snapshot;
         let keys = cells(scene.views.len());
-        let mut left = self.area.height;
-        let mut take = |rows: u16| {
-            let taken = if rows <= left { rows } else { 0 };
-            left -= taken;
-            taken
+        let mut budget = RowBudget {
+            left: self.area.height,
         };
         let mut heights = Heights {
-            cards: take(keys),
-            names: take(1),
+            cards: budget.take(keys),
+            names: budget.take(1),
             ..Heights::default()
         };
-        heights.cards += take(keys);
-        heights.clients = take(1);
-        // In a low picture, what decides matters more than tall cards.
+        heights.cards += budget.take(keys);
+        heights.clients = budget.take(1);
+
+        // In a low area, a fork or the logs matter more than tall cards.
         let has_decision = scene.fork.is_some() || scene.has_logs();
         let prefers_band = has_decision && self.area.height >= MIN_DECISION_HEIGHT;
         if !prefers_band {
-            heights.cards += take(1) + take(1);
+            heights.cards += budget.take_up_to(2);
         }
-        if snapshot
+        let has_balancer = snapshot
             .view
             .active_clients()
-            .any(|(_, it)| is_balanced(it))
-            && !scene.is_foggy()
-        {
-            heights.balancer = take(1);
+            .any(|(_, client)| is_balanced(client));
+        if has_balancer && !scene.is_foggy() {
+            heights.balancer = budget.take(1);
         }
         if self.has_strip() {
-            heights.strip = take(STRIP_HEIGHT);
+            heights.strip = budget.take(STRIP_HEIGHT);
         }
+
         // Two rows for messages come before block letters, which need a card of six rows.
-        let mut band = take(2);
+        let mut band = budget.take(2);
         if band > 0 && has_decision {
-            band += take(1);
+            band += budget.take(1);
         }
         if prefers_band {
-            heights.cards += take(1) + take(1);
+            heights.cards += budget.take_up_to(2);
         }
         if keys == 1 {
-            heights.cards += take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
+            heights.cards += budget.take(LOW_CARD_HEIGHT.saturating_sub(heights.cards));
         } else {
-            heights.cards += take(keys);
+            heights.cards += budget.take(keys);
         }
         if band == 2 {
-            band += take(1);
+            band += budget.take(1);
         }
-        heights.stems = take(1);
+        heights.stems = budget.take(1);
         if scene.has_zones() {
-            heights.zones = take(1);
+            heights.zones = budget.take(1);
         }
-        band += take(BAND_HEIGHT - band);
-        // A blank row parts the fork or the logs from the cards.
-        let deciding_rows = match &scene.fork {
+
+        // Reserve the rest of the band. A blank row separates a fork or the logs from the cards.
+        band += budget.take(BAND_HEIGHT - band);
+        let decision_height = match &scene.fork {
             Some(_) => Fork::HEIGHT + 1,
             None if scene.has_logs() => ReplicaLogs::HEIGHT + 1,
             None => 0,
         };
-        for _ in band..deciding_rows {
-            take(1);
-        }
+        budget.take_up_to(decision_height.saturating_sub(band));
         if snapshot.scenario.workload.is_some() || is_counter(scene) {
-            take(SUM_ROWS);
+            budget.take(SUM_ROWS);
         }
-        let most = (self.columns[0].area.width / 3 + 2).clamp(CARD_HEIGHT, 2 * CARD_HEIGHT);
-        while heights.cards < most.max(5 * keys) && take(1) == 1 {
-            heights.cards += 1;
-        }
+
+        // The cards grow last, to a height that suits their width.
+        let suitable = (self.columns[0].area.width / 3 + 2).clamp(CARD_HEIGHT, 2 * CARD_HEIGHT);
+        let max_height = suitable.max(5 * keys);
+        heights.cards += budget.take_up_to(max_height.saturating_sub(heights.cards));
         heights
     }
 
+    /// Returns the part of each card's column that lies in `rows`.
     fn in_rows(&self, rows: Rect) -> Vec<Placement> {
         let place = |column: &Placement| Placement {
             node: column.node,
@@ -199,7 +224,37 @@ impl<'a> CardRow<'a> {
         self.columns.iter().map(place).collect()
     }
 
-    /// Draws the picture. Returns the place of each replica.
+    /// Returns the quorums whose brackets have room.
+    fn shown_quorums(&self, heights: Heights, band: Rect) -> Quorums<'a> {
+        let scene = self.scene;
+        let mut quorums = Quorums::of(scene);
+        // The bracket of a read and a fork share the band. The bracket comes first, for a short time.
+        let now = scene.snapshot.view.position.at;
+        let read_end = quorums.read.and_then(|read| read.returned);
+        let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
+        if band.height < 2 || (scene.fork.is_some() && is_read_old) {
+            quorums.read = None;
+        }
+        if heights.stems == 0 || self.has_strip() {
+            quorums.write = None;
+        }
+        quorums
+    }
+
+    /// Draws the name of each replica, and marks those that are in both quorums.
+    fn draw_names(&self, quorums: &Quorums<'_>, row: Rect, buffer: &mut Buffer) {
+        let remark = |text| Line::from(self.scene.styles.span(text, ColourRole::Title));
+        for place in self.in_rows(row) {
+            let remarks = if quorums.is_in_both(place.node) {
+                vec![remark("IN BOTH"), remark("BOTH")]
+            } else {
+                Vec::new()
+            };
+            self.scene.draw_name(place, remarks, buffer);
+        }
+    }
+
+    /// Draws all parts. Returns the area of each replica.
     pub(super) fn draw(&self, buffer: &mut Buffer) -> Vec<Placement> {
         let scene = self.scene;
         let heights = self.heights();
@@ -213,27 +268,19 @@ impl<'a> CardRow<'a> {
                 Constraint::Length(heights.cards),
                 Constraint::Fill(1),
             ]));
-        let mut quorums = Quorums::of(scene);
-        // The bracket of a read soon gives way to a fork.
-        let now = scene.snapshot.view.position.at;
-        let read_end = quorums.read.and_then(|read| read.returned);
-        let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
-        if band.height < 2 || scene.fork.is_some() && is_read_old {
-            quorums.read = None;
-        }
-        if heights.stems == 0 || self.has_strip() {
-            quorums.write = None;
-        }
+        let quorums = self.shown_quorums(heights, band);
+
         let mut places = Vec::new();
         if heights.strip > 0 {
             places = strip_cells(scene.snapshot.view.replicas.len(), strip);
-            let owners: Vec<NodeId> = self.columns.iter().map(|it| it.node).collect();
+            let owners: Vec<NodeId> = self.columns.iter().map(|column| column.node).collect();
             Strip {
                 scene,
                 owners: &owners,
             }
             .render(strip, buffer);
         }
+
         let anchors = if places.is_empty() {
             &self.columns
         } else {
@@ -242,15 +289,7 @@ impl<'a> CardRow<'a> {
         self.draw_zones(zones, buffer);
         let lines = self.draw_clients(&quorums, anchors, clients, buffer);
         self.draw_balancer(&lines, anchors, balancer, buffer);
-        for place in self.in_rows(names) {
-            let mut remarks = Vec::new();
-            if quorums.is_in_both(place.node) {
-                remarks.extend(
-                    ["IN BOTH", "BOTH"].map(|it| scene.styles.span(it, ColourRole::Title).into()),
-                );
-            }
-            scene.draw_name(place, remarks, buffer);
-        }
+        self.draw_names(&quorums, names, buffer);
         self.draw_cards(cards, buffer);
         let band_widget = Band {
             scene,
@@ -259,6 +298,7 @@ impl<'a> CardRow<'a> {
             walls: &self.walls,
         };
         band_widget.render(band, buffer);
+
         let top = if heights.strip > 0 {
             names.y
         } else {
@@ -310,13 +350,13 @@ impl<'a> CardRow<'a> {
         let mut lines = self.scene.clients.clone();
         if quorums.write.is_some() || quorums.read.is_some() {
             let bracketed = BracketedOperations {
-                write: quorums.write.map(|it| it.op),
-                read: quorums.read.map(|it| it.op),
+                write: quorums.write.map(|write| write.op),
+                read: quorums.read.map(|read| read.op),
             };
             lines = client_lines(&self.scene.views, bracketed, styles);
         }
         if let Some(write) = quorums.write {
-            // The stem of another client would seem to belong to the bracket.
+            // Idle clients are left out, because their stems would seem to belong to the bracket.
             lines.retain(|line| line.operation.is_some());
             for line in &mut lines {
                 if line.operation == Some(write.op) {
@@ -331,6 +371,7 @@ impl<'a> CardRow<'a> {
             };
             bracket.draw(&mut canvas, area.y + 1, ColourRole::Text, styles);
         }
+
         let mut drawn = Vec::new();
         for side in self.between_walls(area) {
             let mut anchored = Vec::new();
@@ -342,12 +383,16 @@ impl<'a> CardRow<'a> {
                 }
             }
             let count = draw_lines(&mut Canvas::new(side, buffer), &anchored, styles);
-            drawn.extend(anchored[..count].iter().map(|it| it.line.clone()));
+            drawn.extend(
+                anchored[..count]
+                    .iter()
+                    .map(|anchored| anchored.line.clone()),
+            );
         }
         drawn
     }
 
-    /// Returns the parts of an area on each side. No wall reaches above a strip.
+    /// Divides an area at the walls. With a strip it stays whole, because the walls end below the strip.
     fn between_walls(&self, area: Rect) -> Vec<Rect> {
         if self.has_strip() {
             return vec![area];
@@ -383,21 +428,19 @@ impl<'a> CardRow<'a> {
         let styles = self.scene.styles;
         let mut canvas = Canvas::new(row, buffer);
         let centre = middle(row);
-        let chosen = lines.iter().filter(|line| line.is_balanced);
-        let columns: Vec<u16> = chosen
+        let balanced = lines.iter().filter(|line| line.is_balanced);
+        let columns: Vec<u16> = balanced
+            .clone()
             .filter_map(|line| anchor_of(anchors, line.node))
             .collect();
-        let text = match lines
-            .iter()
-            .filter(|line| line.is_balanced)
-            .max_by_key(|line| line.operation)
-        {
-            Some(last) => format!(
-                " load balancer → {} ",
-                self.scene.snapshot.replica_name(last.node)
-            ),
+        let text = match balanced.max_by_key(|line| line.operation) {
+            Some(last) => {
+                let name = self.scene.snapshot.replica_name(last.node);
+                format!(" load balancer → {name} ")
+            }
             None => " load balancer ".to_owned(),
         };
+
         let label = styles.span(text, ColourRole::Raised);
         let start = canvas.centred_on(centre, label.width());
         for x in columns {
@@ -410,7 +453,7 @@ impl<'a> CardRow<'a> {
     fn draw_cards(&self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let keys = scene.views.len();
-        let spacing = u16::from(usize::from(area.height) >= 4 * keys - 1);
+        let spacing = row_if(usize::from(area.height) >= 4 * keys - 1);
         let height = (area.height + spacing) / cells(keys) - spacing.min(area.height);
         let rows = Layout::vertical(vec![Constraint::Length(height); keys])
             .spacing(spacing)
@@ -425,7 +468,7 @@ impl<'a> CardRow<'a> {
         }
     }
 
-    /// Draws each wall through the whole picture, behind text, with its name at the foot.
+    /// Draws each wall over the whole height, behind any text, with its label as low as there is room.
     fn draw_walls(&self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let mut canvas = Canvas::new(area, buffer);
@@ -453,21 +496,14 @@ fn anchor_of(places: &[Placement], node: NodeId) -> Option<u16> {
     Some(middle(place.area))
 }
 
-/// Returns the columns left of the cards that name the keys; none for a single key.
+/// Returns the width of the key names to the left of the cards. It is 0 if only one key is shown.
 fn key_column_width(scene: &Scene<'_>) -> u16 {
     if scene.views.len() == 1 {
         return 0;
     }
-    let names = scene
+    let widths = scene
         .views
         .iter()
-        .map(|view| scene.snapshot.key_name(view.key()));
-    cells(
-        names
-            .map(UnicodeWidthStr::width)
-            .max()
-            .unwrap_or(0)
-            .min(MAX_KEY_WIDTH)
-            + 1,
-    )
+        .map(|view| scene.snapshot.key_name(view.key()).width());
+    cells(widths.max().unwrap_or(0).min(MAX_KEY_WIDTH) + 1)
 }

@@ -1,4 +1,4 @@
-//! Everything that the picture shows, before it is arranged.
+//! Collects everything that the picture of the cluster shows, before it is arranged.
 
 use laggard_lab::{Observer, Snapshot, text::clip};
 use laggard_sim::{KeyId, NodeId, NodeStatus, SharedSort};
@@ -30,11 +30,11 @@ use crate::{
     tui::{outage_label::OutageLabel, role_label::RoleLabel},
 };
 
-/// What the caller of the picture has chosen.
+/// The options that the caller of the picture has set.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SceneOptions {
     pub(super) selected: Option<NodeId>,
-    /// Empty for the keys that the snapshot suggests.
+    /// The keys to show. If it is empty, the snapshot chooses them.
     pub(super) keys: Vec<KeyId>,
     pub(super) note: Option<MessageNote>,
     /// The picture shows only what this observer knows.
@@ -46,12 +46,12 @@ pub(super) struct Scene<'a> {
     pub(super) styles: Styles<'a>,
     pub(super) selected: Option<NodeId>,
     pub(super) observer: Option<Observer>,
-    /// The shown keys; at least one.
+    /// The shown keys. There is at least one.
     pub(super) views: Vec<KeyView>,
     pub(super) clients: Vec<ClientLine>,
     pub(super) chips: Vec<Chip>,
     pub(super) fork: Option<Fork<'a>>,
-    /// By replica, in the fog.
+    /// In the fog, the card of each replica as the observer knows it. Otherwise it is empty.
     known_cards: Vec<Card>,
 }
 
@@ -100,11 +100,14 @@ impl<'a> Scene<'a> {
 
     /// Returns the view of the key that the user has chosen, or else of the first one.
     pub(super) fn focus(&self) -> &KeyView {
-        let focus = self.views.iter().find(|it| it.key() == self.snapshot.focus);
+        let focus = self
+            .views
+            .iter()
+            .find(|view| view.key() == self.snapshot.focus);
         focus.unwrap_or(&self.views[0])
     }
 
-    /// Returns the logs under these cards, which stand in one row; `None` if no log is to be seen.
+    /// Returns the logs for these cards, which must be in one row, or `None` if no logs are shown.
     pub(super) fn logs(&self, cards: &[Placement]) -> Option<ReplicaLogs<'a>> {
         if self.is_foggy() {
             return None;
@@ -114,7 +117,7 @@ impl<'a> Scene<'a> {
         Some(logs.under(cards.iter().map(|card| (card.node, card.area))))
     }
 
-    /// Returns true if [`Self::logs`] has logs.
+    /// Returns true if logs are shown.
     pub(super) fn has_logs(&self) -> bool {
         !self.is_foggy() && ReplicaLogs::exist(self.snapshot)
     }
@@ -126,7 +129,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Returns `nodes` by the side of a partition, and within a side by zone. No side is empty.
+    /// Groups `nodes` by their side of the partition, and sorts each side by zone. Empty sides are left out.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
         let mut sides = self.snapshot.view.sides.clone();
         if self.is_foggy() {
@@ -135,7 +138,9 @@ impl<'a> Scene<'a> {
         let zones = &self.snapshot.view.zones;
         for side in &mut sides {
             side.retain(|node| nodes.binary_search(node).is_ok());
-            side.shared_sort_by_key(|node| zones.iter().position(|it| *it == zones[node.index()]));
+            side.shared_sort_by_key(|node| {
+                zones.iter().position(|zone| *zone == zones[node.index()])
+            });
         }
         sides.retain(|side| !side.is_empty());
         sides
@@ -160,18 +165,24 @@ impl<'a> Scene<'a> {
         if view.partitions.is_empty() || self.is_foggy() {
             return Vec::new();
         }
-        let side = view.sides.iter().find(|side| side.contains(&node));
-        let neighbours = side.into_iter().flatten().copied();
-        neighbours
+        let Some(side) = view.sides.iter().find(|side| side.contains(&node)) else {
+            return Vec::new();
+        };
+        side.iter()
+            .copied()
             .filter(|from| self.snapshot.blocks(*from, node))
             .collect()
     }
 
-    /// Returns the words on a wall, the longest first.
+    /// Returns the forms of a wall's label, the longest first.
     pub(super) fn wall_labels(&self) -> Vec<Line<'static>> {
         let word = self.styles.span("PARTITION", ColourRole::Trouble);
         let view = &self.snapshot.view;
-        let stopped: u64 = view.partitions.iter().map(|it| it.dropped).sum();
+        let stopped: u64 = view
+            .partitions
+            .iter()
+            .map(|partition| partition.dropped)
+            .sum();
         let mut labels = vec![Line::from(word.clone())];
         if stopped > 0 && view.sides.len() == 2 && !self.snapshot.has_question() {
             let count = self
@@ -186,7 +197,7 @@ impl<'a> Scene<'a> {
     pub(super) fn draw_cards(&self, view: &KeyView, placements: &[Placement], buffer: &mut Buffer) {
         let cards: Vec<Card> = placements
             .iter()
-            .map(|it| self.card(view, it.node))
+            .map(|placement| self.card(view, placement.node))
             .collect();
         let mut room = Size::new(u16::MAX, u16::MAX);
         let mut words = view.labels.words();
@@ -198,8 +209,8 @@ impl<'a> Scene<'a> {
             }
         }
         words.push("?".to_owned());
-        // An outline takes the first row, and ASCII has no half blocks.
-        if !self.styles.has_fills() && room.height < 7 || self.styles.glyphs.is_ascii() {
+        // Block letters are not possible in ASCII, which has no half blocks, nor in a low card whose outline takes a row.
+        if (!self.styles.has_fills() && room.height < 7) || self.styles.glyphs.is_ascii() {
             room = Size::ZERO;
         }
         let letters = LetterSize::largest(&words, room);
@@ -214,8 +225,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Draws a replica's number and name. On the right stands its fault, or else the first of
-    /// `remarks` that fits, or else its role.
+    /// Draws a replica's number and name. To their right goes the first of these that fits: its fault, one of `remarks`, its role.
     pub(super) fn draw_name(
         &self,
         placement: Placement,
@@ -240,7 +250,7 @@ impl<'a> Scene<'a> {
 
     fn name(&self, node: NodeId, width: u16) -> Line<'static> {
         let is_selected = self.selected == Some(node);
-        // Only the first nine replicas have a key, and only a picture with a selection has keys.
+        // The digit keys select the first nine replicas. Without a selection no digits are shown.
         let has_key = self.selected.is_some() && node.index() < 9;
         let mut lead = if has_key {
             format!("{} ", node.index() + 1)
@@ -250,6 +260,7 @@ impl<'a> Scene<'a> {
         if is_selected {
             lead.insert_str(0, if width >= 14 { " ► " } else { "►" });
         }
+
         let room = usize::from(width).saturating_sub(lead.width());
         let mut name = clip(self.snapshot.replica_name(node), room, "…");
         if is_selected && width >= 14 && name.width() < room {
@@ -270,28 +281,28 @@ impl<'a> Scene<'a> {
         Line::from(spans.to_vec())
     }
 
+    /// Returns the forms of the word for a replica's fault, the longest first.
     fn fault(&self, node: NodeId) -> Vec<Line<'static>> {
         if self.is_foggy() {
             return Vec::new();
         }
         let replica = self.snapshot.replica(node);
         let senders = self.cut_senders(node);
+        let is_cut_both_ways = senders
+            .iter()
+            .any(|other| self.snapshot.blocks(node, *other));
         let words = match OutageLabel::of_replica(replica) {
             _ if replica.status == NodeStatus::Crashed => vec!["CRASHED", "DOWN"],
             Some(outage) => vec![outage.large],
             None if senders.is_empty() => Vec::new(),
-            None if senders
-                .iter()
-                .any(|other| self.snapshot.blocks(node, *other)) =>
-            {
-                vec!["LINK CUT", "CUT"]
-            }
+            None if is_cut_both_ways => vec!["LINK CUT", "CUT"],
             None => vec!["ONE-WAY", "CUT"],
         };
         let line = |word| Line::from(self.styles.span(word, ColourRole::Trouble));
         words.into_iter().map(line).collect()
     }
 
+    /// Returns the forms of a replica's role, or else the number of its siblings or hidden revisions.
     fn role(&self, node: NodeId) -> Vec<Line<'static>> {
         if self.is_foggy() {
             return Vec::new();
@@ -309,6 +320,7 @@ impl<'a> Scene<'a> {
                 .map(|form| Line::from(self.styles.span(&**form, colour)))
                 .collect();
         }
+
         if self.snapshot.hidden_replica() == Some(node) {
             return Vec::new();
         }
@@ -316,7 +328,7 @@ impl<'a> Scene<'a> {
         let hidden = held
             .hidden_versions()
             .iter()
-            .filter(|it| !it.value.is_tombstone());
+            .filter(|version| !version.value.is_tombstone());
         match (held.versions().len(), hidden.count()) {
             (0 | 1, 0) => Vec::new(),
             (0 | 1, hidden) => vec![dim(&format!("+{hidden} hidden"))],

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::terminal::{paint::cells, theme::ColourRole};
 
-/// The strip, and the bracket below the owners.
+/// The rows of the strip and of the bracket below the owners.
 pub(super) const STRIP_HEIGHT: u16 = 2;
 
 pub(super) struct Strip<'a> {
@@ -19,7 +19,7 @@ pub(super) struct Strip<'a> {
     pub(super) owners: &'a [NodeId],
 }
 
-/// Returns the place of each replica in the first row of `area`. Many replicas share a cell.
+/// Returns the cell of each replica in the first row of `area`. If there are too many replicas, several share a cell.
 pub(super) fn strip_cells(count: usize, area: Rect) -> Vec<Placement> {
     let width = usize::from(area.width);
     let pitch = width / count.max(1);
@@ -35,11 +35,11 @@ impl Widget for Strip<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let mut places = strip_cells(scene.snapshot.view.replicas.len(), area);
-        // Where replicas share a cell, the last one drawn is seen.
-        places.shared_sort_by_key(|it| {
+        // Where replicas share a cell, the last one drawn is visible, so owners and the selected replica go last.
+        places.shared_sort_by_key(|place| {
             (
-                self.owners.contains(&it.node),
-                scene.selected == Some(it.node),
+                self.owners.contains(&place.node),
+                scene.selected == Some(place.node),
             )
         });
         for place in &places {
@@ -47,6 +47,7 @@ impl Widget for Strip<'_> {
             let cell = place.area.intersection(area);
             Line::styled(text, style).centered().render(cell, buffer);
         }
+
         let bracket = Bracket {
             members: self.owners,
             cards: &places,
@@ -57,6 +58,7 @@ impl Widget for Strip<'_> {
         let Some((left, right)) = bracket.span() else {
             return;
         };
+
         let label = Line::from(scene.styles.span("owners of the key", ColourRole::Dim));
         let width = cells(label.width());
         let beside = [right + 2, left.saturating_sub(width + 1)];

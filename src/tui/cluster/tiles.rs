@@ -1,5 +1,6 @@
-//! Many replicas as tiles in the colours of their values, with a legend and the curve of the spread. Where tiles do
-//! not fit, a replica gets one cell or half a cell. Beyond that, a group shares a cell in its oldest value.
+//! Draws a large cluster as tiles in the colours of their values, with a legend and a curve of how the newest write has spread.
+//!
+//! If tiles do not fit, a replica gets one cell or half a cell. If that is still too large, a group shares a cell, which shows its oldest value.
 
 mod census;
 mod curve;
@@ -12,7 +13,7 @@ use laggard_lab::{Snapshot, text::clip};
 use laggard_sim::{NodeId, NodeStatus, SharedSort};
 use ratatui::{
     buffer::Buffer,
-    layout::{Constraint, Layout, Rect},
+    layout::{Constraint, Layout, Rect, Size},
     style::{Modifier, Style},
     text::{Line, Span},
     widgets::{Paragraph, Widget},
@@ -24,9 +25,9 @@ use crate::{
     tui::role_label::RoleLabel,
 };
 
-/// An area of this size has the legend and the curve beside the tiles.
-const SIDE_PANEL: (u16, u16) = (60, 9);
-/// A narrow area of this height has the curve below the tiles.
+/// From this size on, the legend and the curve are beside the tiles.
+const SIDE_PANEL_SIZE: Size = Size::new(60, 9);
+/// From this height on, a narrow area has the curve below the tiles.
 const CURVE_BELOW_HEIGHT: u16 = 16;
 const MAX_CURVE_HEIGHT: u16 = 20;
 
@@ -49,7 +50,7 @@ struct Areas {
 impl Areas {
     fn of(area: Rect) -> Self {
         use Constraint::{Fill, Length, Max};
-        if area.width >= SIDE_PANEL.0 && area.height >= SIDE_PANEL.1 {
+        if area.width >= SIDE_PANEL_SIZE.width && area.height >= SIDE_PANEL_SIZE.height {
             let [grid, panel] = Layout::horizontal([Fill(4), Fill(3)])
                 .spacing(3)
                 .areas(area);
@@ -89,7 +90,7 @@ impl<'a> Tiles<'a> {
         }
     }
 
-    /// Draws the picture. Returns the place of each replica.
+    /// Draws the tiles, the legend and the curve. Returns the area of each replica.
     pub(super) fn draw(&self, area: Rect, buffer: &mut Buffer) -> Vec<Placement> {
         let areas = Areas::of(area);
         let all: [Vec<NodeId>; 1] = [self.snapshot.node_ids().collect()];
@@ -97,11 +98,12 @@ impl<'a> Tiles<'a> {
         for side in &mut sides {
             side.shared_sort_by_key(|node| (self.snapshot.zone_of(*node), *node));
         }
-        // If there are too many sides for their walls, only the legend tells of the partition.
+        // If the walls between the sides do not fit, only the legend shows the partition.
         let Some(grid) = Grid::new(&sides, areas.grid).or_else(|| Grid::new(&all, areas.grid))
         else {
             return Vec::new();
         };
+
         let mut places = Vec::new();
         for tile in &grid.tiles {
             match tile.nodes {
@@ -113,6 +115,7 @@ impl<'a> Tiles<'a> {
                 area: tile.area,
             }));
         }
+
         let trouble = self.styles.style(ColourRole::Trouble);
         for position in grid.walls.iter().flat_map(|wall| wall.positions()) {
             buffer[position].set_char('┃').set_style(trouble);
@@ -158,6 +161,7 @@ impl<'a> Tiles<'a> {
             texts.push(clip(self.snapshot.replica_name(node), width - 1, "…"));
         }
         texts.push(clip_start(&label, width - 1));
+
         let margins = [mark, " "];
         buffer.set_style(area, style);
         let style = if is_selected {
@@ -184,6 +188,7 @@ impl<'a> Tiles<'a> {
         } else {
             self.fill(class)
         };
+
         buffer.set_style(tile.area, style);
         let cell = &mut buffer[tile.area.as_position()];
         if is_selected {
@@ -223,6 +228,7 @@ impl<'a> Tiles<'a> {
                 .span(format!(" {}", class.count), ColourRole::Title);
             entries.push(vec![self.chip(class), count]);
         }
+
         let mut notes = Vec::new();
         for (status, sign, word) in [
             (NodeStatus::Crashed, '×', "down"),
@@ -232,7 +238,7 @@ impl<'a> Tiles<'a> {
                 .census
                 .statuses
                 .iter()
-                .filter(|it| **it == status)
+                .filter(|other| **other == status)
                 .count();
             if count > 0 {
                 notes.push(trouble(format!("{sign} {count} {word}")));
@@ -241,11 +247,11 @@ impl<'a> Tiles<'a> {
         if !self.snapshot.view.partitions.is_empty() && !self.scene.is_foggy() {
             notes.push(trouble("PARTITION".to_owned()));
         }
-        if grid.members > 2 || grid.members == 2 && !self.has_half_cells() {
+        if grid.members > 2 || (grid.members == 2 && !self.has_half_cells()) {
             let text = format!("a cell is the oldest of {}", grid.members);
             notes.push(vec![self.styles.span(text, ColourRole::Dim)]);
         }
-        // Of many values, only the two newest come before the faults.
+        // The notes go after the two newest values, so that a long list of values cannot push them out.
         let place = entries.len().min(2);
         entries.splice(place..place, notes);
         entries
@@ -258,38 +264,46 @@ impl<'a> Tiles<'a> {
         }
     }
 
-    /// Returns the name of the selected replica. The long form adds its value and its state.
-    fn selection(&self, is_long: bool) -> Option<Vec<Span<'static>>> {
-        let node = self.selected?;
-        let replica = self.snapshot.replica(node);
-        let mut spans = vec![
+    /// Returns the name of the selected replica.
+    fn selected_name(&self, node: NodeId) -> Vec<Span<'static>> {
+        let name = clip(&self.snapshot.replica(node).name, 12, "…");
+        vec![
             self.styles.span("► ", ColourRole::Accent),
-            self.styles
-                .span(clip(&replica.name, 12, "…"), ColourRole::Title),
-        ];
-        if is_long {
-            let content = format!(" has {}", self.census.class_of(node).caption());
-            spans.push(self.styles.span(content, ColourRole::Dim));
-            spans.push(match (self.status(node), replica.role) {
-                (NodeStatus::Crashed, _) => self.styles.span(" down", ColourRole::Trouble),
-                (NodeStatus::Frozen, _) => self.styles.span(" frozen", ColourRole::Trouble),
-                (NodeStatus::Up, Some(role)) if !self.scene.is_foggy() => self
-                    .styles
-                    .span(format!(", {}", RoleLabel::of(role).name), ColourRole::Dim),
-                (NodeStatus::Up, _) => Span::default(),
-            });
+            self.styles.span(name, ColourRole::Title),
+        ]
+    }
+
+    /// Returns the name of the selected replica, with its value and its state.
+    fn selected_line(&self, node: NodeId) -> Line<'static> {
+        let mut line = Line::from(self.selected_name(node));
+        let content = format!(" has {}", self.census.class_of(node).caption());
+        line.push_span(self.styles.span(content, ColourRole::Dim));
+        match self.status(node) {
+            NodeStatus::Crashed => line.push_span(self.styles.span(" down", ColourRole::Trouble)),
+            NodeStatus::Frozen => line.push_span(self.styles.span(" frozen", ColourRole::Trouble)),
+            NodeStatus::Up => {
+                if let Some(role) = self.snapshot.replica(node).role
+                    && !self.scene.is_foggy()
+                {
+                    let role = format!(", {}", RoleLabel::of(role).name);
+                    line.push_span(self.styles.span(role, ColourRole::Dim));
+                }
+            }
         }
-        Some(spans)
+        line
     }
 
     fn render_legend(&self, grid: &Grid<'_>, area: Rect, buffer: &mut Buffer) {
         let mut entries = self.legend(grid);
         let mut lines = Vec::new();
-        if area.height > 2 {
-            lines.extend(self.selection(true).map(Line::from));
-        } else if let Some(selection) = self.selection(false) {
-            entries.insert(0, selection);
+        if let Some(node) = self.selected {
+            if area.height > 2 {
+                lines.push(self.selected_line(node));
+            } else {
+                entries.insert(0, self.selected_name(node));
+            }
         }
+
         let rows = usize::from(area.height).saturating_sub(lines.len());
         let width = usize::from(area.width);
         let mut filled = 0;

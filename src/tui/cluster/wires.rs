@@ -1,4 +1,4 @@
-//! Wires below a row of cards, each with one chip that travels from sender to receiver.
+//! Draws wires below a row of cards. On each wire, one chip travels from the sender to the receiver.
 
 use laggard_sim::{NodeId, SharedSort};
 use ratatui::{
@@ -13,14 +13,17 @@ use super::{
     chips::{Chip, has_lost_message},
     scene::{Placement, Scene},
 };
-use crate::terminal::{paint::cells, theme::ColourRole};
+use crate::{
+    terminal::{paint::cells, theme::ColourRole},
+    tui::spacing::row_if,
+};
 
 const MAX_WIRES: usize = 3;
 
 pub(super) struct Wires<'a> {
     scene: &'a Scene<'a>,
     cards: &'a [Placement],
-    /// The shortest first.
+    /// The wires, the shortest first.
     by_length: Vec<Wire<'a>>,
     has_wall: bool,
 }
@@ -29,6 +32,13 @@ struct Wire<'a> {
     chip: &'a Chip,
     from: Placement,
     to: WireEnd,
+}
+
+/// A direction along the row of cards.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Left,
+    Right,
 }
 
 #[derive(Clone, Copy)]
@@ -50,11 +60,16 @@ impl Wire<'_> {
         self.target_column() > middle(self.from.area)
     }
 
-    /// Returns whether the wire lies to the right of a card; `None` if it does not end there.
-    fn is_right_of(&self, node: NodeId) -> Option<bool> {
+    /// Returns the side of a card on which the wire lies, or `None` if it does not end at that card.
+    fn side_of(&self, node: NodeId) -> Option<Side> {
+        let (of_sender, of_receiver) = if self.goes_right() {
+            (Side::Right, Side::Left)
+        } else {
+            (Side::Left, Side::Right)
+        };
         match self.to {
-            _ if self.from.node == node => Some(self.goes_right()),
-            WireEnd::Card(card) if card.node == node => Some(!self.goes_right()),
+            _ if self.from.node == node => Some(of_sender),
+            WireEnd::Card(card) if card.node == node => Some(of_receiver),
             _ => None,
         }
     }
@@ -84,8 +99,9 @@ impl<'a> Wires<'a> {
                 Some(x) if chip.message.is_blocked() => WireEnd::Wall(*x),
                 _ => WireEnd::Card(receiver),
             };
+
             let wire = Wire { chip, from, to };
-            // The copies of a write that one wall stops share a wire.
+            // Messages with the same write that are stopped by the same wall share one wire.
             let is_repeated = |other: &Wire<'_>| {
                 other.from.node == from.node
                     && other.chip.message.carries == chip.message.carries
@@ -111,13 +127,15 @@ impl<'a> Wires<'a> {
     /// other end, so that they pass below the shorter ones.
     fn port(&self, index: usize, card: Placement) -> u16 {
         let indices = 0..self.by_length.len();
-        let on_side = |is_right| {
-            move |it: &usize| self.by_length[*it].is_right_of(card.node) == Some(is_right)
-        };
-        let left = indices.clone().filter(on_side(false));
-        let right = indices.rev().filter(on_side(true));
+        let side_of = |index: &usize| self.by_length[*index].side_of(card.node);
+        let left = indices
+            .clone()
+            .filter(|index| side_of(index) == Some(Side::Left));
+        let right = indices
+            .rev()
+            .filter(|index| side_of(index) == Some(Side::Right));
         let order: Vec<usize> = left.chain(right).collect();
-        let rank = cells(order.iter().position(|it| *it == index).unwrap_or(0));
+        let rank = cells(order.iter().position(|other| *other == index).unwrap_or(0));
         let spacing = (card.area.width / 5).clamp(1, 4);
         let first = middle(card.area).saturating_sub(cells(order.len() - 1) * spacing / 2);
         first + rank * spacing
@@ -172,17 +190,18 @@ impl<'a> Wires<'a> {
         let Some(chip) = first_fitting(forms, track.width) else {
             return middle(track);
         };
+
         let width = cells(chip.width());
         let distance = track.width - width;
         let covered = wire
             .chip
             .covered(distance, self.scene.snapshot.view.position.at);
-        let x = track.x
-            + if wire.goes_right() {
-                covered
-            } else {
-                distance - covered
-            };
+        let offset = if wire.goes_right() {
+            covered
+        } else {
+            distance - covered
+        };
+        let x = track.x + offset;
         canvas.put(x, track.y, chip);
         if wire.chip.note.is_some() && covered < distance {
             let ahead = if wire.goes_right() { x + width } else { x - 1 };
@@ -196,13 +215,14 @@ impl Widget for Wires<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let styles = self.scene.styles;
         let mut canvas = Canvas::new(area, buffer);
-        // The last row is for the name of a wall.
-        let rows = area.height.saturating_sub(u16::from(self.has_wall));
+        // The last row is kept for the label of a wall.
+        let rows = area.height.saturating_sub(row_if(self.has_wall));
         let spacing = if 2 * cells(self.by_length.len()) <= rows {
             2
         } else {
             1
         };
+
         let mut tracks = Vec::new();
         for index in 0..self.by_length.len() {
             let y = area.y + 1 + spacing * cells(index);
@@ -214,10 +234,13 @@ impl Widget for Wires<'_> {
                 1,
             ));
         }
+
         let mut notes = Vec::new();
         for (wire, track) in self.by_length.iter().zip(tracks) {
             let x = self.draw_chip(&mut canvas, wire, track);
-            notes.extend(wire.chip.note.as_ref().map(|note| (note, x, track.y)));
+            if let Some(note) = &wire.chip.note {
+                notes.push((note, x, track.y));
+            }
         }
         for (note, x, y) in notes {
             let note = Line::from(styles.span(note, ColourRole::Trouble));
@@ -227,6 +250,7 @@ impl Widget for Wires<'_> {
                 canvas.put(x, y + 1, note);
             }
         }
+
         for card in self.cards {
             if has_lost_message(self.scene.snapshot, card.node) {
                 let lost = Line::from(styles.span("× lost", ColourRole::Trouble));

@@ -26,6 +26,7 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if view.sides.len() < 2 {
         return Some(advise(Tip::HealOrWrite));
     }
+
     let others = || view.sides.iter().filter(|side| *side != here);
     let across: Vec<NodeId> = others().flatten().copied().collect();
     let written_here = unshared_writes(snapshot, here);
@@ -36,53 +37,53 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         written_here.contains(&write) || written_across.contains(&write)
     });
     let selected = name(snapshot, ui.selection.replica);
-    Some(
-        match (written_here.is_empty(), written_across.is_empty(), writer) {
-            (true, true, _) => advise(Tip::WriteBehindPartition(selected)),
-            // The second client writes where the last write of the first one cannot reach it.
-            (.., Some(writer)) if written_here.iter().max() > written_across.iter().max() => {
-                about_second_client(writer, &across, ui, snapshot)?
-            }
-            (.., Some(writer)) => about_second_client(writer, here, ui, snapshot)?,
-            (false, true, None) => {
-                let node = across
-                    .iter()
-                    .min_by_key(|node| (clients_at(snapshot, **node).is_empty(), **node))?;
-                advise_at(*node, Tip::WriteAcross, snapshot)
-            }
-            (true, false, None) => advise(Tip::WriteOnThisSide(selected)),
-            (false, false, None) => advise(Tip::HealAndCompare),
-        },
-    )
+    let last_write_is_here = written_here.iter().max() > written_across.iter().max();
+
+    match (written_here.is_empty(), written_across.is_empty(), writer) {
+        (true, true, _) => Some(advise(Tip::WriteBehindPartition(selected))),
+        // The second client should write on the side that the first client's last write cannot reach.
+        (.., Some(writer)) if last_write_is_here => {
+            about_second_client(writer, &across, ui, snapshot)
+        }
+        (.., Some(writer)) => about_second_client(writer, here, ui, snapshot),
+        (false, true, None) => {
+            // Prefer a replica that has a client.
+            let node = across
+                .iter()
+                .min_by_key(|node| (clients_at(snapshot, **node).is_empty(), **node))?;
+            Some(advise_at(*node, Tip::WriteAcross, snapshot))
+        }
+        (true, false, None) => Some(advise(Tip::WriteOnThisSide(selected))),
+        (false, false, None) => Some(advise(Tip::HealAndCompare)),
+    }
 }
 
-/// Returns true if one client has made all writes of the focused key, where every replica takes writes.
+/// Returns true if the cluster has no leader and one client has made all writes of the shown key.
 pub(super) fn has_one_writer(snapshot: &Snapshot) -> bool {
     snapshot.view.settings.protocol.has_no_leader() && single_client(snapshot, |_| true).is_some()
 }
 
-/// Leads to a write at one of these replicas, by another client than `writer`.
+/// Suggests a write at a replica of `side`, by a client other than `writer`.
 fn about_second_client(
     writer: ClientId,
     side: &[NodeId],
     ui: &Ui,
     snapshot: &Snapshot,
 ) -> Option<Advice> {
-    // A newly selected replica brings its own client.
+    // Selecting another replica also selects a client that is connected to it.
     let client_at = |node: NodeId| {
         let clients = clients_at(snapshot, node);
         let changes = node != ui.selection.replica && !clients.contains(&ui.selection.client);
-        clients
-            .first()
-            .copied()
-            .filter(|_| changes)
-            .unwrap_or(ui.selection.client)
+        match clients.first() {
+            Some(&client) if changes => client,
+            _ => ui.selection.client,
+        }
     };
     let node = *side
         .iter()
-        .min_by_key(|it| (client_at(**it) == writer, **it != ui.selection.replica))?;
+        .min_by_key(|&&node| (client_at(node) == writer, node != ui.selection.replica))?;
     let client = client_at(node);
-    let name = client_name(snapshot, client_at(node));
+    let name = client_name(snapshot, client);
     let tip = if client == writer {
         Tip::ChangeClient(name)
     } else {
@@ -100,8 +101,9 @@ fn clients_at(snapshot: &Snapshot, node: NodeId) -> Vec<ClientId> {
         .collect()
 }
 
-/// The client that made all chosen writes of the focused key. `None` also where the user is another client at each replica, or
-/// where replicas lose no concurrent write.
+/// Returns the client that made all chosen writes of the shown key, if a single client did.
+///
+/// Returns `None` if the preset names no clients, because each replica then has its own, or if concurrent writes cannot be lost.
 fn single_client(snapshot: &Snapshot, is_chosen: impl Fn(WriteId) -> bool) -> Option<ClientId> {
     if snapshot.scenario.has_no_clients() || !snapshot.view.settings.conflicts.uses_timestamps() {
         return None;
@@ -112,14 +114,18 @@ fn single_client(snapshot: &Snapshot, is_chosen: impl Fn(WriteId) -> bool) -> Op
             && operation.write().is_some_and(&is_chosen)
     });
     let clients: BTreeSet<ClientId> = writes.map(|operation| operation.client).collect();
-    clients.first().copied().filter(|_| clients.len() == 1)
+    if clients.len() == 1 {
+        clients.first().copied()
+    } else {
+        None
+    }
 }
 
 fn client_name(snapshot: &Snapshot, client: ClientId) -> String {
     clip_name(&snapshot.client_name(client))
 }
 
-/// The writes of a side that no replica beyond the partition has.
+/// Returns the writes of one side that no replica beyond the partition has.
 fn unshared_writes(snapshot: &Snapshot, side: &[NodeId]) -> Vec<WriteId> {
     let beyond = |dot| {
         snapshot

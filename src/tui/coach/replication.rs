@@ -1,5 +1,5 @@
-//! Advice for a primary and its replicas, and for several regions that hold one table: which replica can take writes now,
-//! and what a region promises its readers.
+//! Advice for a primary with its replicas, and for a table that is replicated across regions. It says which replica can take
+//! writes now, and what a region guarantees to its readers.
 
 use laggard_lab::{
     EventCategory, Snapshot,
@@ -19,7 +19,7 @@ use laggard_sim::{
 
 use crate::tui::ui::Ui;
 
-/// What to do about a primary that is missing, isolated, or not the only one, in the replica set of the selected replica.
+/// Returns advice if the selected replica's set has no primary, an isolated one, or several.
 pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.primary()?;
     let members = &policy.group_of(ui.selection.replica)?.members;
@@ -33,12 +33,15 @@ pub(super) fn about_primary(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
             _ if snapshot.view.partitions.is_empty() => advise(Tip::RunUntilAgreed),
             _ => advise(Tip::Heal),
         }),
-        (Some(primary), None) => about_isolated_primary(policy, *primary, snapshot).or_else(|| {
+        (Some(&primary), None) => {
+            if let Some(advice) = about_isolated_primary(policy, primary, snapshot) {
+                return Some(advice);
+            }
             let refuses = policy.writes_elsewhere == NonPrimaryWrites::Refuse;
             let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
-            (refuses && is_idle && ui.selection.replica != *primary)
-                .then(|| advise_at(*primary, Tip::WriteAtPrimary, snapshot))
-        }),
+            let applies = refuses && is_idle && ui.selection.replica != primary;
+            applies.then(|| advise_at(primary, Tip::WriteAtPrimary, snapshot))
+        }
     }
 }
 
@@ -47,7 +50,7 @@ fn is_leader(node: NodeId, snapshot: &Snapshot) -> bool {
     snapshot.is_up(node) && member.is_some_and(|member| member.role == MemberRole::Primary)
 }
 
-/// True before the first write and the first partition.
+/// Returns true if nothing has been written and there is no partition.
 pub(super) fn is_untouched(snapshot: &Snapshot) -> bool {
     snapshot.view.partitions.is_empty() && snapshot.tally.writes == 0
 }
@@ -57,10 +60,8 @@ fn about_missing_primary(
     members: &[NodeId],
     snapshot: &Snapshot,
 ) -> Advice {
-    let by_election = match (
-        &policy.failover,
-        members.iter().find(|node| snapshot.is_up(**node)),
-    ) {
+    let first_up = members.iter().find(|node| snapshot.is_up(**node));
+    let by_election = match (&policy.failover, first_up) {
         (FailoverMode::Manual, Some(up)) => return advise_at(*up, Tip::Promote, snapshot),
         (FailoverMode::Manual, None) => return advise(Tip::RestartOne),
         (FailoverMode::Monitors(_), _) => false,
@@ -72,7 +73,7 @@ fn about_missing_primary(
     })
 }
 
-/// A partition keeps the primary from most of its replicas, or a few replicas from it.
+/// Returns advice if a partition separates the primary from some of its replicas.
 fn about_isolated_primary(
     policy: &PrimaryPolicy,
     primary: NodeId,
@@ -80,41 +81,40 @@ fn about_isolated_primary(
 ) -> Option<Advice> {
     let members = &policy.group_of(primary)?.members;
     let sides = &snapshot.view.sides;
-    let side = sides
-        .iter()
-        .find(|side| side.contains(&primary))
-        .filter(|_| sides.len() > 1)?;
-    let with = members
+    if sides.len() < 2 {
+        return None;
+    }
+    let side = sides.iter().find(|side| side.contains(&primary))?;
+    let reachable = members
         .iter()
         .filter(|member| side.contains(member))
         .count();
-    let beyond = members.iter().find(|member| !side.contains(member))?;
-    let old = name(snapshot, primary);
-    let (node, tip) = if with * 2 > members.len() {
-        (
-            primary,
-            Tip::WriteWithMajority {
-                primary: old,
-                far: name(snapshot, *beyond),
-            },
-        )
+    let beyond = *members.iter().find(|member| !side.contains(member))?;
+    let primary_name = name(snapshot, primary);
+
+    Some(if reachable * 2 > members.len() {
+        let tip = Tip::WriteWithMajority {
+            primary: primary_name,
+            far: name(snapshot, beyond),
+        };
+        advise_at(primary, tip, snapshot)
     } else if matches!(policy.failover, FailoverMode::Manual) {
-        (*beyond, Tip::PromoteBeyond(old))
+        advise_at(beyond, Tip::PromoteBeyond(primary_name), snapshot)
     } else {
-        (primary, Tip::WriteAtIsolated(old))
-    };
-    Some(advise_at(node, tip, snapshot))
+        advise_at(primary, Tip::WriteAtIsolated(primary_name), snapshot)
+    })
 }
 
-/// The region of the selected replica among the others.
+/// Gives advice from the point of view of the selected replica's region.
 struct RegionAdvisor<'a> {
     policy: &'a PrimaryPolicy,
     regions: &'a RegionPolicy,
     snapshot: &'a Snapshot,
+    /// The index of the selected replica's region.
     home: usize,
 }
 
-/// What to do about a partition between regions, or a write that has not come to all of them.
+/// Returns advice about a partition between regions, or about a write that has not reached all of them.
 pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.primary()?;
     let regions = policy.regions.as_ref()?;
@@ -129,13 +129,17 @@ pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         home,
     };
     let log = regions.one_log.as_ref();
-    let partition = log.and_then(|log| advisor.about_partition(log)).map(advise);
-    partition
-        .or_else(|| advisor.about_stale_region(log))
-        .or_else(|| {
-            let log = log.filter(|log| log.write_region != home && is_untouched(snapshot))?;
-            Some(advise(Tip::WriteForwarded(advisor.name(log.write_region))))
-        })
+    if let Some(log) = log
+        && let Some(tip) = advisor.about_partition(log)
+    {
+        return Some(advise(tip));
+    }
+    if let Some(advice) = advisor.about_stale_region(log) {
+        return Some(advice);
+    }
+    let write_region = log?.write_region;
+    let applies = write_region != home && is_untouched(snapshot);
+    applies.then(|| advise(Tip::WriteForwarded(advisor.name(write_region))))
 }
 
 impl RegionAdvisor<'_> {
@@ -151,7 +155,7 @@ impl RegionAdvisor<'_> {
             .find(|node| is_leader(*node, self.snapshot))
     }
 
-    /// True if messages pass both ways between the leaders of two regions.
+    /// Returns true if messages pass both ways between the leaders of two regions.
     fn connected(&self, one: usize, other: usize) -> bool {
         let (Some(one), Some(other)) = (self.leader(one), self.leader(other)) else {
             return false;
@@ -159,7 +163,7 @@ impl RegionAdvisor<'_> {
         !self.snapshot.blocks(one, other) && !self.snapshot.blocks(other, one)
     }
 
-    /// A partition between the region that takes the writes and another.
+    /// Returns a tip if a partition separates the region that takes the writes from another region.
     fn about_partition(&self, log: &SingleWriteRegion) -> Option<Tip> {
         if self.snapshot.view.partitions.is_empty() {
             return None;
@@ -180,7 +184,7 @@ impl RegionAdvisor<'_> {
         })
     }
 
-    /// A region lacks an acknowledged write: what a read there is promised. Not twice in a row.
+    /// Suggests a read in a region that lacks an acknowledged write, unless the last event was a read.
     fn about_stale_region(&self, log: Option<&SingleWriteRegion>) -> Option<Advice> {
         let snapshot = self.snapshot;
         let newest = snapshot.events.first().map(|event| event.category);
@@ -208,12 +212,12 @@ impl RegionAdvisor<'_> {
     }
 }
 
-/// At the selected replica.
+/// Returns advice that applies to the selected replica.
 pub(super) fn advise(tip: Tip) -> Advice {
     Advice { select: None, tip }
 }
 
-/// At `node`, which the user selects first.
+/// Returns advice that asks the user to select `node` first.
 pub(super) fn advise_at(node: NodeId, tip: Tip, snapshot: &Snapshot) -> Advice {
     Advice {
         select: Some((node.index(), name(snapshot, node))),
@@ -225,12 +229,12 @@ pub(super) fn name(snapshot: &Snapshot, node: NodeId) -> String {
     clip_name(snapshot.replica_name(node))
 }
 
-/// A name or a value, short enough for every line.
+/// Shortens a name or a value so that every sentence of advice fits its line.
 pub(super) fn clip_name(text: &str) -> String {
     clip(text, 9, "…")
 }
 
-/// Brings a replica up again; what it does then.
+/// Returns the tip to bring a replica up again, which also says what the replica will do then.
 pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Tip {
     let hints = |holder: NodeId| {
         let hints = snapshot
@@ -261,7 +265,7 @@ pub(super) fn recover(fault: NodeFault, node: NodeId, snapshot: &Snapshot) -> Ti
     }
 }
 
-/// The first command of a plan that makes all replicas agree.
+/// Suggests `repair`, which is the first command of a plan that makes all replicas agree.
 pub(super) fn about_repair(repair: &Command, snapshot: &Snapshot) -> Advice {
     match repair {
         Command::Fault(fault, node) => advise_at(*node, recover(*fault, *node, snapshot), snapshot),

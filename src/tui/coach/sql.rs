@@ -21,15 +21,14 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         ProcessState::Stopped | ProcessState::Killed
     );
     if is_down && policy.patroni.is_none() {
-        return Some(advise(Tip::AdministerDatabase(name(
-            snapshot,
-            selected.node,
-        ))));
+        let tip = Tip::AdministerDatabase(name(snapshot, selected.node));
+        return Some(advise(tip));
     }
     let primaries =
-        || SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
+        SqlStatus::all(snapshot).filter(|server| server.is_running_as(SqlRole::Primary));
     let offered = snapshot.run.simulation().offered(ServerPool::Primary);
-    let Some(primary) = primaries().max_by_key(|server| offered.contains(&server.node)) else {
+    // Of several primaries, prefer the one that the balancer sends writes to.
+    let Some(primary) = primaries.max_by_key(|server| offered.contains(&server.node)) else {
         return Some(about_missing_primary(policy, snapshot));
     };
     let at_primary = |tip| advise_at(primary.node, tip, snapshot);
@@ -37,13 +36,19 @@ pub(super) fn about_sql(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if primary.view.waiting_commits > 0 {
         return Some(at_primary(Tip::CancelCommit(primary_name)));
     }
-    about_partition(policy, primary, snapshot)
-        .or_else(|| about_followers(primary, ui, snapshot).filter(|_| policy.patroni.is_none()))
-        .or_else(|| {
-            let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
-            (is_idle && selected.node != primary.node)
-                .then(|| at_primary(Tip::WriteThenRead(primary_name)))
-        })
+    if let Some(advice) = about_partition(policy, primary, snapshot) {
+        return Some(advice);
+    }
+    // With Patroni, the standbys find the primary without the user's help.
+    if policy.patroni.is_none()
+        && let Some(advice) = about_followers(primary, ui, snapshot)
+    {
+        return Some(advice);
+    }
+
+    let is_idle = snapshot.convergence.converged() && is_untouched(snapshot);
+    let applies = is_idle && selected.node != primary.node;
+    applies.then(|| at_primary(Tip::WriteThenRead(primary_name)))
 }
 
 fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
@@ -61,13 +66,13 @@ fn about_missing_primary(policy: &SqlPolicy, snapshot: &Snapshot) -> Advice {
     }
 }
 
-/// The first of the running standbys that have received most.
+/// Returns the running standby that has received the most writes, or the first of several.
 fn best_standby<'a>(servers: impl Iterator<Item = SqlStatus<'a>>) -> Option<SqlStatus<'a>> {
     let standbys = servers.filter(|server| server.is_running_as(SqlRole::Standby));
     standbys.min_by_key(|server| std::cmp::Reverse(server.view.received))
 }
 
-/// Only the side of the primary takes writes, unless a server beyond the partition is promoted.
+/// Returns advice during a partition. Only the primary's side takes writes, unless a server beyond the partition is promoted.
 fn about_partition(
     policy: &SqlPolicy,
     primary: SqlStatus<'_>,
@@ -87,7 +92,12 @@ fn about_partition(
     }
     let old = name(snapshot, primary.node);
     let is_alone = side.len() == 1 && beyond().nth(1).is_some();
-    let (node, tip) = match (policy.patroni, best_standby(beyond()).filter(|_| is_alone)) {
+    let successor = if is_alone {
+        best_standby(beyond())
+    } else {
+        None
+    };
+    let (node, tip) = match (policy.patroni, successor) {
         (None, Some(best)) => (best.node, Tip::PromoteBeyond(old)),
         (Some(rules), Some(_)) if rules.etcd == EtcdReach::MajoritySide => {
             (primary.node, Tip::WriteAtIsolated(old))
@@ -97,7 +107,7 @@ fn about_partition(
     Some(advise_at(node, tip, snapshot))
 }
 
-/// A running server that does not follow the primary, or cannot; the selected one first.
+/// Returns advice about a running server that does not or cannot follow the primary. The selected server comes first.
 fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let is_astray = |server: &SqlStatus<'_>| {
         server.node != primary.node

@@ -1,92 +1,107 @@
 //! Hides the names of participants in a finished frame.
 
+use std::ops::Range;
+
 use laggard_lab::class::participants::{ClassState, NAME_PREFIX, is_name_char};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
 
-/// Replaces the names of participants, which all begin with `NAME_PREFIX`, by their numbers. A name that is cut off, that has no
-/// owner any more or that is shorter than its number becomes a dot.
+/// Replaces each participant's name, which begins with `NAME_PREFIX`, with the participant's number.
+///
+/// A name becomes `cover` if it is cut off, if its owner has left, or if there is no room for the number.
 pub(super) fn hide_names(buffer: &mut Buffer, class: &ClassState, cover: &str) {
     let width = usize::from(buffer.area.width).max(1);
     for line in buffer.content.chunks_mut(width) {
         let mut column = 0;
         while column < line.len() {
-            column += 1;
-            if !line[column - 1].symbol().starts_with(NAME_PREFIX) {
-                continue;
+            if line[column].symbol().starts_with(NAME_PREFIX) {
+                column = hide_name(line, column + 1, class, cover);
+            } else {
+                column += 1;
             }
-            let from = column;
-            let mut name = String::from(NAME_PREFIX);
-            while let Some(cell) = line
-                .get(column)
-                .filter(|cell| cell.symbol().starts_with(is_name_char))
-            {
-                name += cell.symbol();
-                // A wide letter covers two cells.
-                column += cell.symbol().width().max(1);
-            }
-            let participant = class
-                .present()
-                .find(|participant| *participant.name == *name);
-            let number = participant.map(|participant| participant.number.to_string());
-            let number_width = number.as_ref().map_or(0, String::len);
-            let (from, to) = widen_name(line, (from, column.min(line.len())), number_width);
-            let covered = &mut line[from..to];
-            let shown = number.filter(|number| number.len() <= covered.len());
-            let mut shown = shown.as_deref().unwrap_or(cover).chars();
-            let mut free = from;
-            for cell in covered {
-                free += usize::from(!shown.as_str().is_empty());
-                cell.set_char(shown.next().unwrap_or(' '));
-            }
-            // The rest of the sentence closes up: a gap would show the length of the name.
-            let end = to + sentence_end(&line[to..]);
-            line[free..end].rotate_left(to - free);
-            column = free;
         }
     }
 }
 
-/// Makes a name as wide as its number: with blanks from behind the sentence, or else with cells of the rule before it. Gives the
-/// new first and last column.
-fn widen_name(line: &mut [Cell], (from, to): (usize, usize), number: usize) -> (usize, usize) {
-    let more = number.saturating_sub(to - from);
-    if more == 0 {
-        return (from, to);
+/// Hides the name whose first letter is in column `start`. Returns the column after its replacement.
+fn hide_name(line: &mut [Cell], start: usize, class: &ClassState, cover: &str) -> usize {
+    let mut name = String::from(NAME_PREFIX);
+    let mut end = start;
+    while let Some(cell) = line.get(end)
+        && cell.symbol().starts_with(is_name_char)
+    {
+        name += cell.symbol();
+        // A wide letter covers two cells.
+        end += cell.symbol().width().max(1);
     }
-    let letter = line[from].clone();
-    let end = to + sentence_end(&line[to..]);
-    let blank = line[end..]
+
+    let participant = class
+        .present()
+        .find(|participant| *participant.name == *name);
+    let number = participant.map(|participant| participant.number.to_string());
+    let number_width = number.as_ref().map_or(0, String::len);
+    let columns = widen_name(line, start..end.min(line.len()), number_width);
+    let replacement = match &number {
+        Some(number) if number.len() <= columns.len() => number.as_str(),
+        _ => cover,
+    };
+    let mut letters = replacement.chars();
+    for cell in &mut line[columns.clone()] {
+        cell.set_char(letters.next().unwrap_or(' '));
+    }
+
+    // Move the rest of the sentence to the left, because a gap would reveal the length of the name.
+    let gap_start = columns.start + replacement.chars().count().min(columns.len());
+    let rest_end = columns.end + sentence_end(&line[columns.end..]);
+    line[gap_start..rest_end].rotate_left(columns.end - gap_start);
+    gap_start
+}
+
+/// Widens the name in `columns` to `width` cells, if there is room. Returns its new columns.
+///
+/// The cells are taken from the spaces after the sentence, or else from the border before the name.
+fn widen_name(line: &mut [Cell], columns: Range<usize>, width: usize) -> Range<usize> {
+    let missing = width.saturating_sub(columns.len());
+    if missing == 0 {
+        return columns;
+    }
+    let Range { start, end } = columns;
+    let letter = line[start].clone();
+    let rest_end = end + sentence_end(&line[end..]);
+    let spaces = line[rest_end..]
         .iter()
         .take_while(|cell| cell.symbol() == " ")
         .count();
-    // Before the name are its prefix and a blank.
-    let before = from.saturating_sub(2);
-    let rule = line[..before]
+    // A space and the prefix stand between the border and the name.
+    let border_end = start.saturating_sub(2);
+    let border = line[..border_end]
         .iter()
         .rev()
-        .take_while(|cell| is_frame(cell))
+        .take_while(|cell| is_border(cell))
         .count();
-    if more < blank {
-        line[to..end + more].rotate_right(more);
-        line[to..to + more].fill(letter);
-        (from, to + more)
-    } else if more < rule {
-        line[before - more..to].rotate_left(more);
-        line[to - more..to].fill(letter);
-        (from - more, to)
+
+    if missing < spaces {
+        line[end..rest_end + missing].rotate_right(missing);
+        line[end..end + missing].fill(letter);
+        start..end + missing
+    } else if missing < border {
+        line[border_end - missing..end].rotate_left(missing);
+        line[end - missing..end].fill(letter);
+        start - missing..end
     } else {
-        (from, to)
+        start..end
     }
 }
 
-/// A sentence ends before two blanks or a frame.
+/// Returns the column at which a sentence ends, which is at two spaces or at a border.
 fn sentence_end(line: &[Cell]) -> usize {
-    let is_end = |pair: &[Cell]| pair.iter().all(|cell| cell.symbol() == " ") || is_frame(&pair[0]);
+    let is_end =
+        |pair: &[Cell]| pair.iter().all(|cell| cell.symbol() == " ") || is_border(&pair[0]);
     line.windows(2).position(is_end).unwrap_or(line.len())
 }
 
-fn is_frame(cell: &Cell) -> bool {
+/// Returns true if the cell holds a box-drawing character.
+fn is_border(cell: &Cell) -> bool {
     cell.symbol()
         .starts_with(|c| ('\u{2500}'..='\u{257f}').contains(&c))
 }

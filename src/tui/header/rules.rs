@@ -36,10 +36,10 @@ struct Rule {
     short: String,
 }
 
-/// The level that applies to the next read or write.
+/// The consistency level of the next read or write.
 struct Level {
     level: ConsistencyLevel,
-    /// "write", or "Ann's write" or "this write" if the level is not the cluster's.
+    /// "write" for the cluster's level; "Ann's write" or "this write" for another level.
     subject: String,
 }
 
@@ -55,6 +55,7 @@ impl Rules {
             ValueKind::Set => rules.add("a set", ""),
             ValueKind::Value | ValueKind::Register(_) => {}
         }
+
         let write = Level::of(OperationKind::Write, snapshot, selection);
         let read = Level::of(OperationKind::Read, snapshot, selection);
         if let Some(sql) = settings.sql() {
@@ -72,7 +73,7 @@ impl Rules {
         rules
     }
 
-    /// Keeps only what is also true of the other run of a comparison.
+    /// Keeps only the rules that also hold in the other run of a comparison.
     pub(super) fn keep_common(&mut self, other: &Self) {
         self.0.retain(|rule| other.0.contains(rule));
         self.0.insert(
@@ -97,6 +98,7 @@ impl Rules {
                 None => break,
             };
         }
+
         let mut parts: Vec<&str> = shown.iter().map(|rule| rule.short.as_str()).collect();
         while parts.len() > 1 && parts.join(SEPARATOR).width() > width {
             parts.pop();
@@ -124,6 +126,7 @@ impl Rules {
             (_, copies) => format!("{copies} copies"),
         };
         self.add(copies, format!("N {}", settings.copies));
+
         if settings.propagation == WritePropagation::Gossip
             && let Some(gossip) = settings.anti_entropy
         {
@@ -149,7 +152,7 @@ impl Rules {
                 format!("W {short}"),
             );
         }
-        // Under read repair, the answers that a read does not wait for have an effect, too.
+        // With read repair, a read asks more replicas than it waits for, and their answers matter too.
         let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
             && settings.protocol.has_read_repair();
         let verb = if asks_more { "waits for" } else { "asks" };
@@ -174,6 +177,7 @@ impl Rules {
             self.add(format!("{}: {name}", read.subject), format!("R {name}"));
             return;
         }
+
         let settings = &snapshot.view.settings;
         let by_level = settings
             .block_for(write.level, snapshot.zone_of(selection.replica))
@@ -222,23 +226,23 @@ impl Rules {
 }
 
 impl Level {
-    /// Returns the level that the latest command asked for, else that of the selected client, else the cluster's.
+    /// Returns the level that the latest command asked for. The fallbacks are the selected client's level, then the cluster's.
     fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {
         let settings = &snapshot.view.settings;
         let client = snapshot.scenario.client(selection.client);
-        let (noun, of_cluster, of_client) = if kind == OperationKind::Read {
-            (
-                "read",
-                settings.read_level,
-                client.and_then(|client| client.read_level),
-            )
+        let is_read = kind == OperationKind::Read;
+        let noun = if is_read { "read" } else { "write" };
+        let of_cluster = if is_read {
+            settings.read_level
         } else {
-            (
-                "write",
-                settings.write_level,
-                client.and_then(|client| client.write_level),
-            )
+            settings.write_level
         };
+        let of_client = match client {
+            Some(client) if is_read => client.read_level,
+            Some(client) => client.write_level,
+            None => None,
+        };
+
         let latest = snapshot.run.log()[..snapshot.run.applied_commands()].last();
         if let Some(Command::Submit(operation)) = latest.map(|logged| &logged.command)
             && operation.action.kind() == kind

@@ -49,7 +49,7 @@ impl Repl {
                     Err(problems) => say(&problems.to_string()),
                 },
                 Effect::SaveSession => {
-                    say(&save::session(&self.snapshot()).unwrap_or_else(|why| why));
+                    say(&save::session(&self.snapshot()).unwrap_or_else(|error| error.to_string()));
                 }
                 Effect::Copy { text, .. } => say(&text),
                 // The others are for the screen.

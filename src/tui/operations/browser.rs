@@ -5,7 +5,7 @@ use super::row::{RowSource, TableRow};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TableState {
-    /// An ID; `None`: always the newest.
+    /// The ID of the selected operation. With `None`, the selection follows the newest.
     selected: Option<u64>,
     filter_text: String,
     /// The IDs of the matching rows.
@@ -33,7 +33,7 @@ impl TableState {
         self.matching = matching.map(|index| source.id(index)).collect();
     }
 
-    /// The number of rows that the filter shows.
+    /// Returns the number of rows that pass the filter.
     pub(crate) fn count(&self, source: &dyn RowSource) -> usize {
         if self.is_filtered() {
             self.matching.len()
@@ -42,7 +42,7 @@ impl TableState {
         }
     }
 
-    /// The index in the source of a row of the table.
+    /// Returns the index in `source` of the table's row number `shown`.
     pub(super) fn source_index(&self, source: &dyn RowSource, shown: usize) -> Option<usize> {
         if !self.is_filtered() {
             return (shown < source.count()).then_some(shown);
@@ -52,7 +52,7 @@ impl TableState {
         (index < source.count() && source.id(index) == id).then_some(index)
     }
 
-    /// The row of the selection in the table. If it is hidden, the next row.
+    /// Returns the table's row for the selection, or the next row if the filter hides the selection.
     pub(super) fn selected_row(&self, source: &dyn RowSource) -> usize {
         let last = self.count(source).saturating_sub(1);
         let Some(selected) = self.selected else {
@@ -66,7 +66,7 @@ impl TableState {
         row.min(last)
     }
 
-    /// The index of the selected operation in the source.
+    /// Returns the index of the selected operation in `source`.
     pub(crate) fn selected(&self, source: &dyn RowSource) -> Option<usize> {
         self.source_index(source, self.selected_row(source))
     }
@@ -98,7 +98,7 @@ impl TableState {
     }
 }
 
-/// The index of the first operation with this ID or a greater one.
+/// Returns the index of the first operation whose ID is at least `id`.
 fn index_of(source: &dyn RowSource, id: u64) -> usize {
     let mut low = 0;
     let mut high = source.count();
@@ -113,25 +113,30 @@ fn index_of(source: &dyn RowSource, id: u64) -> usize {
     low
 }
 
-/// `filter` is in lower case. A named field must begin with its word. A word without a field may be anywhere in a cell.
+/// Returns true if `row` matches every word of `filter`, which must be in lower case.
 fn matches(filter: &str, row: &TableRow) -> bool {
     filter
         .split_whitespace()
-        .all(|word| match word.split_once(':') {
-            Some(("client" | "process" | "by" | "who", word)) => {
-                row.client.to_lowercase().starts_with(word)
-            }
-            Some(("kind" | "op", word)) => row.kind.to_lowercase().starts_with(word),
-            Some(("outcome" | "result", word)) => row.outcome.starts_with(word),
-            Some(("key", word)) => {
-                let key = row.key.to_lowercase();
-                key == word || key.trim_matches('"').starts_with(word)
-            }
-            Some(_) | None => row.cells.iter().any(|cell| {
-                let text: String = cell.iter().map(|(text, _)| &**text).collect();
-                text.to_lowercase().contains(word)
-            }),
-        })
+        .all(|word| matches_word(word, row))
+}
+
+/// Returns true if `row` matches one word. For `field:value`, the field must begin with the value. Any other word may be anywhere in a cell.
+fn matches_word(word: &str, row: &TableRow) -> bool {
+    match word.split_once(':') {
+        Some(("client" | "process" | "by" | "who", value)) => {
+            row.client.to_lowercase().starts_with(value)
+        }
+        Some(("kind" | "op", value)) => row.kind.to_lowercase().starts_with(value),
+        Some(("outcome" | "result", value)) => row.outcome.starts_with(value),
+        Some(("key", value)) => {
+            let key = row.key.to_lowercase();
+            key == value || key.trim_matches('"').starts_with(value)
+        }
+        Some(_) | None => row.cells.iter().any(|cell| {
+            let text: String = cell.iter().map(|(text, _)| text.as_str()).collect();
+            text.to_lowercase().contains(word)
+        }),
+    }
 }
 
 #[cfg(test)]
@@ -139,7 +144,7 @@ mod tests {
     use super::{super::row::CellStyle, *};
     use crate::terminal::theme::ColourRole;
 
-    /// Operations named by numbers; each says its name.
+    /// A source whose rows show only their own IDs.
     struct Numbers(Vec<u64>);
 
     impl RowSource for Numbers {
@@ -161,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_is_followed_until_another_is_chosen_and_a_choice_outlives_what_is_forgotten() {
+    fn selection_follows_the_newest_until_moved_and_survives_forgotten_rows() {
         let mut browser = TableState::default();
         let few = Numbers((0..5).collect());
         assert_eq!(browser.selected(&few), Some(4));
@@ -183,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_filter_gives_way_to_a_choice_that_it_hides() {
+    fn selecting_a_hidden_row_clears_the_filter() {
         let all = Numbers((0..100).collect());
         let mut browser = TableState::default();
         browser.set_filter("7");

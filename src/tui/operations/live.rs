@@ -1,6 +1,6 @@
-//! The operations of the run as rows of a table: the newest that the core keeps, each with what the core says of it, and one
-//! of them in sentences.
+//! Turns the operations that the run still keeps into table rows with their verdicts, and describes one operation in sentences.
 
+use laggard_history::HistoryOutcome;
 use laggard_lab::{
     Snapshot, TimePrecision,
     sentences::{
@@ -28,7 +28,7 @@ use crate::terminal::{
     },
 };
 
-/// Borrowed for one picture or one key.
+/// The operations of a snapshot as table rows. It is built anew for each frame or key press.
 pub(crate) struct RunRows<'a> {
     snapshot: &'a Snapshot,
     wrongs: Wrongs,
@@ -38,43 +38,11 @@ pub(crate) struct RunRows<'a> {
 
 impl<'a> RunRows<'a> {
     pub(crate) fn of(snapshot: &'a Snapshot) -> Self {
-        let widest = |widths: &mut dyn Iterator<Item = usize>| cells(widths.max().unwrap_or(0));
-        let client = widest(
-            &mut snapshot
-                .view
-                .clients
-                .iter()
-                .map(|client| client.name.width()),
-        );
-        let keys = &snapshot.view.keys;
-        let key = if keys.len() > 1 {
-            widest(&mut keys.iter().map(|key| key.width())).max(3)
-        } else {
-            0
-        };
-        let kept = &snapshot.operations.operations;
-        let level = widest(&mut kept.iter().map(|one| one.level.to_string().len())).clamp(5, 12);
-        let precision = snapshot.time_precision();
-        let time = cells(
-            kept.last()
-                .map_or(0, |one| precision.format(one.invoked.at.at).len()),
-        )
-        .clamp(8, 14);
-        let columns = vec![
-            TableColumn::new("asked", time, time, 0),
-            TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
-            TableColumn::new("key", key.min(6), key.min(20), 3),
-            TableColumn::new("operation", 16, 28, 0),
-            TableColumn::new("level", level.min(5), level, 5),
-            TableColumn::new("heard", 5, 5, 4),
-            TableColumn::new("verdict", 17, 30, 0),
-        ];
-        let wrongs = Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies());
         Self {
             snapshot,
-            wrongs,
-            columns,
-            precision,
+            wrongs: Wrongs::of(&snapshot.operations, snapshot.run.ledger().anomalies()),
+            columns: columns(snapshot),
+            precision: snapshot.time_precision(),
         }
     }
 
@@ -97,15 +65,10 @@ impl<'a> RunRows<'a> {
         self.snapshot.operations.operations.get(index)
     }
 
-    /// The verdict in a few words, and how it looks.
+    /// Returns the verdict on an operation in a few words, and its colour.
     fn verdict(&self, operation: &RunOperation) -> (String, ColourRole) {
-        // A verdict would answer the question to the class.
-        if self.snapshot.has_question()
-            && operation
-                .answer
-                .as_ref()
-                .is_some_and(OperationOutcome::is_ok)
-        {
+        // A verdict would give away the answer to an open question.
+        if self.snapshot.has_question() && has_succeeded(operation) {
             return ("OK".into(), Dim);
         }
         if self.wrongs.lost(operation.op) {
@@ -116,6 +79,7 @@ impl<'a> RunRows<'a> {
             };
             return (how.into(), Trouble);
         }
+
         let broken: Vec<&str> = self
             .wrongs
             .broken(operation.op)
@@ -126,16 +90,18 @@ impl<'a> RunRows<'a> {
         } else {
             format!("breaks {}", broken.join(" "))
         };
-        let outcome = operation.answer.as_ref();
-        let label = outcome.map(|outcome| {
-            outcome_text(
-                outcome,
-                ("", operation.act.kind()),
-                &self.snapshot.view.names,
-            )
-            .label
-        });
-        let label = label.unwrap_or_default();
+        let label = match &operation.answer {
+            Some(outcome) => {
+                outcome_text(
+                    outcome,
+                    ("", operation.act.kind()),
+                    &self.snapshot.view.names,
+                )
+                .label
+            }
+            None => String::new(),
+        };
+
         match operation.standing() {
             Standing::Stale(staleness) => {
                 let stale = format!("STALE, {} behind", staleness.versions);
@@ -165,64 +131,31 @@ impl RowSource for RunRows<'_> {
     }
 
     fn row(&self, index: usize) -> TableRow {
-        let plain = |text: String, role| -> TableCell { vec![(text, CellStyle::Plain(role))] };
         let Some(operation) = self.operation(index) else {
             return TableRow::default();
         };
         let (verdict, role) = self.verdict(operation);
-        let mut what = plain(format!("{} ", operation.act.verb()), Text);
-        if let Some(OperationOutcome::Found(held)) = &operation.answer {
-            let nothing = if held.versions().is_empty() {
-                "nothing"
-            } else {
-                ""
-            };
-            what.push((nothing.to_owned(), CellStyle::Plain(Dim)));
-            for version in held.versions().iter().take(4) {
-                what.push(chip(version, held.as_crdt().is_none()));
-            }
-        } else if let Some(accepted) = &operation.accepted {
-            match (&accepted.version.value, operation.act.argument()) {
-                (Value::Update(_) | Value::Tombstone, argument) => {
-                    let argument = argument.map(|it| format!("{} ", truncated(&it)));
-                    let text = format!(
-                        "{}v{}",
-                        argument.unwrap_or_default(),
-                        accepted.version.number
-                    );
-                    what.extend(plain(text, Text));
-                }
-                _ => what.push(chip(&accepted.version, true)),
-            }
-        } else if let Some(argument) = operation.act.argument() {
-            what.extend(plain(truncated(&argument), Text));
-        }
         let outcome = match operation.outcome() {
-            laggard_history::HistoryOutcome::Ok => "ok",
-            laggard_history::HistoryOutcome::Fail => "failed refused",
-            laggard_history::HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
-            laggard_history::HistoryOutcome::Unknown => "unknown",
+            HistoryOutcome::Ok => "ok",
+            HistoryOutcome::Fail => "failed refused",
+            HistoryOutcome::Unknown if operation.answer.is_none() => "waiting",
+            HistoryOutcome::Unknown => "unknown",
         };
         let names = &self.snapshot.view.names;
         let client = names.client(operation.client);
         let key = names.key(operation.key);
+        let time = self.precision.format(operation.invoked.at.at);
+        let client_name = self.snapshot.client_name(operation.client);
+        let answers = format!("{}/{}", operation.answered.len(), operation.asked.len());
+
         TableRow {
             cells: vec![
-                plain(
-                    format!("{:>8}", self.precision.format(operation.invoked.at.at)),
-                    Dim,
-                ),
-                plain(
-                    truncated(&self.snapshot.client_name(operation.client)),
-                    Text,
-                ),
+                plain(format!("{time:>8}"), Dim),
+                plain(truncated(&client_name), Text),
                 plain(truncated(&key), Text),
-                what,
+                operation_cell(operation),
                 plain(operation.level.to_string(), Dim),
-                plain(
-                    format!("{}/{}", operation.answered.len(), operation.asked.len()),
-                    Dim,
-                ),
+                plain(answers, Dim),
                 plain(verdict, role),
             ],
             client: client.to_owned(),
@@ -231,13 +164,9 @@ impl RowSource for RunRows<'_> {
             outcome,
             interval: Interval {
                 from: operation.invoked.at.at.0,
-                to: operation.returned.map(|it| it.at.at.0),
+                to: operation.returned.map(|returned| returned.at.at.0),
             },
-            is_anomaly: role == Trouble
-                && operation
-                    .answer
-                    .as_ref()
-                    .is_some_and(OperationOutcome::is_ok),
+            is_anomaly: role == Trouble && has_succeeded(operation),
         }
     }
 
@@ -247,16 +176,94 @@ impl RowSource for RunRows<'_> {
     }
 }
 
-/// A counter or a set is the sum of many writes, so its chip has no version.
-fn chip(version: &Version, has_number: bool) -> (String, CellStyle) {
-    let mut label = truncated(&version.value);
-    if has_number {
-        label = format!("{label} v{}", version.number);
+/// Returns the columns of the table, sized for the names and times in `snapshot`.
+fn columns(snapshot: &Snapshot) -> Vec<TableColumn> {
+    let view = &snapshot.view;
+    let operations = &snapshot.operations.operations;
+    let client = widest(view.clients.iter().map(|client| client.name.width()));
+    let key = if view.keys.len() > 1 {
+        widest(view.keys.iter().map(|key| key.width())).max(3)
+    } else {
+        0
+    };
+    let levels = operations
+        .iter()
+        .map(|operation| operation.level.to_string().len());
+    let level = widest(levels).clamp(5, 12);
+    let precision = snapshot.time_precision();
+    let last_time = operations
+        .last()
+        .map(|last| precision.format(last.invoked.at.at));
+    let time = cells(last_time.map_or(0, |time| time.len())).clamp(8, 14);
+
+    vec![
+        TableColumn::new("asked", time, time, 0),
+        TableColumn::new("client", client.clamp(6, 8), client.clamp(6, 16), 1),
+        TableColumn::new("key", key.min(6), key.min(20), 3),
+        TableColumn::new("operation", 16, 28, 0),
+        TableColumn::new("level", level.min(5), level, 5),
+        TableColumn::new("heard", 5, 5, 4),
+        TableColumn::new("verdict", 17, 30, 0),
+    ]
+}
+
+fn widest(widths: impl Iterator<Item = usize>) -> u16 {
+    cells(widths.max().unwrap_or(0))
+}
+
+fn has_succeeded(operation: &RunOperation) -> bool {
+    operation
+        .answer
+        .as_ref()
+        .is_some_and(OperationOutcome::is_ok)
+}
+
+fn plain(text: String, role: ColourRole) -> TableCell {
+    vec![(text, CellStyle::Plain(role))]
+}
+
+/// Returns the verb of an operation, followed by the values that it read or wrote.
+fn operation_cell(operation: &RunOperation) -> TableCell {
+    let mut cell = plain(format!("{} ", operation.act.verb()), Text);
+    if let Some(OperationOutcome::Found(held)) = &operation.answer {
+        if held.versions().is_empty() {
+            cell.extend(plain("nothing".to_owned(), Dim));
+        }
+        for version in held.versions().iter().take(4) {
+            // A counter or a set combines many writes, so its chip has no version number.
+            cell.push(match held.as_crdt() {
+                Some(_) => chip(version, truncated(&version.value)),
+                None => numbered_chip(version),
+            });
+        }
+    } else if let Some(accepted) = &operation.accepted {
+        let version = &accepted.version;
+        if matches!(version.value, Value::Update(_) | Value::Tombstone) {
+            if let Some(argument) = operation.act.argument() {
+                cell.extend(plain(format!("{} ", truncated(&argument)), Text));
+            }
+            cell.extend(plain(format!("v{}", version.number), Text));
+        } else {
+            cell.push(numbered_chip(version));
+        }
+    } else if let Some(argument) = operation.act.argument() {
+        cell.extend(plain(truncated(&argument), Text));
     }
+    cell
+}
+
+fn numbered_chip(version: &Version) -> (String, CellStyle) {
+    chip(
+        version,
+        format!("{} v{}", truncated(&version.value), version.number),
+    )
+}
+
+fn chip(version: &Version, label: String) -> (String, CellStyle) {
     (label, CellStyle::Value(version.value.to_string()))
 }
 
-/// The colour of what became of an acknowledged write.
+/// Returns the colour for the fate of an acknowledged write.
 fn write_outcome_role(outcome: WriteOutcome) -> ColourRole {
     match outcome {
         WriteOutcome::Visible => Text,
@@ -269,7 +276,7 @@ fn write_outcome_role(outcome: WriteOutcome) -> ColourRole {
 }
 
 impl RunRows<'_> {
-    /// The chosen operation in sentences, each with the role it is drawn in.
+    /// Describes the operation at `index` in sentences, each with its colour.
     pub(crate) fn describe(&self, index: Option<usize>) -> Vec<(String, ColourRole)> {
         let Some(operation) = index.and_then(|index| self.operation(index)) else {
             return vec![("no operation is chosen: w and r make some".into(), Dim)];
@@ -285,23 +292,18 @@ impl RunRows<'_> {
                 Text
             }
         };
-        lines.extend(
-            standing_text(operation, |write| self.snapshot.version_text(write))
-                .map(|text| (text, role)),
-        );
-        let outcome = self.snapshot.write_outcomes.get(&operation.op);
-        lines.extend(outcome.map(|outcome| {
-            (
-                write_outcome_text(*outcome).into(),
-                write_outcome_role(*outcome),
-            )
-        }));
-        lines.extend(
-            self.wrongs
-                .by(operation.op)
-                .iter()
-                .map(|anomaly| (anomaly_text(anomaly), Trouble)),
-        );
+        if let Some(text) = standing_text(operation, |write| self.snapshot.version_text(write)) {
+            lines.push((text, role));
+        }
+        if let Some(&outcome) = self.snapshot.write_outcomes.get(&operation.op) {
+            lines.push((
+                write_outcome_text(outcome).into(),
+                write_outcome_role(outcome),
+            ));
+        }
+        for anomaly in self.wrongs.by(operation.op) {
+            lines.push((anomaly_text(anomaly), Trouble));
+        }
         lines
     }
 }

@@ -4,15 +4,15 @@ use std::fmt::{self, Write as _};
 
 use crate::terminal::theme::ColourRole;
 
-/// Longer texts are cut. A huge value in a hostile file must not delay the picture.
+/// Longer texts are cut, so that a huge value from a hostile file cannot delay a frame.
 const MAX_CHARS: usize = 120;
 
-/// Operations, sorted by invocation.
+/// A list of operations, in the order of their invocation.
 pub(crate) trait RowSource {
     fn count(&self) -> usize;
-    /// `index` must be below `count`.
+    /// Returns the row at `index`, which must be below `count`.
     fn row(&self, index: usize) -> TableRow;
-    /// Increases with the index, and stays the same when older operations are forgotten.
+    /// Returns the ID of a row. IDs increase with the index, and do not change when older operations are forgotten.
     fn id(&self, index: usize) -> u64;
 }
 
@@ -21,7 +21,7 @@ pub(crate) struct TableColumn {
     pub(crate) title: &'static str,
     pub(crate) min_width: u16,
     pub(crate) max_width: u16,
-    /// If there is too little room, the highest is left out first. 0 always stays.
+    /// In a narrow table, the column with the highest priority is left out first. A column with 0 always stays.
     pub(crate) drop_priority: u8,
 }
 
@@ -43,9 +43,9 @@ impl TableColumn {
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct TableRow {
-    /// One for each column.
+    /// One cell for each column.
     pub(crate) cells: Vec<TableCell>,
-    /// This and the next three are for filters like `client:bob`.
+    /// Filters such as `client:bob` look at this field and the next three.
     pub(crate) client: String,
     pub(crate) key: String,
     pub(crate) kind: String,
@@ -55,7 +55,7 @@ pub(crate) struct TableRow {
     pub(crate) is_anomaly: bool,
 }
 
-/// Texts with their styles.
+/// The pieces of text in one cell, each with its style.
 pub(crate) type TableCell = Vec<(String, CellStyle)>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,7 +65,7 @@ pub(crate) enum CellStyle {
     Value(String),
 }
 
-/// Both ends belong to it. `to` is `None` for an operation without an end.
+/// The time that an operation took, in nanoseconds, including both ends. `to` is `None` while it is open.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Interval {
     pub(crate) from: u64,
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_value_is_not_written_out_to_be_cut() {
+    fn formatting_stops_at_the_limit() {
         struct Endless;
         impl fmt::Display for Endless {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn what_moves_the_cursor_is_spelled_out() {
+    fn control_characters_are_escaped() {
         assert_eq!(truncated(&"a\tb\r\u{1b}[2J"), "a\\tb\\r\\u{1b}[2J");
     }
 }

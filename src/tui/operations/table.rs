@@ -33,10 +33,10 @@ use crate::{
         paint::{cells, wrap},
         theme::{ColourRole, Styles},
     },
-    tui::{event_list::raise, list_window::ListWindow},
+    tui::{event_list::raise, list_window::ListWindow, spacing::row_if},
 };
 
-/// From this width on there is an axis.
+/// From this width on, a time axis is drawn beside the table.
 const MIN_WIDTH_WITH_AXIS: u16 = 104;
 const MIN_AXIS_WIDTH: u16 = 24;
 /// The columns of the selection mark, in front of every row.
@@ -56,14 +56,19 @@ impl StatefulWidget for OperationsTable<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer, window: &mut ListWindow) {
         let source = RunRows::of(self.snapshot);
         let explanation = self.explanation(&source, area.width);
-        let mut below = 0;
-        if self.is_explaining {
-            below = cells(explanation.len() + 1).min(area.height.saturating_sub(3));
-        }
+        let explanation_height = if self.is_explaining {
+            cells(explanation.len() + 1).min(area.height.saturating_sub(3))
+        } else {
+            0
+        };
         let summary = self.summary(&source);
-        let [above, table, below] =
-            Layout::vertical([Length(summary.is_some().into()), Fill(1), Length(below)])
-                .areas(area);
+        let heights = [
+            Length(row_if(summary.is_some())),
+            Fill(1),
+            Length(explanation_height),
+        ];
+        let [above, table, below] = Layout::vertical(heights).areas(area);
+
         if let Some(summary) = summary {
             let summary = self.styles.span(summary, ColourRole::Dim);
             summary.render(above, buffer);
@@ -121,6 +126,7 @@ impl OperationsTable<'_> {
             };
             return self.styles.span(text, ColourRole::Dim).render(area, buffer);
         }
+
         let has_axis = area.width >= MIN_WIDTH_WITH_AXIS;
         let room = area.width - if has_axis { MIN_AXIS_WIDTH } else { 0 };
         let widths = column_widths(source.columns(), room.saturating_sub(GUTTER));
@@ -138,9 +144,16 @@ impl OperationsTable<'_> {
         window.top = shown.start;
         let indexes = shown.filter_map(|place| self.state.source_index(source, place));
         window.items = body.rows().zip(indexes).collect();
-        let rows: Vec<TableRow> = window.items.iter().map(|it| source.row(it.1)).collect();
+        let rows: Vec<TableRow> = window
+            .items
+            .iter()
+            .map(|&(_, index)| source.row(index))
+            .collect();
 
-        let titles = source.columns().iter().map(|it| Line::from(it.title));
+        let titles = source
+            .columns()
+            .iter()
+            .map(|column| Line::from(column.title));
         let titles = Row::new(visible(titles, &widths))
             .style(self.styles.style(ColourRole::Dim))
             .height(header_height);
@@ -166,7 +179,7 @@ impl OperationsTable<'_> {
             if window
                 .items
                 .last()
-                .is_some_and(|it| it.1 + 1 == source.count())
+                .is_some_and(|&(_, index)| index + 1 == source.count())
             {
                 intervals.push(Interval {
                     from: now,
@@ -201,7 +214,7 @@ fn visible<T>(items: impl Iterator<Item = T>, widths: &[u16]) -> Vec<T> {
     items.map(|(item, _)| item).collect()
 }
 
-/// With a blank after each column.
+/// Returns the width of the visible columns, with a space after each.
 fn total_width(widths: &[u16]) -> u16 {
     widths
         .iter()
@@ -210,7 +223,7 @@ fn total_width(widths: &[u16]) -> u16 {
         .sum()
 }
 
-/// The widths of the columns in `room`. 0: the column is left out.
+/// Divides `room` among the columns. A column that is left out gets the width 0.
 fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
     let mut widths: Vec<u16> = columns
         .iter()
@@ -232,6 +245,7 @@ fn column_widths(columns: &[TableColumn], room: u16) -> Vec<u16> {
         };
         widths[at] = 0;
     }
+
     let mut free = room.saturating_sub(total_width(&widths));
     // Each column grows by one cell in turn, so that short columns get all they need.
     loop {
@@ -257,7 +271,7 @@ struct Axis {
 }
 
 impl Axis {
-    /// Covers all intervals. Those without an end go on to `end`, the last known time.
+    /// Returns an axis that covers all intervals. Open intervals extend to `end`.
     fn over(area: Rect, intervals: impl Iterator<Item = Interval>, end: u64) -> Self {
         let mut from = u64::MAX;
         let mut to = 0;
@@ -273,7 +287,7 @@ impl Axis {
         }
     }
 
-    /// The column of a time; `None` outside the axis.
+    /// Returns the column of a time, or `None` if the time is outside the axis.
     fn column(&self, at: u64) -> Option<u16> {
         if at < self.from || at > self.to || self.area.width == 0 {
             return None;
@@ -326,8 +340,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn where_it_is_narrow_columns_go_and_where_it_is_wide_they_grow() {
-        let column = |least, most, spare| TableColumn::new("", least, most, spare);
+    fn columns_are_dropped_when_narrow_and_grow_when_wide() {
+        let column = |min, max, priority| TableColumn::new("", min, max, priority);
         let columns = [
             column(8, 8, 0),
             column(6, 12, 2),

@@ -30,9 +30,9 @@ use crate::{
     },
 };
 
-/// Names are cut down to this width before the figures lose detail, and to half of it before columns are cut off.
+/// Names are shortened to this width before the figures lose detail, and to half of it before columns are dropped.
 const MIN_NAME_WIDTH: usize = 24;
-/// The rule, the name of the chosen change, its `--set`, and the settings of the real system.
+/// The rows below the list: a rule, the chosen change's name, its `--set` options, and the real system's settings.
 const SETTINGS_HEIGHT: u16 = 5;
 /// The settings are left out unless the list keeps this many rows.
 const MIN_LIST_HEIGHT: u16 = 4;
@@ -53,7 +53,7 @@ impl CuresPage<'_> {
             .title(self.styles.span(format!("{title} "), ColourRole::Title))
     }
 
-    /// Returns the place of an entry in the ranking; `None` for a heading.
+    /// Returns the index of an entry in the ranking, or `None` for a heading.
     fn rank_of(&self, entry: &ListEntry) -> Option<usize> {
         let ListChoice::Compare(CompareWith::Change(change), _) = &entry.choice else {
             return None;
@@ -62,6 +62,24 @@ impl CuresPage<'_> {
             .cures
             .iter()
             .position(|cure| cure.change == *change)
+    }
+
+    /// Draws the name and the settings of the chosen change.
+    fn render_settings(&self, cure: &RankedCure, area: Rect, buffer: &mut Buffer) {
+        let lines = self.settings_lines(cure, area.width);
+        Paragraph::new(lines)
+            .block(self.rule("The chosen change"))
+            .render(area, buffer);
+    }
+
+    /// Returns the width of the names, given that the figures take `table_width` of `width` columns.
+    fn name_width(&self, width: usize, table_width: usize) -> usize {
+        let names = self.list.entries.iter().map(|entry| entry.text.width());
+        let widest = names.max().unwrap_or(0);
+        width
+            .saturating_sub(table_width + 1)
+            .min(widest)
+            .max(MIN_NAME_WIDTH / 2)
     }
 
     fn settings_lines(&self, cure: &RankedCure, width: u16) -> Vec<Line<'static>> {
@@ -98,17 +116,7 @@ impl StatefulWidget for CuresPage<'_> {
             &self.ranking.rows(),
             width.saturating_sub(MIN_NAME_WIDTH + 1),
         );
-        let widest_name = self
-            .list
-            .entries
-            .iter()
-            .map(|entry| entry.text.width())
-            .max()
-            .unwrap_or(0);
-        let name_width = width
-            .saturating_sub(table.width() + 1)
-            .min(widest_name)
-            .max(MIN_NAME_WIDTH / 2);
+        let name_width = self.name_width(width, table.width());
         let row = |name: &str, figures: &str, role: ColourRole| {
             let name = clip(name, name_width, "…");
             let padding = " ".repeat(name_width.saturating_sub(name.width()));
@@ -124,6 +132,7 @@ impl StatefulWidget for CuresPage<'_> {
             row("", &table.heading[1], ColourRole::Dim),
             row("as it is", &table.rows[0], ColourRole::Text),
         ];
+
         let below_head = inner.height.saturating_sub(cells(head.len()));
         let settings_height = if below_head >= SETTINGS_HEIGHT + MIN_LIST_HEIGHT {
             SETTINGS_HEIGHT
@@ -169,17 +178,10 @@ impl StatefulWidget for CuresPage<'_> {
             .get(self.list.selected)
             .and_then(|entry| self.rank_of(entry))
         {
-            let lines = self.settings_lines(&self.ranking.cures[rank], area.width);
-            Paragraph::new(lines)
-                .block(self.rule("The chosen change"))
-                .render(settings_area, buffer);
+            self.render_settings(&self.ranking.cures[rank], settings_area, buffer);
         }
-        let cursor = Position::new(
-            head_area
-                .x
-                .saturating_add(1 + cells(filter.width().min(name_width))),
-            head_area.y,
-        );
+        let filter_width = cells(filter.width().min(name_width));
+        let cursor = Position::new(head_area.x.saturating_add(1 + filter_width), head_area.y);
         frame.cursor = head_area.contains(cursor).then_some(cursor);
     }
 }

@@ -1,4 +1,4 @@
-//! The panel of Enter: everything about the selected replica that its card leaves out.
+//! The details panel, which Enter opens. It shows everything about the selected replica that its card leaves out.
 
 use laggard_lab::{Snapshot, text::clip};
 use ratatui::{
@@ -24,9 +24,9 @@ use crate::{
     },
 };
 
-/// The columns of a field's name, without the space behind it.
+/// The width of a field's name, without the space after it.
 const NAME_WIDTH: u16 = 9;
-/// A longer value wraps as text, behind an empty chip in its colour.
+/// A longer value is wrapped as text, after an empty chip that shows its colour.
 const MAX_CHIP_WIDTH: usize = 20;
 
 pub(crate) struct DetailsPanel<'a> {
@@ -46,7 +46,7 @@ impl<'a> DetailsPanel<'a> {
         }
     }
 
-    /// Returns the rows that the panel wants at this width. With fewer, it scrolls.
+    /// Returns the number of rows that the panel needs at this width. With fewer, it scrolls.
     pub(crate) fn height(&self, width: u16) -> u16 {
         cells(self.rows(width).len() + 1)
     }

@@ -1,5 +1,5 @@
-//! The panel of `e`: the plain cause in at most three dated steps, then the changes that prevented
-//! it in an experiment, each with its price.
+//! The explanation panel, which `e` opens. It shows the cause of an anomaly in at most three steps,
+//! then the changes that prevented it in an experiment, each with its cost.
 
 use laggard_lab::{
     Snapshot,
@@ -59,7 +59,7 @@ impl<'a> WhyPanel<'a> {
         }
     }
 
-    /// Returns the rows that the panel wants at this width. With fewer, it drops its blank rows first.
+    /// Returns the number of rows that the panel needs at this width. With fewer, it drops its blank rows first.
     pub(crate) fn height(&self, width: u16) -> u16 {
         let parts = [
             cells(self.cause_lines(width).len()),
@@ -123,6 +123,7 @@ impl<'a> WhyPanel<'a> {
         }
     }
 
+    /// Returns the changes that prevented the anomaly, each with the text of its cost.
     fn helpful_changes(&self) -> impl Iterator<Item = (&'a TestedChange, String)> {
         self.snapshot
             .explanation
@@ -143,13 +144,10 @@ impl<'a> WhyPanel<'a> {
         if width < MIN_TABLE_WIDTH
             && let Some((_, price)) = self.helpful_changes().nth(self.chosen)
         {
-            lines.extend(flow(
-                &[self
-                    .styles
-                    .span(format!("Its price: {price}"), ColourRole::Text)],
-                width,
-            ));
+            let text = format!("Its price: {price}");
+            lines.extend(flow(&[self.styles.span(text, ColourRole::Text)], width));
         }
+
         let changes = |matches: fn(ChangeResult) -> bool| -> Vec<_> {
             let tried = explanation
                 .tried
@@ -164,6 +162,7 @@ impl<'a> WhyPanel<'a> {
             )
         });
         let useless = changes(|result| result == ChangeResult::Same);
+
         let mut notes = Vec::new();
         if self.snapshot.is_running() {
             notes.push("Pause the clock, and experiments find out what would help.".to_owned());
@@ -197,23 +196,9 @@ impl<'a> WhyPanel<'a> {
             "What would have helped"
         };
         let width = usize::from(area.width);
-        let price_width = if area.width < MIN_TABLE_WIDTH || entries.is_empty() {
-            0
-        } else {
-            let widest_price = entries
-                .iter()
-                .map(|(_, price)| price.width())
-                .max()
-                .unwrap_or(0);
-            let widest_name = entries
-                .iter()
-                .map(|(name, _)| name.width())
-                .max()
-                .unwrap_or(0);
-            let beside_names = width.saturating_sub(widest_name.max(ALL_CHANGES.width()) + 6);
-            beside_names.max(widest_price.clamp(MIN_PRICE_WIDTH, width / 2))
-        };
+        let price_width = price_width(&entries, area.width);
         let name_width = width.saturating_sub(price_width + 3);
+
         entries.push((ALL_CHANGES.into(), String::new()));
         let last = entries.len() - 1;
         let rows = entries.iter().enumerate().map(|(index, (name, price))| {
@@ -267,6 +252,7 @@ impl Widget for &WhyPanel<'_> {
         let above_list = take(list_height.min(1));
         let above_cause = take(1);
         let above_notes = take(notes_height.min(1));
+
         let heights = [
             above_cause,
             cause_height,
@@ -283,6 +269,22 @@ impl Widget for &WhyPanel<'_> {
         }
         Paragraph::new(notes).render(notes_area, buffer);
     }
+}
+
+/// Returns the width of the column of prices, given the name and the price of each change.
+fn price_width(entries: &[(String, String)], width: u16) -> usize {
+    if width < MIN_TABLE_WIDTH || entries.is_empty() {
+        return 0;
+    }
+    let mut widest_name = ALL_CHANGES.width();
+    let mut widest_price = 0;
+    for (name, price) in entries {
+        widest_name = widest_name.max(name.width());
+        widest_price = widest_price.max(price.width());
+    }
+    let width = usize::from(width);
+    let beside_names = width.saturating_sub(widest_name + 6);
+    beside_names.max(widest_price.clamp(MIN_PRICE_WIDTH, width / 2))
 }
 
 fn time_text(step: &CauseStep) -> String {

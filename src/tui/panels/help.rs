@@ -1,5 +1,5 @@
 //! The first page of help: what eventual consistency is, the most used keys, and how to read the
-//! picture. The full list of actions and words lies behind it.
+//! screen. The next page has the full list of actions and terms.
 
 use laggard_lab::text::join;
 use laggard_preset::terms::TERMS;
@@ -19,22 +19,25 @@ use crate::{
         paint::cells,
         theme::{ColourRole, Styles, ValueColours},
     },
-    tui::registry::{Action, main_key},
+    tui::{
+        registry::{Action, main_key},
+        spacing::row_if,
+    },
 };
 
 /// The entry of the glossary that the page defines.
 const TERM: &str = "eventual consistency";
-/// The columns of a key, with the blank behind it.
+/// The width of a key, including the space after it.
 const KEY_WIDTH: u16 = 6;
 /// A group of keys needs this many columns for its short labels.
 const MIN_GROUP_WIDTH: u16 = 19;
 /// From this width on a group has its long labels.
 const LONG_GROUP_WIDTH: u16 = 25;
-/// A heading and four keys.
+/// The rows of a group: a heading and four keys.
 const GROUP_HEIGHT: u16 = 5;
 /// The columns of an example in the legend.
 const EXAMPLE_WIDTH: u16 = 12;
-/// A rule and five examples.
+/// The rows of the legend: a rule and five examples.
 const LEGEND_HEIGHT: u16 = 6;
 
 /// One row of a group: the keys of these actions, and what they do.
@@ -211,7 +214,7 @@ impl Widget for HelpPage<'_> {
         }
         let with_blanks = heights.iter().sum::<u16>() + cells(heights.len() - 1);
         let parts = Layout::vertical(heights)
-            .spacing(u16::from(with_blanks <= area.height))
+            .spacing(row_if(with_blanks <= area.height))
             .split(area);
 
         self.render_title(parts[0], buffer);

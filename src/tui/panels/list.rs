@@ -21,16 +21,16 @@ use crate::{
     tui::ui::{FilterList, LastFrame, ListEntry, ListKind, Ui},
 };
 
-/// Labels are cut to the minimum, or to more columns if two of them would look the same.
+/// Labels are cut to this width, unless two of them would then look the same.
 const MIN_LABEL_WIDTH: usize = 19;
 const MAX_LABEL_WIDTH: usize = 32;
-/// The columns of the mark and of the gap behind the label.
+/// The columns of the selection mark and of the gap after the label.
 const GAPS: usize = 4;
-/// The title and the filter.
+/// The rows of the title and the filter.
 const HEAD_HEIGHT: u16 = 2;
 /// The rows that repeat the chosen entry in full.
 const DETAIL_HEIGHT: u16 = 2;
-/// A list below the cards asks for at most this many entries, or for half of a tall screen.
+/// A list below the cards shows at most this many entries, or a third of a tall screen.
 const MAX_ENTRIES: u16 = 10;
 
 /// The open list.
@@ -54,10 +54,10 @@ impl<'a> ListPanel<'a> {
         }
     }
 
-    /// Returns the rows that the list wants below the cards. They do not change with the filter.
+    /// Returns the number of rows that the list needs below the cards. It does not change with the filter.
     pub(crate) fn height(&self, width: u16, screen_height: u16) -> u16 {
-        let most = MAX_ENTRIES.max(screen_height / 3);
-        let entries = cells(self.list.entries.len()).clamp(1, most);
+        let max_entries = MAX_ENTRIES.max(screen_height / 3);
+        let entries = cells(self.list.entries.len()).clamp(1, max_entries);
         let detail = if self.is_cut(width) { DETAIL_HEIGHT } else { 0 };
         HEAD_HEIGHT + entries + detail
     }
@@ -110,7 +110,7 @@ impl<'a> ListPanel<'a> {
             };
             return self.styles.span(text, ColourRole::Dim).render(area, buffer);
         }
-        // The row below the chosen one shows that there is more.
+        // Keep one entry visible below the chosen one, to show that the list goes on.
         let height = usize::from(area.height);
         let first = (self.list.selected + 2)
             .min(shown.len())
@@ -171,7 +171,7 @@ impl StatefulWidget for ListPanel<'_> {
 
         let note = if shown.len() > usize::from(entries.height) {
             let count =
-                |entries: &[&ListEntry]| entries.iter().filter(|it| !it.is_heading()).count();
+                |entries: &[&ListEntry]| entries.iter().filter(|entry| !entry.is_heading()).count();
             let before = shown.get(..self.list.selected).map_or(0, count);
             format!("{} of {}", before + 1, count(&shown))
         } else {

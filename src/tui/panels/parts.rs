@@ -51,8 +51,10 @@ pub(super) fn wrapped(
 /// Returns `text` with a capital first letter.
 pub(super) fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).collect()
+    match letters.next() {
+        Some(first) => first.to_uppercase().chain(letters).collect(),
+        None => String::new(),
+    }
 }
 
 /// Joins paragraphs with blank lines. If `height` is too small, the last blank lines are left out.

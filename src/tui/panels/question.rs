@@ -1,4 +1,4 @@
-//! The question to the class, below the cards: first with the votes, then also with the answer.
+//! The panel with a question to the class. It shows the votes first, and later also the answer.
 
 use laggard_lab::class::participants::ClassQuestion;
 use ratatui::{
@@ -19,16 +19,19 @@ use crate::{
         paint::cells,
         theme::{ColourRole, Styles},
     },
-    tui::ui::{LastFrame, Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
+    tui::{
+        spacing::row_if,
+        ui::{LastFrame, Overlay, QuestionPhase, QuestionResult, Ui, Votes, correct_choice},
+    },
 };
 
 /// The columns of the mark and the letter of a choice.
 const LETTER_WIDTH: u16 = 5;
-/// Short choices get this many columns, so that the bars keep their place.
+/// Even short choices get this many columns, so that the bars are at the same place in most questions.
 const USUAL_TEXT_WIDTH: u16 = 20;
-/// The bar of a choice gives way to its text, down to this width.
+/// A long choice shrinks its bar, but not below this width.
 const MIN_BAR_WIDTH: u16 = 6;
-/// The columns of a count, with the blank before it.
+/// The width of a count of votes, including the space before it.
 const COUNT_WIDTH: u16 = 4;
 /// The columns of ` (first 123)`.
 const FIRST_COUNT_WIDTH: u16 = 12;
@@ -54,7 +57,7 @@ struct Columns {
 }
 
 impl<'a> QuestionWidget<'a> {
-    /// Returns `None` if there is no question, or if the user has put it away.
+    /// Returns `None` if there is no question, or if the user has closed it.
     pub(crate) fn of(ui: &'a Ui) -> Option<Self> {
         let class = ui.class.state();
         let state = &ui.question;
@@ -85,14 +88,18 @@ impl<'a> QuestionWidget<'a> {
         })
     }
 
-    /// Returns the rows that the panel wants. It has blank rows if it then takes at most `room`.
+    /// Returns the number of rows that the panel needs. It includes blank rows as long as the total stays within `room`.
     pub(crate) fn height(&self, width: u16, room: u16) -> u16 {
         let tight = self.tight_height(width);
         let choices = cells(self.question.choices.len());
-        let mut airy = [tight + 1 + choices, tight + 2, tight + 1].into_iter();
-        airy.find(|height| *height <= room).unwrap_or(tight)
+        let with_blanks = [tight + 1 + choices, tight + 2, tight + 1];
+        with_blanks
+            .into_iter()
+            .find(|height| *height <= room)
+            .unwrap_or(tight)
     }
 
+    /// Returns the number of rows without any blank ones.
     fn tight_height(&self, width: u16) -> u16 {
         let columns = self.columns(width);
         let choices = 0..self.question.choices.len();
@@ -132,7 +139,11 @@ impl<'a> QuestionWidget<'a> {
             Some(_) => COUNT_WIDTH + FIRST_COUNT_WIDTH,
             None => COUNT_WIDTH,
         };
-        let widths = self.question.choices.iter().map(|it| it.text.width());
+        let widths = self
+            .question
+            .choices
+            .iter()
+            .map(|choice| choice.text.width());
         let widest = cells(widths.max().unwrap_or(0) + CORRECT.len() + 1);
         let text = widest
             .max(USUAL_TEXT_WIDTH)
@@ -165,7 +176,7 @@ impl<'a> QuestionWidget<'a> {
 
         let is_wrong = correct_choice(&self.question).is_some_and(|correct| correct != index);
         let mark = match self.marked {
-            // While hands are counted, the mark is no answer of the user.
+            // While hands are counted, the mark is only a cursor, so it is not shown as a wrong answer.
             Some(marked) if marked == index && is_wrong && !self.has_votes() => {
                 self.styles.span("× ", ColourRole::Trouble)
             }
@@ -209,11 +220,11 @@ impl<'a> QuestionWidget<'a> {
     }
 
     fn count(&self, index: usize) -> Line<'static> {
-        let of = |votes: Votes| votes.get(index).copied().unwrap_or(0);
-        let count = format!(" {:>3}", of(self.votes));
+        let votes_in = |votes: Votes| votes.get(index).copied().unwrap_or(0);
+        let count = format!(" {:>3}", votes_in(self.votes));
         let mut line = Line::from(self.styles.span(count, ColourRole::Title));
         if let Some(first) = self.first_votes {
-            let first = format!(" (first {})", of(first));
+            let first = format!(" (first {})", votes_in(first));
             line.push_span(self.styles.span(first, ColourRole::Dim));
         }
         line
@@ -232,17 +243,17 @@ impl StatefulWidget for QuestionWidget<'_> {
         let spare = area.height.saturating_sub(self.tight_height(area.width));
         let [rule, _, question, _, choices] = Layout::vertical([
             Length(1),
-            Length(u16::from(spare >= 2)),
+            Length(row_if(spare >= 2)),
             Length(cells(text.len())),
-            Length(u16::from(spare >= 1)),
+            Length(row_if(spare >= 1)),
             Fill(1),
         ])
         .areas(area);
         let rows = Layout::vertical(heights.iter().copied())
-            .spacing(u16::from(usize::from(spare) > heights.len()))
+            .spacing(row_if(usize::from(spare) > heights.len()))
             .split(choices);
 
-        // On a phone the votes matter more than the title.
+        // If only one of them fits, the note about the votes replaces the title.
         let fits = self.title().len() + self.note.width() + 2 < usize::from(area.width);
         let title = if fits { self.title() } else { &self.note };
         titled_rule(title, &self.note, area.width, self.styles).render(rule, buffer);

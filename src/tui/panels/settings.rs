@@ -1,4 +1,4 @@
-//! The settings, below the cards: six rows at a time, and what the chosen one means.
+//! The settings panel. It shows six settings at a time, and explains the chosen one.
 //!
 //! ```text
 //!   Replicas            1   2  [3]  4   5   6   …       restarts the run
@@ -32,6 +32,7 @@ use crate::{
             CONFLICT_RULES, LatencyRange, MAX_REPLICAS, Restart, SettingId, SettingState,
             TurnDirection, conflict_rule, conflict_rule_name,
         },
+        spacing::row_if,
         ui::{SettingRow, SettingsState, Ui},
     },
 };
@@ -40,13 +41,13 @@ use crate::{
 const VISIBLE_ROWS: u16 = 6;
 const NAME_WIDTH: u16 = 16;
 const NOTE_WIDTH: u16 = 17;
-/// Wider tables would tear a setting from its note.
+/// In a wider table, a note would be too far from its setting.
 const MAX_TABLE_WIDTH: u16 = 84;
 /// Below this width the rows have no notes.
 const MIN_WIDTH_FOR_NOTES: u16 = 70;
-/// A row of numbers shows at most this many.
+/// A row shows at most this many values at once.
 const MAX_CHOICES: usize = 6;
-/// The track of the latency has five columns for each factor of ten, from 1 ms to 10 s.
+/// The latency's slider is logarithmic, from 1 ms to 10 s. These are the five steps of its first decade, in microseconds.
 const TRACK_STEPS: [u64; 5] = [1_000, 1_585, 2_512, 3_981, 6_310];
 const TRACK_DECADES: u32 = 4;
 
@@ -54,9 +55,16 @@ const TRACK_DECADES: u32 = 4;
 pub(crate) struct SettingsPanel<'a> {
     snapshot: &'a Snapshot,
     state: SettingsState,
-    /// Levels count the replicas in the zone of this coordinator.
+    /// A local consistency level counts the replicas in the zone of this coordinator.
     coordinator: NodeId,
     styles: Styles<'a>,
+}
+
+/// Whether a row is the one that the arrow keys act on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Focus {
+    Chosen,
+    Other,
 }
 
 /// The values of a setting from left to right.
@@ -78,20 +86,21 @@ impl<'a> SettingsPanel<'a> {
         }
     }
 
-    /// Returns the rows that the panel wants. They do not depend on the chosen setting.
+    /// Returns the number of rows that the panel needs. It does not depend on the chosen setting.
     pub(crate) fn height(width: u16) -> u16 {
-        // The title, "14 more …" and two blank rows.
+        // The four other rows are the title, the line "14 more …" and two blank rows.
         VISIBLE_ROWS + 4 + meaning_height(width)
     }
 
-    fn row(&self, row: SettingRow, is_chosen: bool, width: u16) -> Row<'static> {
+    /// Returns the table row of a setting. `width` is the room for its value.
+    fn row(&self, row: SettingRow, focus: Focus, width: u16) -> Row<'static> {
         let (name, value, note) = match row {
             SettingRow::Replicas => {
                 let count = self.snapshot.view.replicas.len();
                 let choices = Choices {
-                    labels: (1..=MAX_REPLICAS).map(|it| it.to_string()).collect(),
+                    labels: (1..=MAX_REPLICAS).map(|count| count.to_string()).collect(),
                     current: count.to_string(),
-                    marked: self.marked(is_chosen, count.to_string()),
+                    marked: self.marked(focus, count.to_string()),
                 };
                 let note = self.restart_note(Restart::Replicas(count));
                 ("Replicas".to_owned(), self.choices(&choices, width), note)
@@ -102,7 +111,7 @@ impl<'a> SettingsPanel<'a> {
                 let choices = Choices {
                     labels: CONFLICT_RULES.map(name).into(),
                     current: name(rule),
-                    marked: self.marked(is_chosen, name(rule)),
+                    marked: self.marked(focus, name(rule)),
                 };
                 let note = self.restart_note(Restart::Conflicts(rule));
                 let value = self.choices(&choices, width);
@@ -112,14 +121,13 @@ impl<'a> SettingsPanel<'a> {
                 let Ok(state) = setting.state(self.snapshot) else {
                     return Row::default();
                 };
-                let value = self.live_value(setting, &state, is_chosen, width);
+                let value = self.live_value(setting, &state, focus, width);
                 (live_name(setting), value, self.live_note(setting, &state))
             }
         };
-        let (name_role, note_role) = if is_chosen {
-            (ColourRole::Title, ColourRole::Text)
-        } else {
-            (ColourRole::Text, ColourRole::Dim)
+        let (name_role, note_role) = match focus {
+            Focus::Chosen => (ColourRole::Title, ColourRole::Text),
+            Focus::Other => (ColourRole::Text, ColourRole::Dim),
         };
         Row::new([
             self.styles.span(name, name_role).into(),
@@ -128,9 +136,9 @@ impl<'a> SettingsPanel<'a> {
         ])
     }
 
-    /// Returns the value that a chosen row marks: the one that waits for Enter, or `current`.
-    fn marked(&self, is_chosen: bool, current: String) -> Option<String> {
-        if !is_chosen {
+    /// Returns the value to mark in the chosen row: the one that waits for Enter, or else `current`.
+    fn marked(&self, focus: Focus, current: String) -> Option<String> {
+        if focus == Focus::Other {
             return None;
         }
         Some(match self.state.pending {
@@ -151,12 +159,13 @@ impl<'a> SettingsPanel<'a> {
         &self,
         setting: SettingId,
         state: &SettingState,
-        is_chosen: bool,
+        focus: Focus,
         width: u16,
     ) -> Line<'static> {
         if setting == SettingId::Latency {
-            return self.latency(is_chosen, width);
+            return self.latency(focus, width);
         }
+        let is_chosen = focus == Focus::Chosen;
         if state.choices.contains(&state.value) {
             let choices = Choices {
                 labels: state.choices.clone(),
@@ -169,10 +178,10 @@ impl<'a> SettingsPanel<'a> {
             Some(_) if is_chosen => self.styles.span(sign, ColourRole::Accent),
             _ => Span::raw(" "),
         };
-        let role = match is_chosen {
+        let role = match focus {
             _ if state.is_fixed() => ColourRole::Text,
-            true => ColourRole::Selected,
-            false => ColourRole::Title,
+            Focus::Chosen => ColourRole::Selected,
+            Focus::Other => ColourRole::Title,
         };
         Line::from(vec![
             arrow(TurnDirection::Down, "◄"),
@@ -205,10 +214,18 @@ impl<'a> SettingsPanel<'a> {
         let centre = choices.marked.as_ref().unwrap_or(&choices.current);
         let centre = labels.iter().position(|label| label == centre).unwrap_or(0);
         let fits = |first: usize, end: usize| {
-            let values: usize = labels[first..end].iter().map(|it| it.width() + 3).sum();
-            let ellipses = [first > 0, end < labels.len()];
-            let ellipses = ellipses.into_iter().filter(|is_shown| *is_shown).count();
-            end - first <= MAX_CHOICES && values + 2 * ellipses <= usize::from(width) + 1
+            let mut needed: usize = labels[first..end]
+                .iter()
+                .map(|label| label.width() + 3)
+                .sum();
+            // An ellipsis stands for the values that are left out on either side.
+            if first > 0 {
+                needed += 2;
+            }
+            if end < labels.len() {
+                needed += 2;
+            }
+            end - first <= MAX_CHOICES && needed <= usize::from(width) + 1
         };
         let mut first = centre;
         let mut end = labels.len().min(centre + 1);
@@ -246,18 +263,17 @@ impl<'a> SettingsPanel<'a> {
         line
     }
 
-    /// Returns a track with a dot at the slowest link, or the time itself on a narrow screen.
-    fn latency(&self, is_chosen: bool, width: u16) -> Line<'static> {
+    /// Returns a slider with a dot at the latency of the slowest link. If `width` is too small, returns the latency as text.
+    fn latency(&self, focus: Focus, width: u16) -> Line<'static> {
         let range = LatencyRange::of(self.snapshot);
         let stops: Vec<SimDuration> = (0..TRACK_DECADES)
             .flat_map(|decade| TRACK_STEPS.map(|step| SimDuration(step * 10_u64.pow(decade + 3))))
             .collect();
         let low = " 1 ms ";
         let high = " 10 s";
-        let role = if is_chosen {
-            ColourRole::Accent
-        } else {
-            ColourRole::Title
+        let role = match focus {
+            Focus::Chosen => ColourRole::Accent,
+            Focus::Other => ColourRole::Title,
         };
         if usize::from(width) < low.len() + stops.len() + 1 + high.len() {
             return self.styles.span(format!(" {range}"), role).into();
@@ -289,11 +305,18 @@ impl<'a> SettingsPanel<'a> {
             .width
             .saturating_sub(cells(MARK.width()) + NAME_WIDTH + note_width);
         if note_width == 0 {
-            // Without a note, the latency needs its figures and not a track.
+            // Without notes the latency must be shown as text, so leave too little room for the slider.
             value_width = value_width.min(31);
         }
         let visible = rows.iter().enumerate().skip(first).take(height);
-        let visible = visible.map(|(index, row)| self.row(*row, index == chosen, value_width));
+        let visible = visible.map(|(index, row)| {
+            let focus = if index == chosen {
+                Focus::Chosen
+            } else {
+                Focus::Other
+            };
+            self.row(*row, focus, value_width)
+        });
         let widths = [Length(NAME_WIDTH), Fill(1), Length(note_width)];
         let widget = Table::new(visible, widths)
             .column_spacing(0)
@@ -310,7 +333,7 @@ impl<'a> SettingsPanel<'a> {
         self.styles.span(text, ColourRole::Dim).render(more, buffer);
     }
 
-    /// Draws the first sentence in bold, and those of the others that fit.
+    /// Explains a setting. The first sentence is bold, and the others are drawn if they fit.
     fn render_meaning(&self, row: SettingRow, area: Rect, buffer: &mut Buffer) {
         let sentences =
             meaning::sentences(row, self.state.pending, self.coordinator, self.snapshot);
@@ -333,9 +356,9 @@ impl Widget for SettingsPanel<'_> {
         let spare = (area.height + 2).saturating_sub(Self::height(area.width));
         let [rule, _, table, _, meaning] = Layout::vertical([
             Length(1),
-            Length(u16::from(spare >= 2)),
+            Length(row_if(spare >= 2)),
             Fill(1),
-            Length(u16::from(spare >= 1)),
+            Length(row_if(spare >= 1)),
             Length(meaning_height(area.width).min(area.height / 3)),
         ])
         .areas(area);

@@ -1,5 +1,5 @@
 //! The last page of a lesson, with its rule and a summary of the run, and the last page of a
-//! course, with all its rules. A reader understands both pages without the lessons.
+//! course, with all its rules. Both pages make sense to someone who has not seen the lessons.
 
 use laggard_lab::{Snapshot, text::join};
 use laggard_run::check::pluralize;
@@ -23,9 +23,9 @@ use crate::{
     tui::ui::{QuestionResult, SummaryPage, Ui},
 };
 
-/// Names of lessons up to this width stand in one column on every screen.
+/// Lesson names up to this width are aligned in one column, however narrow the screen is.
 const MIN_NAME_WIDTH: usize = 12;
-/// The columns of the word before each paragraph of a lesson's page.
+/// The width of the heading before each paragraph of a lesson's page.
 const HEADING_WIDTH: usize = 7;
 /// Longer lines are hard to read.
 const MAX_TEXT_WIDTH: u16 = 110;
@@ -78,7 +78,7 @@ impl<'a> SummaryWidget<'a> {
         Paragraph::new(spaced(paragraphs, page.height)).render(page, buffer);
     }
 
-    /// Draws each rule in full if all of them fit, else its first sentence.
+    /// Draws the rules of a course. If they do not all fit, only the first sentence of each is drawn.
     fn render_course(&self, rules: &[(String, String)], area: Rect, buffer: &mut Buffer) {
         let page = text_area(area);
         let width_of = |name: &str| name.chars().count() + 2;

@@ -1,4 +1,4 @@
-//! The mistakes of a watched preset, or the problems of its run, below the cards.
+//! The panel that shows the errors in a watched preset, or the problems of its run.
 
 use ratatui::{
     buffer::Buffer,
@@ -16,7 +16,7 @@ use crate::{
     tui::ui::WatchNotice,
 };
 
-/// A high terminal keeps most of its picture.
+/// The panel is never taller than this, so that the cluster keeps most of a tall terminal.
 const MAX_HEIGHT: u16 = 14;
 
 pub(crate) struct WatchNoticePanel<'a> {
@@ -26,19 +26,23 @@ pub(crate) struct WatchNoticePanel<'a> {
 }
 
 impl<'a> WatchNoticePanel<'a> {
-    /// Lays the notice out in at most `room`.
+    /// Lays out the notice within `room`.
     pub(crate) fn new(notice: &'a WatchNotice, room: Size, styles: Styles<'a>) -> Self {
         let rows = usize::from(room.height.min(MAX_HEIGHT).saturating_sub(1));
-        let wrapped = |lead: &str, text: &str, role: ColourRole| -> Vec<Line<'a>> {
+        let wrapped = |lead: &str, text: &str, role: ColourRole| {
             let indent = lead.chars().count();
             let width = room.width.saturating_sub(cells(indent));
-            let lines = wrap_words(text, width, rows + 1).into_iter().enumerate();
-            let line = |(index, text): (usize, String)| {
-                let lead = if index == 0 { lead } else { "" };
-                Line::from(styles.span(format!("{lead:indent$}{text}"), role))
-            };
-            lines.map(line).collect()
+            let mut lead = lead;
+            let mut lines = Vec::new();
+            for text in wrap_words(text, width, rows + 1) {
+                lines.push(Line::from(
+                    styles.span(format!("{lead:indent$}{text}"), role),
+                ));
+                lead = "";
+            }
+            lines
         };
+
         let mut lines = Vec::new();
         let (title, more) = match notice {
             WatchNotice::Mistake(text) => {
@@ -98,7 +102,7 @@ impl Widget for WatchNoticePanel<'_> {
     }
 }
 
-/// Returns true for `12 | text` and `| ^^^`.
+/// Returns true for a quoted source line, such as `12 | text`, and for the marks below it, such as `| ^^^`.
 fn is_quoted(line: &str) -> bool {
     line.trim_start_matches(|c: char| c.is_ascii_digit() || c == ' ')
         .starts_with('|')

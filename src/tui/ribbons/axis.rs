@@ -1,5 +1,5 @@
-//! The time axis of the ribbons. It covers the whole run and shortens long idle stretches. Its
-//! scale grows in round jumps, so that the columns of the past stay as they are between two jumps.
+//! The time axis of the ribbons. It covers the whole run and compresses long idle stretches. Its
+//! scale grows in a few large steps, so that the past rarely moves on the screen.
 
 use std::{cmp::Reverse, ops::Range};
 
@@ -12,20 +12,20 @@ const SECOND: u64 = 1_000 * MILLISECOND;
 const MINUTE: u64 = 60 * SECOND;
 /// The length of the axis while nothing has happened.
 const FIRST_SPAN: u64 = 5 * SECOND;
-/// The fewest columns of a shortened stretch, and the most.
+/// The minimum and the maximum number of columns of a compressed stretch.
 const IDLE_COLUMNS: Range<u64> = 4..12;
 /// If something happens in the first instant, up to this many columns show the state before it.
 const LEAD_COLUMNS: u16 = 10;
-/// The fewest columns between two ticks.
+/// The minimum number of columns between two ticks.
 const TICK_DISTANCE: u64 = 10;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct TimeAxis {
-    /// The first instant of each column, in nanoseconds. A last entry ends the last column.
+    /// The first instant of each column, in nanoseconds. One extra entry marks the end of the last column.
     starts: Vec<u64>,
-    /// The columns of the shortened stretches.
+    /// The columns of the compressed stretches.
     idle: Vec<Range<usize>>,
-    /// The nanoseconds in each of the other columns.
+    /// The duration of a column outside the compressed stretches, in nanoseconds.
     scale: u64,
 }
 
@@ -37,9 +37,11 @@ pub(super) struct Tick {
 
 impl TimeAxis {
     /// Fits `period`, including its end, into `width` columns. The `busy` periods are never
-    /// shortened; they must be sorted by their starts.
+    /// compressed, and must be sorted by their starts.
     pub(super) fn new(width: u16, period: Range<SimTime>, busy: &[Range<SimTime>]) -> Self {
-        let is_busy_at_once = busy.first().is_some_and(|it| it.start <= period.start);
+        let is_busy_at_once = busy
+            .first()
+            .is_some_and(|first| first.start <= period.start);
         let lead = if is_busy_at_once {
             (width / 8).min(LEAD_COLUMNS)
         } else {
@@ -48,6 +50,7 @@ impl TimeAxis {
         let width = u64::from(width.max(1) - lead);
         let first = period.start.0;
         let last = period.end.0.max(first);
+
         let pauses = long_pauses(first..last, busy, width / (2 * IDLE_COLUMNS.start + 2));
         let count = pauses.len() as u64;
         let idle_columns = (width / 2 / count.max(1))
@@ -75,7 +78,7 @@ impl TimeAxis {
                 }
             }
             // A pause at the end takes all remaining columns, and includes the last instant.
-            let is_last = pause.end == last && busy.iter().all(|it| it.start.0 != last);
+            let is_last = pause.end == last && busy.iter().all(|period| period.start.0 != last);
             let (columns, end) = if is_last {
                 let left = width.saturating_sub(axis.starts.len() as u64);
                 (left.max(1), last.saturating_add(1))
@@ -86,10 +89,11 @@ impl TimeAxis {
             let start = axis.starts.len();
             let length = (end - time) / columns;
             axis.starts
-                .extend((0..columns).map(|it| time + it * length));
+                .extend((0..columns).map(|column| time + column * length));
             axis.idle.push(start..axis.starts.len());
             time = end;
         }
+
         while axis.starts.len() as u64 <= width {
             axis.starts.push(time);
             time = time.saturating_add(axis.scale);
@@ -112,7 +116,7 @@ impl TimeAxis {
         to_column(self.starts.len() - 1)
     }
 
-    /// Returns the column of a time, or the nearest one.
+    /// Returns the column of a time. A time outside the axis gets the nearest column.
     pub(crate) fn column(&self, at: SimTime) -> u16 {
         let after = self.starts.partition_point(|start| *start <= at.0);
         to_column(after.saturating_sub(1)).min(self.width() - 1)
@@ -125,15 +129,18 @@ impl TimeAxis {
     }
 
     pub(super) fn is_idle(&self, column: u16) -> bool {
-        self.idle.iter().any(|it| it.contains(&usize::from(column)))
+        self.idle
+            .iter()
+            .any(|columns| columns.contains(&usize::from(column)))
     }
 
     /// Returns ticks at round times. A stretch without a round time has one at its beginning.
     pub(super) fn ticks(&self) -> Vec<Tick> {
         let step = tick_step(self.scale.saturating_mul(TICK_DISTANCE));
         let width = self.starts.len() - 1;
-        let firsts = [0].into_iter().chain(self.idle.iter().map(|it| it.end));
-        let ends = self.idle.iter().map(|it| it.start).chain([width]);
+        let firsts = std::iter::once(0).chain(self.idle.iter().map(|idle| idle.end));
+        let ends = self.idle.iter().map(|idle| idle.start).chain([width]);
+
         let mut ticks = Vec::new();
         for (first, end) in firsts.zip(ends) {
             if first >= width {
@@ -159,27 +166,28 @@ fn to_column(index: usize) -> u16 {
     u16::try_from(index).unwrap_or(u16::MAX)
 }
 
-/// Returns at most `limit` pauses, sorted by time. Each is more than twice as long as all that is
-/// not shortened.
+/// Returns the idle stretches to compress: at most `limit`, sorted by time. Each is more than twice
+/// as long as all uncompressed time together.
 fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<Range<u64>> {
     let mut pauses = Vec::new();
     let mut time = period.start;
-    for it in busy.iter().take_while(|it| it.start.0 <= period.end) {
-        if it.start.0 > time {
-            pauses.push(time..it.start.0);
+    for busy in busy.iter().take_while(|busy| busy.start.0 <= period.end) {
+        if busy.start.0 > time {
+            pauses.push(time..busy.start.0);
         }
-        time = time.max(it.end.0);
+        time = time.max(busy.end.0);
     }
     if time < period.end {
         pauses.push(time..period.end);
     }
+
     let length = |pause: &Range<u64>| pause.end - pause.start;
     pauses.shared_sort_by_key(|pause| Reverse(length(pause)));
     let mut kept = period.end - period.start - pauses.iter().map(length).sum::<u64>();
-    // Events that take no time give no measure of what is long.
-    let least = if kept == 0 { FIRST_SPAN } else { 0 };
+    // If all events took no time, any pause would count as long, so compare with a fixed span.
+    let min_kept = if kept == 0 { FIRST_SPAN } else { 0 };
     while let Some(shortest) = pauses.last() {
-        let is_long = kept > 0 && length(shortest) / 2 > kept.max(least);
+        let is_long = kept > 0 && length(shortest) / 2 > kept.max(min_kept);
         if is_long && pauses.len() as u64 <= limit {
             break;
         }
@@ -190,26 +198,27 @@ fn long_pauses(period: Range<u64>, busy: &[Range<SimTime>], limit: u64) -> Vec<R
     pauses
 }
 
-/// Rounds a duration up by at most a third.
+/// Rounds a duration up to a round number, by at most a third.
 fn round_span(nanos: u64) -> u64 {
     let unit = 10_u64.pow(nanos.max(10).ilog10() - 1);
-    let spans = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100].map(|it| unit.saturating_mul(it));
+    let spans =
+        [10, 12, 15, 20, 25, 30, 40, 50, 60, 80, 100].map(|factor| unit.saturating_mul(factor));
     let span = spans.into_iter().find(|span| *span >= nanos);
     span.unwrap_or(u64::MAX)
 }
 
-/// Returns the first round distance between ticks that is at least `least`.
-fn tick_step(least: u64) -> u64 {
-    if least <= 20 * SECOND {
-        round_up(least)
-    } else if least <= 30 * SECOND {
+/// Returns the smallest round distance between ticks that is at least `min_step`.
+fn tick_step(min_step: u64) -> u64 {
+    if min_step <= 20 * SECOND {
+        round_up(min_step)
+    } else if min_step <= 30 * SECOND {
         30 * SECOND
     } else {
-        round_up(least.div_ceil(MINUTE)).saturating_mul(MINUTE)
+        round_up(min_step.div_ceil(MINUTE)).saturating_mul(MINUTE)
     }
 }
 
-/// Returns a time with as many decimals as ticks `step` apart need: `2.5 s`, `40 ms`.
+/// Formats a time with enough decimals to tell apart ticks at a distance of `step`: `2.5 s`, `40 ms`.
 fn tick_label(time: u64, step: u64) -> String {
     let (unit, name) = match time {
         0 => return "0".to_owned(),
@@ -254,7 +263,7 @@ mod tests {
     fn long_pauses_leave_most_columns_to_what_happened() {
         let busy = [millis(60_000..60_003), millis(90_000..90_002)];
         let axis = TimeAxis::new(100, millis(0..500_000), &busy);
-        let columns = |it: &Range<SimTime>| axis.column(it.end) - axis.column(it.start);
+        let columns = |period: &Range<SimTime>| axis.column(period.end) - axis.column(period.start);
         assert!(busy.iter().map(columns).sum::<u16>() > 50);
         assert!(labels(&axis).contains(&"60.002 s".to_owned()));
     }
@@ -262,7 +271,7 @@ mod tests {
     #[test]
     fn the_axis_of_a_busy_run_changes_rarely() {
         let axis = |end| TimeAxis::new(180, millis(0..end), &[millis(0..end)]);
-        let changes = (100..1_000).filter(|it| axis(it * 100) != axis(it * 100 + 100));
+        let changes = (100..1_000).filter(|step| axis(step * 100) != axis(step * 100 + 100));
         assert!(changes.count() <= 10);
     }
 
@@ -278,7 +287,7 @@ mod tests {
                 end += digit * 10_u64.pow(power);
                 times.push(SimTime(end));
             }
-            let busy: Vec<_> = times.chunks_exact(2).map(|it| it[0]..it[1]).collect();
+            let busy: Vec<_> = times.chunks_exact(2).map(|pair| pair[0]..pair[1]).collect();
             let axis = TimeAxis::new(width, SimTime::ZERO..SimTime(end), &busy);
             prop_assert_eq!(axis.width(), width);
             prop_assert!(axis.starts.is_sorted());

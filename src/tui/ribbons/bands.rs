@@ -30,7 +30,7 @@ use crate::terminal::{
 const MAX_SIBLINGS: usize = 3;
 const MAX_VALUE_WIDTH: usize = 28;
 
-/// Neighbouring columns that show the same holding.
+/// A run of columns in which a ribbon shows the same value and status.
 struct Stretch<'a> {
     columns: Range<u16>,
     holding: &'a Holding,
@@ -49,9 +49,10 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
         )
     };
     let columns = 0..layout.axis.column(scene.end.at) + 1;
-    if scene.hidden.is_some_and(|it| lane.nodes.contains(&it)) {
+    if scene.hidden.is_some_and(|node| lane.nodes.contains(&node)) {
         return draw_grey(scene.styles, "?", area_of(&columns), buffer);
     }
+
     let bright_end = bright_end(scene, lane);
     let stretches = stretches(scene, lane, columns.end);
     for stretch in &stretches {
@@ -78,6 +79,7 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
             fade(scene.styles, held, area_of(&faded), buffer);
         }
     }
+
     if let Some(last) = stretches.last()
         && scene.chart.marks.is_some()
     {
@@ -89,22 +91,29 @@ pub(super) fn draw(scene: Scene<'_>, lane: &Lane, buffer: &mut Buffer) {
 /// Returns the first column that is faded.
 fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
     let last = match scene.causes {
-        Some(causes) => lane.nodes.iter().filter_map(|it| causes.last_of(*it)).max(),
+        Some(causes) => lane
+            .nodes
+            .iter()
+            .filter_map(|node| causes.last_of(*node))
+            .max(),
         None => Some(scene.playhead()),
     };
     last.map_or(0, |last| scene.layout.axis.column(last.at) + 1)
 }
 
-/// Divides the first `width` columns. A group of replicas shows the oldest value among them.
+/// Divides the first `width` columns into stretches. A group of replicas shows the oldest value among them.
 fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
     for node in &lane.nodes {
         let all = &scene.chart.holdings[node.index()];
-        let holdings = &all[..all.partition_point(|it| scene.has_happened(it.from))];
+        let holdings = &all[..all.partition_point(|holding| scene.has_happened(holding.from))];
         let mut index = 0;
         for (column, oldest) in (0..).zip(&mut shown) {
             let end = scene.layout.axis.period(column).end;
-            while holdings.get(index + 1).is_some_and(|it| it.from.at < end) {
+            while holdings
+                .get(index + 1)
+                .is_some_and(|next| next.from.at < end)
+            {
                 index += 1;
             }
             let Some(holding) = holdings.get(index) else {
@@ -115,13 +124,15 @@ fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> 
             }
         }
     }
+
+    // The ribbon of a group does not show the status of its replicas.
+    let looks_same = |one: &Holding, other: &Holding| {
+        one.held == other.held && (one.status == other.status || lane.nodes.len() > 1)
+    };
     let mut stretches: Vec<Stretch<'_>> = Vec::new();
     for (column, holding) in (0..).zip(shown.into_iter().flatten()) {
         match stretches.last_mut() {
-            Some(last)
-                if last.holding.held == holding.held
-                    && (last.holding.status == holding.status || lane.nodes.len() > 1) =>
-            {
+            Some(last) if looks_same(last.holding, holding) => {
                 last.columns.end = column + 1;
             }
             _ => stretches.push(Stretch {
@@ -160,7 +171,7 @@ fn draw_label<'a>(
     buffer: &mut Buffer,
 ) -> bool {
     let mut labels = labels.into_iter();
-    let Some(label) = labels.find(|it| it.width() <= usize::from(area.width)) else {
+    let Some(label) = labels.find(|label| label.width() <= usize::from(area.width)) else {
         return false;
     };
     label.render(label_row(area), buffer);
@@ -193,7 +204,7 @@ fn draw_crash(styles: Styles<'_>, area: Rect, buffer: &mut Buffer) {
         styles.style(ColourRole::Trouble),
         buffer,
     );
-    let labels = ["× down ", "×"].map(|it| Line::from(styles.span(it, ColourRole::Trouble)));
+    let labels = ["× down ", "×"].map(|text| Line::from(styles.span(text, ColourRole::Trouble)));
     draw_label(labels, area, buffer);
 }
 
@@ -213,6 +224,7 @@ fn draw_values(
         }
         return;
     }
+
     let value = versions[0].value.to_string();
     let fill = styles.fill(&value);
     if !styles.is_filled(&value) {
@@ -224,13 +236,14 @@ fn draw_values(
     } else {
         paint(area, " ", fill, buffer);
     }
+
     let mut is_labelled = false;
     if area.width >= 4 {
         let forms = [LabelForm::Full, LabelForm::Short].into_iter();
         let labels = forms.map(|form| label(styles, held, form));
         is_labelled = draw_label(labels, area, buffer);
     }
-    // Values without a colour of their own need a line between them.
+    // A thin line separates neighbouring values that have the same colour, or none.
     let first = Rect { width: 1, ..area };
     let continues = area.x > 0 && Some(buffer[(area.x - 1, area.y)].bg) == fill.bg;
     if continues || (!is_labelled && !styles.has_fills()) {
@@ -238,7 +251,7 @@ fn draw_values(
     }
 }
 
-/// Fills the upper half with the first sibling, and the lower half with the second.
+/// Fills `area` with a horizontal stripe for each sibling, using half rows.
 fn draw_sibling_stripes(styles: Styles<'_>, held: &KeyState, area: Rect, buffer: &mut Buffer) {
     let versions = held.versions();
     let stripes = versions.len().min(MAX_SIBLINGS);
@@ -256,9 +269,9 @@ fn draw_sibling_stripes(styles: Styles<'_>, held: &KeyState, area: Rect, buffer:
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum LabelForm {
-    /// `green v2`.
+    /// The value and its version: `green v2`.
     Full,
-    /// `v2`.
+    /// Only the version: `v2`.
     Short,
 }
 
@@ -276,7 +289,7 @@ fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm) -> Line<'static> 
     Line::from(chips)
 }
 
-/// A counter or a set is the sum of many writes, so it has no version.
+/// Returns the text on a ribbon. A counter or a set combines many writes, so it has no version number.
 fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
     let value = match version.value {
         Value::Tombstone if held.as_crdt().is_some() => "nothing".to_owned(),
@@ -293,7 +306,7 @@ fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
     }
 }
 
-/// Names the present value to the right of the ribbon if it is too new to have a label.
+/// Writes the present value to the right of the ribbon if its stretch is still too short for a label.
 fn draw_label_behind(styles: Styles<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
     let Some(held) = &last.holding.held else {
         return;
@@ -318,9 +331,13 @@ fn fade(styles: Styles<'_>, held: &KeyState, area: Rect, buffer: &mut Buffer) {
         let cell = &mut buffer[position];
         cell.set_style(style);
         match cell.symbol() {
-            "▀" => cell.set_symbol(" "),
-            " " | "░" if !styles.has_fills() => cell.set_symbol("·"),
-            _ => cell,
-        };
+            "▀" => {
+                cell.set_symbol(" ");
+            }
+            " " | "░" if !styles.has_fills() => {
+                cell.set_symbol("·");
+            }
+            _ => {}
+        }
     }
 }

@@ -18,7 +18,7 @@ pub(super) const DOWN: u8 = 2;
 pub(super) const LEFT: u8 = 4;
 pub(super) const RIGHT: u8 = 8;
 
-/// By the sum of the sides.
+/// The box-drawing character for each combination of sides, indexed by their bits.
 const LINE_SYMBOLS: [&str; 16] = [
     " ", "│", "│", "│", "─", "╯", "╮", "┤", "─", "╰", "╭", "├", "─", "┴", "┬", "┼",
 ];
@@ -26,7 +26,7 @@ const LINE_SYMBOLS: [&str; 16] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
     Free,
-    /// Wires, by the sides that they touch.
+    /// One or more wires, with the bits of the sides that they touch.
     Lines(u8),
     /// The line of a partition.
     Wall,
@@ -82,12 +82,13 @@ impl<'a> Grid<'a> {
         Some(row * usize::from(self.area.width) + usize::from(x - self.area.x))
     }
 
-    /// Everything outside the grid is solid.
+    /// Returns the content of a cell. Everything outside the grid is solid.
     pub(super) fn content(&self, x: u16, y: u16) -> Content {
         let index = self.index(x, y);
         index.map_or(Content::Solid, |index| self.contents[index])
     }
 
+    /// Returns true if every cell of `columns` in row `y` passes `test`.
     pub(super) fn all(&self, mut columns: Range<u16>, y: u16, test: fn(Content) -> bool) -> bool {
         columns.all(|x| test(self.content(x, y)))
     }

@@ -1,4 +1,4 @@
-//! Draws the luck curve under the time axis: how often an anomaly returns when the run continues
+//! Draws a curve under the time axis that shows how often an anomaly recurs when the run continues
 //! from each moment with other seeds.
 
 use laggard_lab::diagnosis::LuckCurve;
@@ -43,8 +43,9 @@ pub(super) fn draw(scene: Scene<'_>, curve: &LuckCurve, area: Rect, buffer: &mut
     Paragraph::new("100%\n  0%")
         .style(scene.styles.style(ColourRole::Dim))
         .render(scale, buffer);
+
     let eighths = 8 * u64::from(CURVE_HEIGHT);
-    // A single run is visible, and only all runs fill a column.
+    // One recurrence is enough for a visible bar, and a column is full only if all runs recur.
     let level = |returns: u32| {
         let returns = u64::from(returns);
         (returns * eighths / u64::from(curve.runs.max(1))).max(returns.min(1))
@@ -55,6 +56,7 @@ pub(super) fn draw(scene: Scene<'_>, curve: &LuckCurve, area: Rect, buffer: &mut
         .max(eighths)
         .style(scene.styles.style(ColourRole::Trouble))
         .render(plot, buffer);
+
     if let Some(turning_point) = curve.turning_point()
         && !plot.is_empty()
     {
@@ -63,9 +65,12 @@ pub(super) fn draw(scene: Scene<'_>, curve: &LuckCurve, area: Rect, buffer: &mut
     }
 }
 
-/// A column has the lowest count of its period, so that a rise at the very start is visible.
+/// Returns the number of recurrences for each column. A column takes the lowest count of its period, so that a rise at the very start is visible.
 fn returns_by_column(scene: Scene<'_>, curve: &LuckCurve) -> Vec<u32> {
-    let times = curve.moments.iter().map(|it| it.at.unwrap_or_default().at);
+    let times = curve
+        .moments
+        .iter()
+        .map(|moment| moment.at.unwrap_or_default().at);
     let columns: Vec<u16> = times.map(|at| scene.layout.axis.column(at)).collect();
     let Some(&last) = columns.last() else {
         return Vec::new();
@@ -74,8 +79,10 @@ fn returns_by_column(scene: Scene<'_>, curve: &LuckCurve) -> Vec<u32> {
         if column == last && columns[0] < last {
             return curve.runs;
         }
-        let from = columns.partition_point(|it| *it < column).saturating_sub(1);
-        let to = columns.partition_point(|it| *it <= column);
+        let from = columns
+            .partition_point(|other| *other < column)
+            .saturating_sub(1);
+        let to = columns.partition_point(|other| *other <= column);
         let moments = curve.moments[from..to].iter();
         moments.map(|moment| moment.returns()).min().unwrap_or(0)
     };

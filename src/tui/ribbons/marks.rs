@@ -23,17 +23,18 @@ use crate::terminal::{paint::cells, theme::ColourRole};
 struct Mark {
     at: RunPosition,
     node: NodeId,
-    /// The client, or nothing.
+    /// The name of the client. It is empty for a mark without a client.
     who: String,
+    /// What happened, such as `wrote`.
     what: String,
-    /// `STALE`, for example.
+    /// The word for what went wrong, such as `STALE`.
     trouble: Option<&'static str>,
 }
 
-/// Draws each mark with the longest text that has room. Trouble comes first, then the newest.
+/// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the newest marks.
 pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     let operations = scene.chart.marks.iter().flatten();
-    let mut marks: Vec<Mark> = operations.map(|it| operation(scene, it)).collect();
+    let mut marks: Vec<Mark> = operations.map(|mark| operation(scene, mark)).collect();
     marks.extend(losses(scene));
     marks.extend(freezes(scene));
     marks.retain(|mark| scene.has_happened(mark.at));
@@ -92,11 +93,12 @@ fn write_verb(value: &Value) -> String {
     }
 }
 
-/// No read is called stale while the class has a question to answer.
+/// Returns true if a read was stale. Returns false during a question, so as not to give away the answer.
 fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
     let mut anomalies = scene.snapshot.run.known_anomalies().in_step(read.at.step);
     !scene.snapshot.has_question()
-        && anomalies.any(|it| it.kind == AnomalyKind::StaleRead && it.op == Some(read.op))
+        && anomalies
+            .any(|anomaly| anomaly.kind == AnomalyKind::StaleRead && anomaly.op == Some(read.op))
 }
 
 fn losses(scene: Scene<'_>) -> Vec<Mark> {
@@ -109,12 +111,14 @@ fn losses(scene: Scene<'_>) -> Vec<Mark> {
     let mut marks = Vec::new();
     for anomaly in anomalies.iter() {
         if anomaly.kind == AnomalyKind::LostWrite && anomaly.key == snapshot.focus {
-            let number = anomaly.write.and_then(|it| snapshot.version_number(it));
+            let number = anomaly
+                .write
+                .and_then(|write| snapshot.version_number(write));
             marks.push(Mark {
                 at: anomaly.at,
                 node: anomaly.node,
                 who: String::new(),
-                what: number.map_or_else(|| "a write".to_owned(), |it| format!("v{it}")),
+                what: number.map_or_else(|| "a write".to_owned(), |number| format!("v{number}")),
                 trouble: Some("LOST"),
             });
         }
@@ -166,6 +170,7 @@ fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
     [full, vec![trouble], Vec::new()]
 }
 
+/// Draws a mark above or below its ribbon. It tries ever shorter texts, and lets them cover ever more of the wires.
 fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     let rows = &scene.layout.rows;
     let Some(lane) = rows.lane_of(mark.node) else {
@@ -178,32 +183,35 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
         sides.push((ribbon.end, "▲"));
     }
     let x = scene.layout.x(mark.at.at);
-    let is_free: fn(Content) -> bool = |content| content == Content::Free;
-    let is_line: fn(Content) -> bool = |content| content != Content::Solid;
     let [full, short, none] = texts(scene, mark);
+    let role = match mark.trouble {
+        _ if scene.is_faded(mark.node, mark.at) => ColourRole::Dim,
+        Some(_) => ColourRole::Trouble,
+        None => ColourRole::Text,
+    };
+
+    // Each attempt is a text, and a test for the cells that it may cover.
+    let is_free: fn(Content) -> bool = |content| content == Content::Free;
     let is_crossable: fn(Content) -> bool = Content::is_crossable;
+    let is_not_solid: fn(Content) -> bool = |content| content != Content::Solid;
     let mut attempts = vec![
         (&full, is_free),
         (&full, is_crossable),
         (&short, is_crossable),
     ];
     match mark.trouble {
-        Some(_) => attempts.extend([(&short, is_line), (&none, is_line)]),
+        Some(_) => attempts.extend([(&short, is_not_solid), (&none, is_not_solid)]),
         None => attempts.push((&none, is_crossable)),
     }
+
     for (text, has_room) in attempts {
-        // The tip of a wire, or another mark, may point at the same moment.
+        // The tip of a wire or another mark may occupy the column. Before dropping the text, try it without an arrow.
         if text.is_empty() && mark.trouble.is_some() {
             let above = ribbon.start - 1;
             if place_beside(x, above, &full, grid) || place_beside(x, above, &short, grid) {
                 return;
             }
         }
-        let role = match mark.trouble {
-            _ if scene.is_faded(mark.node, mark.at) => ColourRole::Dim,
-            Some(_) => ColourRole::Trouble,
-            None => ColourRole::Text,
-        };
         for (y, arrow) in sides.iter().copied() {
             let arrow = match mark.trouble {
                 Some(_) if text.is_empty() => scene.styles.span("×", role),
@@ -222,7 +230,11 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
 fn place_beside(x: u16, y: u16, text: &[Span<'static>], grid: &mut Grid<'_>) -> bool {
     let line = padded(text);
     let width = cells(line.width());
-    let has_room = |start: &u16| grid.all(*start..start + width, y, |it| it != Content::Solid);
+    let has_room = |start: &u16| {
+        grid.all(*start..start + width, y, |content| {
+            content != Content::Solid
+        })
+    };
     let start = [x + 1, x.saturating_sub(width)].into_iter().find(has_room);
     if let Some(start) = start {
         grid.text(start, y, &line);
@@ -230,7 +242,7 @@ fn place_beside(x: u16, y: u16, text: &[Span<'static>], grid: &mut Grid<'_>) -> 
     start.is_some()
 }
 
-/// A blank on each side keeps a text apart from the next one.
+/// Adds a space on each side of a text, to keep it apart from its neighbours.
 fn padded(text: &[Span<'static>]) -> Line<'static> {
     let mut line = Line::from(" ");
     line.extend(text.iter().cloned());
@@ -238,8 +250,7 @@ fn padded(text: &[Span<'static>]) -> Line<'static> {
     line
 }
 
-/// Returns the text to the right of an arrow in column `x`, and to its left, each with its first
-/// column.
+/// Returns the ways to put a text beside an arrow in column `x`: to its right, or to its left. Each comes with its first column.
 fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u16, Line<'static>)> {
     if text.is_empty() {
         return vec![(x, Line::from(arrow))];
@@ -250,6 +261,8 @@ fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u1
     let left_start = x.checked_sub(cells(left.width()));
     left.push_span(arrow);
     let mut arrangements = vec![(x, right)];
-    arrangements.extend(left_start.map(|start| (start, left)));
+    if let Some(start) = left_start {
+        arrangements.push((start, left));
+    }
     arrangements
 }

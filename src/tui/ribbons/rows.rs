@@ -15,14 +15,14 @@ const MAX_THICKNESS: u16 = 3;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Lane {
     pub(crate) nodes: Vec<NodeId>,
-    /// Rows of the screen.
+    /// The rows of the screen that the ribbon covers.
     pub(crate) rows: Range<u16>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Rows {
     pub(crate) lanes: Vec<Lane>,
-    /// The free rows between two ribbons. If there are any, one is above the first ribbon too.
+    /// The number of free rows between two ribbons.
     pub(super) gap: u16,
     /// The rows of all ribbons, with their marks.
     pub(super) all: Range<u16>,
@@ -32,7 +32,7 @@ impl Rows {
     /// Arranges `nodes` from the top of `room`, which must not be empty.
     pub(super) fn new(nodes: &[NodeId], room: Range<u16>) -> Self {
         let height = room.end - room.start;
-        // Groups leave a row for the note that explains them.
+        // If replicas must share ribbons, one row is kept for the note that explains this.
         let group_size = if nodes.len() <= usize::from(height) {
             1
         } else {
@@ -44,6 +44,8 @@ impl Rows {
             let gaps = usize::from(count.saturating_sub(1)) * usize::from(gap);
             1 + usize::from(count) * usize::from(thickness) + gaps <= usize::from(height)
         };
+
+        // Spare rows first widen the gaps, then thicken the ribbons, then widen the gaps again.
         let mut gap = 0;
         let mut thickness = 1;
         while group_size == 1 && gap < FULL_GAP && fits(gap + 1, thickness) {
@@ -82,7 +84,9 @@ impl Rows {
 
     /// Returns the index of the lane that shows a replica.
     pub(super) fn lane_of(&self, node: NodeId) -> Option<usize> {
-        self.lanes.iter().position(|it| it.nodes.contains(&node))
+        self.lanes
+            .iter()
+            .position(|lane| lane.nodes.contains(&node))
     }
 
     /// Returns the row of a partition between the lane `upper` and the next one.

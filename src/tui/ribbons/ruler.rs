@@ -26,6 +26,7 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
         buffer[(x, y)].reset();
         buffer.set_string(x, y, symbol, scene.styles.style(role));
     };
+
     for column in 0..layout.axis.width() {
         let symbol = if layout.axis.is_idle(column) {
             "╌"
@@ -38,7 +39,7 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
     for tick in &ticks {
         put(layout.area.x + tick.column, "┬", ColourRole::Border);
     }
-    // Ribbons that touch leave no row for a partition.
+    // Without gaps between the ribbons, partitions are drawn on the axis.
     if layout.rows.gap == 0 {
         for cut in wires::cuts(scene) {
             let columns = wires::cut_columns(scene, cut);
@@ -54,12 +55,16 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
             }
         }
     }
+
     for fork in scene.snapshot.fork_points() {
         if fork <= scene.end.at {
             put(layout.x(fork), "╲", ColourRole::Title);
         }
     }
-    for bookmark in bookmarks.iter().filter(|it| it.at <= scene.end.at) {
+    for bookmark in bookmarks
+        .iter()
+        .filter(|bookmark| bookmark.at <= scene.end.at)
+    {
         let number = bookmark.number.to_string();
         put(layout.x(bookmark.at), &number, ColourRole::Accent);
     }
@@ -77,7 +82,7 @@ pub(super) fn draw(scene: Scene<'_>, bookmarks: &[Bookmark], buffer: &mut Buffer
     }
 }
 
-/// Returns the columns of its label.
+/// Draws the playhead. Returns the columns that its label covers.
 fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
     let layout = scene.layout;
     let now = scene.playhead().at;
@@ -89,6 +94,7 @@ fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
         buffer.set_string(start, y + 1, "now", scene.styles.style(ColourRole::Title));
         return start..start + 3;
     }
+
     let accent = scene.styles.style(ColourRole::Accent);
     for row in layout.rows.all.clone() {
         let mut around = x - 1..(x + 2).min(layout.area.right());
@@ -97,6 +103,7 @@ fn draw_playhead(scene: Scene<'_>, buffer: &mut Buffer) -> Range<u16> {
             buffer.set_string(x, row, "╎", accent);
         }
     }
+
     let time = short_duration(now.since(SimTime::ZERO));
     let width = cells(time.width()) + 2;
     let (start, label) = if x + width <= layout.area.right() {

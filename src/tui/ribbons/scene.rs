@@ -1,4 +1,4 @@
-//! What all parts of the ribbons are drawn from.
+//! The data and the layout that all parts of the timeline share.
 
 use laggard_lab::{
     Snapshot,
@@ -10,7 +10,7 @@ use ratatui::layout::{Position, Rect};
 use super::{axis::TimeAxis, rows::Rows};
 use crate::terminal::theme::Styles;
 
-/// Where the ribbons stand on the screen.
+/// The position of the ribbons on the screen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RibbonsLayout {
     /// The columns of the axis, and the rows from the first mark to the labels of the axis.
@@ -33,6 +33,7 @@ impl RibbonsLayout {
     }
 }
 
+/// Everything that is needed to draw a part of the timeline.
 #[derive(Clone, Copy)]
 pub(super) struct Scene<'a> {
     pub(super) snapshot: &'a Snapshot,
@@ -41,9 +42,9 @@ pub(super) struct Scene<'a> {
     pub(super) layout: &'a RibbonsLayout,
     /// Nothing after this position is drawn.
     pub(super) end: RunPosition,
-    /// The replica whose value would answer the open question.
+    /// The replica whose value is hidden, because it would give away the answer to the open question.
     pub(super) hidden: Option<NodeId>,
-    /// If it is set, everything outside it is faded.
+    /// The highlighted causal past. Everything outside it is faded.
     pub(super) causes: Option<&'a CausalPast>,
 }
 
@@ -52,12 +53,12 @@ impl Scene<'_> {
         self.snapshot.run.position()
     }
 
-    /// Returns the number of marks, or of wires, beyond which they would run together.
+    /// Returns how many marks, or wires, can be drawn before they become too dense to read.
     pub(super) fn capacity(&self) -> usize {
         const COLUMNS_FOR_EACH: u16 = 3;
-        const LEAST: u16 = 8;
+        const MIN_CAPACITY: u16 = 8;
         let columns = self.layout.axis.column(self.end.at);
-        usize::from((columns / COLUMNS_FOR_EACH).max(LEAST))
+        usize::from((columns / COLUMNS_FOR_EACH).max(MIN_CAPACITY))
     }
 
     pub(super) fn has_happened(&self, at: RunPosition) -> bool {

@@ -8,6 +8,7 @@ use ratatui::{layout::Position, style::Style, text::Line};
 
 use super::{
     grid::{Content, DOWN, Grid, LEFT, RIGHT, UP},
+    rows::Rows,
     scene::Scene,
 };
 use crate::terminal::{paint::cells, theme::ColourRole};
@@ -23,13 +24,15 @@ pub(super) fn cut_columns(scene: Scene<'_>, cut: &Cut) -> RangeInclusive<u16> {
     scene.layout.x(cut.from.at)..=scene.layout.x(end.unwrap_or(scene.end).at)
 }
 
-/// Returns the lanes that have the partition right below them.
+/// Returns the indexes of the lanes below which the line of a partition is drawn.
 fn lanes_above(scene: Scene<'_>, cut: &Cut) -> Vec<usize> {
     let rows = &scene.layout.rows;
     match cut.shape {
         PartitionShape::Link(from, to) | PartitionShape::OneWay { from, to } => {
-            let lanes = rows.lane_of(from).zip(rows.lane_of(to));
-            lanes.map(|(from, to)| from.min(to)).into_iter().collect()
+            match (rows.lane_of(from), rows.lane_of(to)) {
+                (Some(from), Some(to)) => vec![from.min(to)],
+                _ => Vec::new(),
+            }
         }
         PartitionShape::Groups(_) | PartitionShape::Isolate(_) => {
             let node = |lane: usize| rows.lanes[lane].nodes[0];
@@ -64,8 +67,10 @@ pub(super) fn label_walls(scene: Scene<'_>, grid: &mut Grid<'_>) {
             let row = scene.layout.rows.wall_row(upper);
             let label = Line::from(scene.styles.span(&text, ColourRole::Trouble));
             let width = cells(label.width());
-            let is_wall = |x: &u16| grid.all(*x..x + width, row, |it| it == Content::Wall);
-            let is_free = |x: &u16| grid.all(*x..x + width, row, |it| it == Content::Free);
+            let is_wall =
+                |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Wall);
+            let is_free =
+                |x: &u16| grid.all(*x..x + width, row, |content| content == Content::Free);
             let on_line = (first + 1..last.saturating_sub(width)).rfind(is_wall);
             let beside = [first.saturating_sub(width), last + 1]
                 .into_iter()
@@ -98,7 +103,7 @@ pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
     }
 }
 
-/// The way of one wire: along its first column to a track, along the track, and on to its tip.
+/// The path of one wire. It leaves the sender vertically, runs along a horizontal track, and then goes vertically to its tip.
 struct Route {
     first_column: u16,
     last_column: u16,
@@ -111,7 +116,28 @@ struct Route {
     ahead: u8,
     style: Style,
     /// `None` for a message in flight.
-    tip: Option<(&'static str, Style)>,
+    tip: Option<Tip>,
+}
+
+/// The end of a wire whose message has arrived or was dropped.
+#[derive(Clone, Copy)]
+struct Tip {
+    symbol: &'static str,
+    style: Style,
+    is_dropped: bool,
+}
+
+/// Returns the indexes in `path` of the rows along which a wire may run, the best first. `path` must not be empty.
+fn tracks(path: &[u16], rows: &Rows) -> Vec<usize> {
+    let tip_index = path.len() - 1;
+    let is_in_gap = |index: &usize| !rows.is_ribbon(path[*index]);
+    let mut tracks: Vec<usize> = (0..tip_index).rev().take_while(is_in_gap).collect();
+    tracks.push(tip_index);
+
+    // In earlier gaps, a wire avoids the row above each ribbon, which is needed for marks.
+    let is_spare = |index: &usize| is_in_gap(index) && !rows.is_ribbon(path[*index] + 1);
+    tracks.extend((0..tip_index).rev().filter(is_spare));
+    tracks
 }
 
 impl Route {
@@ -134,21 +160,14 @@ impl Route {
             && let Some(cut) = cuts(scene).find(|cut| cut.id == id)
         {
             let uppers = lanes_above(scene, cut).into_iter();
-            let walls: Vec<u16> = uppers.map(|it| layout.rows.wall_row(it)).collect();
+            let walls: Vec<u16> = uppers.map(|upper| layout.rows.wall_row(upper)).collect();
             if let Some(index) = rows.iter().position(|row| walls.contains(row)) {
                 rows.truncate(index + 1);
             }
         }
-        let tip_index = rows.len().checked_sub(1)?;
-        let is_in_last_gap = |index: &usize| !layout.rows.is_ribbon(rows[*index]);
-        let mut tracks: Vec<usize> = (0..tip_index).rev().take_while(is_in_last_gap).collect();
-        tracks.push(tip_index);
-        // Further back, a wire keeps off the rows in which marks stand.
-        let is_spare = |index: &usize| {
-            let row = rows[*index];
-            !layout.rows.is_ribbon(row) && !layout.rows.is_ribbon(row + 1)
-        };
-        tracks.extend((0..tip_index).rev().filter(is_spare));
+        if rows.is_empty() {
+            return None;
+        }
 
         let is_faded = match end {
             Some(end) if scene.causes.is_some() => {
@@ -162,18 +181,28 @@ impl Route {
         } else {
             scene.styles.ink(&wire.version.value.to_string())
         };
-        let tip = end.map(|end| match (dropped, is_downward) {
-            (Some(_), _) => ("×", scene.styles.style(ColourRole::Trouble)),
-            _ if !end.has_effect => ("○", style),
-            (None, true) => ("▼", style),
-            (None, false) => ("▲", style),
+        let tip = end.map(|end| match dropped {
+            Some(_) => Tip {
+                symbol: "×",
+                style: scene.styles.style(ColourRole::Trouble),
+                is_dropped: true,
+            },
+            None => {
+                let arrow = if is_downward { "▼" } else { "▲" };
+                let symbol = if end.has_effect { arrow } else { "○" };
+                Tip {
+                    symbol,
+                    style,
+                    is_dropped: false,
+                }
+            }
         });
         let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
         Some(Self {
             first_column: layout.x(wire.sent.at),
             last_column: layout.x(end.map_or(scene.end.at, |end| end.at.at)),
+            tracks: tracks(&rows, &layout.rows),
             rows,
-            tracks,
             back,
             ahead,
             style,
@@ -189,10 +218,11 @@ impl Route {
         let tip_index = self.rows.len() - 1;
         if let Some(&track) = self.tracks.iter().find(is_free) {
             self.draw_line(track, grid);
-        } else if !matches!(self.tip, Some(("×", _))) {
+        } else if !self.tip.is_some_and(|tip| tip.is_dropped) {
+            // There is no room for the line. Only the cross of a dropped message is worth drawing alone.
             return;
         }
-        if let Some((symbol, style)) = self.tip {
+        if let Some(Tip { symbol, style, .. }) = self.tip {
             let at = Position::new(last, self.rows[tip_index]);
             grid.put(at, symbol, style, Content::Solid);
         }

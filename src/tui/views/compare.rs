@@ -1,7 +1,6 @@
 //! Starts and ends a comparison of two runs, and lists the runs to compare with.
 
 mod picture;
-mod state;
 
 use laggard_lab::{CompareWith, LaboratoryRequest, Snapshot, sentences::setting_text};
 use laggard_preset::WithChanges as _;
@@ -11,7 +10,6 @@ use laggard_sim::{
     scenario::{PresetChange, Scenario},
 };
 pub(crate) use picture::ComparisonPicture;
-pub(crate) use state::CompareViewState;
 
 use crate::tui::{
     settings::SettingId,
@@ -22,7 +20,7 @@ use crate::tui::{
 };
 
 impl Ui {
-    /// Lists runs to compare with. If there is a comparison already, opens its view, or ends it from there.
+    /// Lists the runs to compare with. If a comparison exists already, shows it, or ends it if it is shown.
     pub(crate) fn compare(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         match (&snapshot.comparison, self.view) {
             (Some(_), View::Replicas) => self.end_comparison(),
@@ -30,49 +28,35 @@ impl Ui {
                 self.view = View::Replicas;
                 Vec::new()
             }
-            (None, _) => {
-                let preventions = snapshot
-                    .explanation
-                    .preventions
-                    .iter()
-                    .cloned()
-                    .map(change_entry);
-                let mut entries =
-                    with_heading("What would have prevented it", preventions.collect());
-                entries.push(ListEntry::heading(
-                    "The same seed and commands, from the beginning, with",
-                ));
-                entries
-                    .extend(cluster_wide_candidates(snapshot).chain(setting_candidates(snapshot)));
-                entries.extend(with_heading(
-                    "An abandoned future",
-                    branch_candidates(snapshot).collect(),
-                ));
-                self.open_list(ListKind::Compare, entries)
-            }
+            (None, _) => self.open_list(ListKind::Compare, comparison_entries(snapshot)),
         }
     }
 
-    /// Lists the changes of the explanation, and asks for their prices.
+    /// Lists the changes that the explanation found, and asks the laboratory to measure their costs.
     pub(crate) fn open_cures(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         self.overlay = Overlay::list(ListKind::Cures, cure_entries(snapshot));
         vec![Effect::Request(LaboratoryRequest::TryCures)]
     }
 
-    /// More seeds may change the order. A selection that the user has moved stays with its cure.
+    /// Updates the list of cures, whose order may change as more seeds are run. If the user has moved the selection, it stays on the same cure.
     pub(crate) fn refresh_cures(&mut self, snapshot: &Snapshot) {
         let Some(list) = self.overlay.list_of(ListKind::Cures) else {
             return;
         };
         let first = list.filtered().iter().position(|entry| !entry.is_heading());
-        let chosen = Some(list.selected_choice())
-            .filter(|it| *it != ListChoice::Heading && first != Some(list.selected));
+        let chosen = list.selected_choice();
+        let has_moved = chosen != ListChoice::Heading && first != Some(list.selected);
+
         list.entries = cure_entries(snapshot);
-        list.selected = list
-            .filtered()
-            .iter()
-            .position(|entry| Some(&entry.choice) == chosen.as_ref())
-            .unwrap_or(0);
+        list.selected = if has_moved {
+            list.filtered()
+                .iter()
+                .position(|entry| entry.choice == chosen)
+                .unwrap_or(0)
+        } else {
+            0
+        };
+        // This moves the selection off a heading.
         list.move_selection(0);
     }
 
@@ -96,6 +80,25 @@ impl Ui {
     }
 }
 
+/// Returns the list of all runs that this one can be compared with.
+fn comparison_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let mut entries = with_heading("What would have prevented it", prevention_entries(snapshot));
+    entries.push(ListEntry::heading(
+        "The same seed and commands, from the beginning, with",
+    ));
+    entries.extend(cluster_wide_candidates(snapshot));
+    entries.extend(setting_candidates(snapshot));
+    let branches = branch_candidates(snapshot).collect();
+    entries.extend(with_heading("An abandoned future", branches));
+    entries
+}
+
+/// Returns an entry for each change that prevents the anomaly of this run.
+fn prevention_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let preventions = &snapshot.explanation.preventions;
+    preventions.iter().cloned().map(change_entry).collect()
+}
+
 fn change_entry(change: PresetChange) -> ListEntry {
     let text = change.description.clone();
     ListEntry::new(
@@ -105,16 +108,10 @@ fn change_entry(change: PresetChange) -> ListEntry {
     )
 }
 
-/// Until their prices are known: the changes that prevent the anomaly of this run.
+/// Returns the cures, grouped by their effect. Until they are ranked, returns the changes that prevent this run's anomaly.
 fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let Some(ranking) = &snapshot.explanation.cures else {
-        return snapshot
-            .explanation
-            .preventions
-            .iter()
-            .cloned()
-            .map(change_entry)
-            .collect();
+        return prevention_entries(snapshot);
     };
     let mut entries = Vec::new();
     for group in ranking.cures.chunk_by(|a, b| a.effect == b.effect) {
@@ -124,7 +121,7 @@ fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     entries
 }
 
-/// Every abandoned branch.
+/// Returns an entry for each abandoned branch.
 pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
     let entries = branch_entries(snapshot).into_iter().enumerate();
     entries.map(|(index, entry)| {
@@ -137,7 +134,7 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
     })
 }
 
-/// Changes of the whole cluster: levels for all, copies, routing of clients, features of the protocol.
+/// Returns the changes that affect the whole cluster: consistency levels, copies, the routing of clients, and features of the protocol.
 fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
     let scenario = &snapshot.scenario;
     let settings = &snapshot.view.settings;
@@ -171,6 +168,7 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
         .chain(routes)
         .chain(others)
         .collect::<Vec<_>>();
+
     let described = |scenario: &Scenario| format!("{:?}{:?}", scenario.settings, scenario.clients);
     let has_effect = move |change: &PresetChange| {
         scenario
@@ -180,45 +178,37 @@ fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntr
     changes.into_iter().filter(has_effect).map(change_entry)
 }
 
-/// Every other value of every setting.
-fn setting_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
-    SettingId::all_with_state(snapshot)
-        .into_iter()
-        .flat_map(move |(setting_id, state)| {
-            let Ok(state) = state else { return Vec::new() };
-            let entry = |command: &Command| {
-                let Command::Set(setting) = command else {
-                    return None;
-                };
-                let value = partial_value(setting_id, setting, snapshot);
-                let value = value.unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
-                let choice =
-                    ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(setting_id));
-                Some(ListEntry::new(
-                    choice,
-                    setting_id.name().trim_start(),
-                    format!("{value}, not {}", state.value),
-                ))
+/// Returns an entry for each alternative value of each setting.
+fn setting_candidates(snapshot: &Snapshot) -> Vec<ListEntry> {
+    let mut entries = Vec::new();
+    for (setting_id, state) in SettingId::all_with_state(snapshot) {
+        let Ok(state) = state else { continue };
+        for command in &state.alternatives {
+            let Command::Set(setting) = command else {
+                continue;
             };
-            state
-                .alternatives
-                .iter()
-                .filter_map(entry)
-                .collect::<Vec<_>>()
-        })
+            let value = partial_value(setting_id, setting, snapshot)
+                .unwrap_or_else(|| setting_text(setting, &snapshot.scenario));
+            let choice =
+                ListChoice::Compare(CompareWith::Setting(setting.clone()), Some(setting_id));
+            let text = format!("{value}, not {}", state.value);
+            entries.push(ListEntry::new(choice, setting_id.name().trim_start(), text));
+        }
+    }
+    entries
 }
 
-/// The new value of a setting that changes only a part of a setting. The description of the whole setting would not show it.
+/// Returns the new value of a sub-setting, such as the interval of anti-entropy. The description of the whole setting would not show it.
 fn partial_value(
     setting_id: SettingId,
     setting: &SettingChange,
     snapshot: &Snapshot,
 ) -> Option<String> {
-    // The names of such settings are indented.
-    let mut view = setting_id
-        .name()
-        .starts_with(' ')
-        .then(|| ClusterView::clone(&snapshot.view))?;
+    // The name of a sub-setting is indented.
+    if !setting_id.name().starts_with(' ') {
+        return None;
+    }
+    let mut view = ClusterView::clone(&snapshot.view);
     match setting {
         SettingChange::AntiEntropy(next) => view.settings.anti_entropy = *next,
         SettingChange::Hints(_) => view.settings.protocol.apply_setting(setting),

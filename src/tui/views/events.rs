@@ -9,7 +9,7 @@ use crate::tui::{
     ui::{Effect, Ui},
 };
 
-/// Returns the line of the chosen event, after a name for it.
+/// Returns a label and the chosen event's line, for the clipboard.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
     let event = ui.chosen_event(snapshot)?;
     let cause = event.cause.as_ref();
@@ -46,7 +46,7 @@ impl Ui {
         self.choose_event(place.saturating_add_signed(by), snapshot);
     }
 
-    /// From the last place on, the choice follows the newest event.
+    /// Chooses the event at index `place`. Choosing the last one makes the choice follow the newest event.
     fn choose_event(&mut self, place: usize, snapshot: &Snapshot) {
         let mut events = shown_events(snapshot);
         events.pop();
@@ -65,7 +65,7 @@ impl Ui {
         vec![Effect::Request(LaboratoryRequest::Seek(event.at))]
     }
 
-    /// A click chooses an event. A click on the chosen one goes there.
+    /// Chooses the clicked event. A click on the chosen event moves the playhead to it.
     pub(super) fn click_event(&mut self, at: Position, snapshot: &Snapshot) -> Option<Vec<Effect>> {
         let place = self.frame.list.item_at(at)?;
         if place == place_of(self.views.chosen_event.as_ref(), &shown_events(snapshot)) {

@@ -37,16 +37,17 @@ use crate::{
     },
 };
 
-/// Returns the address that the page shows, after a name for it.
+/// Returns a label and the address that the page shows, for the clipboard.
 pub(super) fn copied_text(ui: &Ui) -> Option<(String, String)> {
     let server = ui.options.server.as_ref()?;
     Some(("the address".into(), server.join_url(ui.views.join.address)))
 }
 
-/// Columns for the text beside the QR code.
+/// The QR code leaves at least this many columns for the text beside it.
 const MIN_TEXT_WIDTH: u16 = 42;
 const SELECTION_MARK: &str = "► ";
 
+/// Handles an action on the join page. Returns `None` if the page has no use for it.
 pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Vec<Effect>> {
     let class = ui.class.state();
     let count = class.places().count();
@@ -58,7 +59,7 @@ pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Ve
         Action::Right => state.address = (state.address + 1) % addresses,
         Action::Up => state.selected = state.selected.saturating_sub(1),
         Action::Down => state.selected = (state.selected + 1).min(count.saturating_sub(1)),
-        // The class sees the projector, so the code goes to the clipboard.
+        // The class can see the projector, so the admin code is copied and never shown.
         Action::Inspect => {
             let Some(codes) = &ui.options.server.as_ref()?.codes else {
                 return Some(
@@ -81,9 +82,12 @@ pub(super) fn act(ui: &mut Ui, action: Action, snapshot: &Snapshot) -> Option<Ve
                 ui.class.end_session(place.name);
                 client_named(&snapshot.view, place.name)
             };
-            let client = client.filter(|_| !snapshot.is_in_past());
-            let leave = client.map(|client| request_from_key(action, vec![Command::Leave(client)]));
-            return Some(leave.unwrap_or_default());
+            return match client {
+                Some(client) if !snapshot.is_in_past() => {
+                    Some(request_from_key(action, vec![Command::Leave(client)]))
+                }
+                _ => Some(Vec::new()),
+            };
         }
         _ => return None,
     }
@@ -107,6 +111,7 @@ impl Widget for JoinPage<'_> {
             beside = code.area_beside(area);
             code.render(area, buffer);
         }
+
         let class = self.ui.class.state();
         let mut paragraphs = self.address_paragraphs(server);
         paragraphs.extend(self.status_paragraphs(server, &class));
@@ -235,19 +240,21 @@ impl JoinPage<'_> {
         hints.into_iter().map(line).collect()
     }
 
-    /// Draws the names in columns, the newest first. Of several pages it shows the one with the selected name.
+    /// Draws the names in columns, the newest first. If they need several pages, draws the page with the selected name.
     fn render_names(&self, class: &ClassState, area: Rect, buffer: &mut Buffer) {
         let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
         names.reverse();
         if names.is_empty() || area.is_empty() {
             return;
         }
+
         let selected = self.ui.views.join.selected.min(names.len() - 1);
         let widest = names.iter().map(|name| name.width()).max().unwrap_or(0);
         let width = cells(widest + SELECTION_MARK.width() + 1);
         let columns = usize::from(area.width / width).max(1);
         let rows = usize::from(area.height);
         let mut first = selected - selected % (rows * columns);
+
         let areas = Layout::horizontal(vec![Length(width); columns]).split(area);
         let styles = self.ui.styles();
         for (column, area) in names[first..].chunks(rows).zip(areas.iter()) {
@@ -265,15 +272,13 @@ impl JoinPage<'_> {
     }
 }
 
-/// "3 have joined, 2 sessions are open". There is at least one place.
+/// Returns a text such as "3 have joined, 2 sessions are open". The class must not be empty.
 fn places_text(class: &ClassState) -> String {
     let count = |kind| class.places().filter(|place| place.kind == kind).count();
     let participants = count(PlaceKind::Participant);
     let sessions = count(PlaceKind::Session);
-    let joined = format!(
-        "{participants} {} joined",
-        if participants == 1 { "has" } else { "have" }
-    );
+    let verb = if participants == 1 { "has" } else { "have" };
+    let joined = format!("{participants} {verb} joined");
     let verb = if sessions == 1 { "is" } else { "are" };
     let open = format!("{} {verb} open", pluralize(sessions as u64, "session"));
     match (participants, sessions) {
@@ -283,7 +288,7 @@ fn places_text(class: &ClassState) -> String {
     }
 }
 
-/// The address with the most places, if it has more than a few: a router, or a program that takes them.
+/// Names the address that holds the most session slots, if it holds more than a few. It may be a router, or a program that grabs slots.
 fn crowd_text(class: &ClassState) -> Option<String> {
     let counts = count_by_address(class.places()).into_iter();
     let (count, address) = counts

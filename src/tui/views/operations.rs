@@ -10,7 +10,7 @@ use crate::tui::{
     ui::{Effect, Overlay, Prompt, PromptKind, SidePanel, Ui, View},
 };
 
-/// Returns the description of the chosen operation, after a name for it.
+/// Returns a label and the description of the chosen operation, for the clipboard.
 pub(super) fn copied_text(ui: &Ui, snapshot: &Snapshot) -> Option<(String, String)> {
     let rows = RunRows::of(snapshot);
     let index = ui.views.operations.table.selected(&rows)?;
@@ -33,7 +33,7 @@ impl Ui {
         self.open_prompt(PromptKind::Filter, typed)
     }
 
-    /// Handles an action of the table; `None` for other actions.
+    /// Handles an action of the table. Returns `None` for other actions.
     pub(crate) fn on_table_action(
         &mut self,
         action: Action,
@@ -42,10 +42,8 @@ impl Ui {
         let OperationsViewState {
             table,
             is_explaining,
-            ..
         } = &mut self.views.operations;
-        let shown = RunRows::of(snapshot);
-        let rows = &shown;
+        let rows = &RunRows::of(snapshot);
         match action {
             Action::Up => table.move_selection(rows, -1),
             Action::Down => table.move_selection(rows, 1),
@@ -73,7 +71,7 @@ impl Ui {
         let Some((index, operation)) = selected else {
             return self.refuse_action("no operation is chosen");
         };
-        // Later operations vanish when the run goes back. This one stays selected.
+        // Going back removes the later operations from the table, so pin the selection to this one.
         table.select(&rows, index);
         if let Some(node) = operation.coordinator.or(operation.contacts.last().copied()) {
             self.selection.replica = node;
@@ -119,7 +117,7 @@ impl Ui {
 
     /// Filters the rows again, because the operations of a run change.
     pub(crate) fn refilter(&mut self, snapshot: &Snapshot) {
-        let OperationsViewState { table, .. } = &mut self.views.operations;
+        let table = &mut self.views.operations.table;
         if self.view == View::Operations && table.is_filtered() {
             table.refilter(&RunRows::of(snapshot));
         }

@@ -2,17 +2,18 @@
 
 use laggard_lab::EventLine;
 
-use super::{compare::CompareViewState, join::JoinViewState};
-use crate::tui::operations::TableState;
+use super::join::JoinViewState;
+use crate::tui::{operations::TableState, settings::SettingId};
 
 #[derive(Debug, Default)]
 pub(crate) struct ViewStates {
     pub(crate) timeline: TimelineViewState,
-    /// The chosen line of the Events tab; `None` follows the newest.
+    /// The chosen line of the Events tab. With `None`, the choice follows the newest event.
     pub(crate) chosen_event: Option<EventLine>,
     pub(crate) operations: OperationsViewState,
     pub(crate) join: JoinViewState,
-    pub(crate) compare: CompareViewState,
+    /// The setting in which the two compared runs differ, if they differ in a setting.
+    pub(crate) compare: Option<SettingId>,
 }
 
 #[derive(Debug, Default)]

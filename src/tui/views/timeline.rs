@@ -1,4 +1,4 @@
-//! The keys of the Timeline tab, and travel in time by a click on the ribbons.
+//! The keys of the Timeline tab, and moving the playhead with the mouse.
 
 use laggard_lab::{LaboratoryRequest, Snapshot, chart::ChartEvent};
 use laggard_sim::{RunPosition, SimTime};
@@ -39,7 +39,7 @@ impl Ui {
         let is_before = |event: &&ChartEvent| event.at.step <= now.step && event.at != now;
         match chart.events.iter().rfind(is_before) {
             Some(event) => self.go_to_event(*event),
-            // The chart of a busy run has forgotten its older events.
+            // The chart of a busy run does not keep its older events.
             None if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::StepBack)],
             None => vec![seek(snapshot.run.beginning())],
         }
@@ -48,7 +48,11 @@ impl Ui {
     fn go_to_next_event(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         let now = snapshot.run.position();
         let chart = snapshot.chart();
-        match chart.events.iter().position(|it| it.at.step > now.step) {
+        match chart
+            .events
+            .iter()
+            .position(|event| event.at.step > now.step)
+        {
             Some(0) if chart.marks.is_none() => vec![Effect::Request(LaboratoryRequest::Step)],
             Some(index) => self.go_to_event(chart.events[index]),
             None if snapshot.is_in_past() => vec![Effect::Request(LaboratoryRequest::ToEnd)],
@@ -70,9 +74,13 @@ impl Ui {
         };
         let lanes = &layout.rows.lanes;
         let selected = self.selection.replica;
-        let index = lanes.iter().position(|it| it.nodes.contains(&selected));
-        let next = index.map_or(Some(0), |index| index.checked_add_signed(by));
-        if let Some(lane) = next.and_then(|next| lanes.get(next)) {
+        let next = match lanes.iter().position(|lane| lane.nodes.contains(&selected)) {
+            Some(index) => index.checked_add_signed(by),
+            None => Some(0),
+        };
+        if let Some(next) = next
+            && let Some(lane) = lanes.get(next)
+        {
             self.select_replica(lane.nodes[0].index());
         }
     }
@@ -95,16 +103,16 @@ impl Ui {
         Some(self.drag_playhead(at, snapshot))
     }
 
-    /// Goes to the column of the mouse: to an anomaly or an event in it, or else to its beginning.
+    /// Moves the playhead into the period of the column under the mouse. It prefers an anomaly, then an event, then a bookmark, then the start of the period.
     pub(crate) fn drag_playhead(&self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
         let Some(layout) = &self.frame.ribbons else {
             return Vec::new();
         };
         let period = layout.axis.period(at.x.saturating_sub(layout.area.x));
-        let is_inside = |it: &RunPosition| period.contains(&it.at);
+        let is_inside = |position: &RunPosition| period.contains(&position.at);
         let anomaly = snapshot.run.known_anomalies().positions().find(is_inside);
         let chart = snapshot.chart();
-        let event = chart.events.iter().map(|it| it.at).rfind(is_inside);
+        let event = chart.events.iter().map(|event| event.at).rfind(is_inside);
         let mut bookmarks = self.marks.iter().map(|mark| mark.at.at);
         let time: SimTime = bookmarks
             .find(|at| period.contains(at))

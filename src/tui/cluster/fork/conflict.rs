@@ -19,7 +19,7 @@ pub(super) struct Conflict<'a> {
 }
 
 impl<'a> Conflict<'a> {
-    /// Returns the conflict that has come to light since the last write of the shown key.
+    /// Returns the conflict that has arisen since the last write of the shown key.
     pub(super) fn latest(snapshot: &'a Snapshot) -> Option<Self> {
         let key = snapshot.focus;
         let settings = snapshot.run.simulation().settings();
@@ -35,6 +35,7 @@ impl<'a> Conflict<'a> {
         }
     }
 
+    /// Finds the conflict between `newest` and a sibling, under a rule that keeps concurrent writes.
     fn among_siblings(
         snapshot: &'a Snapshot,
         rule: ConflictResolution,
@@ -47,17 +48,22 @@ impl<'a> Conflict<'a> {
             .map(|node| simulation.held(node, snapshot.focus))
             .filter(|held| held.all_versions().len() > 1 && held.contains_id(write))
             .max_by_key(|held| held.all_versions().len())?;
+
         let record = |write| snapshot.run.ledger().record(snapshot.focus, write);
-        let mut rivals = held.all_versions().iter().filter(|it| it.id != write);
-        // A tree of revisions has its winner first. Siblings stand in the order of their ids.
+        let mut rivals = held
+            .all_versions()
+            .iter()
+            .filter(|version| version.id != write);
+        // A revision tree lists its winner first. Plain siblings are sorted by ID, so the newest is last.
         let rival = if rule.keeps_revisions() {
             rivals.next()
         } else {
             rivals.next_back()
         };
         let rival = record(rival?.id)?;
+
         let is_shown = held.shows(&newest.version);
-        // An edit of a winner is no new conflict with a revision that had already lost, nor are two deletes one.
+        // With revisions, two cases are not worth showing: an edit of the winner beside a revision that had already lost, and two deletes.
         let is_settled = is_shown && was_known(rival, newest);
         let are_deletes = newest.version.value.is_tombstone() && rival.version.value.is_tombstone();
         if rule.keeps_revisions() && (is_settled || are_deletes) {
@@ -77,6 +83,7 @@ impl<'a> Conflict<'a> {
         })
     }
 
+    /// Finds the write that was most recently dropped under last-write-wins, and the write that beat it.
     fn by_timestamps(
         snapshot: &'a Snapshot,
         rule: ConflictResolution,
@@ -85,6 +92,7 @@ impl<'a> Conflict<'a> {
         let key = snapshot.focus;
         let ledger = snapshot.run.ledger();
         let since = newest.accepted.step;
+
         let is_loser = |record: &&WriteRecord| {
             let lost_to_rival = matches!(
                 record.dropped_for,
@@ -99,7 +107,7 @@ impl<'a> Conflict<'a> {
             None if drop_step(&last_loser) >= Some(since) => last_loser,
             None => return None,
         };
-        // The write that beat it may have given way in turn. Stamps grow along the way, so the loop ends.
+        // The write that beat it may have been beaten in turn. Timestamps grow along this chain, so the loop ends.
         let mut winner = loser;
         while let Some((next, ..)) = winner.dropped_for {
             let next = ledger.record(key, next)?;
@@ -108,6 +116,7 @@ impl<'a> Conflict<'a> {
             }
             winner = next;
         }
+
         let simulation = snapshot.run.simulation();
         let is_kept = simulation
             .node_ids()
@@ -139,7 +148,7 @@ impl<'a> Conflict<'a> {
         later.version.descends_from(&earlier.version)
     }
 
-    /// Returns the newest remembered version from which both writes descend.
+    /// Returns the newest version in the ledger from which both writes descend.
     pub(super) fn ancestor(&self) -> Option<&'a Version> {
         let ledger = self.snapshot.run.ledger();
         let [earlier, later] = self.in_order();
@@ -167,6 +176,7 @@ impl<'a> Conflict<'a> {
         forms
     }
 
+    /// Describes how the two writes are causally related.
     fn relation(&self) -> String {
         let [earlier, later] = self.in_order();
         if self.is_sequence() {
@@ -181,7 +191,7 @@ impl<'a> Conflict<'a> {
         let relation = if may_be_truncated(earlier) || may_be_truncated(later) {
             // A truncated vector may have forgotten that one write saw the other.
             "the vectors show no order"
-        } else if has_one_writer || self.rule.keeps_revisions() && was_known(earlier, later) {
+        } else if has_one_writer || (self.rule.keeps_revisions() && was_known(earlier, later)) {
             "neither builds on the other"
         } else {
             "neither saw the other"
@@ -191,17 +201,20 @@ impl<'a> Conflict<'a> {
 
     /// Returns the continuations of [`Self::relation`] that say what decided, the longest first.
     fn reasons(&self) -> Vec<String> {
-        let winner = &self.winner.version;
-        let loser = &self.loser.version;
-        let reason = if self.rule.uses_timestamps() {
+        if self.rule.uses_timestamps() {
             return self.timestamp_reasons();
-        } else if !self.rule.keeps_revisions() {
+        }
+        if !self.rule.keeps_revisions() {
             return match self.others {
                 0 if self.is_sequence() => vec![", but their shared vector cannot tell".to_owned()],
                 0 => vec![", so both are kept".to_owned()],
                 others => vec![format!("; {} siblings in all", others + 2)],
             };
-        } else if loser.value.is_tombstone() && !winner.value.is_tombstone() {
+        }
+
+        let winner = &self.winner.version;
+        let loser = &self.loser.version;
+        let reason = if loser.value.is_tombstone() && !winner.value.is_tombstone() {
             "; an edit beats a delete"
         } else if winner.revisions.generation() > loser.revisions.generation() {
             "; the longer history wins"
@@ -244,7 +257,7 @@ impl<'a> Conflict<'a> {
         if simulation.settings().clocks == ClockKind::Lamport {
             return None;
         }
-        // A clock is to blame only if it still explains the stamp, which a client may also have chosen.
+        // Blame a clock only if its present skew explains the timestamp to within a tenth. A client may also have chosen the timestamp.
         let error_of = |record: &WriteRecord| {
             let error = i128::from(record.version.stamp.time) - i128::from(record.accepted.at.0);
             let skew = i128::from(simulation.skew(record.coordinator));
@@ -296,7 +309,7 @@ fn lost_since(snapshot: &Snapshot, key: KeyId, step: u64) -> Option<&WriteRecord
     ledger.record(key, write)
 }
 
-/// Writes two stamps in seconds. At equal times, the counts of a hybrid clock follow.
+/// Formats two timestamps in seconds, with enough decimals to differ. If the times are equal, adds the counts of a hybrid clock.
 fn stamp_texts(stamps: [Timestamp; 2]) -> [String; 2] {
     let [one, other] = stamps;
     if one.time == other.time {
@@ -316,7 +329,7 @@ fn stamp_texts(stamps: [Timestamp; 2]) -> [String; 2] {
     stamps.map(|stamp| seconds(stamp.time, decimals))
 }
 
-/// Writes nanoseconds as seconds, rounded to one to nine decimals.
+/// Formats nanoseconds as seconds. `decimals` must be between 1 and 9.
 fn seconds(nanos: i64, decimals: u32) -> String {
     let unit = 10_u64.pow(9 - decimals);
     let units = (nanos.unsigned_abs() + unit / 2) / unit;

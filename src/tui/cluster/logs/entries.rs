@@ -18,15 +18,15 @@ use crate::{
     tui::cluster::labels::ValueLabels,
 };
 
-/// The widest value on an entry.
+/// The value on an entry is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 12;
-/// A row of this width begins with the word `log`.
+/// From this width on, a row begins with the word `log`.
 const LABELLED_WIDTH: usize = 16;
 /// Grey entries name their keys only if this many entries still fit.
 const NAMED_ENTRIES: usize = 3;
-/// A discarded branch of this width names the keys of its grey entries.
+/// From this width on, a discarded branch names the keys of its grey entries.
 const NAMED_BRANCH_WIDTH: usize = 68;
-/// A discarded branch stays at least this long, and then until the replica has a newer write.
+/// A discarded branch is shown for at least this long, and after that until the replica has a newer write.
 const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);
 
 /// The keys that have cards. Entries of other keys are grey.
@@ -49,6 +49,20 @@ impl ShownKeys {
     }
 }
 
+/// A discarded branch as a line of text.
+pub(super) struct BranchRow {
+    pub(super) line: Line<'static>,
+    /// The forms of the branch's note if it did not fit on the line, or else nothing.
+    pub(super) note_below: Vec<String>,
+}
+
+/// Whether the grey entries, whose keys have no cards, show the names of their keys.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum KeyNames {
+    Shown,
+    Omitted,
+}
+
 /// Makes the chips of log entries.
 #[derive(Clone, Copy)]
 pub(super) struct EntryChips<'a> {
@@ -65,7 +79,7 @@ pub(super) struct EntryRow {
 }
 
 impl EntryRow {
-    /// Returns the column at which something hangs from an entry, or `None` if the entry is not visible.
+    /// Returns the column at which a branch or a token attaches to an entry, or `None` if the entry is not visible.
     pub(super) fn anchor(&self, number: u64) -> Option<usize> {
         let anchor = self.anchors.iter().find(|(known, _)| *known == number);
         anchor.map(|(_, column)| *column)
@@ -89,17 +103,26 @@ impl EntryChips<'_> {
             return EntryRow { line, anchors };
         }
         let mut free = (width + 1).saturating_sub(line.width());
-        let named_width = |entry| self.label(entry, MAX_VALUE_WIDTH, true).width() + 3;
+        let named_width = |entry| self.label(entry, MAX_VALUE_WIDTH, KeyNames::Shown).width() + 3;
         let last_entries = log.entries.iter().rev().take(NAMED_ENTRIES);
-        let names_keys = last_entries.map(named_width).sum::<usize>() <= free;
+        let key_names = if last_entries.map(named_width).sum::<usize>() <= free {
+            KeyNames::Shown
+        } else {
+            KeyNames::Omitted
+        };
+
         let mut value_width = MAX_VALUE_WIDTH;
         let mut chips = Vec::new();
         for entry in log.entries.iter().rev() {
             let chip = |value_width| {
-                let label = self.label(entry, value_width, names_keys);
-                self.chip(entry, label, entry.number <= log.applied)
+                let label = self.label(entry, value_width, key_names);
+                if entry.number <= log.applied {
+                    self.applied_chip(entry, label)
+                } else {
+                    self.received_chip(entry, &label)
+                }
             };
-            // The newest entry shortens its value. Older entries drop theirs.
+            // If a chip does not fit, the newest entry shortens its value, and an older one omits it.
             while value_width > 0 && chip(value_width).width() >= free {
                 value_width = if chips.is_empty() && value_width > 3 {
                     value_width - 1
@@ -114,6 +137,7 @@ impl EntryChips<'_> {
             free = left;
             chips.push((entry.number, chip));
         }
+
         for (number, chip) in chips.into_iter().rev() {
             if !anchors.is_empty() {
                 line.push_span(" ");
@@ -124,16 +148,18 @@ impl EntryChips<'_> {
         EntryRow { line, anchors }
     }
 
-    fn label(self, entry: &LogEntryView, value_width: usize, names_keys: bool) -> String {
+    fn label(self, entry: &LogEntryView, value_width: usize, key_names: KeyNames) -> String {
         let text = match self.keys.text_of(&entry.version) {
             Some(text) => text,
-            None if names_keys => self.snapshot.key_name(entry.version.key).to_owned(),
+            None if key_names == KeyNames::Shown => {
+                self.snapshot.key_name(entry.version.key).to_owned()
+            }
             None => String::new(),
         };
         if text.is_empty() || value_width == 0 {
             return format!("#{}", entry.number);
         }
-        // Two numbers side by side would look like one.
+        // A colon separates the entry's number from a value that begins with a digit.
         let colon = if text.starts_with(|first: char| first.is_ascii_digit()) {
             ":"
         } else {
@@ -142,46 +168,48 @@ impl EntryChips<'_> {
         format!("#{}{colon} {}", entry.number, clip(&text, value_width, "…"))
     }
 
-    fn chip(self, entry: &LogEntryView, label: String, is_applied: bool) -> Span<'static> {
-        let is_shown = self.keys.contains(entry.version.key);
-        if !is_applied {
-            let role = if is_shown {
-                ColourRole::Text
-            } else {
-                ColourRole::Dim
-            };
-            // Without fills, square brackets are the outline of a chip.
-            let text = if self.styles.has_fills() {
-                format!("[{label}]")
-            } else {
-                format!("({label})")
-            };
-            self.styles.span(text, role)
-        } else if is_shown {
+    fn applied_chip(self, entry: &LogEntryView, label: String) -> Span<'static> {
+        if self.keys.contains(entry.version.key) {
             self.styles.chip(&entry.version.value.to_string(), label)
         } else {
             self.styles.grey_chip(label)
         }
     }
 
-    /// Returns a discarded branch in `width` columns. It leaves its log at the column `anchor`. The second line is the
-    /// note, if the first has no room for it.
-    pub(super) fn branch(
-        self,
-        branch: &DiscardedBranch,
-        anchor: usize,
-        width: usize,
-    ) -> (Line<'static>, Option<Vec<String>>) {
+    /// Returns an entry that is not applied yet, in brackets.
+    fn received_chip(self, entry: &LogEntryView, label: &str) -> Span<'static> {
+        let role = if self.keys.contains(entry.version.key) {
+            ColourRole::Text
+        } else {
+            ColourRole::Dim
+        };
+        // In a theme without fills, applied entries already have square brackets.
+        let text = if self.styles.has_fills() {
+            format!("[{label}]")
+        } else {
+            format!("({label})")
+        };
+        self.styles.span(text, role)
+    }
+
+    /// Lays out a discarded branch in `width` columns. It leaves its log at the column `anchor`.
+    pub(super) fn branch(self, branch: &DiscardedBranch, anchor: usize, width: usize) -> BranchRow {
+        let key_names = if width >= NAMED_BRANCH_WIDTH {
+            KeyNames::Shown
+        } else {
+            KeyNames::Omitted
+        };
         let notes = branch_notes(branch, self.snapshot);
         let mut line = Line::from(vec![
             Span::raw(" ".repeat(anchor)),
             self.styles.span("╰─", ColourRole::Trouble),
         ]);
+
         let mut shown = 0;
         for entry in branch.entries.iter().take(3) {
             let chip = |value_width| {
-                let label = self.label(entry, value_width, width >= NAMED_BRANCH_WIDTH);
-                self.chip(entry, label, true)
+                let label = self.label(entry, value_width, key_names);
+                self.applied_chip(entry, label)
                     .patch_style(Modifier::CROSSED_OUT)
             };
             let free = width.saturating_sub(line.width() + 1);
@@ -196,18 +224,25 @@ impl EntryChips<'_> {
         if shown < branch.count && line.width() + 2 <= width {
             line.push_span(self.styles.span(" …", ColourRole::Dim));
         }
+
         let free = width.saturating_sub(line.width() + 1);
         let note = notes.iter().find(|note| note.width() <= free);
         let Some(note) = note else {
-            return (line, Some(notes));
+            return BranchRow {
+                line,
+                note_below: notes,
+            };
         };
         line.push_span(" ");
         line.push_span(self.styles.span(note, ColourRole::Trouble));
-        (line, None)
+        BranchRow {
+            line,
+            note_below: Vec::new(),
+        }
     }
 }
 
-/// Returns what a discarded branch has cost, the longest form first.
+/// Returns the forms of a note that says which writes a discarded branch took with it, the longest first.
 fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     let is_lost = |entry: &&LogEntryView| {
         let mut losses = snapshot.losses.iter();
@@ -219,7 +254,7 @@ fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
         return vec![format!("× discarded {writes}"), "× discarded".to_owned()];
     }
     let mut notes = Vec::new();
-    // Of a long branch only the first entries are known.
+    // Only the first entries of a long branch are known, so its lost writes cannot be counted.
     if branch.count == branch.entries.len() as u64 {
         let acknowledged = pluralize(lost, "acknowledged write");
         notes.push(format!("× discarded: {acknowledged} LOST"));
@@ -232,7 +267,7 @@ fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     notes
 }
 
-/// Returns the branch that `node` has discarded, while that is news and the replica has not got it back.
+/// Returns the branch that `node` has discarded, if that was recent and the replica has not received its writes again.
 pub(super) fn recent_branch<'a>(
     log: &'a LogView,
     node: NodeId,
@@ -251,7 +286,7 @@ pub(super) fn recent_branch<'a>(
             .record(entry.version.key, entry.version.id);
         record.is_none_or(|record| record.accepted.at > branch.at)
     });
-    if is_back || is_old && has_newer_write {
+    if is_back || (is_old && has_newer_write) {
         return None;
     }
     Some(branch)

@@ -16,12 +16,12 @@ use crate::{
     tui::sql_status::SqlStatus,
 };
 
-/// One note in several forms, the longest first. A note without forms is absent.
+/// One note in several forms, the longest first. An empty list means that there is nothing to note.
 pub(super) type Note = Vec<Line<'static>>;
 
 /// The write that a client's next read must reflect.
 pub(super) struct Token {
-    /// The replica that the client has asked last.
+    /// The replica that the client contacted last.
     pub(super) node: NodeId,
     pub(super) write: WriteId,
     pub(super) owner: String,
@@ -36,7 +36,7 @@ impl Token {
         let session = ConsistencyLevel::Fresh(ReadConsistency::Session);
         let promises = |guarantee| {
             let has_token = client.policy.mechanism == SessionMechanism::Token;
-            operation.level == session || has_token && client.policy.promises(guarantee)
+            operation.level == session || (has_token && client.policy.promises(guarantee))
         };
         // A SQL client waits for a position in the log, whatever key it reads.
         let waits_for_position = settings
@@ -50,7 +50,7 @@ impl Token {
             } else {
                 SessionGuarantee::MonotonicReads
             };
-            is_own && waits_for_position || key == operation.key && promises(guarantee)
+            (is_own && waits_for_position) || (key == operation.key && promises(guarantee))
         };
         let write = client
             .required_versions
@@ -80,7 +80,7 @@ impl<'a> Notes<'a> {
         self.styles.span(text, ColourRole::Dim)
     }
 
-    /// Returns one form of a note: a quiet beginning, and the part that matters.
+    /// Returns one form of a note: a dim `start`, followed by `end` in the colour of `role`.
     fn form(
         self,
         start: impl Into<String>,
@@ -108,6 +108,7 @@ impl<'a> Notes<'a> {
             };
             return self.plain([commits, "waits".to_owned()], ColourRole::Text);
         }
+
         let Some(at) = self.log.applies_next_at else {
             return Note::new();
         };
@@ -136,11 +137,12 @@ impl<'a> Notes<'a> {
         self.plain(forms, ColourRole::Dim)
     }
 
-    /// Names what keeps a SQL server from doing its part.
+    /// Says what keeps a SQL server from replicating.
     pub(super) fn obstacle(self) -> Note {
-        let forms = SqlStatus::of(self.node, self.snapshot).and_then(SqlStatus::trouble);
-        let forms = forms.into_iter().flatten().map(|form| format!("× {form}"));
-        self.plain(forms, ColourRole::Trouble)
+        match SqlStatus::of(self.node, self.snapshot).and_then(SqlStatus::trouble) {
+            Some(forms) => self.plain(forms.map(|form| format!("× {form}")), ColourRole::Trouble),
+            None => Note::new(),
+        }
     }
 
     /// Says which entries of this log a newer primary lacks.
@@ -188,7 +190,7 @@ impl<'a> Notes<'a> {
                 MessageKind::Stream | MessageKind::PartialResync => {
                     is_from_upstream && message.carries.is_some_and(is_new)
                 }
-                // A write of another region also arrives if it loses here.
+                // A write from another region counts as arriving even if it loses against a local one.
                 MessageKind::RegionWrites => message.carries.is_some(),
                 _ => false,
             }
@@ -253,7 +255,7 @@ impl<'a> Notes<'a> {
         }
     }
 
-    /// Shows the lag that monitoring reports of a standby which lacks writes, because that figure is often wrong.
+    /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing because it is often wrong.
     pub(super) fn reported_lag(self) -> Note {
         let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
             return Note::new();
@@ -283,7 +285,7 @@ impl<'a> Notes<'a> {
         let Some(monitor) = simulation.monitor_view(self.node) else {
             return Note::new();
         };
-        // After a failover, its opinion of the old primary says more than that of the new one.
+        // After a failover, the monitor's opinion of the old primary is more informative than its opinion of the new one.
         let is_primary = |node: &&NodeId| {
             let member = self.snapshot.replica(**node).member.as_ref();
             member.is_some_and(|member| member.role == MemberRole::Primary)
@@ -295,6 +297,7 @@ impl<'a> Notes<'a> {
         } else {
             monitor.believes_down.iter().find(is_primary).copied()
         };
+
         let name = self
             .snapshot
             .replica_name(suspect.unwrap_or(monitor.primary));
@@ -341,7 +344,7 @@ impl<'a> Notes<'a> {
         };
         let status = SqlStatus::of(self.node, self.snapshot).and_then(|sql| sql.view.patroni);
         let may_renew = matches!(status, Some(PatroniStatus::Leader | PatroniStatus::Member));
-        if holder != self.node || may_renew && self.snapshot.is_up(self.node) {
+        if holder != self.node || (may_renew && self.snapshot.is_up(self.node)) {
             return Note::new();
         }
         let left = short_duration(expires.since(self.snapshot.run.position().at));

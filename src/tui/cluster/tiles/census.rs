@@ -11,7 +11,7 @@ use crate::tui::cluster::{
     scene::Scene,
 };
 
-/// The widest value in the legend.
+/// A value in the legend is clipped to this width.
 const MAX_VALUE_WIDTH: usize = 10;
 
 /// What a replica shows. Classes are ordered from the oldest content to the newest.
@@ -22,15 +22,15 @@ enum Content {
         newest: Option<WriteId>,
         digest: u64,
     },
-    /// A question hides it.
+    /// The value is hidden during a question.
     Hidden,
-    /// It is no replica of the key.
+    /// The replica is not an owner of the key.
     NoCopy,
 }
 
-/// The replicas that hold the same.
+/// The replicas that hold the same content.
 pub(super) struct Class {
-    /// The value that gives the class its colour; `None` for a grey class.
+    /// The value that gives the class its colour, or `None` for a grey class.
     pub(super) value: Option<String>,
     /// The words of the legend before the version.
     name: String,
@@ -43,11 +43,11 @@ pub(super) struct Class {
 
 /// The classes of all replicas.
 pub(super) struct Census {
-    /// The oldest content first. The replicas that show no content come last.
+    /// The classes, the oldest content first. Those that show no content come last.
     pub(super) classes: Vec<Class>,
-    /// By replica: the index of its class.
+    /// The index of each replica's class.
     class_of: Vec<usize>,
-    /// By replica. In the fog all seem to be up.
+    /// The status of each replica. In the fog, all appear to be up.
     pub(super) statuses: Vec<NodeStatus>,
 }
 
@@ -106,6 +106,7 @@ impl Census {
             };
             members.entry(content).or_default().push(node);
         }
+
         let mut census = Self {
             classes: Vec::new(),
             class_of: vec![0; simulation.node_ids().count()],

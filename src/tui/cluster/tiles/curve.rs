@@ -1,4 +1,4 @@
-//! The curve of the spread: how many replicas had the newest write at each time since it was made.
+//! Plots how many replicas had the newest write at each time since it was made.
 
 use laggard_lab::{Snapshot, sentences::short_duration};
 use laggard_sim::SimDuration;
@@ -33,14 +33,16 @@ impl<'a> SpreadCurve<'a> {
         let simulation = snapshot.run.simulation();
         let key = snapshot.focus;
         let records = snapshot.run.ledger().records(key);
-        // A replica also reflects a write if it holds one that beats it. So the curve follows the winner.
+        // A replica also counts as having a write if it holds one that beats it, so the curve follows the winning write.
         let settings = simulation.settings();
-        let record =
-            if settings.conflict_resolution(key).uses_timestamps() && !settings.is_crdt(key) {
-                records.max_by(|one, other| one.version.last_write_order(&other.version))
-            } else {
-                records.last()
-            }?;
+        let last_write_wins =
+            settings.conflict_resolution(key).uses_timestamps() && !settings.is_crdt(key);
+        let record = if last_write_wins {
+            records.max_by(|one, other| one.version.last_write_order(&other.version))?
+        } else {
+            records.last()?
+        };
+
         let start = record.accepted.at;
         let mut delays: Vec<SimDuration> = simulation
             .owners(key)
@@ -67,7 +69,7 @@ impl<'a> SpreadCurve<'a> {
         })
     }
 
-    /// Returns the number of replicas at the end of each column, up to the column of the present.
+    /// Returns how many replicas had the write at the end of each column, up to the present.
     fn counts(&self, columns: u16) -> Vec<u64> {
         let time_at = |column: u16| {
             let nanos = u128::from(self.span.0) * u128::from(column) / u128::from(columns);
@@ -159,7 +161,7 @@ impl Widget for SpreadCurve<'_> {
     }
 }
 
-/// Returns the shortest span of at least `needed` that is a round number, as is its half.
+/// Returns the shortest span that is at least `needed`, and that is a round number whose half is round too.
 fn round_span(needed: SimDuration) -> SimDuration {
     let mut unit = SimDuration::millis(1).0;
     loop {

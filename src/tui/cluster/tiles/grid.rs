@@ -59,12 +59,8 @@ impl<'a> Grid<'a> {
             ..shape(1, 1, 0, 0)
         });
         SHAPES.into_iter().chain(groups).find_map(|shape| {
-            Some(Self::place(
-                sides,
-                area,
-                shape,
-                shape.rows_for(sides, area)?,
-            ))
+            let rows = shape.rows_for(sides, area)?;
+            Some(Self::place(sides, area, shape, rows))
         })
     }
 
@@ -96,10 +92,10 @@ impl<'a> Grid<'a> {
 }
 
 impl TileShape {
-    /// Returns the number of rows with which the sides fit into `area`. The grid is square if it can be.
+    /// Returns the number of rows with which the sides fit into `area`. It prefers a square grid.
     fn rows_for(self, sides: &[Vec<NodeId>], area: Rect) -> Option<usize> {
         let pitch = usize::from(self.size.height + self.gap.height);
-        let most = (usize::from(area.height) + usize::from(self.gap.height)) / pitch;
+        let max_rows = (usize::from(area.height) + usize::from(self.gap.height)) / pitch;
         let tiles: usize = sides
             .iter()
             .map(|side| side.len().div_ceil(self.members))
@@ -111,7 +107,8 @@ impl TileShape {
                 .map(|side| self.width_of(self.columns_for(side, *rows)));
             widths.sum::<usize>() + walls <= usize::from(area.width)
         };
-        (tiles.isqrt().min(most).max(1)..=most).find(fits)
+        let square_rows = tiles.isqrt().min(max_rows).max(1);
+        (square_rows..=max_rows).find(fits)
     }
 
     fn columns_for(self, side: &[NodeId], rows: usize) -> usize {

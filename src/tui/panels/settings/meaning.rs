@@ -33,19 +33,18 @@ pub(super) fn sentences(
         };
         return vec![restart_meaning(current).to_owned(), how];
     };
+
     let story = if snapshot.scenario.script.is_empty() {
         ""
     } else {
         " and without the story"
     };
-    vec![
-        format!("Enter restarts the run with {}{story}.", pending.describe()),
-        match pending {
-            Restart::Replicas(_) => "The present run is discarded, and undo cannot bring it back.",
-            Restart::Conflicts(_) => restart_meaning(pending),
-        }
-        .to_owned(),
-    ]
+    let action = format!("Enter restarts the run with {}{story}.", pending.describe());
+    let consequence = match pending {
+        Restart::Replicas(_) => "The present run is discarded, and undo cannot bring it back.",
+        Restart::Conflicts(_) => restart_meaning(pending),
+    };
+    vec![action, consequence.to_owned()]
 }
 
 fn restart_meaning(restart: Restart) -> &'static str {
@@ -89,7 +88,7 @@ fn live_sentences(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) 
     sentences
 }
 
-/// Returns what W, R and N promise together, or `None` if more than these three numbers decide.
+/// Explains whether reads overlap with writes. Returns `None` if that depends on more than W, R and N.
 fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
     let settings = &snapshot.view.settings;
     let zone = snapshot.zone_of(coordinator);
@@ -103,6 +102,7 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
     if !is_plain {
         return None;
     }
+
     let copies = settings.copies;
     let sum = format!("W {} + R {}", write.count, read.count);
     if !settings.quorums_overlap(write, read) {
@@ -128,7 +128,7 @@ fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Opti
     ])
 }
 
-/// Names the lowest level of `operation` that overlaps with `others` replicas.
+/// Recommends the lowest level for `operation` that overlaps with any `others` replicas.
 fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
     let quorum = settings.block_for(ConsistencyLevel::Quorum, None).count;
     let level = if quorum + others > settings.copies {
@@ -139,7 +139,7 @@ fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
     format!("Raise the {operation} level to {level}, and reads overlap with writes.")
 }
 
-/// Returns a clause as a sentence. The name of a database's setting keeps its spelling.
+/// Turns a clause into a sentence. If it begins with the name of a database setting, that name is not capitalised.
 fn sentence(clause: &str) -> String {
     let first_word = clause.split(' ').next().unwrap_or_default();
     if first_word.contains('_') {

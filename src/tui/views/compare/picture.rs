@@ -23,19 +23,19 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::{
     terminal::{paint::cells, theme::ColourRole},
-    tui::{cluster::ClusterPicture, ui::Ui},
+    tui::{cluster::ClusterPicture, settings::SettingId, spacing::row_if, ui::Ui},
 };
 
-/// The runs are stacked if their cards would get fewer columns side by side.
+/// The runs are stacked if, side by side, their cards would be narrower than this.
 const MIN_CARD_WIDTH: usize = 11;
-/// More replicas than this are tiles, which fit any width.
+/// A larger cluster is drawn as tiles, which fit any width.
 const MAX_CARDS: usize = 6;
 /// The columns between the two runs, with the line in their middle.
 const GUTTER: u16 = 5;
-/// The figures give way until the picture of a run has these rows: clients, names and low cards.
+/// Figures are left out until a run has this many rows, which are enough for clients, names and low cards.
 const MIN_PICTURE_HEIGHT: u16 = 7;
 
-/// Both runs of a comparison. Its state receives the cards of this run.
+/// Both runs of a comparison. Its state receives the areas of this run's cards.
 pub(crate) struct ComparisonPicture<'a> {
     ui: &'a Ui,
     sides: [Side<'a>; 2],
@@ -59,7 +59,7 @@ struct Figure {
 impl<'a> ComparisonPicture<'a> {
     pub(crate) fn new(ui: &'a Ui, snapshot: &'a Snapshot, comparison: &'a Comparison) -> Self {
         let [title, other_title] = titles(ui, snapshot, comparison);
-        let [figures, other_figures] = telling_figures(snapshot, &comparison.other);
+        let [figures, other_figures] = key_figures(snapshot, &comparison.other);
         let sides = [
             Side {
                 snapshot,
@@ -81,7 +81,7 @@ impl<'a> ComparisonPicture<'a> {
 
     fn render_side(&self, side: &Side<'_>, area: Rect, buffer: &mut Buffer, cards: &mut Vec<Rect>) {
         let styles = self.ui.styles();
-        let blank = u16::from(area.height >= 14);
+        let blank = row_if(area.height >= 14);
         let spare = area
             .height
             .saturating_sub(1 + 2 * blank + MIN_PICTURE_HEIGHT);
@@ -168,34 +168,37 @@ impl StatefulWidget for ComparisonPicture<'_> {
 
 /// Returns the titles of this run and of the other one.
 fn titles(ui: &Ui, snapshot: &Snapshot, comparison: &Comparison) -> [String; 2] {
-    match (&comparison.kind, ui.views.compare) {
-        (ComparisonKind::Branch { fork_point, .. }, _) => {
+    let other = match &comparison.kind {
+        ComparisonKind::Branch { fork_point, .. } => {
             let forked = short_duration(SimDuration(fork_point.at.0));
-            ["this run".into(), format!("the branch from {forked}")]
+            format!("the branch from {forked}")
         }
-        (
-            ComparisonKind::Changed {
-                change: Some(change),
-                ..
-            },
-            _,
-        ) => ["this run".into(), format!("with {change}")],
-        (ComparisonKind::Changed { change: None, .. }, Some(setting_id)) => {
-            let name = setting_id.name().trim_start();
-            [snapshot, &comparison.other].map(|run| match setting_id.state(run) {
-                Ok(state) => format!("{name} {}", state.value),
-                Err(_) => format!("no {name}"),
-            })
-        }
-        (ComparisonKind::Changed { change: None, .. }, None) => {
-            ["this run".into(), "the other run".into()]
-        }
+        ComparisonKind::Changed {
+            change: Some(change),
+            ..
+        } => format!("with {change}"),
+        ComparisonKind::Changed { change: None, .. } => match ui.views.compare {
+            Some(setting_id) => {
+                return [snapshot, &comparison.other].map(|run| setting_title(setting_id, run));
+            }
+            None => "the other run".into(),
+        },
+    };
+    ["this run".into(), other]
+}
+
+/// Returns the name of a setting with its value in one run.
+fn setting_title(setting_id: SettingId, run: &Snapshot) -> String {
+    let name = setting_id.name().trim_start();
+    match setting_id.state(run) {
+        Ok(state) => format!("{name} {}", state.value),
+        Err(_) => format!("no {name}"),
     }
 }
 
 /// Returns the figures of both runs, first those in which the runs differ. A figure that is zero in both is left out,
 /// except for stale reads.
-fn telling_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
+fn key_figures(this: &Snapshot, other: &Snapshot) -> [Vec<Figure>; 2] {
     const MAX_FIGURES: usize = 3;
     let is_blank = |figure: &Figure| {
         figure.name != "stale reads" && matches!(figure.value.as_str(), "0" | "none yet")
@@ -233,7 +236,7 @@ fn figures(snapshot: &Snapshot) -> [Figure; 6] {
     ]
 }
 
-/// Returns the longest time that a successful operation of this kind took, unless an open one has waited longer.
+/// Returns the longest time that a successful operation of this kind took, or "still waits" if an open one has waited longer.
 fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
     let now = snapshot.view.position.at;
     let mut answered = None;
@@ -243,13 +246,12 @@ fn slowest(snapshot: &Snapshot, kind: OperationKind) -> String {
             continue;
         }
         let began = operation.invoked.at.at;
+        let succeeded = operation
+            .answer
+            .as_ref()
+            .is_some_and(OperationOutcome::is_ok);
         match operation.returned {
-            Some(returned)
-                if operation
-                    .answer
-                    .as_ref()
-                    .is_some_and(OperationOutcome::is_ok) =>
-            {
+            Some(returned) if succeeded => {
                 answered = answered.max(Some(returned.at.at.since(began)));
             }
             Some(_) => {}
