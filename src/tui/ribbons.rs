@@ -13,8 +13,8 @@
 mod axis;
 mod bands;
 mod grid;
-mod luck;
 mod marks;
+mod recurrence;
 mod rows;
 mod ruler;
 mod scene;
@@ -232,7 +232,9 @@ impl StatefulWidget for Ribbons<'_> {
         if !self.shows_luck_curve || snapshot.has_question() {
             curve = None;
         }
-        let curve_height = curve.map_or(0, |curve| luck::height(curve, self.styles, area.width));
+        let curve_height = curve.map_or(0, |curve| {
+            recurrence::height(curve, self.styles, area.width)
+        });
         let min_height = cells(chart.holdings.len()).min(3) + ruler::HEIGHT;
         let below = (legend_height + curve_height).min(area.height.saturating_sub(min_height));
         let height = area.height.saturating_sub(below + ruler::HEIGHT);
@@ -273,7 +275,7 @@ impl StatefulWidget for Ribbons<'_> {
         let [curve_area, legend_area] =
             Layout::vertical([Length(curve_height), Fill(1)]).areas(below);
         if let Some(curve) = curve {
-            luck::draw(scene, curve, curve_area, buffer);
+            recurrence::draw(scene, curve, curve_area, buffer);
         }
         Paragraph::new(self.styles.span(legend, ColourRole::Dim))
             .wrap(Wrap { trim: true })
