@@ -10,7 +10,8 @@
 //! ui       the state of the screen     registry  the actions with their keys
 //! ```
 //!
-//! Each row imports only from the rows below it. `views` holds the state of each tab and handles its keys.
+//! Each row imports only from the rows below it. `views` holds the state of each tab and handles
+//! its keys.
 
 mod act;
 pub(crate) mod app;
@@ -22,11 +23,11 @@ mod event_list;
 pub(crate) mod find;
 mod flow;
 mod fog;
-pub(crate) mod game;
+pub mod game;
 mod header;
 mod key_line;
 mod lesson_menu;
-pub(crate) mod linear;
+pub mod linear;
 mod list_window;
 mod metrics;
 mod operations;
@@ -48,7 +49,7 @@ mod sql_status;
 mod tab_bar;
 pub mod ui;
 mod views;
-pub(crate) mod watch;
+pub mod watch;
 
 pub(crate) use qr_code::QrCodeWidget;
 

@@ -122,7 +122,8 @@ impl Application for App {
             }
         }
         if has_request {
-            // Wait for the result, because the next key acts on it. `advance` notices if the actor is gone.
+            // Wait for the result, because the next key acts on it. `advance` notices if the actor
+            // is gone.
             self.actor.fresh_snapshot().await;
         }
         ControlFlow::Continue(())
@@ -198,7 +199,8 @@ impl App {
         self.ui.options.motion != Motion::Off && is_animated(&self.shown)
     }
 
-    /// Returns the newest snapshot. If the explanation panel is open, waits for its explanation first.
+    /// Returns the newest snapshot. If the explanation panel is open, waits for its explanation
+    /// first.
     async fn take_snapshot(&mut self) -> Snapshot {
         let snapshot = self.follow_actor();
         let Some(request) = self.ui.explanation_request(&snapshot) else {
@@ -241,21 +243,14 @@ impl App {
                 self.ui.preset = Some(name);
             }
             Effect::Resume => self.resumer.resume(&self.actor)?,
-            Effect::SaveSession => self
-                .ui
-                .status
-                .show_file_result(save::session(snapshot).map_err(|error| error.to_string())),
+            Effect::SaveSession => self.report(save::session(snapshot)),
             Effect::Screenshot => {
                 let result = save::screenshot(size, &mut self.ui, snapshot);
-                self.ui
-                    .status
-                    .show_file_result(result.map_err(|error| error.to_string()));
+                self.report(result);
             }
             Effect::ToggleRecording => {
                 let result = self.toggle_recording(screen, snapshot);
-                self.ui
-                    .status
-                    .show_file_result(result.map_err(|error| error.to_string()));
+                self.report(result);
             }
             Effect::Copy { what, text } => {
                 guard::write(&clipboard::copy_sequence(&text)?)
@@ -272,6 +267,13 @@ impl App {
             Effect::Action(_) | Effect::Quit => {}
         }
         Ok(())
+    }
+
+    /// Shows the confirmation that a file was written, or warns that it was not.
+    fn report(&mut self, result: Result<String, SaveError>) {
+        self.ui
+            .status
+            .show_file_result(result.map_err(|error| error.to_string()));
     }
 
     /// Starts or stops the recording. Returns the confirmation for the user.
@@ -333,7 +335,8 @@ fn send(actor: &ActorHandle, request: LaboratoryRequest) {
     let _ = actor.requests.send(request);
 }
 
-/// Panics on F12 in a debug build if `LAGGARD_TEST_PANIC` is set. A test uses this to check that a panic restores the terminal.
+/// Panics on F12 in a debug build if `LAGGARD_TEST_PANIC` is set. A test uses this to check that a
+/// panic restores the terminal.
 fn panic_if_requested(key: KeyEvent) {
     let is_requested = cfg!(debug_assertions)
         && key.code == KeyCode::F(12)

@@ -1,4 +1,5 @@
-//! The caption: a bold lead that says what has just happened, then what follows or what to try next.
+//! The caption: a bold lead that says what has just happened, then what follows or what to try
+//! next.
 //!
 //! The caption shows the first of these that exists:
 //!
@@ -111,7 +112,8 @@ impl<'a> Caption<'a> {
         }
     }
 
-    /// Returns the script's explanation of the answer to a question, once the script has reached it.
+    /// Returns the script's explanation of the answer to a question, once the script has reached
+    /// it.
     pub(crate) fn of_answer(ui: &'a Ui, snapshot: &Snapshot) -> Option<Self> {
         if !matches!(snapshot.script.said, Some(LessonPrompt::Text(_))) {
             return None;
@@ -120,7 +122,8 @@ impl<'a> Caption<'a> {
         Some(Self::of_headline(ui.styles(), headline))
     }
 
-    /// Returns the sentence of the script, or else the latest event of the run. It mentions no keys.
+    /// Returns the sentence of the script, or else the latest event of the run. It mentions no
+    /// keys.
     pub(crate) fn of_snapshot(snapshot: &Snapshot, styles: Styles<'a>) -> Self {
         let headline = match &snapshot.script.said {
             Some(said) => split_first_sentence(&prompt_text(said)),
@@ -225,7 +228,8 @@ fn min_height(width: u16) -> u16 {
     }
 }
 
-/// Returns the refusal or the answer to the last key as one line. It is shown while a panel hides the caption.
+/// Returns the refusal or the answer to the last key as one line. It is shown while a panel hides
+/// the caption.
 pub(crate) fn notice(ui: &Ui, snapshot: &Snapshot) -> Option<Line<'static>> {
     let styles = ui.styles();
     let span = match trouble(ui) {
@@ -243,7 +247,8 @@ fn trouble(ui: &Ui) -> Option<String> {
     }
 }
 
-/// Returns the answer to the last key, unless the latest event of the run is newer or says the same.
+/// Returns the answer to the last key, unless the latest event of the run is newer or says the
+/// same.
 fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
     let Some(StatusLine::Done(text)) = &ui.status.line else {
         return None;
@@ -262,7 +267,7 @@ fn answer(ui: &Ui, snapshot: &Snapshot) -> Option<String> {
         ) => true,
         Some(StatusMessage::Anomaly(_)) => snapshot.news().is_trouble(),
         Some(StatusMessage::Reached(_)) => matches!(snapshot.news(), News::Converged { .. }),
-        // The news never covers these messages, because they arrive in the same step as their command.
+        // These messages arrive in the same step as their command, so that step must not hide them.
         Some(_) => ui.status.is_outdated(snapshot),
         None => ui.status.is_outdated(snapshot) || ui.status.has_newer_news(snapshot),
     };
@@ -281,7 +286,8 @@ fn advice(ui: &Ui, snapshot: &Snapshot, news: &News) -> Option<String> {
     if let Some(condition) = &snapshot.run_until {
         return Some(format!("Running until {condition}."));
     }
-    // After an anomaly the caption needs its rows for the cause, and the key line offers the explanation.
+    // After an anomaly the caption needs its rows for the cause, and the key line offers the
+    // explanation.
     let is_anomaly = news.is_trouble() && !matches!(news, News::Conflict { .. });
     if is_anomaly || matches!(news, News::Busy { .. }) {
         return None;

@@ -44,7 +44,8 @@ use crate::terminal::theme::Styles;
 const MIN_ROW_SCREEN_WIDTH: u16 = 60;
 /// A narrow screen stacks at most this many cards.
 const MAX_STACKED_REPLICAS: usize = 8;
-/// In a larger cluster only the owners of the key get cards, provided that there are at most this many.
+/// In a larger cluster only the owners of the key get cards, provided that there are at most this
+/// many.
 const MAX_OWNER_CARDS: usize = 6;
 /// From this height on, the arrangements other than a single row leave room for a fork.
 const MIN_HEIGHT_WITH_FORK: u16 = 13;
@@ -136,7 +137,8 @@ fn draw_scene(scene: &Scene<'_>, area: Rect, buffer: &mut Buffer) -> Vec<Placeme
     let owners: Vec<NodeId> = all.iter().copied().filter(is_owner).collect();
     let has_few_owners = all.len() > MAX_OWNER_CARDS && owners.len() <= MAX_OWNER_CARDS;
     let nodes = if has_few_owners { &owners } else { &all };
-    // A single row of cards draws the fork in its own band. The other arrangements give up rows for it.
+    // A single row of cards draws the fork in its own band. The other arrangements give up rows for
+    // it.
     let fork = scene.fork.as_ref();
     let fork_height = match fork {
         Some(_) if area.height >= MIN_HEIGHT_WITH_FORK => Fork::MIN_HEIGHT,

@@ -1,4 +1,5 @@
-//! Chooses what the user could try next, for the caption and the key line. `sentences::Advice` has the wording.
+//! Chooses what the user could try next, for the caption and the key line. `sentences::Advice` has
+//! the wording.
 //!
 //! A user who follows the advice in a new cluster presses these keys:
 //!
@@ -74,7 +75,7 @@ pub(super) fn advised_action(ui: &Ui, snapshot: &Snapshot) -> Option<Action> {
 
 fn choose_advice(ui: &Ui, snapshot: &Snapshot) -> Advice {
     if let Some(lesson) = &snapshot.scenario.lesson
-        && is_before_story(snapshot)
+        && is_before_script(snapshot)
     {
         return advise(BeginLesson {
             minutes: lesson.minutes,
@@ -108,16 +109,16 @@ fn about_stale_read(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
 /// Suggests the next step of a script that has begun.
 fn about_script(_: &Ui, snapshot: &Snapshot) -> Option<Advice> {
-    is_within_story(snapshot).then(|| advise(ContinueScript))
+    is_within_script(snapshot).then(|| advise(ContinueScript))
 }
 
 /// Returns true if the preset has a script, and nothing has happened yet.
-pub(super) fn is_before_story(snapshot: &Snapshot) -> bool {
+pub(super) fn is_before_script(snapshot: &Snapshot) -> bool {
     snapshot.script.next == 0 && snapshot.script.steps > 0 && snapshot.events.is_empty()
 }
 
 /// Returns true if the script has begun and has steps left.
-pub(super) fn is_within_story(snapshot: &Snapshot) -> bool {
+pub(super) fn is_within_script(snapshot: &Snapshot) -> bool {
     snapshot.script.next > 0 && snapshot.script.upcoming.is_some()
 }
 
@@ -135,7 +136,8 @@ fn about_route(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
         .then(|| advise(ReadRouted(clip_name(&client.name))))
 }
 
-/// Suggests inspecting a replica that wrongly believes another to be down, although there is no partition.
+/// Suggests inspecting a replica that wrongly believes another to be down, although there is no
+/// partition.
 fn about_beliefs(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     if !snapshot.view.partitions.is_empty() || ui.side_panel == SidePanel::Inspector {
         return None;
@@ -225,7 +227,8 @@ fn about_agreement(ui: &Ui, snapshot: &Snapshot) -> Tip {
     }
 }
 
-/// Returns a lost value, with its key unless that is the shown key. Both are clipped to `width` columns.
+/// Returns a lost value, with its key unless that is the shown key. Both are clipped to `width`
+/// columns.
 fn lost_value(snapshot: &Snapshot, loss: &Loss, width: usize) -> String {
     let value = clip(&loss.value, width, "~");
     if loss.key == snapshot.focus {

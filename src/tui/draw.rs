@@ -11,8 +11,8 @@
 //! key line          key line          key line
 //! ```
 //!
-//! The body shows the current tab. A panel replaces the caption and the tab bar. If it needs more rows it shrinks the body, so
-//! that it never covers a card.
+//! The body shows the current tab. A panel replaces the caption and the tab bar. If it needs more
+//! rows it shrinks the body, so that it never covers a card.
 
 mod hidden_names;
 
@@ -59,7 +59,8 @@ const LOW_CARDS: u16 = 2;
 /// A tab with fewer rows than this has no cards above it.
 const MIN_TAB_HEIGHT: u16 = 6;
 
-/// Draws one frame. Returns the positions of its parts, which are needed to handle the mouse and the keys.
+/// Draws one frame. Returns the positions of its parts, which are needed to handle the mouse and
+/// the keys.
 pub fn draw(ui: &Ui, snapshot: &Snapshot, buffer: &mut Buffer) -> LastFrame {
     let frame = LastFrame {
         size: buffer.area.as_size(),
@@ -196,7 +197,8 @@ impl Canvas<'_> {
         }
     }
 
-    /// Draws the current tab. While a panel about the cluster is open, draws the Replicas tab instead.
+    /// Draws the current tab. While a panel about the cluster is open, draws the Replicas tab
+    /// instead.
     fn draw_body(&mut self, area: Rect, panel: Option<Panel>) {
         let view = match panel {
             Some(Panel::Settings | Panel::Explanation | Panel::Details) => View::Replicas,
@@ -292,7 +294,8 @@ impl Canvas<'_> {
         metrics.render(area, self.buffer);
     }
 
-    /// Draws the ribbons. Only the Timeline tab has room for causes and for the curve of stale reads.
+    /// Draws the ribbons. Only the Timeline tab has room for causes and for the curve of stale
+    /// reads.
     fn draw_ribbons(&mut self, area: Rect) {
         let mut ribbons = Ribbons::new(self.snapshot, self.ui.styles());
         if self.ui.export.is_none() {
@@ -303,7 +306,7 @@ impl Canvas<'_> {
             ribbons = ribbons.bookmarks(bookmarks.collect());
         }
         if self.ui.view == View::Timeline {
-            ribbons = ribbons.with_luck_curve();
+            ribbons = ribbons.with_recurrence();
             if self.ui.export.is_none() || self.ui.views.timeline.shows_causes {
                 ribbons = ribbons.selected(self.ui.selection.replica);
             }
@@ -337,7 +340,8 @@ impl Canvas<'_> {
         KeyLine::new(self.ui, self.snapshot).render(area, self.buffer, &mut self.frame);
     }
 
-    /// Returns the panel that is shown. A prompt comes first, and a side panel covers a question until it is closed.
+    /// Returns the panel that is shown. A prompt comes first, and a side panel covers a question
+    /// until it is closed.
     fn open_panel(&self) -> Option<Panel> {
         if matches!(self.ui.overlay, Overlay::Prompt(_)) {
             return Some(Panel::Prompt);
@@ -357,7 +361,8 @@ impl Canvas<'_> {
         }
     }
 
-    /// Returns the number of rows that a panel needs, including its title. It may get fewer, so that the cards stay visible.
+    /// Returns the number of rows that a panel needs, including its title. It may get fewer, so
+    /// that the cards stay visible.
     fn panel_height(&self, panel: Panel, width: u16) -> u16 {
         match panel {
             Panel::Prompt => self.prompt_height(width),
@@ -393,7 +398,8 @@ impl Canvas<'_> {
         }
     }
 
-    /// Returns the rows of a question. It gets blank rows only if half of the screen remains for the cluster.
+    /// Returns the rows of a question. It gets blank rows only if half of the screen remains for
+    /// the cluster.
     fn question_height(&self, width: u16) -> u16 {
         let explanation = self.answer_explanation_height(width);
         let screen_height = self.buffer.area.height;
@@ -493,7 +499,8 @@ impl Canvas<'_> {
         self.draw_status(status);
     }
 
-    /// Draws the errors of a watched preset at the bottom of the body. Returns the rest of the body.
+    /// Draws the errors of a watched preset at the bottom of the body. Returns the rest of the
+    /// body.
     fn draw_watch_notice(&mut self, body: Rect) -> Rect {
         let Some(notice) = &self.ui.watch_notice else {
             return body;

@@ -28,7 +28,8 @@ const SPACING: u16 = 2;
 /// The number of recent writes of the shown key whose values are drawn as chips.
 const RECENT_WRITES: usize = 8;
 
-/// Returns the events, oldest first, without those that would give away the answer to an open question.
+/// Returns the events, oldest first, without those that would give away the answer to an open
+/// question.
 pub(super) fn shown_events(snapshot: &Snapshot) -> Vec<&EventLine> {
     let hidden = snapshot.hidden_replica();
     let answers_question = |event: &EventLine| match event.category {

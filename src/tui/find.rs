@@ -1,4 +1,5 @@
-//! Searches for words in any order. Help, the palette, the other lists and `laggard list` all use this rule.
+//! Searches for words in any order. Help, the palette, the other lists and `laggard list` all use
+//! this rule.
 
 use std::sync::LazyLock;
 
@@ -81,7 +82,8 @@ pub(crate) fn ranked_matches<T>(
 pub(crate) struct SearchablePreset {
     pub(crate) name: &'static str,
     pub(crate) title: String,
-    /// The preset's settings with their values, and the commands of its script, normalized and one on each line.
+    /// The preset's settings with their values, and the commands of its script, normalized and one
+    /// on each line.
     pub(crate) search_text: String,
     /// The preset's description and the sentences of its script, normalized.
     sentences: String,
@@ -129,7 +131,8 @@ pub(crate) static PRESETS: LazyLock<Vec<SearchablePreset>> = LazyLock::new(|| {
         .collect()
 });
 
-/// Returns the action that issues `command`, so that a search for the action's names finds the preset.
+/// Returns the action that issues `command`, so that a search for the action's names finds the
+/// preset.
 fn action_for(command: &Command) -> Option<Action> {
     match command {
         Command::Partition {

@@ -1,4 +1,4 @@
-//! Breaks styled text into lines. Unlike `Paragraph`, it tells how many lines there are before
+//! Breaks styled text into lines. Unlike `Paragraph`, it gives the number of lines before
 //! they are drawn, and it never breaks a chip.
 
 use laggard_lab::text::clip;
@@ -10,8 +10,8 @@ use textwrap::{
 
 use crate::terminal::paint::cells;
 
-/// Returns the spans with a space between them, in lines of at most `width` columns. A span with a
-/// background is a chip.
+/// Wraps the spans, separated by spaces, into lines of at most `width` columns. A span with a
+/// background is a chip, which is never broken.
 pub(super) fn flow(spans: &[Span<'static>], width: u16) -> Vec<Line<'static>> {
     let words: Vec<StyledWord> = spans.iter().flat_map(|span| words(span, width)).collect();
     if words.is_empty() {

@@ -14,7 +14,8 @@ use super::{cluster::ClusterPicture, ui::Ui};
 /// The summary names at most this many replicas that the observer believes to be down.
 const MAX_NAMES: usize = 4;
 
-/// The cluster as the observer knows it, below a summary. Its state receives the areas of the cards.
+/// The cluster as the observer knows it, below a summary. Its state receives the areas of the
+/// cards.
 pub(super) struct FogPicture<'a> {
     pub(super) ui: &'a Ui,
     pub(super) snapshot: &'a Snapshot,

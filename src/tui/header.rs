@@ -58,7 +58,8 @@ impl<'a> Header<'a> {
         let positions = self.positions();
         let fits = |title_width: usize, position: &str| title_width + 2 + position.width() <= width;
 
-        // Prefer the longest form beside the whole title. Otherwise clip the title for the shortest form.
+        // Prefer the longest form beside the whole title. Otherwise clip the title for the shortest
+        // form.
         let mut position = positions
             .iter()
             .find(|position| fits(title.width(), position));
@@ -135,7 +136,8 @@ impl<'a> Header<'a> {
         Some(&addresses[index])
     }
 
-    /// Draws the latency at the right end of `area`, between the keys that change it. Returns the rest of the row.
+    /// Draws the latency at the right end of `area`, between the keys that change it. Returns the
+    /// rest of the row.
     fn render_latency(&self, area: Rect, buffer: &mut Buffer, frame: &mut LastFrame) -> Rect {
         let Some(latency) = latency_text(self.snapshot) else {
             return area;
@@ -202,7 +204,8 @@ fn split_right(row: Rect, right: &Line<'_>) -> [Rect; 2] {
     Layout::horizontal(columns).spacing(GAP).areas(row)
 }
 
-/// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump while it runs.
+/// Returns the time of the clock. It keeps its tenths of a second, so that the row does not jump
+/// while it runs.
 fn clock_text(now: SimDuration) -> String {
     if now < SimDuration::secs(1) {
         return short_duration(now);
@@ -216,7 +219,8 @@ fn clock_text(now: SimDuration) -> String {
     }
 }
 
-/// Returns the typical delay of the links, or the range of these delays. A single replica has no links.
+/// Returns the typical delay of the links, or the range of these delays. A single replica has no
+/// links.
 fn latency_text(snapshot: &Snapshot) -> Option<String> {
     if snapshot.view.replicas.len() < 2 {
         return None;

@@ -1,4 +1,5 @@
-//! The bottom row of the screen: up to five keys that are useful at this moment, and the key for help.
+//! The bottom row of the screen: up to five keys that are useful at this moment, and the key for
+//! help.
 
 use laggard_lab::{GoalAttempt, GoalProgress, Snapshot, sentences::News};
 use laggard_run::script::LessonPrompt;
@@ -249,7 +250,7 @@ fn add_main_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add_all(&[Action::Undo, Action::Close], snapshot);
         }
         SidePanel::Closed => {
-            add_story_keys(hints, ui, snapshot);
+            add_script_keys(hints, ui, snapshot);
             add_tab_keys(hints, ui, snapshot);
         }
     }
@@ -272,7 +273,7 @@ fn add_explanation_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     hints.add_group("←→", "a replica");
 }
 
-fn add_story_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
+fn add_script_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
     let script = &snapshot.script;
     match snapshot.goal_attempt.as_ref().map(GoalAttempt::progress) {
         Some(GoalProgress::Reached(_)) if snapshot.scenario.allowed_actions.is_some() => {
@@ -284,14 +285,14 @@ fn add_story_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
             hints.add(Action::Undo, "take one back");
             hints.add(Action::TellOn, "a hint");
         }
-        None if coach::is_within_story(snapshot) => {
+        None if coach::is_within_script(snapshot) => {
             hints.add_all(&[Action::TellOn, Action::TellBack], snapshot);
         }
         None if script.said.is_some() && snapshot.scenario.lesson.is_some() => {
             hints.add(Action::TellOn, "what to remember");
             hints.add_usual(Action::TellBack, snapshot);
         }
-        None if coach::is_before_story(snapshot) && ui.view == View::Replicas => {
+        None if coach::is_before_script(snapshot) && ui.view == View::Replicas => {
             if snapshot.scenario.lesson.is_some() {
                 hints.add(Action::TellOn, "begin");
             } else {
@@ -361,7 +362,7 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         );
     }
 
-    let is_guided = coach::is_within_story(snapshot) || snapshot.goal_attempt.is_some();
+    let is_guided = coach::is_within_script(snapshot) || snapshot.goal_attempt.is_some();
     if !is_guided && !snapshot.is_busy() {
         if let Some(action) = coach::advised_action(ui, snapshot) {
             hints.add_usual(action, snapshot);
@@ -377,7 +378,7 @@ fn add_replica_keys(hints: &mut Hints, ui: &Ui, snapshot: &Snapshot) {
         hints.add_usual(Action::Heal, snapshot);
     }
 
-    if coach::is_within_story(snapshot) {
+    if coach::is_within_script(snapshot) {
         if !snapshot.is_running() && snapshot.script.waits_for.is_some() {
             hints.add_usual(Action::PauseOrRun, snapshot);
         }

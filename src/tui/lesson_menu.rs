@@ -1,4 +1,5 @@
-//! The opening menu of `laggard lesson`. It offers to resume the course at its bookmark, or to begin any lesson.
+//! The opening menu of `laggard lesson`. It offers to resume the course at its bookmark, or to
+//! begin any lesson.
 
 use std::path::Path;
 

@@ -335,7 +335,8 @@ fn levels_by_column(shares: &[Option<u64>], width: usize) -> Vec<u64> {
     (0..width).map(level).collect()
 }
 
-/// Counts sorted times in at most `limit` buckets, each with its upper bound, which is a round number.
+/// Counts sorted times in at most `limit` buckets, each with its upper bound, which is a round
+/// number.
 fn time_buckets(times: &[SimDuration], limit: usize) -> Vec<(SimDuration, u64)> {
     let (Some(shortest), Some(longest)) = (times.first(), times.last()) else {
         return Vec::new();
@@ -368,7 +369,8 @@ struct AgeBucket {
 
 /// Returns at most `limit` buckets, up to the last one that has reads or predicted stale reads.
 ///
-/// A bucket without reads is merged with the next one if both have the same prediction. If there are still too many, the youngest are merged.
+/// A bucket without reads is merged with the next one if both have the same prediction. If there
+/// are still too many, the youngest are merged.
 fn age_buckets(snapshot: &Snapshot, limit: usize) -> Vec<AgeBucket> {
     let measured = snapshot.run.meters().staleness_by_age();
     let forecast = snapshot.forecast();

@@ -1,6 +1,7 @@
 //! Draws single frames and animations of a run for export, without a terminal.
 //!
-//! Exported frames show no keys, no advice and nothing of the future. An animation pauses the run while its audience reads a caption.
+//! Exported frames show no keys, no advice and nothing of the future. An animation pauses the run
+//! while its audience reads a caption.
 
 use std::time::Duration;
 
@@ -147,7 +148,8 @@ impl<'a> Animation<'a> {
         run_time(end) + pauses + FINAL_PAUSE
     }
 
-    /// Returns the position and the caption of each frame: both ends of the range, each prompt of the script, and regular steps between them.
+    /// Returns the position and the caption of each frame: both ends of the range, each prompt of
+    /// the script, and regular steps between them.
     fn moments(self) -> Vec<(RunPosition, Option<&'a LessonPrompt>)> {
         let (from, to) = self.range;
         let silent = |at| (RunPosition::end_of_instant(at), None);

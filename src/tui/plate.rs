@@ -60,7 +60,8 @@ impl Plates {
         }
     }
 
-    /// In a plain plate, replaces the reversed cells of block letters with characters that look the same.
+    /// In a plain plate, replaces the reversed cells of block letters with characters that look the
+    /// same.
     fn finish(&self, mut buffer: Buffer) -> Buffer {
         if !self.is_plain {
             return buffer;

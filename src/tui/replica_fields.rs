@@ -1,4 +1,5 @@
-//! Describes the selected replica as a list of named fields, for the details panel and the clipboard.
+//! Describes the selected replica as a list of named fields, for the details panel and the
+//! clipboard.
 
 use std::collections::BTreeMap;
 
@@ -257,7 +258,8 @@ fn run_text(snapshot: &Snapshot) -> String {
     parts.join(", ")
 }
 
-/// Adds the replicas that this one believes to be down, and those that it wrongly believes to be up.
+/// Adds the replicas that this one believes to be down, and those that it wrongly believes to be
+/// up.
 fn add_beliefs(fields: &mut Fields, node: NodeId, snapshot: &Snapshot) {
     let view = snapshot.replica(node);
     if view.status != NodeStatus::Up || !snapshot.view.settings.protocol.has_no_leader() {
@@ -374,7 +376,8 @@ fn add_member(fields: &mut Fields, view: &ReplicaView, snapshot: &Snapshot) {
     }
 }
 
-/// Adds how the replica's region takes writes. For a leader, also adds how far it has applied the logs of other regions.
+/// Adds how the replica's region takes writes. For a leader, also adds how far it has applied the
+/// logs of other regions.
 fn add_region(fields: &mut Fields, view: &RegionView, role: MemberRole, snapshot: &Snapshot) {
     let Some(regions) = snapshot.view.settings.regions() else {
         return;
@@ -494,7 +497,8 @@ fn add_session(fields: &mut Fields, ui: &Ui, snapshot: &Snapshot) {
     }
 }
 
-/// Returns a label and a text for the clipboard. The text is one line about the selected replica, or all its fields if the details panel is open.
+/// Returns a label and a text for the clipboard. The text is one line about the selected replica,
+/// or all its fields if the details panel is open.
 pub(super) fn selected_replica_summary(ui: &Ui, snapshot: &Snapshot) -> (String, String) {
     let node = ui.selection.replica;
     let name = snapshot.replica_name(node);

@@ -1,4 +1,5 @@
-//! Resumes the last session, and records the screen's own state in the journal: the preset, the course and the votes by show of hands.
+//! Resumes the last session, and records the screen's own state in the journal: the preset, the
+//! course and the votes by show of hands.
 
 use std::sync::Arc;
 
@@ -61,7 +62,8 @@ impl SessionResumer {
 
     /// Passes a snapshot to the UI, and records the UI's state if it has changed.
     ///
-    /// Does nothing while a session is being replayed, because the actor is still restoring the class.
+    /// Does nothing while a session is being replayed, because the actor is still restoring the
+    /// class.
     pub(super) fn on_snapshot(&mut self, ui: &mut Ui, snapshot: &Snapshot, actor: &ActorHandle) {
         if self.resuming.is_some() && snapshot.replay_status.is_some() {
             return;

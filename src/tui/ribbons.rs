@@ -64,7 +64,7 @@ pub(super) struct Ribbons<'a> {
     selected: Option<NodeId>,
     bookmarks: Vec<Bookmark>,
     shows_causes: bool,
-    shows_luck_curve: bool,
+    shows_recurrence: bool,
 }
 
 /// The highlighted causes of an event.
@@ -83,7 +83,7 @@ impl<'a> Ribbons<'a> {
             selected: None,
             bookmarks: Vec::new(),
             shows_causes: false,
-            shows_luck_curve: false,
+            shows_recurrence: false,
         }
     }
 
@@ -103,13 +103,15 @@ impl<'a> Ribbons<'a> {
         self
     }
 
-    /// Also draws, below the axis, how often the anomaly recurs with other seeds, if that has been measured.
-    pub(super) fn with_luck_curve(mut self) -> Self {
-        self.shows_luck_curve = true;
+    /// Also draws, below the axis, how often the anomaly recurs with other seeds, if that has been
+    /// measured.
+    pub(super) fn with_recurrence(mut self) -> Self {
+        self.shows_recurrence = true;
         self
     }
 
-    /// Returns the last position that may be shown. During a question this is the playhead, because the future would give away the answer.
+    /// Returns the last position that may be shown. During a question this is the playhead, because
+    /// the future would give away the answer.
     fn end(&self) -> RunPosition {
         let playhead = self.snapshot.run.position();
         if self.snapshot.has_question() || !self.snapshot.is_in_past() {
@@ -133,7 +135,8 @@ impl<'a> Ribbons<'a> {
                     || chart.holdings[node.index()].iter().any(has_value)
             });
         }
-        // With too few rows, replicas share a ribbon named like `1–4`, which needs their original order.
+        // With too few rows, replicas share a ribbon named like `1–4`, which needs their original
+        // order.
         if nodes.len() <= usize::from(height) {
             let cuts = chart.cuts.iter();
             for cut in cuts.filter(|cut| cut.from.step <= self.end().step) {
@@ -229,7 +232,7 @@ impl StatefulWidget for Ribbons<'_> {
         let Causes { past, legend } = self.causes(&chart);
         let legend_height = cells(legend.width().div_ceil(usize::from(area.width.max(1))));
         let mut curve = snapshot.luck_curve.as_ref();
-        if !self.shows_luck_curve || snapshot.has_question() {
+        if !self.shows_recurrence || snapshot.has_question() {
             curve = None;
         }
         let curve_height = curve.map_or(0, |curve| {

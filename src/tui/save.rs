@@ -55,7 +55,8 @@ pub(super) fn screenshot(
     Ok(format!("saved {name}"))
 }
 
-/// Saves the session up to the playhead as a preset, or as a journal if no preset can express it. Returns the confirmation for the user.
+/// Saves the session up to the playhead as a preset, or as a journal if no preset can express it.
+/// Returns the confirmation for the user.
 pub(super) fn session(snapshot: &Snapshot) -> Result<String, SaveError> {
     let log = snapshot
         .commands_so_far()
@@ -114,7 +115,8 @@ impl ScreenRecording {
         })
     }
 
-    /// Records the bytes that were sent to the terminal, and a marker if the script has a new sentence.
+    /// Records the bytes that were sent to the terminal, and a marker if the script has a new
+    /// sentence.
     pub(super) fn write_frame(
         &mut self,
         bytes: &[u8],
@@ -148,7 +150,8 @@ impl ScreenRecording {
         Ok(format!("recorded {}", self.name))
     }
 
-    /// Appends `lines`. After an error the file is cut back to its last complete line, so that it still plays, or removed if it has no frame yet.
+    /// Appends `lines`. After an error the file is cut back to its last complete line, so that it
+    /// still plays, or removed if it has no frame yet.
     fn write(&mut self, lines: &str) -> Result<(), SaveError> {
         let Err(source) = self.file.write_all(lines.as_bytes()) else {
             self.complete_length += lines.len() as u64;
@@ -179,7 +182,8 @@ fn file_stem(title: &str) -> String {
     }
 }
 
-/// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken. Returns the name and the open file.
+/// Writes a new file named `stem.ending`, or `stem-2.ending` and so on if that name is taken.
+/// Returns the name and the open file.
 fn write_new(stem: &str, ending: &str, bytes: &[u8]) -> Result<(String, File), SaveError> {
     for number in 1..1_000_u32 {
         let name = if number == 1 {

@@ -60,7 +60,8 @@ impl<'a> SqlStatus<'a> {
             && !self.view.hidden.is_empty()
     }
 
-    /// Returns a standby's lag as operators see it, in ever shorter forms. The longest form includes the age of the last applied commit.
+    /// Returns a standby's lag as operators see it, in ever shorter forms. The longest form
+    /// includes the age of the last applied commit.
     pub(super) fn lag_forms(self) -> Vec<String> {
         let mut forms = self.monitored_lag_forms();
         let is_visible = self.is_running() && self.snapshot.hidden_replica() != Some(self.node);
@@ -105,7 +106,8 @@ impl<'a> SqlStatus<'a> {
             .collect()
     }
 
-    /// Describes which standbys a commit waits for. Returns `None` unless this is a running primary.
+    /// Describes which standbys a commit waits for. Returns `None` unless this is a running
+    /// primary.
     pub(super) fn commit_rule(self) -> Option<String> {
         if !self.is_running_as(SqlRole::Primary) {
             return None;
@@ -241,7 +243,8 @@ impl<'a> SqlStatus<'a> {
         }
     }
 
-    /// Describes the connection as the standby sees it. During a partition it counts as connected until a timeout expires.
+    /// Describes the connection as the standby sees it. During a partition it counts as connected
+    /// until a timeout expires.
     fn link(self) -> Option<String> {
         let state = match self.view.receiver {
             ReceiverState::Streaming => "connected, as far as it knows",

@@ -31,7 +31,8 @@ pub(super) struct TabBar<'a> {
 }
 
 impl TabBar<'_> {
-    /// Returns the name of a view between spaces. In a theme without backgrounds, the current view gets brackets instead.
+    /// Returns the name of a view between spaces. In a theme without backgrounds, the current view
+    /// gets brackets instead.
     fn label(&self, view: View) -> String {
         if view == self.current && !self.styles.has_fills() {
             format!("[{}]", view.title())

@@ -1,4 +1,5 @@
-//! The band below a row of cards. It shows a read's quorum, a conflict or the logs if there are any, and the messages in flight.
+//! The band below a row of cards. It shows a read's quorum, a conflict or the logs if there are
+//! any, and the messages in flight.
 
 use laggard_lab::sentences::short_duration;
 use laggard_sim::{NodeId, NodeStatus, SimTime};
@@ -49,7 +50,8 @@ impl Widget for Band<'_> {
             self.lanes().render(arrivals, buffer);
             return fork.render(rest, buffer);
         }
-        // If the player has interfered with a message, wires replace the logs, because only a wire can show that.
+        // If the player has interfered with a message, wires replace the logs, because only a wire
+        // can show that.
         let has_move = self.scene.chips.iter().any(|chip| chip.note.is_some());
         if !has_move && let Some(logs) = self.scene.logs(self.cards) {
             return logs.spaced().render(area, buffer);
@@ -79,7 +81,8 @@ impl Band<'_> {
         }
     }
 
-    /// Returns true if lanes must replace the wires, because wires would flicker, be too many, or fail to show an obstacle.
+    /// Returns true if lanes must replace the wires, because wires would flicker, be too many, or
+    /// fail to show an obstacle.
     fn needs_lanes(&self) -> bool {
         let snapshot = self.scene.snapshot;
         let shown_of = |side: &Vec<NodeId>| {

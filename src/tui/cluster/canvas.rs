@@ -39,7 +39,8 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a line of text unless it would be cut off or touch something. Returns true if it was drawn.
+    /// Draws a line of text unless it would be cut off or touch something. Returns true if it was
+    /// drawn.
     pub(super) fn put_if_free(&mut self, x: u16, y: u16, text: &Line<'_>) -> bool {
         let width = cells(text.width());
         let place = Rect::new(x, y, width, 1);
@@ -83,8 +84,8 @@ impl<'a> Canvas<'a> {
             && !cell.modifier.contains(Modifier::REVERSED)
     }
 
-    /// Draws a line through `corners`. Each corner must share a row or a column with the one before it.
-    /// The line joins other lines that it meets, and passes behind text.
+    /// Draws a line through `corners`. Each corner must share a row or a column with the one before
+    /// it. The line joins other lines that it meets, and passes behind text.
     pub(super) fn path(&mut self, corners: &[Position], style: Style) {
         let Some(mut at) = corners.first().copied() else {
             return;

@@ -56,7 +56,8 @@ pub(super) fn chips(snapshot: &Snapshot, note: Option<&MessageNote>) -> Vec<Chip
             _ => message.held_since().map(|_| "held".to_owned()),
         };
         let has_data = message.carries.is_some() && carries_data(message.kind);
-        // A reply to a read could give away the answer to a question. One that comes after the read has ended has no effect.
+        // A reply to a read could give away the answer to a question. One that comes after the read
+        // has ended has no effect.
         let is_pointless = message.kind == MessageKind::ReadReply
             && (snapshot.has_question() || !has_open_read(snapshot, message.to));
         if (has_data || note.is_some()) && !is_pointless && message.from != message.to {
@@ -164,7 +165,8 @@ impl Chip {
 
         let text = view.labels.short(&version.value, MAX_VALUE_WIDTH);
         if let Value::Update(_) = version.value {
-            // A CRDT message carries the sender's whole state. Its colour is known only while the sender still has that state.
+            // A CRDT message carries the sender's whole state. Its colour is known only while the
+            // sender still has that state.
             let state = view.held(self.message.from).versions().first();
             let state = state.filter(|state| state.id == version.id);
             return ChipLabel {

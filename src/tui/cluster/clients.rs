@@ -21,7 +21,8 @@ use crate::terminal::{
     theme::{ColourRole, Styles},
 };
 
-/// The last operation of each client is looked for among this many recent operations on the shown keys.
+/// The last operation of each client is looked for among this many recent operations on the shown
+/// keys.
 const SEARCHED_OPERATIONS: usize = 64;
 /// At most this many siblings of an answer get a chip.
 const MAX_ANSWER_CHIPS: usize = 2;
@@ -79,9 +80,11 @@ pub(super) fn recent_operations(
 
 /// Returns at most one line for each replica, the newest first.
 ///
-/// A client appears only with its last read and its last write, because an older operation would look like the present answer.
+/// A client appears only with its last read and its last write, because an older operation would
+/// look like the present answer.
 ///
-/// A write with a quorum bracket takes precedence at its replica. A read with a bracket is left out, because it is drawn below the cards.
+/// A write with a quorum bracket takes precedence at its replica. A read with a bracket is left
+/// out, because it is drawn below the cards.
 pub(super) fn client_lines(
     views: &[KeyView],
     bracketed: BracketedOperations,
@@ -162,7 +165,8 @@ pub(super) fn is_balanced(client: &ClientView) -> bool {
     )
 }
 
-/// Returns true if a load balancer chose the replica. A command that names a replica bypasses the balancer.
+/// Returns true if a load balancer chose the replica. A command that names a replica bypasses the
+/// balancer.
 fn went_through_balancer(snapshot: &Snapshot, operation: &RunOperation) -> bool {
     let client = snapshot.view.clients.get(operation.client.index());
     if !client.is_some_and(is_balanced) {
@@ -205,7 +209,8 @@ impl OperationWords<'_> {
         ];
         let chips = self.chips(detail);
         if detail != Detail::Bare || chips.is_empty() {
-            // In a preset without clients, the client is called "You", which needs another form of the verb.
+            // In a preset without clients, the client is called "You", which needs another form of
+            // the verb.
             let verb = match self.verb() {
                 "reads" if name == "You" => "are reading",
                 verb if name == "You" => verb.trim_end_matches('s'),
@@ -363,7 +368,8 @@ impl OperationWords<'_> {
         Some(format!("via {}", names.join("+")))
     }
 
-    /// Returns the version that the client's session token demands, if this is the client's last operation.
+    /// Returns the version that the client's session token demands, if this is the client's last
+    /// operation.
     fn token(&self) -> Option<String> {
         let snapshot = &self.view.snapshot;
         let client = snapshot.view.clients.get(self.operation.client.index())?;
@@ -421,7 +427,8 @@ pub(super) struct AnchoredLine<'a> {
     pub(super) anchor: u16,
 }
 
-/// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last row. Returns the number drawn.
+/// Draws as many lines as fit into the first row of `canvas`, each with a stem down to the last
+/// row. Returns the number drawn.
 ///
 /// `lines` has the newest first, and the oldest are left out first.
 pub(super) fn draw_lines(
@@ -463,7 +470,8 @@ pub(super) fn draw_lines(
     0
 }
 
-/// Returns the first column of each line, so that no two lines touch and each covers its anchor. Returns `None` if they do not fit.
+/// Returns the first column of each line, so that no two lines touch and each covers its anchor.
+/// Returns `None` if they do not fit.
 fn place_lines(canvas: &Canvas<'_>, lines: &[AnchoredLine<'_>], detail: usize) -> Option<Vec<u16>> {
     let widths: Vec<u16> = lines
         .iter()

@@ -66,7 +66,8 @@ impl Fog<'_> {
         card
     }
 
-    /// Returns the forms of a note that says when the observer last received something from a replica.
+    /// Returns the forms of a note that says when the observer last received something from a
+    /// replica.
     fn report_note(&self, known: &LastKnownState) -> Vec<String> {
         let is_client = matches!(self.observer, Observer::Client(_));
         if let Some(report) = &known.report {

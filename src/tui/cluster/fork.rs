@@ -1,4 +1,5 @@
-//! Draws a conflict as a fork: the common ancestor, both writes, what decided between them, and the fate of each.
+//! Draws a conflict as a fork: the common ancestor, both writes, what decided between them, and the
+//! fate of each.
 //!
 //! ```text
 //!             ╭─►  green v2   stamped 2.1 s   [oslo 0, lima 1, tokyo 0]   LOST
@@ -105,7 +106,8 @@ impl<'a> Fork<'a> {
     /// The rows of the compact form. Nothing is drawn in a lower area.
     pub(crate) const MIN_HEIGHT: u16 = 3;
 
-    /// Returns the fork of the shown key, from the moment when two writes meet until the next write of that key.
+    /// Returns the fork of the shown key, from the moment when two writes meet until the next write
+    /// of that key.
     pub(crate) fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         // Under a running workload, conflicts come and go faster than anybody can read them.
         let is_busy = snapshot.is_running() && snapshot.run.simulation().workload_running();
@@ -131,7 +133,8 @@ impl<'a> Fork<'a> {
         })
     }
 
-    /// Returns the roomiest measure with which the chips, the first column and the fates fit into `width`.
+    /// Returns the roomiest measure with which the chips, the first column and the fates fit into
+    /// `width`.
     fn measure(&self, width: usize) -> Measure {
         let mut measure = Measure {
             value_width: MAX_VALUE_WIDTH,
@@ -321,7 +324,8 @@ fn columns(conflict: &Conflict<'_>, snapshot: &Snapshot) -> Vec<Column> {
             cells: conflict.stamps(),
             role: ColourRole::Title,
         });
-        // If the later write loses, the writers come first, because it matters whose clock stamped it.
+        // If the later write loses, the writers come first, because it matters whose clock stamped
+        // it.
         if conflict.loser.version.id > conflict.winner.version.id {
             columns.push(writers);
             columns.extend(vectors);
@@ -354,7 +358,8 @@ fn writer(record: &WriteRecord, snapshot: &Snapshot) -> String {
 
 /// Returns the version vectors of both writes, or `None` if they would mislead.
 ///
-/// One vector can include the other although the writes are concurrent, because a dotted version does not claim its coordinator's earlier writes.
+/// One vector can include the other although the writes are concurrent, because a dotted version
+/// does not claim its coordinator's earlier writes.
 fn vectors(records: [&WriteRecord; 2], snapshot: &Snapshot) -> Option<[String; 2]> {
     let [earlier, later] = records.map(|record| record.version.history());
     let is_sequence = records[1].version.descends_from(&records[0].version);

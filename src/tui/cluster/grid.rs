@@ -1,4 +1,5 @@
-//! Arranges low cards in several rows, grouped by zone or by side, or in one stack on a narrow screen.
+//! Arranges low cards in several rows, grouped by zone or by side, or in one stack on a narrow
+//! screen.
 
 use laggard_lab::text::clip;
 use laggard_sim::{NodeId, SharedSort};
@@ -75,7 +76,8 @@ impl<'a> CardGrid<'a> {
         })
     }
 
-    /// Arranges the cards in rows, by zone if there is room for that. Returns `None` if they do not fit.
+    /// Arranges the cards in rows, by zone if there is room for that. Returns `None` if they do not
+    /// fit.
     pub(super) fn rows(scene: &'a Scene<'a>, nodes: &[NodeId], area: Rect) -> Option<Self> {
         if scene.has_zones() {
             let zones = groups(scene, nodes, Grouping::BySideAndZone);

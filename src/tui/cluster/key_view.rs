@@ -162,7 +162,8 @@ impl KeyView {
         }
     }
 
-    /// Returns the number of updates of a counter or a set, including those that the ledger no longer has.
+    /// Returns the number of updates of a counter or a set, including those that the ledger no
+    /// longer has.
     pub(super) fn update_count(&self) -> usize {
         let ledger = self.snapshot.run.ledger();
         let initial = ledger
@@ -260,7 +261,8 @@ impl KeyView {
         view.settings.regions().is_none() && leaders.count() > 1
     }
 
-    /// Returns the value of a lost write that this replica accepted, as long as the replica holds the write that beat it.
+    /// Returns the value of a lost write that this replica accepted, as long as the replica holds
+    /// the write that beat it.
     fn value_lost_at(&self, node: NodeId) -> Option<&Value> {
         let loss = self
             .snapshot
@@ -275,7 +277,8 @@ impl KeyView {
         (was_held && holds_winner && record.version.id != winner).then_some(&record.version.value)
     }
 
-    /// Returns the badges of a card: hints, held-back writes, a false suspicion and a skewed clock. Each has several forms, the longest first.
+    /// Returns the badges of a card: hints, held-back writes, a false suspicion and a skewed clock.
+    /// Each has several forms, the longest first.
     fn badges(&self, node: NodeId, styles: Styles<'_>) -> Vec<Vec<Line<'static>>> {
         let snapshot = &self.snapshot;
         let replica = snapshot.replica(node);
@@ -332,7 +335,8 @@ impl KeyView {
         badges
     }
 
-    /// Returns the forms of a badge about a write: each of `leads`, followed by the write's chip. Returns `None` for a write of another key.
+    /// Returns the forms of a badge about a write: each of `leads`, followed by the write's chip.
+    /// Returns `None` for a write of another key.
     fn write_badge(
         &self,
         write: WriteId,

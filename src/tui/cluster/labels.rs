@@ -1,4 +1,5 @@
-//! Short labels for the values of a key. A long value is reduced to the part in which the values differ.
+//! Short labels for the values of a key. A long value is reduced to the part in which the values
+//! differ.
 
 use laggard_lab::{
     Snapshot, offers,
@@ -13,7 +14,8 @@ use unicode_width::UnicodeWidthStr;
 
 /// The number of recent writes that are compared.
 const COMPARED_WRITES: usize = 8;
-/// Block letters are sized for this many upcoming values too, so that a write does not change their size.
+/// Block letters are sized for this many upcoming values too, so that a write does not change their
+/// size.
 const UPCOMING_VALUES: usize = 2;
 /// A prefix that all values share is left out only if it is at least this wide.
 const MIN_SHARED_PREFIX: usize = 12;

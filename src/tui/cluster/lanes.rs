@@ -1,4 +1,5 @@
-//! Draws a lane below each card, in which the messages for that replica rise in the order of their arrival.
+//! Draws a lane below each card, in which the messages for that replica rise in the order of their
+//! arrival.
 
 use laggard_sim::{NodeId, NodeStatus};
 use ratatui::{

@@ -98,7 +98,8 @@ pub(super) struct LetterSize {
 }
 
 impl LetterSize {
-    /// Returns the largest size at which each of `words` fits into `room`, or `None` if there is none.
+    /// Returns the largest size at which each of `words` fits into `room`, or `None` if there is
+    /// none.
     pub(super) fn largest(words: &[String], room: Size) -> Option<Self> {
         for scale in [2, 1] {
             for stretch in [3, 2, 1] {
@@ -175,7 +176,8 @@ impl Widget for BlockLetters<'_> {
         let margin = usize::from(area.width).saturating_sub(columns.len()) / 2;
         for (x, bits) in (area.left()..area.right()).skip(margin).zip(columns) {
             for (row, y) in (area.top()..area.bottom()).enumerate() {
-                // Many fonts leave seams between full blocks, so only backgrounds and lower half blocks are used.
+                // Many fonts leave seams between full blocks, so only backgrounds and lower half
+                // blocks are used.
                 let (symbol, style) = match (is_set(bits, 2 * row), is_set(bits, 2 * row + 1)) {
                     (false, false) => continue,
                     (false, true) => ('▄', self.style),

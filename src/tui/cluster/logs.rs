@@ -1,5 +1,6 @@
-//! Draws the replication log under each card. Applied entries are filled, entries that are only received are in brackets, and discarded
-//! entries branch off. Notes below say what the replica waits for, and what its monitor believes.
+//! Draws the replication log under each card. Applied entries are filled, entries that are only
+//! received are in brackets, and discarded entries branch off. Notes below say what the replica
+//! waits for, and what its monitor believes.
 //!
 //! ```text
 //! log  #1   #2 bob           log  #1  [#2 bob]
@@ -69,7 +70,8 @@ impl<'a> ReplicaLogs<'a> {
         first.is_some_and(|replica| replica.member.is_some() || replica.sql.is_some())
     }
 
-    /// Returns `None` if the protocol keeps no log. Entries of `keys` are coloured, and the others are grey.
+    /// Returns `None` if the protocol keeps no log. Entries of `keys` are coloured, and the others
+    /// are grey.
     pub(crate) fn of(
         snapshot: &'a Snapshot,
         keys: impl IntoIterator<Item = KeyId>,
@@ -129,7 +131,8 @@ impl<'a> ReplicaLogs<'a> {
         };
 
         let mut columns = Vec::new();
-        // The right end of the branches drawn so far. Where a branch passes under a card, that card's notes begin one row lower.
+        // The right end of the branches drawn so far. Where a branch passes under a card, that
+        // card's notes begin one row lower.
         let mut branches_end = 0;
         for (index, &Placement { node, area: card }) in self.cards.iter().enumerate() {
             let Some(log) = &logs[index] else {
@@ -221,7 +224,8 @@ impl<'a> ReplicaLogs<'a> {
         rows
     }
 
-    /// Returns a note that points at the entry which a session token requires, or says that the log lacks it.
+    /// Returns a note that points at the entry which a session token requires, or says that the log
+    /// lacks it.
     fn token_note(&self, token: &Token, log: &LogView, entries: &EntryRow) -> Note {
         let text = |text: String| self.styles.span(text, ColourRole::Text);
         let name = format!("{}'s token", token.owner);

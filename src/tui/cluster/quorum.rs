@@ -1,5 +1,5 @@
-//! Draws quorums as brackets: above the replicas that acknowledged the last write, and below those that
-//! answered the read after it. The read is fresh if the two share a replica.
+//! Draws quorums as brackets: above the replicas that acknowledged the last write, and below those
+//! that answered the read after it. The read is fresh if the two share a replica.
 
 use laggard_run::check::run_history::RunOperation;
 use laggard_sim::{NodeId, OperationOutcome};
@@ -30,7 +30,8 @@ pub(super) struct Quorums<'a> {
 }
 
 impl<'a> Quorums<'a> {
-    /// Returns the operations that get brackets. There are none unless one of them needs several replicas.
+    /// Returns the operations that get brackets. There are none unless one of them needs several
+    /// replicas.
     pub(super) fn of(scene: &'a Scene<'_>) -> Self {
         let snapshot = scene.snapshot;
         let has_quorums = snapshot.view.settings.protocol.has_no_leader();
@@ -51,7 +52,8 @@ impl<'a> Quorums<'a> {
         if !quorums.write.is_some_and(needs_several) && !quorums.read.is_some_and(needs_several) {
             return Self::default();
         }
-        // If a later read was refused, draw no brackets, because the write's line would hide that read.
+        // If a later read was refused, draw no brackets, because the write's line would hide that
+        // read.
         if quorums
             .read
             .is_some_and(|read| read.answer.is_some() && read.answered.is_empty())
@@ -184,7 +186,8 @@ pub(super) fn draw_read(band: &Band<'_>, area: Rect, buffer: &mut Buffer) -> u16
     height
 }
 
-/// Returns the reader's line with `remark` at its end, or below it if `width` is too small for both.
+/// Returns the reader's line with `remark` at its end, or below it if `width` is too small for
+/// both.
 fn reader_lines(
     line: ClientLine,
     remark: Option<String>,

@@ -111,7 +111,8 @@ impl<'a> CardRow<'a> {
         let wall_gap = if gap == 1 { 3 } else { 5 };
         let gaps = (count.checked_sub(1)? - wall_count) * gap + wall_count * wall_gap;
         let width = (room.checked_sub(gaps)? / count).min(MAX_CARD_WIDTH);
-        // Walls may make the cards two columns too narrow, so that a partition does not change the arrangement.
+        // Walls may make the cards two columns too narrow, so that a partition does not change the
+        // arrangement.
         if (room + 1) / count <= MIN_CARD_WIDTH || width + 2 < MIN_CARD_WIDTH {
             return None;
         }
@@ -228,7 +229,8 @@ impl<'a> CardRow<'a> {
     fn shown_quorums(&self, heights: Heights, band: Rect) -> Quorums<'a> {
         let scene = self.scene;
         let mut quorums = Quorums::of(scene);
-        // The bracket of a read and a fork share the band. The bracket comes first, for a short time.
+        // The bracket of a read and a fork share the band. The bracket comes first, for a short
+        // time.
         let now = scene.snapshot.view.position.at;
         let read_end = quorums.read.and_then(|read| read.returned);
         let is_read_old = read_end.is_some_and(|end| now.since(end.at.at) > READ_BEFORE_FORK);
@@ -392,7 +394,8 @@ impl<'a> CardRow<'a> {
         drawn
     }
 
-    /// Divides an area at the walls. With a strip it stays whole, because the walls end below the strip.
+    /// Divides an area at the walls. With a strip it stays whole, because the walls end below the
+    /// strip.
     fn between_walls(&self, area: Rect) -> Vec<Rect> {
         if self.has_strip() {
             return vec![area];
@@ -468,7 +471,8 @@ impl<'a> CardRow<'a> {
         }
     }
 
-    /// Draws each wall over the whole height, behind any text, with its label as low as there is room.
+    /// Draws each wall over the whole height, behind any text, with its label as low as there is
+    /// room.
     fn draw_walls(&self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let mut canvas = Canvas::new(area, buffer);

@@ -55,7 +55,7 @@ pub(super) struct Scene<'a> {
     known_cards: Vec<Card>,
 }
 
-/// The place of a replica's cards in the picture.
+/// The area that a replica takes on the screen.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Placement {
     pub(super) node: NodeId,
@@ -129,7 +129,8 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Groups `nodes` by their side of the partition, and sorts each side by zone. Empty sides are left out.
+    /// Groups `nodes` by their side of the partition, and sorts each side by zone. Empty sides are
+    /// left out.
     pub(super) fn sides(&self, nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
         let mut sides = self.snapshot.view.sides.clone();
         if self.is_foggy() {
@@ -159,7 +160,8 @@ impl<'a> Scene<'a> {
             .unwrap_or("no zone")
     }
 
-    /// Returns the replicas whose messages do not reach `node`, although no wall stands between them.
+    /// Returns the replicas whose messages do not reach `node`, although no wall stands between
+    /// them.
     pub(super) fn cut_senders(&self, node: NodeId) -> Vec<NodeId> {
         let view = &self.snapshot.view;
         if view.partitions.is_empty() || self.is_foggy() {
@@ -209,7 +211,8 @@ impl<'a> Scene<'a> {
             }
         }
         words.push("?".to_owned());
-        // Block letters are not possible in ASCII, which has no half blocks, nor in a low card whose outline takes a row.
+        // Block letters are not possible in ASCII, which has no half blocks, nor in a low card
+        // whose outline takes a row.
         if (!self.styles.has_fills() && room.height < 7) || self.styles.glyphs.is_ascii() {
             room = Size::ZERO;
         }
@@ -225,7 +228,8 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Draws a replica's number and name. To their right goes the first of these that fits: its fault, one of `remarks`, its role.
+    /// Draws a replica's number and name. To their right goes the first of these that fits: its
+    /// fault, one of `remarks`, its role.
     pub(super) fn draw_name(
         &self,
         placement: Placement,
@@ -302,7 +306,8 @@ impl<'a> Scene<'a> {
         words.into_iter().map(line).collect()
     }
 
-    /// Returns the forms of a replica's role, or else the number of its siblings or hidden revisions.
+    /// Returns the forms of a replica's role, or else the number of its siblings or hidden
+    /// revisions.
     fn role(&self, node: NodeId) -> Vec<Line<'static>> {
         if self.is_foggy() {
             return Vec::new();

@@ -19,7 +19,8 @@ pub(super) struct Strip<'a> {
     pub(super) owners: &'a [NodeId],
 }
 
-/// Returns the cell of each replica in the first row of `area`. If there are too many replicas, several share a cell.
+/// Returns the cell of each replica in the first row of `area`. If there are too many replicas,
+/// several share a cell.
 pub(super) fn strip_cells(count: usize, area: Rect) -> Vec<Placement> {
     let width = usize::from(area.width);
     let pitch = width / count.max(1);
@@ -35,7 +36,8 @@ impl Widget for Strip<'_> {
     fn render(self, area: Rect, buffer: &mut Buffer) {
         let scene = self.scene;
         let mut places = strip_cells(scene.snapshot.view.replicas.len(), area);
-        // Where replicas share a cell, the last one drawn is visible, so owners and the selected replica go last.
+        // Where replicas share a cell, the last one drawn is visible, so owners and the selected
+        // replica go last.
         places.shared_sort_by_key(|place| {
             (
                 self.owners.contains(&place.node),

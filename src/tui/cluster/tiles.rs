@@ -1,6 +1,8 @@
-//! Draws a large cluster as tiles in the colours of their values, with a legend and a curve of how the newest write has spread.
+//! Draws a large cluster as tiles in the colours of their values, with a legend and a curve of how
+//! the newest write has spread.
 //!
-//! If tiles do not fit, a replica gets one cell or half a cell. If that is still too large, a group shares a cell, which shows its oldest value.
+//! If tiles do not fit, a replica gets one cell or half a cell. If that is still too large, a group
+//! shares a cell, which shows its oldest value.
 
 mod census;
 mod curve;
@@ -251,7 +253,8 @@ impl<'a> Tiles<'a> {
             let text = format!("a cell is the oldest of {}", grid.members);
             notes.push(vec![self.styles.span(text, ColourRole::Dim)]);
         }
-        // The notes go after the two newest values, so that a long list of values cannot push them out.
+        // The notes go after the two newest values, so that a long list of values cannot push them
+        // out.
         let place = entries.len().min(2);
         entries.splice(place..place, notes);
         entries

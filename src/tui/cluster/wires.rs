@@ -1,4 +1,5 @@
-//! Draws wires below a row of cards. On each wire, one chip travels from the sender to the receiver.
+//! Draws wires below a row of cards. On each wire, one chip travels from the sender to the
+//! receiver.
 
 use laggard_sim::{NodeId, SharedSort};
 use ratatui::{
@@ -60,7 +61,8 @@ impl Wire<'_> {
         self.target_column() > middle(self.from.area)
     }
 
-    /// Returns the side of a card on which the wire lies, or `None` if it does not end at that card.
+    /// Returns the side of a card on which the wire lies, or `None` if it does not end at that
+    /// card.
     fn side_of(&self, node: NodeId) -> Option<Side> {
         let (of_sender, of_receiver) = if self.goes_right() {
             (Side::Right, Side::Left)

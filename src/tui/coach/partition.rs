@@ -1,5 +1,5 @@
-//! Advice during a partition: write on both sides, then heal. The writes must come from two clients, because a client's later
-//! write replaces its earlier one and loses nothing.
+//! Advice during a partition: write on both sides, then heal. The writes must come from two
+//! clients, because a client's later write replaces its earlier one and loses nothing.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +41,8 @@ pub(super) fn about_partitions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
 
     match (written_here.is_empty(), written_across.is_empty(), writer) {
         (true, true, _) => Some(advise(Tip::WriteBehindPartition(selected))),
-        // The second client should write on the side that the first client's last write cannot reach.
+        // The second client should write on the side that the first client's last write cannot
+        // reach.
         (.., Some(writer)) if last_write_is_here => {
             about_second_client(writer, &across, ui, snapshot)
         }
@@ -103,7 +104,8 @@ fn clients_at(snapshot: &Snapshot, node: NodeId) -> Vec<ClientId> {
 
 /// Returns the client that made all chosen writes of the shown key, if a single client did.
 ///
-/// Returns `None` if the preset names no clients, because each replica then has its own, or if concurrent writes cannot be lost.
+/// Returns `None` if the preset names no clients, because each replica then has its own, or if
+/// concurrent writes cannot be lost.
 fn single_client(snapshot: &Snapshot, is_chosen: impl Fn(WriteId) -> bool) -> Option<ClientId> {
     if snapshot.scenario.has_no_clients() || !snapshot.view.settings.conflicts.uses_timestamps() {
         return None;

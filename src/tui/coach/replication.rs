@@ -1,5 +1,5 @@
-//! Advice for a primary with its replicas, and for a table that is replicated across regions. It says which replica can take
-//! writes now, and what a region guarantees to its readers.
+//! Advice for a primary with its replicas, and for a table that is replicated across regions. It
+//! says which replica can take writes now, and what a region guarantees to its readers.
 
 use laggard_lab::{
     EventCategory, Snapshot,
@@ -114,7 +114,8 @@ struct RegionAdvisor<'a> {
     home: usize,
 }
 
-/// Returns advice about a partition between regions, or about a write that has not reached all of them.
+/// Returns advice about a partition between regions, or about a write that has not reached all of
+/// them.
 pub(super) fn about_regions(ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let policy = snapshot.view.settings.primary()?;
     let regions = policy.regions.as_ref()?;
@@ -184,7 +185,8 @@ impl RegionAdvisor<'_> {
         })
     }
 
-    /// Suggests a read in a region that lacks an acknowledged write, unless the last event was a read.
+    /// Suggests a read in a region that lacks an acknowledged write, unless the last event was a
+    /// read.
     fn about_stale_region(&self, log: Option<&SingleWriteRegion>) -> Option<Advice> {
         let snapshot = self.snapshot;
         let newest = snapshot.events.first().map(|event| event.category);

@@ -1,5 +1,5 @@
-//! Advice for PostgreSQL and MariaDB: a database that is down, a missing primary, a commit that waits, a standby that follows
-//! the wrong server.
+//! Advice for PostgreSQL and MariaDB: a database that is down, a missing primary, a commit that
+//! waits, a standby that follows the wrong server.
 
 use laggard_lab::{
     Snapshot,
@@ -72,7 +72,8 @@ fn best_standby<'a>(servers: impl Iterator<Item = SqlStatus<'a>>) -> Option<SqlS
     standbys.min_by_key(|server| std::cmp::Reverse(server.view.received))
 }
 
-/// Returns advice during a partition. Only the primary's side takes writes, unless a server beyond the partition is promoted.
+/// Returns advice during a partition. Only the primary's side takes writes, unless a server beyond
+/// the partition is promoted.
 fn about_partition(
     policy: &SqlPolicy,
     primary: SqlStatus<'_>,
@@ -107,7 +108,8 @@ fn about_partition(
     Some(advise_at(node, tip, snapshot))
 }
 
-/// Returns advice about a running server that does not or cannot follow the primary. The selected server comes first.
+/// Returns advice about a running server that does not or cannot follow the primary. The selected
+/// server comes first.
 fn about_followers(primary: SqlStatus<'_>, ui: &Ui, snapshot: &Snapshot) -> Option<Advice> {
     let is_astray = |server: &SqlStatus<'_>| {
         server.node != primary.node

@@ -6,9 +6,11 @@ use laggard_lab::class::participants::{ClassState, NAME_PREFIX, is_name_char};
 use ratatui::buffer::{Buffer, Cell};
 use unicode_width::UnicodeWidthStr;
 
-/// Replaces each participant's name, which begins with `NAME_PREFIX`, with the participant's number.
+/// Replaces each participant's name, which begins with `NAME_PREFIX`, with the participant's
+/// number.
 ///
-/// A name becomes `cover` if it is cut off, if its owner has left, or if there is no room for the number.
+/// A name becomes `cover` if it is cut off, if its owner has left, or if there is no room for the
+/// number.
 pub(super) fn hide_names(buffer: &mut Buffer, class: &ClassState, cover: &str) {
     let width = usize::from(buffer.area.width).max(1);
     for line in buffer.content.chunks_mut(width) {
@@ -23,7 +25,8 @@ pub(super) fn hide_names(buffer: &mut Buffer, class: &ClassState, cover: &str) {
     }
 }
 
-/// Hides the name whose first letter is in column `start`. Returns the column after its replacement.
+/// Hides the name whose first letter is in column `start`. Returns the column after its
+/// replacement.
 fn hide_name(line: &mut [Cell], start: usize, class: &ClassState, cover: &str) -> usize {
     let mut name = String::from(NAME_PREFIX);
     let mut end = start;

@@ -29,6 +29,7 @@ const SEPARATOR: &str = " · ";
 /// The statements about a cluster, in the order in which they are shown.
 pub(super) struct Rules(Vec<Rule>);
 
+/// A statement about the cluster, or a part of one, in a long and a short form.
 #[derive(PartialEq, Eq)]
 struct Rule {
     long: String,
@@ -140,23 +141,24 @@ impl Rules {
             && write.subject == "write"
             && read.subject == "read"
         {
-            let (long, short) = count_text(settings, write.level, zone);
+            let Rule { long, short } = count_text(settings, write.level, zone);
             return self.add(
                 format!("write and read wait for {long}"),
                 format!("W, R {short}"),
             );
         } else {
-            let (long, short) = count_text(settings, write.level, zone);
+            let Rule { long, short } = count_text(settings, write.level, zone);
             self.add(
                 format!("{} waits for {long}", write.subject),
                 format!("W {short}"),
             );
         }
-        // With read repair, a read asks more replicas than it waits for, and their answers matter too.
+        // With read repair, a read asks more replicas than it waits for, and their answers matter
+        // too.
         let asks_more = settings.protocol.read_targets() == Some(ReadTargets::All)
             && settings.protocol.has_read_repair();
         let verb = if asks_more { "waits for" } else { "asks" };
-        let (long, short) = count_text(settings, read.level, zone);
+        let Rule { long, short } = count_text(settings, read.level, zone);
         self.add(
             format!("{} {verb} {long}", read.subject),
             format!("R {short}"),
@@ -226,7 +228,8 @@ impl Rules {
 }
 
 impl Level {
-    /// Returns the level that the latest command asked for. The fallbacks are the selected client's level, then the cluster's.
+    /// Returns the level that the latest command asked for. The fallbacks are the selected client's
+    /// level, then the cluster's.
     fn of(kind: OperationKind, snapshot: &Snapshot, selection: &Selection) -> Self {
         let settings = &snapshot.view.settings;
         let client = snapshot.scenario.client(selection.client);
@@ -271,19 +274,16 @@ impl Level {
 }
 
 /// Returns the replicas that a level counts, in a long and a short form.
-fn count_text(
-    settings: &ClusterSettings,
-    level: ConsistencyLevel,
-    zone: Option<ZoneId>,
-) -> (String, String) {
+fn count_text(settings: &ClusterSettings, level: ConsistencyLevel, zone: Option<ZoneId>) -> Rule {
     let required = settings.block_for(level, zone);
     let count = required.count;
-    match required.counted {
+    let (long, short) = match required.counted {
         CountedReplicas::All => (count.to_string(), count.to_string()),
         CountedReplicas::Zone(_) => (format!("{count} local"), format!("{count} local")),
         CountedReplicas::EachZone => ("a quorum in each zone".into(), level.to_string()),
         CountedReplicas::AllAndHints => ("1 or a hint".into(), level.to_string()),
-    }
+    };
+    Rule { long, short }
 }
 
 fn system_name(system: DatabaseSystem) -> &'static str {

@@ -1,5 +1,6 @@
-//! The filter and the selection of the table. The selection is an operation's ID, so it stays when rows
-//! are added or forgotten. A row must match all words of the filter: `client:bob kind:read stale`.
+//! The filter and the selection of the table. The selection is an operation's ID, so it stays when
+//! rows are added or forgotten. A row must match all words of the filter:
+//! `client:bob kind:read stale`.
 
 use super::row::{RowSource, TableRow};
 
@@ -52,7 +53,8 @@ impl TableState {
         (index < source.count() && source.id(index) == id).then_some(index)
     }
 
-    /// Returns the table's row for the selection, or the next row if the filter hides the selection.
+    /// Returns the table's row for the selection, or the next row if the filter hides the
+    /// selection.
     pub(super) fn selected_row(&self, source: &dyn RowSource) -> usize {
         let last = self.count(source).saturating_sub(1);
         let Some(selected) = self.selected else {
@@ -120,7 +122,8 @@ fn matches(filter: &str, row: &TableRow) -> bool {
         .all(|word| matches_word(word, row))
 }
 
-/// Returns true if `row` matches one word. For `field:value`, the field must begin with the value. Any other word may be anywhere in a cell.
+/// Returns true if `row` matches one word. For `field:value`, the field must begin with the value.
+/// Any other word may be anywhere in a cell.
 fn matches_word(word: &str, row: &TableRow) -> bool {
     match word.split_once(':') {
         Some(("client" | "process" | "by" | "who", value)) => {

@@ -1,4 +1,5 @@
-//! Turns the operations that the run still keeps into table rows with their verdicts, and describes one operation in sentences.
+//! Turns the operations that the run still keeps into table rows with their verdicts, and describes
+//! one operation in sentences.
 
 use laggard_history::HistoryOutcome;
 use laggard_lab::{

@@ -12,7 +12,8 @@ pub(crate) trait RowSource {
     fn count(&self) -> usize;
     /// Returns the row at `index`, which must be below `count`.
     fn row(&self, index: usize) -> TableRow;
-    /// Returns the ID of a row. IDs increase with the index, and do not change when older operations are forgotten.
+    /// Returns the ID of a row. IDs increase with the index, and do not change when older
+    /// operations are forgotten.
     fn id(&self, index: usize) -> u64;
 }
 
@@ -21,7 +22,8 @@ pub(crate) struct TableColumn {
     pub(crate) title: &'static str,
     pub(crate) min_width: u16,
     pub(crate) max_width: u16,
-    /// In a narrow table, the column with the highest priority is left out first. A column with 0 always stays.
+    /// In a narrow table, the column with the highest priority is left out first. A column with 0
+    /// always stays.
     pub(crate) drop_priority: u8,
 }
 
@@ -65,7 +67,8 @@ pub(crate) enum CellStyle {
     Value(String),
 }
 
-/// The time that an operation took, in nanoseconds, including both ends. `to` is `None` while it is open.
+/// The time that an operation took, in nanoseconds, including both ends. `to` is `None` while it is
+/// open.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Interval {
     pub(crate) from: u64,

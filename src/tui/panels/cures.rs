@@ -1,4 +1,5 @@
-//! The page of all changes: a row of figures for each, and below them the settings of the chosen one.
+//! The page of all changes: a row of figures for each, and below them the settings of the chosen
+//! one.
 
 use laggard_lab::{
     CompareWith, Snapshot,
@@ -30,9 +31,11 @@ use crate::{
     },
 };
 
-/// Names are shortened to this width before the figures lose detail, and to half of it before columns are dropped.
+/// Names are shortened to this width before the figures lose detail, and to half of it before
+/// columns are dropped.
 const MIN_NAME_WIDTH: usize = 24;
-/// The rows below the list: a rule, the chosen change's name, its `--set` options, and the real system's settings.
+/// The rows below the list: a rule, the chosen change's name, its `--set` options, and the real
+/// system's settings.
 const SETTINGS_HEIGHT: u16 = 5;
 /// The settings are left out unless the list keeps this many rows.
 const MIN_LIST_HEIGHT: u16 = 4;
@@ -72,7 +75,8 @@ impl CuresPage<'_> {
             .render(area, buffer);
     }
 
-    /// Returns the width of the names, given that the figures take `table_width` of `width` columns.
+    /// Returns the width of the names, given that the figures take `table_width` of `width`
+    /// columns.
     fn name_width(&self, width: usize, table_width: usize) -> usize {
         let names = self.list.entries.iter().map(|entry| entry.text.width());
         let widest = names.max().unwrap_or(0);

@@ -1,4 +1,5 @@
-//! The details panel, which Enter opens. It shows everything about the selected replica that its card leaves out.
+//! The details panel, which Enter opens. It shows everything about the selected replica that its
+//! card leaves out.
 
 use laggard_lab::{Snapshot, text::clip};
 use ratatui::{
@@ -51,7 +52,8 @@ impl<'a> DetailsPanel<'a> {
         cells(self.rows(width).len() + 1)
     }
 
-    /// Returns a row for each line of each field, so that scrolling reaches the end of a long value.
+    /// Returns a row for each line of each field, so that scrolling reaches the end of a long
+    /// value.
     fn rows(&self, width: u16) -> Vec<Row<'static>> {
         let mut rows = Vec::new();
         for field in &self.fields {

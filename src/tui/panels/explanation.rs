@@ -32,7 +32,8 @@ use crate::{
 
 /// The list shows this many changes at once, and scrolls to the others.
 const MAX_VISIBLE_CHOICES: usize = 4;
-/// Below this width there is no column for prices. The price of the chosen change stands below the list.
+/// Below this width there is no column for prices. The price of the chosen change stands below the
+/// list.
 const MIN_TABLE_WIDTH: u16 = 58;
 const MIN_PRICE_WIDTH: usize = 26;
 const ALL_CHANGES: &str = "All changes, over many seeds …";
@@ -59,7 +60,8 @@ impl<'a> WhyPanel<'a> {
         }
     }
 
-    /// Returns the number of rows that the panel needs at this width. With fewer, it drops its blank rows first.
+    /// Returns the number of rows that the panel needs at this width. With fewer, it drops its
+    /// blank rows first.
     pub(crate) fn height(&self, width: u16) -> u16 {
         let parts = [
             cells(self.cause_lines(width).len()),
@@ -137,7 +139,8 @@ impl<'a> WhyPanel<'a> {
             })
     }
 
-    /// Returns the lines below the list: the changes that did not help, or the state of the experiments.
+    /// Returns the lines below the list: the changes that did not help, or the state of the
+    /// experiments.
     fn note_lines(&self, width: u16) -> Vec<Line<'static>> {
         let explanation = &self.snapshot.explanation;
         let mut lines = Vec::new();

@@ -54,7 +54,8 @@ impl<'a> ListPanel<'a> {
         }
     }
 
-    /// Returns the number of rows that the list needs below the cards. It does not change with the filter.
+    /// Returns the number of rows that the list needs below the cards. It does not change with the
+    /// filter.
     pub(crate) fn height(&self, width: u16, screen_height: u16) -> u16 {
         let max_entries = MAX_ENTRIES.max(screen_height / 3);
         let entries = cells(self.list.entries.len()).clamp(1, max_entries);

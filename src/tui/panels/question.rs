@@ -27,7 +27,8 @@ use crate::{
 
 /// The columns of the mark and the letter of a choice.
 const LETTER_WIDTH: u16 = 5;
-/// Even short choices get this many columns, so that the bars are at the same place in most questions.
+/// Even short choices get this many columns, so that the bars are at the same place in most
+/// questions.
 const USUAL_TEXT_WIDTH: u16 = 20;
 /// A long choice shrinks its bar, but not below this width.
 const MIN_BAR_WIDTH: u16 = 6;
@@ -88,7 +89,8 @@ impl<'a> QuestionWidget<'a> {
         })
     }
 
-    /// Returns the number of rows that the panel needs. It includes blank rows as long as the total stays within `room`.
+    /// Returns the number of rows that the panel needs. It includes blank rows as long as the total
+    /// stays within `room`.
     pub(crate) fn height(&self, width: u16, room: u16) -> u16 {
         let tight = self.tight_height(width);
         let choices = cells(self.question.choices.len());
@@ -176,7 +178,8 @@ impl<'a> QuestionWidget<'a> {
 
         let is_wrong = correct_choice(&self.question).is_some_and(|correct| correct != index);
         let mark = match self.marked {
-            // While hands are counted, the mark is only a cursor, so it is not shown as a wrong answer.
+            // While hands are counted, the mark is only a cursor, so it is not shown as a wrong
+            // answer.
             Some(marked) if marked == index && is_wrong && !self.has_votes() => {
                 self.styles.span("× ", ColourRole::Trouble)
             }

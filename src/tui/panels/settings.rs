@@ -47,7 +47,8 @@ const MAX_TABLE_WIDTH: u16 = 84;
 const MIN_WIDTH_FOR_NOTES: u16 = 70;
 /// A row shows at most this many values at once.
 const MAX_CHOICES: usize = 6;
-/// The latency's slider is logarithmic, from 1 ms to 10 s. These are the five steps of its first decade, in microseconds.
+/// The latency's slider is logarithmic, from 1 ms to 10 s. These are the five steps of its first
+/// decade, in microseconds.
 const TRACK_STEPS: [u64; 5] = [1_000, 1_585, 2_512, 3_981, 6_310];
 const TRACK_DECADES: u32 = 4;
 
@@ -136,7 +137,8 @@ impl<'a> SettingsPanel<'a> {
         ])
     }
 
-    /// Returns the value to mark in the chosen row: the one that waits for Enter, or else `current`.
+    /// Returns the value to mark in the chosen row: the one that waits for Enter, or else
+    /// `current`.
     fn marked(&self, focus: Focus, current: String) -> Option<String> {
         if focus == Focus::Other {
             return None;
@@ -263,7 +265,8 @@ impl<'a> SettingsPanel<'a> {
         line
     }
 
-    /// Returns a slider with a dot at the latency of the slowest link. If `width` is too small, returns the latency as text.
+    /// Returns a slider with a dot at the latency of the slowest link. If `width` is too small,
+    /// returns the latency as text.
     fn latency(&self, focus: Focus, width: u16) -> Line<'static> {
         let range = LatencyRange::of(self.snapshot);
         let stops: Vec<SimDuration> = (0..TRACK_DECADES)
@@ -305,7 +308,8 @@ impl<'a> SettingsPanel<'a> {
             .width
             .saturating_sub(cells(MARK.width()) + NAME_WIDTH + note_width);
         if note_width == 0 {
-            // Without notes the latency must be shown as text, so leave too little room for the slider.
+            // Without notes the latency must be shown as text, so leave too little room for the
+            // slider.
             value_width = value_width.min(31);
         }
         let visible = rows.iter().enumerate().skip(first).take(height);

@@ -78,7 +78,8 @@ impl<'a> SummaryWidget<'a> {
         Paragraph::new(spaced(paragraphs, page.height)).render(page, buffer);
     }
 
-    /// Draws the rules of a course. If they do not all fit, only the first sentence of each is drawn.
+    /// Draws the rules of a course. If they do not all fit, only the first sentence of each is
+    /// drawn.
     fn render_course(&self, rules: &[(String, String)], area: Rect, buffer: &mut Buffer) {
         let page = text_area(area);
         let width_of = |name: &str| name.chars().count() + 2;

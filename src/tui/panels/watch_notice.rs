@@ -102,7 +102,8 @@ impl Widget for WatchNoticePanel<'_> {
     }
 }
 
-/// Returns true for a quoted source line, such as `12 | text`, and for the marks below it, such as `| ^^^`.
+/// Returns true for a quoted source line, such as `12 | text`, and for the marks below it, such as
+/// `| ^^^`.
 fn is_quoted(line: &str) -> bool {
     line.trim_start_matches(|c: char| c.is_ascii_digit() || c == ' ')
         .starts_with('|')

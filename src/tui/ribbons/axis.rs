@@ -21,7 +21,8 @@ const TICK_DISTANCE: u64 = 10;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct TimeAxis {
-    /// The first instant of each column, in nanoseconds. One extra entry marks the end of the last column.
+    /// The first instant of each column, in nanoseconds. One extra entry marks the end of the last
+    /// column.
     starts: Vec<u64>,
     /// The columns of the compressed stretches.
     idle: Vec<Range<usize>>,
@@ -51,6 +52,7 @@ impl TimeAxis {
         let first = period.start.0;
         let last = period.end.0.max(first);
 
+        // The compressed pauses get up to half of the columns. The scale fits the rest of the time.
         let pauses = long_pauses(first..last, busy, width / (2 * IDLE_COLUMNS.start + 2));
         let count = pauses.len() as u64;
         let idle_columns = (width / 2 / count.max(1))
@@ -72,10 +74,7 @@ impl TimeAxis {
         let mut time = first;
         for pause in &pauses {
             if pause.start > first || is_busy_at_once {
-                while time <= pause.start {
-                    axis.starts.push(time);
-                    time = time.saturating_add(axis.scale);
-                }
+                time = axis.push_columns(time, pause.start);
             }
             // A pause at the end takes all remaining columns, and includes the last instant.
             let is_last = pause.end == last && busy.iter().all(|period| period.start.0 != last);
@@ -85,15 +84,11 @@ impl TimeAxis {
             } else {
                 (idle_columns, pause.end)
             };
-            time = time.min(end);
-            let start = axis.starts.len();
-            let length = (end - time) / columns;
-            axis.starts
-                .extend((0..columns).map(|column| time + column * length));
-            axis.idle.push(start..axis.starts.len());
+            axis.push_idle(time.min(end)..end, columns);
             time = end;
         }
 
+        // Fill the remaining columns at the normal scale.
         while axis.starts.len() as u64 <= width {
             axis.starts.push(time);
             time = time.saturating_add(axis.scale);
@@ -102,6 +97,25 @@ impl TimeAxis {
             .truncate(usize::try_from(width).unwrap_or(0) + 1);
         axis.prepend(usize::from(lead), first);
         axis
+    }
+
+    /// Adds columns at the normal scale, from `start` until `last` is covered. Returns their end.
+    fn push_columns(&mut self, start: u64, last: u64) -> u64 {
+        let mut time = start;
+        while time <= last {
+            self.starts.push(time);
+            time = time.saturating_add(self.scale);
+        }
+        time
+    }
+
+    /// Adds a compressed stretch that divides `period` into `columns`.
+    fn push_idle(&mut self, period: Range<u64>, columns: u64) {
+        let first = self.starts.len();
+        let length = (period.end - period.start) / columns;
+        self.starts
+            .extend((0..columns).map(|column| period.start + column * length));
+        self.idle.push(first..self.starts.len());
     }
 
     /// Adds columns of no duration in front of the first one.
@@ -218,7 +232,8 @@ fn tick_step(min_step: u64) -> u64 {
     }
 }
 
-/// Formats a time with enough decimals to tell apart ticks at a distance of `step`: `2.5 s`, `40 ms`.
+/// Formats a time with enough decimals to tell apart ticks at a distance of `step`: `2.5 s`,
+/// `40 ms`.
 fn tick_label(time: u64, step: u64) -> String {
     let (unit, name) = match time {
         0 => return "0".to_owned(),

@@ -101,7 +101,8 @@ fn bright_end(scene: Scene<'_>, lane: &Lane) -> u16 {
     last.map_or(0, |last| scene.layout.axis.column(last.at) + 1)
 }
 
-/// Divides the first `width` columns into stretches. A group of replicas shows the oldest value among them.
+/// Divides the first `width` columns into stretches. A group of replicas shows the oldest value
+/// among them.
 fn stretches<'a>(scene: Scene<'a>, lane: &Lane, width: u16) -> Vec<Stretch<'a>> {
     let mut shown: Vec<Option<&Holding>> = vec![None; usize::from(width)];
     for node in &lane.nodes {
@@ -289,7 +290,8 @@ fn label(styles: Styles<'_>, held: &KeyState, form: LabelForm) -> Line<'static> 
     Line::from(chips)
 }
 
-/// Returns the text on a ribbon. A counter or a set combines many writes, so it has no version number.
+/// Returns the text on a ribbon. A counter or a set combines many writes, so it has no version
+/// number.
 fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
     let value = match version.value {
         Value::Tombstone if held.as_crdt().is_some() => "nothing".to_owned(),
@@ -306,7 +308,8 @@ fn label_text(version: &Version, held: &KeyState, form: LabelForm) -> String {
     }
 }
 
-/// Writes the present value to the right of the ribbon if its stretch is still too short for a label.
+/// Writes the present value to the right of the ribbon if its stretch is still too short for a
+/// label.
 fn draw_label_behind(styles: Styles<'_>, last: &Stretch<'_>, free: Rect, buffer: &mut Buffer) {
     let Some(held) = &last.holding.held else {
         return;

@@ -31,7 +31,8 @@ struct Mark {
     trouble: Option<&'static str>,
 }
 
-/// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the newest marks.
+/// Draws each mark with the longest text that fits. Marks of trouble get their room first, then the
+/// newest marks.
 pub(super) fn draw(scene: Scene<'_>, grid: &mut Grid<'_>) {
     let operations = scene.chart.marks.iter().flatten();
     let mut marks: Vec<Mark> = operations.map(|mark| operation(scene, mark)).collect();
@@ -93,7 +94,8 @@ fn write_verb(value: &Value) -> String {
     }
 }
 
-/// Returns true if a read was stale. Returns false during a question, so as not to give away the answer.
+/// Returns true if a read was stale. Returns false during a question, so as not to give away the
+/// answer.
 fn is_stale(scene: Scene<'_>, read: &OperationMark) -> bool {
     let mut anomalies = scene.snapshot.run.known_anomalies().in_step(read.at.step);
     !scene.snapshot.has_question()
@@ -170,7 +172,8 @@ fn texts(scene: Scene<'_>, mark: &Mark) -> [Vec<Span<'static>>; 3] {
     [full, vec![trouble], Vec::new()]
 }
 
-/// Draws a mark above or below its ribbon. It tries ever shorter texts, and lets them cover ever more of the wires.
+/// Draws a mark above or below its ribbon. It tries ever shorter texts, and lets them cover ever
+/// more of the wires.
 fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     let rows = &scene.layout.rows;
     let Some(lane) = rows.lane_of(mark.node) else {
@@ -205,7 +208,8 @@ fn place(scene: Scene<'_>, mark: &Mark, grid: &mut Grid<'_>) {
     }
 
     for (text, has_room) in attempts {
-        // The tip of a wire or another mark may occupy the column. Before dropping the text, try it without an arrow.
+        // The tip of a wire or another mark may occupy the column. Before dropping the text, try it
+        // without an arrow.
         if text.is_empty() && mark.trouble.is_some() {
             let above = ribbon.start - 1;
             if place_beside(x, above, &full, grid) || place_beside(x, above, &short, grid) {
@@ -250,7 +254,8 @@ fn padded(text: &[Span<'static>]) -> Line<'static> {
     line
 }
 
-/// Returns the ways to put a text beside an arrow in column `x`: to its right, or to its left. Each comes with its first column.
+/// Returns the ways to put a text beside an arrow in column `x`: to its right, or to its left. Each
+/// comes with its first column.
 fn arrangements(x: u16, arrow: Span<'static>, text: &[Span<'static>]) -> Vec<(u16, Line<'static>)> {
     if text.is_empty() {
         return vec![(x, Line::from(arrow))];

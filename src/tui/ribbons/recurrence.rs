@@ -65,7 +65,8 @@ pub(super) fn draw(scene: Scene<'_>, curve: &LuckCurve, area: Rect, buffer: &mut
     }
 }
 
-/// Returns the number of recurrences for each column. A column takes the lowest count of its period, so that a rise at the very start is visible.
+/// Returns the number of recurrences for each column. A column takes the lowest count of its
+/// period, so that a rise at the very start is visible.
 fn returns_by_column(scene: Scene<'_>, curve: &LuckCurve) -> Vec<u32> {
     let times = curve
         .moments

@@ -42,7 +42,8 @@ pub(super) struct Scene<'a> {
     pub(super) layout: &'a RibbonsLayout,
     /// Nothing after this position is drawn.
     pub(super) end: RunPosition,
-    /// The replica whose value is hidden, because it would give away the answer to the open question.
+    /// The replica whose value is hidden, because it would give away the answer to the open
+    /// question.
     pub(super) hidden: Option<NodeId>,
     /// The highlighted causal past. Everything outside it is faded.
     pub(super) causes: Option<&'a CausalPast>,

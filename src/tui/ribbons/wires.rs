@@ -103,7 +103,8 @@ pub(super) fn draw_wires(scene: Scene<'_>, grid: &mut Grid<'_>) {
     }
 }
 
-/// The path of one wire. It leaves the sender vertically, runs along a horizontal track, and then goes vertically to its tip.
+/// The path of one wire. It leaves the sender vertically, runs along a horizontal track, and then
+/// goes vertically to its tip.
 struct Route {
     first_column: u16,
     last_column: u16,
@@ -127,7 +128,8 @@ struct Tip {
     is_dropped: bool,
 }
 
-/// Returns the indexes in `path` of the rows along which a wire may run, the best first. `path` must not be empty.
+/// Returns the indexes in `path` of the rows along which a wire may run, the best first. `path`
+/// must not be empty.
 fn tracks(path: &[u16], rows: &Rows) -> Vec<usize> {
     let tip_index = path.len() - 1;
     let is_in_gap = |index: &usize| !rows.is_ribbon(path[*index]);
@@ -181,20 +183,20 @@ impl Route {
         } else {
             scene.styles.ink(&wire.version.value.to_string())
         };
-        let tip = end.map(|end| match dropped {
-            Some(_) => Tip {
-                symbol: "×",
-                style: scene.styles.style(ColourRole::Trouble),
-                is_dropped: true,
-            },
-            None => {
-                let arrow = if is_downward { "▼" } else { "▲" };
-                let symbol = if end.has_effect { arrow } else { "○" };
-                Tip {
-                    symbol,
-                    style,
-                    is_dropped: false,
-                }
+        let tip = end.map(|end| {
+            if dropped.is_some() {
+                return Tip {
+                    symbol: "×",
+                    style: scene.styles.style(ColourRole::Trouble),
+                    is_dropped: true,
+                };
+            }
+            let arrow = if is_downward { "▼" } else { "▲" };
+            let symbol = if end.has_effect { arrow } else { "○" };
+            Tip {
+                symbol,
+                style,
+                is_dropped: false,
             }
         });
         let (back, ahead) = if is_downward { (UP, DOWN) } else { (DOWN, UP) };
@@ -219,7 +221,8 @@ impl Route {
         if let Some(&track) = self.tracks.iter().find(is_free) {
             self.draw_line(track, grid);
         } else if !self.tip.is_some_and(|tip| tip.is_dropped) {
-            // There is no room for the line. Only the cross of a dropped message is worth drawing alone.
+            // There is no room for the line. Only the cross of a dropped message is worth drawing
+            // alone.
             return;
         }
         if let Some(Tip { symbol, style, .. }) = self.tip {

@@ -20,7 +20,8 @@ use crate::tui::{
 };
 
 impl Ui {
-    /// Lists the runs to compare with. If a comparison exists already, shows it, or ends it if it is shown.
+    /// Lists the runs to compare with. If a comparison exists already, shows it, or ends it if it
+    /// is shown.
     pub(crate) fn compare(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         match (&snapshot.comparison, self.view) {
             (Some(_), View::Replicas) => self.end_comparison(),
@@ -32,13 +33,15 @@ impl Ui {
         }
     }
 
-    /// Lists the changes that the explanation found, and asks the laboratory to measure their costs.
+    /// Lists the changes that the explanation found, and asks the laboratory to measure their
+    /// costs.
     pub(crate) fn open_cures(&mut self, snapshot: &Snapshot) -> Vec<Effect> {
         self.overlay = Overlay::list(ListKind::Cures, cure_entries(snapshot));
         vec![Effect::Request(LaboratoryRequest::TryCures)]
     }
 
-    /// Updates the list of cures, whose order may change as more seeds are run. If the user has moved the selection, it stays on the same cure.
+    /// Updates the list of cures, whose order may change as more seeds are run. If the user has
+    /// moved the selection, it stays on the same cure.
     pub(crate) fn refresh_cures(&mut self, snapshot: &Snapshot) {
         let Some(list) = self.overlay.list_of(ListKind::Cures) else {
             return;
@@ -108,7 +111,8 @@ fn change_entry(change: PresetChange) -> ListEntry {
     )
 }
 
-/// Returns the cures, grouped by their effect. Until they are ranked, returns the changes that prevent this run's anomaly.
+/// Returns the cures, grouped by their effect. Until they are ranked, returns the changes that
+/// prevent this run's anomaly.
 fn cure_entries(snapshot: &Snapshot) -> Vec<ListEntry> {
     let Some(ranking) = &snapshot.explanation.cures else {
         return prevention_entries(snapshot);
@@ -134,7 +138,8 @@ pub(crate) fn branch_candidates(snapshot: &Snapshot) -> impl Iterator<Item = Lis
     })
 }
 
-/// Returns the changes that affect the whole cluster: consistency levels, copies, the routing of clients, and features of the protocol.
+/// Returns the changes that affect the whole cluster: consistency levels, copies, the routing of
+/// clients, and features of the protocol.
 fn cluster_wide_candidates(snapshot: &Snapshot) -> impl Iterator<Item = ListEntry> {
     let scenario = &snapshot.scenario;
     let settings = &snapshot.view.settings;
@@ -198,7 +203,8 @@ fn setting_candidates(snapshot: &Snapshot) -> Vec<ListEntry> {
     entries
 }
 
-/// Returns the new value of a sub-setting, such as the interval of anti-entropy. The description of the whole setting would not show it.
+/// Returns the new value of a sub-setting, such as the interval of anti-entropy. The description of
+/// the whole setting would not show it.
 fn partial_value(
     setting_id: SettingId,
     setting: &SettingChange,

@@ -46,7 +46,8 @@ impl Ui {
         self.choose_event(place.saturating_add_signed(by), snapshot);
     }
 
-    /// Chooses the event at index `place`. Choosing the last one makes the choice follow the newest event.
+    /// Chooses the event at index `place`. Choosing the last one makes the choice follow the newest
+    /// event.
     fn choose_event(&mut self, place: usize, snapshot: &Snapshot) {
         let mut events = shown_events(snapshot);
         events.pop();

@@ -240,7 +240,8 @@ impl JoinPage<'_> {
         hints.into_iter().map(line).collect()
     }
 
-    /// Draws the names in columns, the newest first. If they need several pages, draws the page with the selected name.
+    /// Draws the names in columns, the newest first. If they need several pages, draws the page
+    /// with the selected name.
     fn render_names(&self, class: &ClassState, area: Rect, buffer: &mut Buffer) {
         let mut names: Vec<&str> = class.places().map(|place| place.name).collect();
         names.reverse();
@@ -288,7 +289,8 @@ fn places_text(class: &ClassState) -> String {
     }
 }
 
-/// Names the address that holds the most session slots, if it holds more than a few. It may be a router, or a program that grabs slots.
+/// Names the address that holds the most session slots, if it holds more than a few. It may be a
+/// router, or a program that grabs slots.
 fn crowd_text(class: &ClassState) -> Option<String> {
     let counts = count_by_address(class.places()).into_iter();
     let (count, address) = counts

@@ -103,7 +103,8 @@ impl Ui {
         Some(self.drag_playhead(at, snapshot))
     }
 
-    /// Moves the playhead into the period of the column under the mouse. It prefers an anomaly, then an event, then a bookmark, then the start of the period.
+    /// Moves the playhead into the period of the column under the mouse. It prefers an anomaly,
+    /// then an event, then a bookmark, then the start of the period.
     pub(crate) fn drag_playhead(&self, at: Position, snapshot: &Snapshot) -> Vec<Effect> {
         let Some(layout) = &self.frame.ribbons else {
             return Vec::new();

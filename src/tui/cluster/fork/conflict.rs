@@ -35,7 +35,8 @@ impl<'a> Conflict<'a> {
         }
     }
 
-    /// Finds the conflict between `newest` and a sibling, under a rule that keeps concurrent writes.
+    /// Finds the conflict between `newest` and a sibling, under a rule that keeps concurrent
+    /// writes.
     fn among_siblings(
         snapshot: &'a Snapshot,
         rule: ConflictResolution,
@@ -54,7 +55,8 @@ impl<'a> Conflict<'a> {
             .all_versions()
             .iter()
             .filter(|version| version.id != write);
-        // A revision tree lists its winner first. Plain siblings are sorted by ID, so the newest is last.
+        // A revision tree lists its winner first. Plain siblings are sorted by ID, so the newest is
+        // last.
         let rival = if rule.keeps_revisions() {
             rivals.next()
         } else {
@@ -63,7 +65,8 @@ impl<'a> Conflict<'a> {
         let rival = record(rival?.id)?;
 
         let is_shown = held.shows(&newest.version);
-        // With revisions, two cases are not worth showing: an edit of the winner beside a revision that had already lost, and two deletes.
+        // With revisions, two cases are not worth showing: an edit of the winner beside a revision
+        // that had already lost, and two deletes.
         let is_settled = is_shown && was_known(rival, newest);
         let are_deletes = newest.version.value.is_tombstone() && rival.version.value.is_tombstone();
         if rule.keeps_revisions() && (is_settled || are_deletes) {
@@ -83,7 +86,8 @@ impl<'a> Conflict<'a> {
         })
     }
 
-    /// Finds the write that was most recently dropped under last-write-wins, and the write that beat it.
+    /// Finds the write that was most recently dropped under last-write-wins, and the write that
+    /// beat it.
     fn by_timestamps(
         snapshot: &'a Snapshot,
         rule: ConflictResolution,
@@ -107,7 +111,8 @@ impl<'a> Conflict<'a> {
             None if drop_step(&last_loser) >= Some(since) => last_loser,
             None => return None,
         };
-        // The write that beat it may have been beaten in turn. Timestamps grow along this chain, so the loop ends.
+        // The write that beat it may have been beaten in turn. Timestamps grow along this chain, so
+        // the loop ends.
         let mut winner = loser;
         while let Some((next, ..)) = winner.dropped_for {
             let next = ledger.record(key, next)?;
@@ -257,7 +262,8 @@ impl<'a> Conflict<'a> {
         if simulation.settings().clocks == ClockKind::Lamport {
             return None;
         }
-        // Blame a clock only if its present skew explains the timestamp to within a tenth. A client may also have chosen the timestamp.
+        // Blame a clock only if its present skew explains the timestamp to within a tenth. A client
+        // may also have chosen the timestamp.
         let error_of = |record: &WriteRecord| {
             let error = i128::from(record.version.stamp.time) - i128::from(record.accepted.at.0);
             let skew = i128::from(simulation.skew(record.coordinator));
@@ -280,7 +286,8 @@ impl<'a> Conflict<'a> {
         Some(format!("the clock of {name} is {error} {direction}"))
     }
 
-    /// Returns the stamps of both writes in their order, as precisely as is needed to tell them apart.
+    /// Returns the stamps of both writes in their order, as precisely as is needed to tell them
+    /// apart.
     pub(super) fn stamps(&self) -> [String; 2] {
         let stamps = self.in_order().map(|record| record.version.stamp);
         if self.snapshot.run.simulation().settings().clocks == ClockKind::Lamport {
@@ -309,7 +316,8 @@ fn lost_since(snapshot: &Snapshot, key: KeyId, step: u64) -> Option<&WriteRecord
     ledger.record(key, write)
 }
 
-/// Formats two timestamps in seconds, with enough decimals to differ. If the times are equal, adds the counts of a hybrid clock.
+/// Formats two timestamps in seconds, with enough decimals to differ. If the times are equal, adds
+/// the counts of a hybrid clock.
 fn stamp_texts(stamps: [Timestamp; 2]) -> [String; 2] {
     let [one, other] = stamps;
     if one.time == other.time {

@@ -26,7 +26,8 @@ const LABELLED_WIDTH: usize = 16;
 const NAMED_ENTRIES: usize = 3;
 /// From this width on, a discarded branch names the keys of its grey entries.
 const NAMED_BRANCH_WIDTH: usize = 68;
-/// A discarded branch is shown for at least this long, and after that until the replica has a newer write.
+/// A discarded branch is shown for at least this long, and after that until the replica has a newer
+/// write.
 const BRANCH_LIFETIME: SimDuration = SimDuration::secs(5);
 
 /// The keys that have cards. Entries of other keys are grey.
@@ -79,7 +80,8 @@ pub(super) struct EntryRow {
 }
 
 impl EntryRow {
-    /// Returns the column at which a branch or a token attaches to an entry, or `None` if the entry is not visible.
+    /// Returns the column at which a branch or a token attaches to an entry, or `None` if the entry
+    /// is not visible.
     pub(super) fn anchor(&self, number: u64) -> Option<usize> {
         let anchor = self.anchors.iter().find(|(known, _)| *known == number);
         anchor.map(|(_, column)| *column)
@@ -122,7 +124,8 @@ impl EntryChips<'_> {
                     self.received_chip(entry, &label)
                 }
             };
-            // If a chip does not fit, the newest entry shortens its value, and an older one omits it.
+            // If a chip does not fit, the newest entry shortens its value, and an older one omits
+            // it.
             while value_width > 0 && chip(value_width).width() >= free {
                 value_width = if chips.is_empty() && value_width > 3 {
                     value_width - 1
@@ -242,7 +245,8 @@ impl EntryChips<'_> {
     }
 }
 
-/// Returns the forms of a note that says which writes a discarded branch took with it, the longest first.
+/// Returns the forms of a note that says which writes a discarded branch took with it, the longest
+/// first.
 fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     let is_lost = |entry: &&LogEntryView| {
         let mut losses = snapshot.losses.iter();
@@ -267,7 +271,8 @@ fn branch_notes(branch: &DiscardedBranch, snapshot: &Snapshot) -> Vec<String> {
     notes
 }
 
-/// Returns the branch that `node` has discarded, if that was recent and the replica has not received its writes again.
+/// Returns the branch that `node` has discarded, if that was recent and the replica has not
+/// received its writes again.
 pub(super) fn recent_branch<'a>(
     log: &'a LogView,
     node: NodeId,

@@ -1,4 +1,5 @@
-//! The notes under a log: what it waits for, what a session needs of it, and what its monitor believes.
+//! The notes under a log: what it waits for, what a session needs of it, and what its monitor
+//! believes.
 
 use laggard_lab::{Snapshot, sentences::short_duration, text::clip};
 use laggard_run::check::pluralize;
@@ -190,7 +191,8 @@ impl<'a> Notes<'a> {
                 MessageKind::Stream | MessageKind::PartialResync => {
                     is_from_upstream && message.carries.is_some_and(is_new)
                 }
-                // A write from another region counts as arriving even if it loses against a local one.
+                // A write from another region counts as arriving even if it loses against a local
+                // one.
                 MessageKind::RegionWrites => message.carries.is_some(),
                 _ => false,
             }
@@ -255,7 +257,8 @@ impl<'a> Notes<'a> {
         }
     }
 
-    /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing because it is often wrong.
+    /// Shows the lag that monitoring reports for a stale standby. The figure is worth seeing
+    /// because it is often wrong.
     pub(super) fn reported_lag(self) -> Note {
         let Some(sql) = SqlStatus::of(self.node, self.snapshot) else {
             return Note::new();
@@ -285,7 +288,8 @@ impl<'a> Notes<'a> {
         let Some(monitor) = simulation.monitor_view(self.node) else {
             return Note::new();
         };
-        // After a failover, the monitor's opinion of the old primary is more informative than its opinion of the new one.
+        // After a failover, the monitor's opinion of the old primary is more informative than its
+        // opinion of the new one.
         let is_primary = |node: &&NodeId| {
             let member = self.snapshot.replica(**node).member.as_ref();
             member.is_some_and(|member| member.role == MemberRole::Primary)

@@ -16,7 +16,8 @@ pub(super) struct SpreadCurve<'a> {
     styles: Styles<'a>,
     value: String,
     version: u32,
-    /// For each replica that has the write, the time that the write took to reach it. The shortest comes first.
+    /// For each replica that has the write, the time that the write took to reach it. The shortest
+    /// comes first.
     delays: Vec<SimDuration>,
     copies: usize,
     age: SimDuration,
@@ -25,7 +26,8 @@ pub(super) struct SpreadCurve<'a> {
 }
 
 impl<'a> SpreadCurve<'a> {
-    /// Returns `None` before the first write of the shown key, and while a question hides the answer.
+    /// Returns `None` before the first write of the shown key, and while a question hides the
+    /// answer.
     pub(super) fn of(snapshot: &Snapshot, styles: Styles<'a>) -> Option<Self> {
         if snapshot.hidden_replica().is_some() {
             return None;
@@ -33,7 +35,8 @@ impl<'a> SpreadCurve<'a> {
         let simulation = snapshot.run.simulation();
         let key = snapshot.focus;
         let records = snapshot.run.ledger().records(key);
-        // A replica also counts as having a write if it holds one that beats it, so the curve follows the winning write.
+        // A replica also counts as having a write if it holds one that beats it, so the curve
+        // follows the winning write.
         let settings = simulation.settings();
         let last_write_wins =
             settings.conflict_resolution(key).uses_timestamps() && !settings.is_crdt(key);
@@ -161,7 +164,8 @@ impl Widget for SpreadCurve<'_> {
     }
 }
 
-/// Returns the shortest span that is at least `needed`, and that is a round number whose half is round too.
+/// Returns the shortest span that is at least `needed`, and that is a round number whose half is
+/// round too.
 fn round_span(needed: SimDuration) -> SimDuration {
     let mut unit = SimDuration::millis(1).0;
     loop {

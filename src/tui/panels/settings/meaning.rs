@@ -88,7 +88,8 @@ fn live_sentences(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) 
     sentences
 }
 
-/// Explains whether reads overlap with writes. Returns `None` if that depends on more than W, R and N.
+/// Explains whether reads overlap with writes. Returns `None` if that depends on more than W, R and
+/// N.
 fn overlap(setting: SettingId, coordinator: NodeId, snapshot: &Snapshot) -> Option<Vec<String>> {
     let settings = &snapshot.view.settings;
     let zone = snapshot.zone_of(coordinator);
@@ -139,7 +140,8 @@ fn advice(operation: &str, others: u16, settings: &ClusterSettings) -> String {
     format!("Raise the {operation} level to {level}, and reads overlap with writes.")
 }
 
-/// Turns a clause into a sentence. If it begins with the name of a database setting, that name is not capitalised.
+/// Turns a clause into a sentence. If it begins with the name of a database setting, that name is
+/// not capitalised.
 fn sentence(clause: &str) -> String {
     let first_word = clause.split(' ').next().unwrap_or_default();
     if first_word.contains('_') {
