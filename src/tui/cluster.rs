@@ -2,6 +2,13 @@
 //!
 //! A [`scene`] collects what there is to show. The first arrangement that fits then draws it: one
 //! [`row`] of cards, a [`grid`] of low cards, or [`tiles`].
+//!
+//! These modules use the following terms:
+//!
+//! - A *card* is the block that shows one replica's value.
+//! - A *chip* is a short label in the colour of a value, for example on a message in flight.
+//! - A *wall* is the line that a partition draws between its sides.
+//! - The *forms* of a text are its versions from long to short. The first that fits is drawn.
 
 mod band;
 mod canvas;
