@@ -1,514 +1,301 @@
-//! `run --json`: one object a line. First the header, then every fact in order, then the verdicts and the
-//! totals. Keys are sorted and times are whole nanoseconds, so that the same run gives the same bytes.
+//! `laggard run --json` prints one JSON object a line: the header, every fact in order, the
+//! results of the expectations, the verdicts and the totals.
+//!
+//! Times are whole nanoseconds, so the same run gives the same bytes on every machine.
+
+mod fact;
+mod replication;
 
 use std::sync::Arc;
 
-use laggard_lab::{
-    export,
-    sentences::{config_text, outcome_name},
-};
+use fact::FactLine;
+use laggard_lab::export::{PositionJson, json_line};
 use laggard_run::{
-    RunReport, Timeline,
+    ExpectationResult, RunReport, Timeline,
     check::{ConsistencyChecker, PropertyVerdict, Verdict},
 };
-use laggard_sim::{
-    DropReason, EventKind, Fact, KeyId, NodeId, OperationOutcome, Seed, WriteId,
-    action::{AdminOrder, Command, KeyOperation, MessageFault},
-    data,
-    data::{CausalOrder, CrdtUpdate, Version},
-    protocol::{
-        CoordinatorAction, Liveness,
-        primary::{ReplicationEvent, Resync},
-        sql::SqlEvent,
-    },
-    scenario::Scenario,
-};
-use serde_json::{Value, json};
+use laggard_sim::{Fact, Seed, Simulation, scenario::Scenario};
+use serde::Serialize;
 
 use super::{long_run::with_progress_message, output::print};
 
+/// The number rises whenever a field changes its meaning or is removed.
+const SCHEMA: &str = "laggard-run/2";
+
+/// Plays the script, prints its lines and returns the exit status.
 pub(super) fn run(scenario: &Arc<Scenario>, seed: Seed) -> u8 {
-    let replicas: Vec<&str> = scenario
-        .replicas
-        .iter()
-        .map(|replica| &*replica.name)
-        .collect();
-    let clients: Vec<&str> = scenario
-        .clients
-        .iter()
-        .map(|client| &*client.name)
-        .collect();
-    let header = json!({
-        "schema": "laggard-run/2", "laggard": env!("CARGO_PKG_VERSION"), "title": scenario.title, "seed": seed.0,
-        "replicas": replicas, "clients": clients,
-    });
-    print(&format!("{header}\n"));
+    print(&json_line(&HeaderLine::new(scenario, seed)));
     let print_fact = |timeline: &Timeline, fact: &Fact| {
-        let moment = json!({"step": fact.at.step, "at_ns": fact.at.at.0});
-        print(&format!("{}\n", merged(fact_json(timeline, fact), moment)));
+        let names = timeline.simulation().names();
+        print(&json_line(&FactLine::new(fact, &names)));
     };
     let report = with_progress_message(&scenario.title, scenario, || {
         laggard_lab::run(scenario, seed, print_fact)
     });
     for finding in &report.findings {
-        let (verdict, evidence) = finding.verdict.name_and_evidence();
-        let why = match &finding.verdict {
-            Verdict::Holds => Value::Null,
-            Verdict::Violated(_) => evidence
-                .iter()
-                .map(|e| e.text.clone())
-                .collect::<Vec<_>>()
-                .into(),
-            Verdict::Unknown(why) => why.clone().into(),
-        };
-        let line = json!({"finding": finding.what.to_string(), "line": finding.line, "verdict": verdict, "why": why});
-        print(&format!("{line}\n"));
+        print(&json_line(&FindingLine::new(finding)));
     }
-    for judged in verdicts(&report) {
-        print(&format!("{judged}\n"));
+    let timeline = &report.timeline;
+    let simulation = timeline.simulation();
+    let history = (timeline.history(), timeline.generation());
+    for verdict in ConsistencyChecker::default().verdicts(history, timeline.ledger(), simulation) {
+        print(&json_line(&VerdictLine::new(&verdict, simulation)));
     }
-    print(&format!("{}\n", totals(&report)));
+    print(&json_line(&TotalsLine::new(&report)));
     report.exit_code()
 }
 
-/// The verdicts that the screen lists at the end of the run, with their evidence.
-fn verdicts(report: &RunReport) -> Vec<Value> {
-    let timeline = &report.timeline;
-    let simulation = timeline.simulation();
-    let ledger = timeline.ledger();
-    let history = (timeline.history(), timeline.generation());
-    let line = |judged: PropertyVerdict| {
-        let (verdict, evidence) = judged.verdict.name_and_evidence();
-        let evidence = evidence
-            .iter()
-            .map(|it| json!({"step": it.at.step, "at_ns": it.at.at.0, "text": it.text}));
-        json!({"judged": judged.subject.name(simulation.keys()), "verdict": verdict, "says": judged.says,
-               "evidence": evidence.collect::<Value>()})
-    };
-    ConsistencyChecker::default()
-        .verdicts(history, ledger, simulation)
-        .into_iter()
-        .map(line)
-        .collect()
+/// The first line.
+#[derive(Serialize)]
+struct HeaderLine<'a> {
+    /// The name and the version of this format.
+    schema: &'static str,
+    /// The version of the program.
+    laggard: &'static str,
+    /// The title of the preset.
+    title: &'a str,
+    /// The seed of the run.
+    seed: u64,
+    /// The names of the replicas.
+    replicas: Vec<&'a str>,
+    /// The names of the clients at the start.
+    clients: Vec<&'a str>,
 }
 
-fn totals(report: &RunReport) -> Value {
-    let simulation = report.timeline.simulation();
-    let ledger = report.timeline.ledger();
-    let name = |node: &NodeId| &*simulation.scenario().replicas[node.index()].name;
-    let sides = ledger.sides().map(|side| {
-        let replicas: Vec<&str> = side.replicas.iter().map(name).collect();
-        json!({"replicas": replicas, "answered": side.answered, "of": side.total})
-    });
-    let (answered, all) = ledger.availability();
-    let tally = ledger.tally;
-    let write_outcomes = ledger.write_outcomes(simulation);
-    let mut times: Vec<u64> = ledger.times_to_consistency().map(|span| span.0).collect();
-    times.sort_unstable();
-    json!({
-        "end_ns": simulation.position().at.0, "steps": simulation.position().step,
-        "converged": simulation.converged(), "settled": simulation.settled(),
-        "reads": tally.reads, "stale_reads": tally.stale_reads, "writes": tally.writes,
-        "refused": tally.refused, "timed_out": tally.timed_out,
-        "availability": {"answered": answered, "of": all, "sides": sides.collect::<Value>()},
-        "lost_writes": ledger.lost_writes(simulation),
-        "acknowledged": {"visible": write_outcomes.visible, "superseded": write_outcomes.superseded, "overwritten": write_outcomes.overwritten,
-                         "stranded": write_outcomes.stranded, "rolled_back": write_outcomes.rolled_back, "lost": write_outcomes.lost,
-                         "unfollowed": write_outcomes.unfollowed},
-        "messages": {"sent": tally.sent, "delivered": tally.delivered, "lost": tally.lost,
-                     "partitioned": tally.partition, "down": tally.down},
-        "times_to_consistency_ns": times,
-        "exit": report.exit_code(),
-    })
+impl<'a> HeaderLine<'a> {
+    fn new(scenario: &'a Scenario, seed: Seed) -> Self {
+        let replicas = scenario.replicas.iter().map(|replica| &*replica.name);
+        let clients = scenario.clients.iter().map(|client| &*client.name);
+        Self {
+            schema: SCHEMA,
+            laggard: env!("CARGO_PKG_VERSION"),
+            title: &scenario.title,
+            seed: seed.0,
+            replicas: replicas.collect(),
+            clients: clients.collect(),
+        }
+    }
 }
 
-#[expect(clippy::too_many_lines, reason = "one arm for each kind of fact")]
-fn fact_json(timeline: &Timeline, fact: &Fact) -> Value {
-    let names = timeline.simulation().names();
-    let replica = |node: &NodeId| names.node(*node);
-    let key_name = |key: &KeyId| names.key(*key);
-    let id = |write: &WriteId| write.to_string();
-    let actor = |actor: NodeId| names.scenario().actor_name(actor);
-    let replaced = |(write, relation): (WriteId, CausalOrder)| json!({"write": id(&write), "relation": relation.to_string()});
-    match &fact.kind {
-        EventKind::Asked {
-            op,
-            client,
-            node,
-            key,
-            level,
-            required,
-            action,
-        } => {
-            let (kind, value) = match &**action {
-                KeyOperation::Read => ("read", Value::Null),
-                KeyOperation::Write { value, .. } => ("write", value_json(value)),
-                KeyOperation::Update(update) => (update.verb(), update_argument(update)),
-            };
-            json!({
-                "fact": "asked", "op": op.0, "client": names.client(*client), "at": replica(node), "key": key_name(key),
-                "level": level.to_string(), "required": required, "kind": kind, "value": value,
-            })
-        }
-        EventKind::Accepted { op, node, version } => {
-            let context: Value = version
-                .context
-                .entries()
-                .map(|(n, count)| (actor(n), Value::from(count)))
-                .collect();
-            json!({
-                "fact": "accepted", "op": op.0, "at": replica(node), "write": id(&version.id),
-                "key": key_name(&version.key), "value": value_json(&version.value), "context": context,
-                "stamp_ns": version.stamp.time, "stamp_count": version.stamp.count,
-                "dot": {"node": actor(version.dot.node), "counter": version.dot.counter},
-            })
-        }
-        EventKind::Sent {
-            message,
-            from,
-            to,
-            kind,
-            carries,
-            arrives,
-            op,
-        } => json!({
-            "fact": "sent", "message": message.0, "from": replica(from), "to": replica(to), "kind": kind.name(),
-            "carries": carries.as_ref().map(id), "arrives_ns": arrives.0, "op": op.map(|op| op.0),
-        }),
-        EventKind::Delivered {
-            message,
-            from,
-            to,
-            kind,
-            carries,
-            ..
-        } => json!({
-            "fact": "delivered", "message": message.0, "from": replica(from), "to": replica(to), "kind": kind.name(),
-            "carries": carries.as_ref().map(id),
-        }),
-        EventKind::Queued { message, to } => {
-            json!({"fact": "queued", "message": message.0, "to": replica(to)})
-        }
-        EventKind::Dropped {
-            message,
-            from,
-            to,
-            kind,
-            carries,
-            reason,
-        } => json!({
-            "fact": "died", "message": message.0, "from": replica(from), "to": replica(to), "kind": kind.name(),
-            "carries": carries.as_ref().map(id), "why": drop_reason(*reason),
-        }),
-        EventKind::Stored {
-            node,
-            key,
-            write,
-            over,
-            ..
-        } => json!({
-            "fact": "stored", "at": replica(node), "key": key_name(key), "write": id(write), "over": over.map(replaced),
-        }),
-        EventKind::Rejected {
-            node,
-            key,
-            write,
-            winner,
-            relation,
-        } => json!({
-            "fact": "kept", "at": replica(node), "key": key_name(key), "write": id(write), "winner": id(winner),
-            "relation": relation.to_string(),
-        }),
-        EventKind::HeldBack {
-            node,
-            key,
-            write,
-            waits_for,
-        } => json!({
-            "fact": "held_back", "at": replica(node), "key": key_name(key), "write": id(write),
-            "waits_for": id(waits_for),
-        }),
-        EventKind::Redirected {
-            op,
-            from,
-            to,
-            guarantee,
-        } => json!({
-            "fact": "redirected", "op": op.0, "from": replica(from), "to": replica(to), "guarantee": guarantee,
-        }),
-        EventKind::Deferred {
-            op,
-            node,
-            guarantee,
-        } => {
-            json!({"fact": "waits", "op": op.0, "at": replica(node), "guarantee": guarantee})
-        }
-        EventKind::SessionMoved { client, from, to } => json!({
-            "fact": "rebound", "client": names.client(*client), "from": replica(from), "to": replica(to),
-        }),
-        EventKind::Answered { op, outcome } => merged(
-            outcome_json(outcome),
-            json!({"fact": "answered", "op": op.0}),
-        ),
-        EventKind::CoordinatorActed {
-            op,
-            node,
-            key,
-            effort,
-        } => {
-            let (fact, details) = match effort {
-                CoordinatorAction::Forwarded { to } => ("forwarded", json!({"to": replica(to)})),
-                CoordinatorAction::DigestsDiffered => ("digests_differed", json!({})),
-                CoordinatorAction::Speculated { to } => ("speculated", json!({"to": replica(to)})),
-                CoordinatorAction::Repaired { to, write } => {
-                    ("repaired", json!({"to": replica(to), "write": id(write)}))
-                }
-                CoordinatorAction::StoodIn { node, instead_of } => (
-                    "stood_in",
-                    json!({"by": replica(node), "for": replica(instead_of)}),
-                ),
-            };
-            merged(
-                details,
-                json!({"fact": fact, "op": op.0, "at": replica(node), "key": key_name(key)}),
-            )
-        }
-        EventKind::Discarded {
-            node,
-            key,
-            write,
+/// The result of one claim, answer, expectation or step of the preset.
+#[derive(Serialize)]
+struct FindingLine<'a> {
+    /// What was judged.
+    finding: String,
+    /// The line in the preset's file; 0 without a file.
+    line: usize,
+    /// `holds`, `violated` or `unknown`.
+    verdict: &'static str,
+    /// The reason; `null` if the finding holds.
+    why: Option<FindingReason<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum FindingReason<'a> {
+    /// The evidence of a violation.
+    Evidence(Vec<&'a str>),
+    /// The reason why the verdict is unknown.
+    Unknown(&'a str),
+}
+
+impl<'a> FindingLine<'a> {
+    fn new(finding: &'a ExpectationResult) -> Self {
+        let (verdict, evidence) = finding.verdict.name_and_evidence();
+        let why = match &finding.verdict {
+            Verdict::Holds => None,
+            Verdict::Violated(_) => {
+                let texts = evidence.iter().map(|evidence| evidence.text.as_str());
+                Some(FindingReason::Evidence(texts.collect()))
+            }
+            Verdict::Unknown(why) => Some(FindingReason::Unknown(why)),
+        };
+        Self {
+            finding: finding.what.to_string(),
+            line: finding.line,
+            verdict,
             why,
-            instead,
-            ..
-        } => json!({
-            "fact": "discarded", "at": replica(node), "key": key_name(key), "write": id(write),
-            "why": why, "instead": instead.as_ref().map(id),
-        }),
-        EventKind::Replication { node, news } => merged(
-            replication_event(*news, replica),
-            json!({"at": replica(node)}),
-        ),
-        EventKind::HintStored {
-            holder,
-            target,
-            key,
-            write,
-            over,
-        } => json!({
-            "fact": "hinted", "at": replica(holder), "for": replica(target), "key": key_name(key), "write": id(write),
-            "over": over.map(replaced),
-        }),
-        EventKind::HintDelivered {
-            holder,
-            target,
-            key,
-            write,
-        } => json!({
-            "fact": "handed_back", "at": replica(holder), "for": replica(target), "key": key_name(key),
-            "write": id(write),
-        }),
-        EventKind::HintExpired {
-            holder,
-            target,
-            key,
-            write,
-        } => json!({
-            "fact": "hint_expired", "at": replica(holder), "for": replica(target), "key": key_name(key),
-            "write": id(write),
-        }),
-        EventKind::LivenessChanged { by, about, belief } => {
-            let belief = if *belief == Liveness::Up {
-                "up"
-            } else {
-                "down"
-            };
-            json!({"fact": "believes", "at": replica(by), "about": replica(about), "belief": belief})
         }
-        EventKind::Purged { node, key, write } => {
-            json!({"fact": "purged", "at": replica(node), "key": key_name(key), "write": id(write)})
-        }
-        EventKind::PartitionStarted { id } => {
-            json!({"fact": "partition_started", "partition": id.0})
-        }
-        EventKind::PartitionHealed { id, dropped } => {
-            json!({"fact": "partition_healed", "partition": id.0, "killed": dropped})
-        }
-        EventKind::NodeFault { node, fault, count } => {
-            let mut line = json!({"fact": fault.info().fact, "at": replica(node)});
-            if let Some(counts) = fault.info().count_key {
-                line[counts] = (*count).into();
-            }
-            line
-        }
-        EventKind::MessageFault {
-            message,
-            from,
-            to,
-            fault,
-        } => {
-            let (fault, delay) = match fault {
-                MessageFault::Deliver => ("deliver", None),
-                MessageFault::Drop => ("drop", None),
-                MessageFault::Duplicate => ("duplicate", None),
-                MessageFault::Delay(span) => ("delay", Some(span.0)),
-                MessageFault::Hold => ("hold", None),
-            };
-            json!({
-                "fact": "message_fault", "message": message.0, "from": replica(from), "to": replica(to),
-                "fault": fault, "delay_ns": delay,
-            })
-        }
-        EventKind::ConfigChanged(command) => match &**command {
-            Command::Join(newcomer) => {
-                json!({"fact": "joined", "client": &*newcomer.name, "at": replica(&newcomer.node)})
-            }
-            Command::Leave(client) => json!({"fact": "left", "client": names.client(*client)}),
-            command => json!({"fact": "turned", "command": config_text(command, &names)}),
-        },
     }
 }
 
-fn drop_reason(reason: DropReason) -> Value {
-    match reason {
-        DropReason::Lost => json!("lost"),
-        DropReason::Partition(id) => json!({"partition": id.0}),
-        DropReason::Down => json!("down"),
-        DropReason::InboxFull => json!("full"),
-        DropReason::Expired => json!("expired"),
+/// One of the verdicts that the screen lists at the end of the run.
+#[derive(Serialize)]
+struct VerdictLine<'a> {
+    /// The guarantee or the consistency model that was judged.
+    judged: String,
+    /// `holds`, `violated` or `unknown`.
+    verdict: &'static str,
+    /// The observation behind the verdict.
+    says: &'a str,
+    /// The events that prove a violation.
+    evidence: Vec<EvidenceJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct EvidenceJson<'a> {
+    #[serde(flatten)]
+    position: PositionJson,
+    /// What happened at that position.
+    text: &'a str,
+}
+
+impl<'a> VerdictLine<'a> {
+    fn new(judged: &'a PropertyVerdict, simulation: &Simulation) -> Self {
+        let (verdict, evidence) = judged.verdict.name_and_evidence();
+        let evidence = evidence.iter().map(|evidence| EvidenceJson {
+            position: evidence.at.into(),
+            text: &evidence.text,
+        });
+        Self {
+            judged: judged.subject.name(simulation.keys()),
+            verdict,
+            says: &judged.says,
+            evidence: evidence.collect(),
+        }
     }
 }
 
-fn outcome_json(outcome: &OperationOutcome) -> Value {
-    let version =
-        |it: &Arc<Version>| json!({"write": it.id.to_string(), "value": value_json(&it.value)});
-    let mut line = export::answer_details(outcome);
-    line["outcome"] = outcome_name(outcome).into();
-    match outcome {
-        OperationOutcome::Written(write) | OperationOutcome::Waited { write, .. } => {
-            line["write"] = write.to_string().into();
-        }
-        OperationOutcome::Found(held) => {
-            line["versions"] = held.versions().iter().map(version).collect();
-        }
-        _ => {}
-    }
-    line
+/// The last line.
+#[derive(Serialize)]
+struct TotalsLine<'a> {
+    /// The virtual time at which the run ended.
+    end_ns: u64,
+    /// The number of steps that the simulation performed.
+    steps: u64,
+    /// Whether the replicas agree on every key.
+    converged: bool,
+    /// Whether nothing would change if the run went on.
+    settled: bool,
+    /// The number of reads.
+    reads: u64,
+    /// The number of reads that missed an acknowledged write.
+    stale_reads: u64,
+    /// The number of writes.
+    writes: u64,
+    /// The number of operations that were refused.
+    refused: u64,
+    /// The number of operations that timed out.
+    timed_out: u64,
+    /// How many operations were answered.
+    availability: AvailabilityJson<'a>,
+    /// The number of acknowledged writes that were lost.
+    lost_writes: u64,
+    /// What became of the acknowledged writes.
+    acknowledged: AcknowledgedJson,
+    /// What became of the messages.
+    messages: MessagesJson,
+    /// How long recent writes took to reach all their replicas, in ascending order.
+    times_to_consistency_ns: Vec<u64>,
+    /// The exit status of the program.
+    exit: u8,
 }
 
-fn value_json(value: &data::Value) -> Value {
-    match value {
-        data::Value::Update(update) => json!({update.verb(): update_argument(update)}),
-        plain => export::value_json(plain),
-    }
+#[derive(Serialize)]
+struct AvailabilityJson<'a> {
+    /// The number of operations that were answered without an error.
+    answered: u64,
+    /// The number of operations that have ended.
+    of: u64,
+    /// The same numbers for each side of a partition.
+    sides: Vec<SideJson<'a>>,
 }
 
-/// The amount or the element of an update.
-fn update_argument(update: &CrdtUpdate) -> Value {
-    match update {
-        CrdtUpdate::Increment(amount) | CrdtUpdate::Decrement(amount) => (*amount).into(),
-        CrdtUpdate::Add(element) | CrdtUpdate::Remove(element) => value_json(element),
-    }
+#[derive(Serialize)]
+struct SideJson<'a> {
+    /// The replicas on this side.
+    replicas: Vec<&'a str>,
+    /// The number of operations that this side answered.
+    answered: u64,
+    /// The number of operations that this side received.
+    of: u64,
 }
 
-/// A replication event as JSON; `name` gives the name of a replica.
-fn replication_event<'a>(event: ReplicationEvent, name: impl Fn(&NodeId) -> &'a str) -> Value {
-    match event {
-        ReplicationEvent::BecamePrimary {
-            term,
-            replid,
-            offset,
-            how,
-        } => {
-            json!({"fact": "became_primary", "term": term, "replid": replid.to_string(), "offset": offset, "how": how})
-        }
-        ReplicationEvent::BecameReplica { of, term } => {
-            json!({"fact": "became_replica", "of": of.as_ref().map(name), "term": term})
-        }
-        ReplicationEvent::Resynced {
-            from,
-            how,
-            replid,
-            offset,
-        } => {
-            let (how, missed) = resync(how);
-            json!({"fact": "resynced", "from": name(&from), "how": how, "missed": missed,
-                   "replid": replid.to_string(), "offset": offset})
-        }
-        ReplicationEvent::RegionResynced { from, how, offset } => {
-            let (how, missed) = resync(how);
-            json!({"fact": "region_resynced", "from": name(&from), "how": how, "missed": missed, "offset": offset})
-        }
-        ReplicationEvent::Suspected { node } => {
-            json!({"fact": "suspected", "replica": name(&node)})
-        }
-        ReplicationEvent::Trusted { node } => json!({"fact": "trusted", "replica": name(&node)}),
-        ReplicationEvent::AgreedDown { node, agreeing } => {
-            json!({"fact": "agreed_down", "replica": name(&node), "agreeing": agreeing})
-        }
-        ReplicationEvent::Authorised { term, votes } => {
-            json!({"fact": "authorised", "term": term, "votes": votes})
-        }
-        ReplicationEvent::NoCandidate { term } => json!({"fact": "no_candidate", "term": term}),
-        ReplicationEvent::StartedFullResync { replica, duration } => {
-            json!({"fact": "full_resync_started", "replica": name(&replica), "duration_ns": duration.0})
-        }
-        ReplicationEvent::StartedElection { term } => json!({"fact": "stood", "term": term}),
-        ReplicationEvent::Saved { offset } => json!({"fact": "saved", "offset": offset}),
-        ReplicationEvent::Sql(event) => merged(
-            sql_fields(event, name),
-            json!({"fact": format!("sql_{}", event.name())}),
-        ),
-    }
+#[derive(Serialize)]
+struct AcknowledgedJson {
+    /// Writes that a majority of their replicas show, or soon will.
+    visible: u64,
+    /// Writes that a causally later write replaced.
+    superseded: u64,
+    /// Writes that lost to a concurrent write.
+    overwritten: u64,
+    /// Writes that only a minority shows, or that are still in flight or kept as hints.
+    stranded: u64,
+    /// Writes that a rollback removed.
+    rolled_back: u64,
+    /// Writes of which no copy is left.
+    lost: u64,
+    /// Writes that were not tracked, because there were too many at a time.
+    unfollowed: u64,
 }
 
-fn sql_fields<'a>(event: SqlEvent, name: impl Fn(&NodeId) -> &'a str) -> Value {
-    use SqlEvent as Event;
-    match event {
-        Event::Ordered(AdminOrder {
-            task,
-            primary,
-            duration,
-        }) => {
-            json!({"task": task, "primary": primary.as_ref().map(name), "duration_ns": duration.map(|it| it.0)})
-        }
-        Event::Promoted { timeline } => json!({"timeline": timeline}),
-        Event::Connected { primary, missed } => {
-            json!({"primary": name(&primary), "missed": missed})
-        }
-        Event::Repointed { primary }
-        | Event::TimedOut { primary }
-        | Event::Disconnected { primary } => {
-            json!({"primary": name(&primary)})
-        }
-        Event::DroppedStandby { standby } | Event::SwitchoverRefused { candidate: standby } => {
-            json!({"replica": name(&standby)})
-        }
-        Event::Received { write } | Event::CommitCancelled { write } => {
-            json!({"write": write.to_string()})
-        }
-        Event::Failed(fault) => json!({"why": fault}),
-        Event::Demoted(cause) => json!({"why": cause}),
-        Event::Rewound { from } | Event::Copied { from } => json!({"from": name(&from)}),
-        Event::ChoseStandbys { first, count } => {
-            json!({"first": first.as_ref().map(name), "count": count})
-        }
-        Event::Offered(pool) | Event::Withdrawn(pool) => json!({"pool": pool}),
-        _ => json!({}),
-    }
+#[derive(Serialize)]
+struct MessagesJson {
+    /// Messages that were sent.
+    sent: u64,
+    /// Messages that reached their receiver.
+    delivered: u64,
+    /// Messages that the network lost.
+    lost: u64,
+    /// Messages that a partition dropped.
+    partitioned: u64,
+    /// Messages whose receiver was down.
+    down: u64,
 }
 
-/// The kind of resync, and how much the replica had missed, if that is known.
-fn resync(how: Resync) -> (&'static str, Option<u64>) {
-    match how {
-        Resync::Partial { missed } => ("partial", Some(missed)),
-        Resync::Full => ("full", None),
+impl<'a> TotalsLine<'a> {
+    fn new(report: &'a RunReport) -> Self {
+        let simulation = report.timeline.simulation();
+        let ledger = report.timeline.ledger();
+        let replicas = &simulation.scenario().replicas;
+        let sides = ledger.sides().map(|side| SideJson {
+            replicas: side
+                .replicas
+                .iter()
+                .map(|node| &*replicas[node.index()].name)
+                .collect(),
+            answered: side.answered,
+            of: side.total,
+        });
+        let (answered, operations) = ledger.availability();
+        let tally = ledger.tally;
+        let outcomes = ledger.write_outcomes(simulation);
+        let mut times: Vec<u64> = ledger.times_to_consistency().map(|span| span.0).collect();
+        times.sort_unstable();
+        Self {
+            end_ns: simulation.position().at.0,
+            steps: simulation.position().step,
+            converged: simulation.converged(),
+            settled: simulation.settled(),
+            reads: tally.reads,
+            stale_reads: tally.stale_reads,
+            writes: tally.writes,
+            refused: tally.refused,
+            timed_out: tally.timed_out,
+            availability: AvailabilityJson {
+                answered,
+                of: operations,
+                sides: sides.collect(),
+            },
+            lost_writes: ledger.lost_writes(simulation),
+            acknowledged: AcknowledgedJson {
+                visible: outcomes.visible,
+                superseded: outcomes.superseded,
+                overwritten: outcomes.overwritten,
+                stranded: outcomes.stranded,
+                rolled_back: outcomes.rolled_back,
+                lost: outcomes.lost,
+                unfollowed: outcomes.unfollowed,
+            },
+            messages: MessagesJson {
+                sent: tally.sent,
+                delivered: tally.delivered,
+                lost: tally.lost,
+                partitioned: tally.partition,
+                down: tally.down,
+            },
+            times_to_consistency_ns: times,
+            exit: report.exit_code(),
+        }
     }
-}
-
-/// An object with the fields of both.
-fn merged(mut object: Value, more: Value) -> Value {
-    if let (Value::Object(fields), Value::Object(more)) = (&mut object, more) {
-        fields.extend(more);
-    }
-    object
 }

@@ -53,7 +53,7 @@ pub(super) fn staleness(args: &StalenessArgs) -> CliResult {
     };
     write_output(
         &if args.json {
-            format!("{}\n", report.to_json())
+            report.to_json()
         } else {
             report.to_text()
         },

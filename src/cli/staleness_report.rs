@@ -1,10 +1,13 @@
 //! The answer of `laggard staleness`, as tables for 80 columns and as JSON.
 
-use laggard_preset::latencies::{LatencyRange, Measurement};
+mod json;
+
+use json::StalenessJson;
+use laggard_lab::export::json_line;
+use laggard_preset::latencies::Measurement;
 use laggard_run::check::{DurationHistogram, QuorumHistograms, QuorumSizes};
 use laggard_sim::{Probability, SimDuration, units::group_digits};
 use serde::Serialize;
-use serde_json::{Value, json};
 use textwrap::{core::Word, wrap_algorithms::wrap_first_fit};
 
 use super::staleness_trials::ProbeCounts;
@@ -44,8 +47,11 @@ pub(super) struct QuorumRow {
 /// A figure of the central reading, with the least and the greatest of all readings.
 #[derive(Debug, Clone, Copy, Serialize)]
 struct RangedFigure {
+    /// The figure of the central reading.
     value: f64,
+    /// The least figure of all readings.
     low: f64,
+    /// The greatest figure of all readings.
     high: f64,
 }
 
@@ -306,50 +312,10 @@ impl StalenessReport {
         Some(VERSIONS.map(|k| 1.0 - libm::pow(miss, k.into())))
     }
 
-    pub(super) fn to_json(&self) -> Value {
-        let wait = |(index, wait): (usize, &SimDuration)| {
-            let fresh = RangedFigure::fresh(&self.readings, *wait);
-            let simulated = self.simulated.get(index).map(|counts| {
-                let ProbeCounts { fresh: count, stale, failed, too_long } = counts;
-                json!({"fresh": count, "stale": stale, "failed": failed, "too_long": too_long, "differs": self.differs(fresh.value, counts)})
-            });
-            json!({"after_ms": wait.as_nanos_f64() / 1e6, "fresh": fresh, "simulation": simulated})
-        };
-        let row = |row: &QuorumRow| {
-            let [after, read_median, read, write_median, write] = row.times(self.chance);
-            json!({
-                "r": row.sizes.read, "w": row.sizes.write,
-                "fresh_at_once": RangedFigure::fresh(&row.readings, SimDuration::ZERO), "fresh_after_ms": after,
-                "read_median_ms": read_median, "read_ms": read, "write_median_ms": write_median, "write_ms": write,
-            })
-        };
-        let versions = VERSIONS
-            .iter()
-            .zip(self.within_versions().into_iter().flatten());
-        json!({
-            "schema": "laggard-staleness/1",
-            "sources": self.sources,
-            "measured": self.measured.iter().map(measurement_json).collect::<Value>(),
-            "n": self.replicas, "r": self.sizes.map(|sizes| sizes.read), "w": self.sizes.map(|sizes| sizes.write),
-            "trials": self.trials,
-            "chance": f64::from(self.chance.per_million()) / 1e6,
-            "fresh_after_ms": self.fresh_after(),
-            "reads": self.waits.iter().enumerate().map(wait).collect::<Value>(),
-            "quorums": self.rows.iter().map(row).collect::<Value>(),
-            "within_versions": versions.map(|(k, chance)| json!({"k": k, "chance": chance})).collect::<Value>(),
-            "notes": self.all_notes(),
-        })
+    /// Returns the report as one line of JSON.
+    pub(super) fn to_json(&self) -> String {
+        json_line(&StalenessJson::new(self))
     }
-}
-
-/// An end that is not known is `null`, and so is a quantile that the file cannot tell.
-fn measurement_json(Measurement { format, series }: &Measurement) -> Value {
-    let millis = |range: LatencyRange| json!({"low": range.low / 1e6, "high": range.high / 1e6});
-    let [median, p99, p999] = [0.5, 0.99, 0.999].map(|share| series.quantile(share).map(millis));
-    json!({
-        "format": format, "series": series.name, "count": series.count,
-        "median_ms": median, "p99_ms": p99, "p99.9_ms": p999, "max_ms": millis(series.max()),
-    })
 }
 
 /// The share of fresh reads among those with an answer; `None` without any, or if a run was given up.

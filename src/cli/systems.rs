@@ -3,11 +3,12 @@
 
 use std::{io::IsTerminal as _, iter};
 
+use laggard_lab::export::json_document;
 use laggard_preset::{
     problem::{nearest, quoted},
     systems::{PROFILES, SystemProfile, all_settings, find_profile},
 };
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::{
     figure_tables::align_left,
@@ -25,10 +26,8 @@ pub(super) fn systems(name: Option<&str>, as_json: bool) -> CliResult {
         Some(name) => vec![find_profile(name).ok_or_else(|| unknown_system(name))?],
     };
     let text = if as_json {
-        format!(
-            "{:#}\n",
-            Value::Array(wanted.iter().map(|profile| to_json(profile)).collect())
-        )
+        let systems: Vec<SystemJson> = wanted.into_iter().map(SystemJson::new).collect();
+        json_document(&systems)
     } else if name.is_some() {
         wanted.iter().map(|profile| with_sources(profile)).collect()
     } else {
@@ -155,17 +154,48 @@ fn indented(text: &str) -> String {
         .fold(String::new(), |text, line| text + "  " + line + "\n")
 }
 
-fn to_json(profile: &SystemProfile) -> Value {
-    let defaults = profile.settings().map(|setting| {
-        let documented = setting.our_reason().is_none();
-        let source = setting.our_reason().unwrap_or(setting.source);
-        json!({"setting": setting.path, "value": setting.value, "documented": documented, "source": source})
-    });
-    json!({
-        "system": profile.name,
-        "title": profile.title,
-        "of": profile.reference,
-        "presets": profile.presets,
-        "defaults": defaults.collect::<Value>(),
-    })
+/// One system, as `--json` prints it.
+#[derive(Serialize)]
+struct SystemJson<'a> {
+    /// The name by which a preset chooses the system.
+    system: &'a str,
+    /// The name of the system for people.
+    title: &'a str,
+    /// The documents on which the profile is based, with their editions.
+    #[serde(rename = "of")]
+    reference: &'a str,
+    /// The built-in presets that show the system.
+    presets: &'a [&'a str],
+    /// The default of each setting that the system has.
+    defaults: Vec<DefaultJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct DefaultJson<'a> {
+    /// The path of the setting in a preset.
+    setting: &'a str,
+    /// The default, as a preset writes it.
+    value: &'a str,
+    /// Whether a document of the system states this default.
+    documented: bool,
+    /// That document, or else the reason why this value was chosen.
+    source: &'a str,
+}
+
+impl<'a> SystemJson<'a> {
+    fn new(profile: &'a SystemProfile) -> Self {
+        let defaults = profile.settings().map(|setting| DefaultJson {
+            setting: &setting.path,
+            value: setting.value,
+            documented: setting.our_reason().is_none(),
+            source: setting.our_reason().unwrap_or(setting.source),
+        });
+        Self {
+            system: profile.name,
+            title: profile.title,
+            reference: profile.reference,
+            presets: &profile.presets,
+            defaults: defaults.collect(),
+        }
+    }
 }

@@ -1,15 +1,15 @@
 //! `laggard run PRESET --why WHAT`: the cause of a stale replica or a stale read, or what became of a write; what repairs it, and
 //! what would have prevented it; in sentences, or as one JSON object.
 
+mod json;
+
 use std::sync::Arc;
 
+use json::WhyJson;
 use laggard_lab::{
     Narrator, ToldRead,
-    diagnosis::{
-        ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, RepairPlan, TestedChange,
-        WriteHistory,
-    },
-    export::find_key,
+    diagnosis::{ChangeResult, Diagnosis, DiagnosisResult, DiagnosisSubject, WriteHistory},
+    export::{find_key, json_line},
     sentences::{list_text, split_version_name},
 };
 use laggard_preset::problem::{nearest, quoted};
@@ -18,10 +18,8 @@ use laggard_run::{
     check::{Anomaly, AnomalyKind},
 };
 use laggard_sim::{
-    KeyId, OperationId, Seed, Simulation, WriteId, action::Command, data::VersionName,
-    scenario::Scenario,
+    KeyId, OperationId, Seed, Simulation, WriteId, data::VersionName, scenario::Scenario,
 };
-use serde_json::{Value, json};
 
 use super::{
     args::RunArgs,
@@ -74,10 +72,8 @@ pub(super) fn why(scenario: &Arc<Scenario>, seed: Seed, what: &str, args: &RunAr
         );
     }
     if args.json {
-        return write_output(
-            &format!("{}\n", to_json(what, &timeline, &findings, &sentences)),
-            None,
-        );
+        let json = WhyJson::new(what, &timeline, &findings, &sentences);
+        return write_output(&json_line(&json), None);
     }
     for sentence in scenario
         .caveat
@@ -243,41 +239,5 @@ fn write_question(timeline: &mut Timeline, write: WriteId) -> Result<WhyQuestion
         sentences,
         subject,
         read: None,
-    })
-}
-
-fn to_json(
-    what: &str,
-    timeline: &Timeline,
-    findings: &DiagnosisResult,
-    sentences: &[String],
-) -> Value {
-    let names = |commands: &[Command]| commands.iter().map(Command::name).collect::<Vec<_>>();
-    let repair = findings.repair.as_ref().map(|repair| match repair {
-        RepairPlan::ByItself(after) => json!({"hands": [], "after_ns": after.0}),
-        RepairPlan::Commands(commands, after) => {
-            json!({"hands": names(commands), "after_ns": after.0})
-        }
-        RepairPlan::Nothing => json!({"hands": null}),
-    });
-    let tried = findings.tried.iter().map(|TestedChange { change, result, .. }| {
-        let (result, cost) = match result {
-            ChangeResult::Prevented(cost) => ("prevented", Some(cost)),
-            ChangeResult::Refused | ChangeResult::RefusedOneOfTwo => ("refused", None),
-            ChangeResult::Same => ("same", None),
-        };
-        let failed = cost.map(|cost| cost.failed);
-        let mut line =
-            json!({"set": change.set, "words": change.description, "came": result, "failed": failed});
-        if let Some(cost) = cost.filter(|_| timeline.simulation().settings().sql().is_some()) {
-            line["slowest_write_ns"] = json!(cost.slowest_write.map(|took| took.0));
-            line["slowest_read_ns"] = json!(cost.slowest_read.map(|took| took.0));
-            line["more_reads_at_primary"] = cost.reads_at_primary.into();
-        }
-        line
-    });
-    json!({
-        "schema": "laggard-why/1", "about": what, "at_ns": timeline.position().at.0, "sentences": sentences,
-        "remedy": repair, "tried": tried.collect::<Vec<Value>>(),
     })
 }

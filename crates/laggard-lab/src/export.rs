@@ -11,13 +11,16 @@
 mod csv;
 mod edn;
 mod json;
+mod json_parts;
 mod run;
 mod shiviz;
 mod words;
 
 pub use csv::csv_field;
+pub use json_parts::{
+    AnswerDetails, PositionJson, fault_count, json_document, json_line, value_json, vector_json,
+};
 pub use run::{ExportError, ExportFormat, ExportedRun, find_key};
-pub use words::{answer_details, value_json};
 
 #[cfg(test)]
 mod tests;

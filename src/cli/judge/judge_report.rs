@@ -1,7 +1,10 @@
 //! A judged history as text or JSON, and its exit status.
 
+mod json;
+
 use std::fmt::Write as _;
 
+use json::JudgeJson;
 use laggard_history::{
     History, ObjectHistory, OutcomeCounts,
     formats::HistoryFormat,
@@ -11,7 +14,7 @@ use laggard_history::{
     },
     shortened_to,
 };
-use serde_json::{Value, json};
+use laggard_lab::export::json_line;
 
 /// With more keys than this, the report lists only violated and undecided ones, and at most this many.
 const MAX_KEYS: usize = 20;
@@ -103,38 +106,9 @@ impl JudgeReport<'_> {
         text
     }
 
+    /// Returns the report as one line of JSON.
     pub(super) fn json(&self) -> String {
-        let OutcomeCounts {
-            ok,
-            failed,
-            unknown,
-        } = self.history.counts;
-        let keys = self.objects().map(|(object, verdict)| {
-            let key = object.key.as_ref().map(ToString::to_string);
-            let operations = object.operations.len();
-            let name = verdict.overall().name();
-            let mut line = json!({"key": key, "operations": operations, "verdict": name});
-            if let Some(why) = verdict.reason(self.budget) {
-                line["why"] = why.into();
-            }
-            if let ObjectVerdict::Violated(Some(witness)) = verdict {
-                line["witness"] = witness_json(object, witness);
-            }
-            line
-        });
-        let report = json!({
-            "history": self.name,
-            "model": self.history.model.name(),
-            "consistency": self.verdict.consistency.name(),
-            "format": self.format.name(),
-            "operations": {"ok": ok, "failed": failed, "unknown": unknown},
-            "skipped": self.skipped,
-            "steps": self.verdict.steps,
-            "verdict": self.verdict.overall().name(),
-            "keys": keys.collect::<Value>(),
-            "exit": self.exit_code(),
-        });
-        format!("{report}\n")
+        json_line(&JudgeJson::new(self))
     }
 }
 
@@ -168,21 +142,4 @@ fn write_witness(text: &mut String, object: &ObjectHistory, witness: &Witness) {
     if witness.minimality == Minimality::Unproved {
         text.push_str("      some of these may be spared: to tell would have cost too much\n");
     }
-}
-
-fn witness_json(object: &ObjectHistory, witness: &Witness) -> Value {
-    let operations = witness.operations.iter().map(|place| {
-        let operation = &object.operations[*place];
-        json!({
-            "process": operation.process,
-            "did": operation.to_text(),
-            "lines": [operation.lines.invoked, operation.lines.returned],
-            "completes": *place == witness.culprit,
-        })
-    });
-    json!({
-        "words": witness.explanation,
-        "operations": operations.collect::<Value>(),
-        "smallest": witness.minimality == Minimality::Proved,
-    })
 }

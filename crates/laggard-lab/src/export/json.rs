@@ -1,18 +1,28 @@
-//! JSON: one object with every known detail of a run's operations and faults. `schema` names the shape and its version;
-//! `docs/export.md` describes each field. Keys are sorted and times are whole nanoseconds. Messages between replicas are
-//! not in it: `laggard run --json` has them.
+//! The JSON export: one object with every known detail of a run's operations and faults.
+//!
+//! Times are whole nanoseconds. Messages between replicas are left out, because
+//! `laggard run --json` has them. `docs/export.md` describes the format for users.
+
+use std::collections::BTreeMap;
 
 use laggard_run::check::run_history::{Fault, FaultKind, Point, RunHistory, RunOperation};
 use laggard_sim::{
-    ClientId, DisplayNames, KeyId, OperationOutcome, Seed, Simulation, WriteId, data, data::Version,
+    ClientId, DisplayNames, KeyId, OperationOutcome, Seed, Simulation, WriteId,
+    action::SessionGuarantee, data, data::Version,
 };
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
-use super::words;
+use super::{
+    json_parts::{self, AnswerDetails, PositionJson, fault_count, json_document, vector_json},
+    words,
+};
+use crate::sentences::outcome_name;
 
-/// Raised whenever a field changes its meaning or goes.
+/// The number rises whenever a field changes its meaning or is removed.
 const SCHEMA: &str = "laggard-history/2";
 
+/// Returns the export of `history`. With a `key`, it has only the operations on that key.
 pub(super) fn text(
     history: &RunHistory,
     seed: Seed,
@@ -21,130 +31,351 @@ pub(super) fn text(
 ) -> String {
     let scenario = simulation.scenario();
     let names = &simulation.names();
-    let operations: Vec<Value> = words::operations_on(history, key)
-        .map(|one| operation(one, names))
-        .collect();
-    let initial: serde_json::Map<String, Value> = scenario
+    let replicas = scenario.replicas.iter().map(|replica| ReplicaJson {
+        name: &replica.name,
+        zone: replica.zone.as_deref(),
+        skew_ns: replica.skew,
+        drift_ppm: replica.drift,
+    });
+    let clients = simulation.clients().iter().enumerate();
+    let clients = clients.map(|(index, client)| ClientJson {
+        name: words::client_name(ClientId::at(index), names),
+        at: names.node(client.node),
+        guarantees: &client.policy.guarantees,
+    });
+    let initial = scenario
         .initial
         .iter()
-        .map(|(key, first)| (names.key(*key).to_owned(), value(first)))
-        .collect();
-    let replicas = scenario.replicas.iter().map(|replica| {
-        json!({"name": &*replica.name, "zone": replica.zone.as_deref(), "skew_ns": replica.skew,
-               "drift_ppm": replica.drift})
-    });
-    let clients = simulation.clients().iter().enumerate().map(|(index, client)| {
-        let name = words::client_name(ClientId::at(index), names);
-        json!({"name": name, "at": names.node(client.node), "guarantees": client.policy.guarantees})
-    });
-    let document = json!({
-        "schema": SCHEMA,
-        "laggard": env!("CARGO_PKG_VERSION"),
-        "title": scenario.title,
-        "seed": seed.0,
-        "replicas": replicas.collect::<Value>(),
-        "clients": clients.collect::<Value>(),
-        "keys": simulation.keys().iter().map(|key| &**key).collect::<Vec<_>>(),
-        "initial": initial,
-        "operations": operations,
-        "faults": history.faults.iter().map(|one| fault(one, names)).collect::<Vec<_>>(),
-        "end": {"step": simulation.position().step, "at_ns": simulation.position().at.0,
-                "converged": simulation.converged()},
-    });
-    format!("{document:#}\n")
-}
-
-fn operation(operation: &RunOperation, names: &DisplayNames) -> Value {
-    let found = match &operation.answer {
-        Some(OperationOutcome::Found(held)) => Some(held.versions()),
-        _ => None,
-    };
-    let returned = found.map(|versions| {
-        versions
-            .iter()
-            .map(|it| value(&it.value))
-            .collect::<Vec<_>>()
-    });
-    let read = found.map(|versions| {
-        versions
-            .iter()
-            .map(|it| version(it, names))
-            .collect::<Vec<_>>()
-    });
-    let accepted = operation.accepted.as_ref().map(|accepted| {
-        json!({"step": accepted.at.step, "at_ns": accepted.at.at.0, "version": version(&accepted.version, names)})
-    });
-    let staleness = operation.staleness.as_ref().map(|staleness| {
-        json!({"versions": staleness.versions, "behind_ns": operation.invoked.at.at.since(staleness.since).0,
-               "missing": staleness.missing.iter().map(WriteId::to_string).collect::<Vec<_>>()})
-    });
-    json!({
-        "op": operation.op.0,
-        "client": words::client_name(operation.client, names),
-        "key": names.key(operation.key),
-        "action": operation.act.verb(),
-        "value": operation.act.argument().as_ref().map(value),
-        "level": operation.level.to_string(),
-        "required": operation.required,
-        "contacts": names.nodes(&operation.contacts),
-        "coordinator": operation.coordinator.map(|node| names.node(node)),
-        "asked": names.nodes(&operation.asked),
-        "answered": names.nodes(&operation.answered),
-        "invoked": point(operation.invoked),
-        "returned": operation.returned.map(point),
-        "outcome": words::outcome_name(operation.outcome()),
-        "answer": operation.answer.as_ref().map(|answer| answer_of(answer, names)),
-        "result": returned,
-        "versions": read,
-        "accepted": accepted,
-        "staleness": staleness,
+        .map(|(key, value)| (names.key(*key), value_json(value)));
+    let operations =
+        words::operations_on(history, key).map(|operation| OperationJson::new(operation, names));
+    let faults = history
+        .faults
+        .iter()
+        .map(|fault| FaultJson::new(fault, names));
+    json_document(&HistoryJson {
+        schema: SCHEMA,
+        laggard: env!("CARGO_PKG_VERSION"),
+        title: &scenario.title,
+        seed: seed.0,
+        replicas: replicas.collect(),
+        clients: clients.collect(),
+        keys: simulation.keys().iter().map(|key| &**key).collect(),
+        initial: initial.collect(),
+        operations: operations.collect(),
+        faults: faults.collect(),
+        end: EndJson {
+            position: simulation.position().into(),
+            converged: simulation.converged(),
+        },
     })
 }
 
-fn answer_of(answer: &OperationOutcome, names: &DisplayNames) -> Value {
-    let mut object = words::answer_details(answer);
-    if let OperationOutcome::NotPrimary { primary } = answer {
-        object["primary"] = primary.map(|node| names.node(node)).into();
-    }
-    object["is"] = crate::sentences::outcome_name(answer).into();
-    object
+#[derive(Serialize)]
+struct HistoryJson<'a> {
+    /// The name and the version of this format.
+    schema: &'static str,
+    /// The version of the program.
+    laggard: &'static str,
+    /// The title of the preset.
+    title: &'a str,
+    /// The seed of the run.
+    seed: u64,
+    /// The replicas, in the order of the preset.
+    replicas: Vec<ReplicaJson<'a>>,
+    /// The clients, including those that joined during the run.
+    clients: Vec<ClientJson<'a>>,
+    /// The names of all keys.
+    keys: Vec<&'a str>,
+    /// The values that keys had before the first operation.
+    initial: BTreeMap<&'a str, Value>,
+    /// The operations, in the order of their invocation.
+    operations: Vec<OperationJson<'a>>,
+    /// The faults and the changes of settings, in order.
+    faults: Vec<FaultJson>,
+    /// The state at the end of the run.
+    end: EndJson,
 }
 
-fn version(version: &Version, names: &DisplayNames) -> Value {
-    let vector = Value::from_iter(words::vector_entries(&version.context, names));
-    json!({
-        "write": version.id.to_string(),
-        "value": value(&version.value),
-        "stamp": {"time": version.stamp.time, "count": version.stamp.count},
-        "dot": {"actor": names.scenario().actor_name(version.dot.node), "counter": version.dot.counter},
-        "context": vector,
-    })
+#[derive(Serialize)]
+struct ReplicaJson<'a> {
+    /// The name of the replica.
+    name: &'a str,
+    /// The zone of the replica, if the preset has zones.
+    zone: Option<&'a str>,
+    /// How far the replica's clock is ahead at the start.
+    skew_ns: i64,
+    /// How much too fast the replica's clock runs, in parts per million.
+    drift_ppm: i32,
 }
 
-fn fault(fault: &Fault, names: &DisplayNames) -> Value {
-    let (kind, about) = words::describe_fault(&fault.kind, names);
-    let mut object = json!({"at": point(fault.at), "kind": kind, "about": about});
-    match &fault.kind {
-        FaultKind::Healed { killed, .. } => object["killed"] = (*killed).into(),
-        FaultKind::Node { fault, count, .. } => {
-            if let Some(key) = fault.info().count_key {
-                object[key] = (*count).into();
-            }
+#[derive(Serialize)]
+struct ClientJson<'a> {
+    /// The name of the client. `ann#2` is the second client that is called `ann`.
+    name: String,
+    /// The replica that the client normally contacts.
+    at: &'a str,
+    /// The session guarantees that the client asks for.
+    guarantees: &'a [SessionGuarantee],
+}
+
+#[derive(Serialize)]
+struct EndJson {
+    #[serde(flatten)]
+    position: PositionJson,
+    /// Whether the replicas agree on every key.
+    converged: bool,
+}
+
+#[derive(Serialize)]
+struct OperationJson<'a> {
+    /// The number of the operation.
+    op: u32,
+    /// The client that invoked the operation.
+    client: String,
+    /// The key that the operation reads or changes.
+    key: &'a str,
+    /// The verb of the operation, such as `read` or `write`.
+    action: &'static str,
+    /// The argument of a write or an update.
+    value: Option<Value>,
+    /// The consistency level.
+    level: String,
+    /// The number of replicas that must answer.
+    required: u16,
+    /// The replicas that the client contacted, in order.
+    contacts: Vec<&'a str>,
+    /// The replica that coordinated the operation.
+    coordinator: Option<&'a str>,
+    /// The replicas that the coordinator asked.
+    asked: Vec<&'a str>,
+    /// The replicas that answered the coordinator.
+    answered: Vec<&'a str>,
+    /// When the client invoked the operation.
+    invoked: PointJson,
+    /// When the client received the answer, if it did.
+    returned: Option<PointJson>,
+    /// Whether the operation took effect: `ok`, `fail` or `unknown`.
+    outcome: &'static str,
+    /// The answer that the client received.
+    answer: Option<AnswerJson<'a>>,
+    /// The values that a read returned.
+    result: Option<Vec<Value>>,
+    /// The versions that a read returned.
+    versions: Option<Vec<VersionJson>>,
+    /// The version that a write created.
+    accepted: Option<AcceptedJson>,
+    /// What a stale read missed.
+    staleness: Option<StalenessJson>,
+}
+
+impl<'a> OperationJson<'a> {
+    fn new(operation: &RunOperation, names: &'a DisplayNames) -> Self {
+        let found = match &operation.answer {
+            Some(OperationOutcome::Found(held)) => Some(held.versions()),
+            _ => None,
+        };
+        let result = found.map(|versions| {
+            versions
+                .iter()
+                .map(|version| value_json(&version.value))
+                .collect()
+        });
+        let versions = found.map(|versions| {
+            versions
+                .iter()
+                .map(|version| VersionJson::new(version, names))
+                .collect()
+        });
+        let accepted = operation.accepted.as_ref().map(|accepted| AcceptedJson {
+            position: accepted.at.into(),
+            version: VersionJson::new(&accepted.version, names),
+        });
+        let staleness = operation.staleness.as_ref().map(|staleness| StalenessJson {
+            versions: staleness.versions,
+            behind_ns: operation.invoked.at.at.since(staleness.since).0,
+            missing: staleness.missing.iter().map(WriteId::to_string).collect(),
+        });
+        let answer = operation.answer.as_ref();
+        Self {
+            op: operation.op.0,
+            client: words::client_name(operation.client, names),
+            key: names.key(operation.key),
+            action: operation.act.verb(),
+            value: operation.act.argument().as_ref().map(value_json),
+            level: operation.level.to_string(),
+            required: operation.required,
+            contacts: names.nodes(&operation.contacts),
+            coordinator: operation.coordinator.map(|node| names.node(node)),
+            asked: names.nodes(&operation.asked),
+            answered: names.nodes(&operation.answered),
+            invoked: operation.invoked.into(),
+            returned: operation.returned.map(PointJson::from),
+            outcome: words::outcome_name(operation.outcome()),
+            answer: answer.map(|answer| AnswerJson::new(answer, names)),
+            result,
+            versions,
+            accepted,
+            staleness,
         }
-        FaultKind::Partition { .. } | FaultKind::Turned(_) => {}
     }
-    object
 }
 
-fn point(point: Point) -> Value {
-    json!({"order": point.order, "step": point.at.step, "at_ns": point.at.at.0})
+#[derive(Serialize)]
+struct AcceptedJson {
+    #[serde(flatten)]
+    position: PositionJson,
+    /// The version that the coordinator gave the write.
+    version: VersionJson,
 }
 
-/// An update is its text.
-fn value(value: &data::Value) -> Value {
-    if let data::Value::Update(update) = value {
-        update.to_string().into()
-    } else {
-        words::value_json(value)
+#[derive(Serialize)]
+struct StalenessJson {
+    /// The number of versions by which the read was behind.
+    versions: u64,
+    /// How long the returned value had been out of date when the read was invoked.
+    behind_ns: u64,
+    /// The acknowledged writes that the read missed.
+    missing: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct AnswerJson<'a> {
+    /// The name of the answer.
+    is: &'static str,
+    #[serde(flatten)]
+    details: Option<AnswerDetails>,
+    /// Only the refusal of a replica that is not the primary has this part.
+    #[serde(flatten)]
+    redirect: Option<RedirectJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct RedirectJson<'a> {
+    /// The primary that the replica follows, if it follows one.
+    primary: Option<&'a str>,
+}
+
+impl<'a> AnswerJson<'a> {
+    fn new(answer: &OperationOutcome, names: &'a DisplayNames) -> Self {
+        let redirect = match answer {
+            OperationOutcome::NotPrimary { primary } => Some(RedirectJson {
+                primary: primary.map(|node| names.node(node)),
+            }),
+            _ => None,
+        };
+        Self {
+            is: outcome_name(answer),
+            details: AnswerDetails::of(answer),
+            redirect,
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct VersionJson {
+    /// The write that created the version, such as `w3`.
+    write: String,
+    /// The value; `null` for a tombstone.
+    value: Value,
+    /// The timestamp by which the last write wins.
+    stamp: StampJson,
+    /// The identity of the version in version vectors.
+    dot: DotJson,
+    /// The version vector of the writes that this one follows.
+    context: BTreeMap<String, u32>,
+}
+
+#[derive(Serialize)]
+struct StampJson {
+    /// The reading of the clock that stamped the write.
+    time: i64,
+    /// The logical counter, which orders equal readings.
+    count: u32,
+}
+
+#[derive(Serialize)]
+struct DotJson {
+    /// The actor that created the version.
+    actor: String,
+    /// The actor's counter for this version.
+    counter: u32,
+}
+
+impl VersionJson {
+    fn new(version: &Version, names: &DisplayNames) -> Self {
+        Self {
+            write: version.id.to_string(),
+            value: value_json(&version.value),
+            stamp: StampJson {
+                time: version.stamp.time,
+                count: version.stamp.count,
+            },
+            dot: DotJson {
+                actor: names.scenario().actor_name(version.dot.node),
+                counter: version.dot.counter,
+            },
+            context: vector_json(&version.context, names),
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct FaultJson {
+    /// When the fault happened.
+    at: PointJson,
+    /// The name of the fault, such as `partition` or `crash`.
+    kind: &'static str,
+    /// What the fault affected, in words.
+    about: String,
+    /// The number of messages that a partition dropped. Only a heal has this field.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    killed: Option<u64>,
+    /// The number of lost `hints` or of `queued` messages, for the faults that count them.
+    #[serde(flatten)]
+    count: BTreeMap<&'static str, u32>,
+}
+
+impl FaultJson {
+    fn new(fault: &Fault, names: &DisplayNames) -> Self {
+        let (kind, about) = words::describe_fault(&fault.kind, names);
+        let mut json = Self {
+            at: fault.at.into(),
+            kind,
+            about,
+            killed: None,
+            count: BTreeMap::new(),
+        };
+        match fault.kind {
+            FaultKind::Healed { killed, .. } => json.killed = Some(killed),
+            FaultKind::Node { fault, count, .. } => json.count = fault_count(fault, count),
+            FaultKind::Partition { .. } | FaultKind::Turned(_) => {}
+        }
+        json
+    }
+}
+
+#[derive(Serialize)]
+struct PointJson {
+    /// The place in the history, which also orders the events of one step.
+    order: u64,
+    #[serde(flatten)]
+    position: PositionJson,
+}
+
+impl From<Point> for PointJson {
+    fn from(point: Point) -> Self {
+        Self {
+            order: point.order,
+            position: point.at.into(),
+        }
+    }
+}
+
+/// Returns a value as JSON. This format writes an update as its text.
+fn value_json(value: &data::Value) -> Value {
+    match value {
+        data::Value::Update(update) => update.to_string().into(),
+        plain => json_parts::value_json(plain),
     }
 }

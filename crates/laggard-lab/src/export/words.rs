@@ -4,10 +4,7 @@ use std::fmt::Write as _;
 
 use laggard_history::HistoryOutcome;
 use laggard_run::check::run_history::{FaultKind, RunHistory, RunOperation};
-use laggard_sim::{
-    ClientId, DisplayNames, KeyId, OperationOutcome, action::Command, data, data::VersionVector,
-};
-use serde_json::{Value, json};
+use laggard_sim::{ClientId, DisplayNames, KeyId, action::Command, data::VersionVector};
 
 use crate::sentences::{config_text, partition_name, partition_text};
 
@@ -50,30 +47,6 @@ pub(super) fn outcome_name(outcome: HistoryOutcome) -> &'static str {
     }
 }
 
-/// The numbers of an outcome as JSON fields.
-pub fn answer_details(answer: &OperationOutcome) -> Value {
-    match answer {
-        OperationOutcome::Waited {
-            replicas, wanted, ..
-        } => json!({"replicas": replicas, "wanted": wanted}),
-        OperationOutcome::Unavailable { required, alive } => {
-            json!({"required": required, "alive": alive})
-        }
-        OperationOutcome::NoReplicas { good, required } => {
-            json!({"good": good, "required": required})
-        }
-        OperationOutcome::ConditionFailed { found } => {
-            json!({"found": found.map(|write| write.to_string())})
-        }
-        OperationOutcome::Throttled { region } => json!({"region": region}),
-        OperationOutcome::NotFresh(guarantee) => json!({"guarantee": guarantee}),
-        OperationOutcome::TimedOut { received, required } => {
-            json!({"received": received, "required": required})
-        }
-        _ => json!({}),
-    }
-}
-
 /// The name of a fault, and what it hit.
 pub(super) fn describe_fault(kind: &FaultKind, names: &DisplayNames) -> (&'static str, String) {
     match kind {
@@ -105,14 +78,4 @@ pub(super) fn one_line(text: &str) -> String {
         }
     }
     line
-}
-
-/// A number, a text, a list of elements; null for a tombstone. Each format writes an update in its own way: here it is null.
-pub fn value_json(value: &data::Value) -> Value {
-    match value {
-        data::Value::Text(text) => (**text).into(),
-        data::Value::Number(number) => (*number).into(),
-        data::Value::Set(elements) => elements.iter().map(value_json).collect(),
-        data::Value::Update(_) | data::Value::Tombstone => Value::Null,
-    }
 }
