@@ -3,9 +3,9 @@
 use std::{sync::Arc, time::Duration};
 
 use axum::body::Bytes;
-use laggard_lab::{EventLine, MAX_EVENTS, Snapshot};
+use laggard_lab::{EventLine, MAX_EVENTS, Snapshot, export::json_line};
 use laggard_sim::{RunPosition, SimDuration};
-use serde_json::json;
+use serde::Serialize;
 use tokio::{sync::watch, time::sleep};
 
 /// How far a listener has read: the last step, and the timeline's generation.
@@ -67,16 +67,26 @@ pub(crate) fn events_since(
         text += &format_event("missed", now, "more may have happened than is remembered");
     }
     for line in new.iter().rev() {
-        text += &format_event(
-            json!(line.category).as_str().unwrap_or_default(),
-            line.at,
-            &line.text,
-        );
+        let category = serde_json::to_value(line.category).unwrap_or_default();
+        text += &format_event(category.as_str().unwrap_or_default(), line.at, &line.text);
     }
     (text.into(), (now.step, snapshot.run.generation()))
 }
 
+/// The `data` of a server-sent event.
+#[derive(Serialize)]
+struct EventData<'a> {
+    /// The virtual time of the event, in seconds.
+    at_s: f64,
+    /// The event, in the words of the event list.
+    text: &'a str,
+}
+
+/// Returns one server-sent event, with the empty line that ends it.
 fn format_event(name: &str, at: RunPosition, text: &str) -> String {
-    let data = json!({"at_s": SimDuration(at.at.0).as_secs_f64(), "text": text});
-    format!("event: {name}\nid: {}\ndata: {data}\n\n", at.step)
+    let data_line = json_line(&EventData {
+        at_s: SimDuration(at.at.0).as_secs_f64(),
+        text,
+    });
+    format!("event: {name}\nid: {}\ndata: {data_line}\n", at.step)
 }

@@ -7,13 +7,14 @@ use axum::{
     http::{StatusCode, header, request::Parts},
     response::{IntoResponse, Response},
 };
-use laggard_lab::export::value_json;
+use laggard_lab::export::{json_line, value_json};
 use laggard_preset::file::Literal;
 use laggard_sim::{
     data::{CrdtUpdate, Value, Version},
     scenario::limits::MAX_AMOUNT,
 };
 use serde::Deserialize;
+use serde::Serialize;
 use serde_json::{Map, Value as Json};
 
 use crate::problem::{HttpError, HttpResult};
@@ -194,17 +195,17 @@ impl Resource {
                     .iter()
                     .map(|value| json(value))
                     .collect::<HttpResult<Vec<_>>>()?;
-                Ok((StatusCode::MULTIPLE_CHOICES, json_response(&all.into())).into_response())
+                Ok((StatusCode::MULTIPLE_CHOICES, json_response(&all)).into_response())
             }
         }
     }
 }
 
-/// JSON and a line break, for the shell.
-pub(crate) fn json_response(json: &Json) -> Response {
+/// Returns a response with `body` as JSON. It ends with a line feed, which suits a shell.
+pub(crate) fn json_response(body: &impl Serialize) -> Response {
     (
         [(header::CONTENT_TYPE, "application/json")],
-        format!("{json}\n"),
+        json_line(body),
     )
         .into_response()
 }

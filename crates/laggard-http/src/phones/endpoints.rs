@@ -1,8 +1,6 @@
 //! The page on a phone and what it asks: join and leave, read and write, vote, and a stream of changes. The speaker's notes
 //! have a page, too.
 
-use std::convert::Infallible;
-
 use axum::{
     Extension,
     body::Bytes,
@@ -14,8 +12,8 @@ use axum::{
 };
 use laggard_lab::{class::speaker_notes::speaker_notes, format_typed, text::escape_xml};
 use laggard_sim::{action::KeyOperation, data::ValueKind, scenario::PhoneAccess};
-use serde::{Deserialize, de::DeserializeOwned};
-use serde_json::{Map, Value as Json, json};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{Map, Value as Json};
 use tokio_stream::{Stream, StreamExt as _, wrappers::WatchStream};
 
 use super::{
@@ -91,6 +89,12 @@ pub(crate) struct JoinRequest {
     name: String,
 }
 
+#[derive(Serialize)]
+struct JoinResponse<'a> {
+    /// The name under which the participant has joined.
+    name: &'a str,
+}
+
 /// Adds a participant. A phone that has joined already keeps its name.
 pub(crate) async fn join(
     service: ServiceState,
@@ -100,7 +104,9 @@ pub(crate) async fn join(
 ) -> HttpResult {
     let JoinRequest { name } = parse_body(&body, r#"{"name": "ada"}"#)?;
     if let Ok(Some(participant)) = find_participant(&service.class, &headers) {
-        return Ok(json_response(&json!({"name": &*participant.name})));
+        return Ok(json_response(&JoinResponse {
+            name: &participant.name,
+        }));
     }
     let token = random_token()?;
     let name = admission::join(&service, address, &name, &token).await?;
@@ -108,7 +114,7 @@ pub(crate) async fn join(
         format!("{TOKEN_COOKIE}={token}; Path=/; Max-Age=86400; HttpOnly; SameSite=Strict");
     Ok((
         [(header::SET_COOKIE, cookie)],
-        json_response(&json!({"name": &*name})),
+        json_response(&JoinResponse { name: &name }),
     )
         .into_response())
 }
@@ -130,11 +136,17 @@ pub(crate) struct VoteRequest {
     choice: usize,
 }
 
+#[derive(Serialize)]
+struct VoteResponse {
+    /// The index of the answer for which the vote was counted.
+    choice: usize,
+}
+
 pub(crate) async fn vote(service: ServiceState, headers: HeaderMap, body: Bytes) -> HttpResult {
     let VoteRequest { choice } = parse_body(&body, r#"{"choice": 0}"#)?;
     let participant = require_participant(&service.class, &headers)?;
     if service.class.vote(&participant.token, choice) {
-        Ok(json_response(&json!({"choice": choice})))
+        Ok(json_response(&VoteResponse { choice }))
     } else {
         let advice = "Wait for the next question.";
         Err(HttpError::new(
@@ -231,7 +243,7 @@ fn parse_body<T: DeserializeOwned>(body: &[u8], example: &str) -> Result<T, Http
 pub(crate) async fn follow(
     service: ServiceState,
     headers: HeaderMap,
-) -> Sse<impl Stream<Item = Result<Event, Infallible>>> {
+) -> Sse<impl Stream<Item = Result<Event, axum::Error>>> {
     let token = cookie(&headers, TOKEN_COOKIE).map(str::to_owned);
     let mut last_sent = None;
     let states = WatchStream::new(service.class.follow()).filter_map(move |class| {
@@ -244,7 +256,7 @@ pub(crate) async fn follow(
             return None;
         }
         let state = phone_state(&class, participant, &service);
-        Some(Ok(Event::default().data(state.to_string())))
+        Some(Event::default().json_data(state))
     });
     Sse::new(states).keep_alive(KeepAlive::default())
 }

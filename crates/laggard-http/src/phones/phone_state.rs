@@ -1,6 +1,6 @@
 //! What a phone may show. Which replica is stale, and how others vote, stays hidden until the screen reveals it.
 
-use std::cmp::Reverse;
+use std::{borrow::Cow, cmp::Reverse};
 
 use laggard_lab::{
     Snapshot,
@@ -16,7 +16,7 @@ use laggard_sim::{
     data::{Value, ValueKind},
     scenario::PhoneAccess,
 };
-use serde_json::{Value as Json, json};
+use serde::Serialize;
 
 use super::copy_operations::{CopyOperations, ListedOperation, MAX_OPERATIONS};
 use crate::{answer, service::ClusterService};
@@ -26,12 +26,84 @@ const OWN_KEY_OFFERS: [&str; 3] = ["green", "red", "lilac"];
 /// The participant's operations are looked for among this many.
 const MAX_SEARCHED: usize = 2_000;
 
-/// The whole state of one phone, for `phone.html`.
-pub(super) fn phone_state(
-    class: &ClassState,
-    participant: Option<&Participant>,
+/// Everything that the page on one phone shows.
+#[derive(Debug, Serialize)]
+pub(super) struct PhoneState<'a> {
+    /// The title of the preset.
+    title: String,
+    /// The participant's name; `null` until the phone has joined.
+    name: Option<&'a str>,
+    /// Whether the teacher has removed the participant.
+    #[serde(rename = "out")]
+    is_removed: bool,
+    /// The key that the screen shows.
+    key: String,
+    /// Whether a story runs, in which participants write only their own keys.
+    #[serde(rename = "story")]
+    is_story: bool,
+    /// The values that the phone suggests for a write.
+    offers: Vec<String>,
+    /// The sentence that the screen shows.
+    said: Option<&'a str>,
+    /// A number that grows after an undo or with another preset, when the past has changed.
+    run: u64,
+    /// Whether the clock is paused.
+    #[serde(rename = "stands")]
+    is_paused: bool,
+    /// The participant's number, while the screen shows numbers instead of names.
+    number: Option<u32>,
+    /// The question that the class is asked.
+    question: Option<QuestionJson<'a>>,
+    /// The participant's last operations, newest first.
+    last: Vec<OperationJson>,
+}
+
+#[derive(Debug, Serialize)]
+struct QuestionJson<'a> {
+    /// The question.
+    text: &'a str,
+    /// The answers to choose from.
+    choices: Vec<Cow<'a, str>>,
+    /// The index of the answer that the participant chose.
+    vote: Option<usize>,
+    /// The number of votes for each answer; `null` while the vote is open.
+    votes: Option<Vec<u32>>,
+    /// Whether the vote has ended and the lesson gives the answer in another way than by a read.
+    untold: bool,
+    /// The right answer, once it is known.
+    outcome: Option<Cow<'a, str>>,
+}
+
+/// One operation, as its client sees it.
+#[derive(Debug, Serialize)]
+pub(super) struct OperationJson {
+    /// The verb of the operation, such as `read` or `write`.
+    did: &'static str,
+    /// The value that was written or read. It is empty until a read has succeeded.
+    value: String,
+    /// The versions that were written or read, such as `v2` or `v2 + v3`.
+    version: String,
+    /// The replica that the client contacted.
+    at: String,
+    /// The virtual time of the request, with its unit.
+    time: String,
+    /// Whether the client still waits for the answer.
+    waits: bool,
+    /// The reason why the operation failed.
+    why: Option<String>,
+    /// The newest value at the time of a read, once the screen has revealed it.
+    truth: Option<String>,
+    /// Whether the operation is on the participant's own key. The field is omitted if not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    own: bool,
+}
+
+/// Returns the state of the phone of `participant`, or of a phone that has not joined.
+pub(super) fn phone_state<'a>(
+    class: &'a ClassState,
+    participant: Option<&'a Participant>,
     service: &ClusterService,
-) -> Json {
+) -> PhoneState<'a> {
     let snapshot = &*service.snapshot();
     let copied = &service.copy_operations;
     let key = snapshot.key_or_focus(&class.screen.key);
@@ -53,37 +125,49 @@ pub(super) fn phone_state(
             .iter()
             .map(|choice| compact_value(&choice.text))
             .collect::<Vec<_>>();
-        let votes: Vec<u32> = (0..choices.len())
-            .map(|choice| class.votes(choice))
-            .collect();
+        let votes = if question.answer == AnswerState::Open {
+            None
+        } else {
+            Some(
+                (0..choices.len())
+                    .map(|choice| class.votes(choice))
+                    .collect(),
+            )
+        };
         let outcome = match &question.answer {
             AnswerState::Known(outcome) => Some(compact_value(outcome)),
             _ => None,
         };
-        json!({
-            "text": &*question.text,
-            "choices": choices,
-            "vote": participant.and_then(|participant| participant.vote),
-            "votes": Some(votes).filter(|_| question.answer != AnswerState::Open),
-            "untold": question.answer == AnswerState::Unspecified,
-            "outcome": outcome,
-        })
+        QuestionJson {
+            text: &question.text,
+            choices,
+            vote: participant.and_then(|participant| participant.vote),
+            votes,
+            untold: question.answer == AnswerState::Unspecified,
+            outcome,
+        }
     });
-    let shows_number = class.names == NameVisibility::Hidden;
-    json!({
-        "title": snapshot.scenario.title,
-        "name": participant.map(|participant| &*participant.name),
-        "out": participant.is_some_and(|participant| participant.status == ParticipantStatus::Removed),
-        "key": snapshot.key_name(key),
-        "story": is_story,
-        "offers": offers,
-        "said": class.screen.said.as_deref(),
-        "run": class.run_version,
-        "stands": class.screen.is_paused,
-        "number": participant.filter(|_| shows_number).map(|participant| participant.number),
-        "question": question,
-        "last": participant.map_or_else(Vec::new, |participant| latest_operations(participant, class, snapshot, copied)),
-    })
+    let number = match participant {
+        Some(participant) if class.names == NameVisibility::Hidden => Some(participant.number),
+        _ => None,
+    };
+    PhoneState {
+        title: snapshot.scenario.title.clone(),
+        name: participant.map(|participant| &*participant.name),
+        is_removed: participant
+            .is_some_and(|participant| participant.status == ParticipantStatus::Removed),
+        key: snapshot.key_name(key).to_owned(),
+        is_story,
+        offers,
+        said: class.screen.said.as_deref(),
+        run: class.run_version,
+        is_paused: class.screen.is_paused,
+        number,
+        question,
+        last: participant.map_or_else(Vec::new, |participant| {
+            latest_operations(participant, class, snapshot, copied)
+        }),
+    }
 }
 
 fn short_text(value: &Value) -> String {
@@ -96,7 +180,7 @@ fn latest_operations(
     class: &ClassState,
     snapshot: &Snapshot,
     copied: &CopyOperations,
-) -> Vec<Json> {
+) -> Vec<OperationJson> {
     let client = participant.client(&snapshot.view);
     let operations = snapshot
         .operations
@@ -113,7 +197,7 @@ fn latest_operations(
             operation_json(it, snapshot, class.revealed),
         )
     });
-    let mut all: Vec<(SimTime, Json)> = own.collect();
+    let mut all: Vec<(SimTime, OperationJson)> = own.collect();
     let copied = copied.of(participant.number, class);
     all.extend(
         copied
@@ -132,15 +216,15 @@ pub(super) fn listed_json(
     listed: &ListedOperation,
     snapshot: &Snapshot,
     revealed: Option<SimTime>,
-) -> Json {
+) -> OperationJson {
     let mut json = operation_json(
         &listed.operation,
         snapshot,
         revealed.filter(|_| !listed.is_own_key),
     );
     if listed.is_own_key {
-        json["own"] = true.into();
-        json["time"] = listed.at.to_string().into();
+        json.own = true;
+        json.time = listed.at.to_string();
     }
     json
 }
@@ -167,7 +251,7 @@ fn operation_json(
     operation: &RunOperation,
     snapshot: &Snapshot,
     revealed: Option<SimTime>,
-) -> Json {
+) -> OperationJson {
     let value = match operation.act.argument() {
         Some(value) => short_text(&value),
         None if !operation
@@ -202,16 +286,20 @@ fn operation_json(
         Standing::Waiting | Standing::Acknowledged | Standing::Refused | Standing::Unknown => None,
     };
     let is_revealed = revealed.is_some_and(|revealed| operation.invoked.at.at <= revealed);
-    json!({
-        "did": operation.act.verb(),
-        "value": value,
-        "version": version_names(operation, snapshot),
-        "at": answer::replica_name(operation, snapshot),
-        "time": operation.invoked.at.at.to_string(),
-        "waits": operation.answer.is_none(),
-        "why": answer::headers(operation, snapshot).err().map(|problem| problem.detail),
-        "truth": if is_revealed { truth() } else { None },
-    })
+    let truth = if is_revealed { truth() } else { None };
+    OperationJson {
+        did: operation.act.verb(),
+        value,
+        version: version_names(operation, snapshot),
+        at: answer::replica_name(operation, snapshot),
+        time: operation.invoked.at.at.to_string(),
+        waits: operation.answer.is_none(),
+        why: answer::headers(operation, snapshot)
+            .err()
+            .map(|problem| problem.detail),
+        truth,
+        own: false,
+    }
 }
 
 #[cfg(test)]
@@ -265,9 +353,9 @@ mod tests {
                 .expect("a read");
             let json = operation_json(newest, &snapshot, None);
             assert_eq!(
-                (&json["value"], &json["waits"]),
-                (&value.into(), &waits.into()),
-                "{json}"
+                (json.value.as_str(), json.waits),
+                (value, waits),
+                "{json:?}"
             );
         }
     }
