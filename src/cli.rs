@@ -17,6 +17,7 @@ mod grade_files;
 mod grade_table;
 mod handout;
 mod headless;
+mod help;
 mod json;
 mod judge;
 mod judge_args;
@@ -49,7 +50,7 @@ use std::ffi::OsString;
 
 use args::{Args, CliCommand, RunArgs};
 use clap::{
-    CommandFactory as _, Parser as _,
+    CommandFactory as _, FromArgMatches as _,
     error::{ContextKind, ErrorKind},
 };
 use given::{apply_changes, hint, is_name, load};
@@ -89,7 +90,10 @@ fn run_command_line() -> CliResult {
         words.splice(1..2, expanded);
         link_version = version;
     }
-    let mut args = match Args::try_parse_from(&words) {
+    let parsed = help::parser()
+        .try_get_matches_from(&words)
+        .and_then(|matches| Args::from_arg_matches(&matches));
+    let mut args = match parsed {
         Ok(args) => args,
         Err(error) => return Ok(report_usage(&error, words.get(1))),
     };
@@ -259,7 +263,7 @@ fn no_match_error(words: &[String]) -> String {
 
 fn man() -> u8 {
     let mut page = Vec::new();
-    let rendered = clap_mangen::Man::new(Args::command()).render(&mut page);
+    let rendered = clap_mangen::Man::new(help::manual()).render(&mut page);
     debug_assert!(rendered.is_ok(), "writing to memory cannot fail");
     print(&String::from_utf8_lossy(&page));
     print(".SH FILES\n.TP\n\\fI$XDG_CONFIG_HOME/laggard/config.yaml\\fR\n");

@@ -12,6 +12,7 @@ pub(super) use super::{
     judge_args::JudgeArgs,
 };
 use super::{
+    help::CommandGroup,
     judge_args::JUDGE_HELP,
     sweep_args::{CURES_HELP, CuresArgs, MergeArgs, SWEEP_HELP, SweepArgs},
 };
@@ -20,16 +21,19 @@ use crate::{
     tui::ui::{Motion, Toggle, View},
 };
 
-/// Watch replicas disagree and come to agree: a laboratory for eventual consistency in the terminal.
+const SETTINGS_AND_STATUS_HELP: &str = "\
+The options --theme, --color, --glyphs, --motion, --mouse, --big, --remote and
+--cast can also be set in the environment (LAGGARD_THEME=light), or in the file
+$XDG_CONFIG_HOME/laggard/config.yaml or ~/.config/laggard/config.yaml
+(`theme: light`). Flags override the environment, which overrides the file.
+
+Exit status: 0 all expectations hold, 1 some do not, 2 the input was refused,
+3 the answer is unknown.";
+
+/// A laboratory for eventual consistency: watch replicas disagree and converge.
 #[derive(Debug, Parser)]
 #[command(name = "laggard", version, args_conflicts_with_subcommands = true)]
-#[command(
-    after_help = "What --theme, --color, --glyphs, --motion, --mouse, --big, --remote and --cast say may be kept in \
-$XDG_CONFIG_HOME/laggard/config.yaml (else ~/.config/laggard/config.yaml), one a line: `theme: light`; or in the \
-environment: LAGGARD_THEME=light. Flags go over the environment, the environment over the file.
-
-Exit status: 0 all expectations hold, 1 some do not, 2 input refused, 3 could not be told."
-)]
+#[command(after_long_help = SETTINGS_AND_STATUS_HELP)]
 pub(super) struct Args {
     #[command(flatten)]
     pub(super) screen: ScreenArgs,
@@ -66,7 +70,9 @@ pub(super) struct ServeArgs {
 
 #[derive(Debug, clap::Args)]
 pub(super) struct ScreenArgs {
-    /// A preset: a built-in name, a YAML file, a link, or - for standard input [default: favorite-color]
+    /// The scenario to open on the screen [default: favorite-color]
+    ///
+    /// A built-in name, a YAML file, a link, or - for standard input.
     pub(super) preset: Option<String>,
 
     /// Run with this seed instead of the preset's
@@ -135,9 +141,50 @@ pub(super) struct PageArgs {
     pub(super) page: Option<String>,
 }
 
+// The first paragraph of each doc comment is the command's line in `laggard --help`.
 #[derive(Debug, Subcommand)]
 pub(super) enum CliCommand {
-    /// The course: lessons in order, from one write to real systems; n goes on, N back
+    /// List the built-in presets, or search them by words
+    ///
+    /// For example, `laggard list partition` lists the presets that have a partition.
+    #[command(display_order = CommandGroup::Explore.order())]
+    List {
+        /// Words of their names, titles, settings and of what their scripts do: all of them, in any order
+        words: Vec<String>,
+    },
+
+    /// Run a preset without a screen and judge its expectations
+    #[command(display_order = CommandGroup::Explore.order())]
+    Run(RunArgs),
+
+    /// Play the network: lose a write, then stop your own attack
+    ///
+    /// See docs/play.md.
+    #[command(display_order = CommandGroup::Explore.order())]
+    Play(super::play_args::PlayArgs),
+
+    /// Run a preset in real time and answer HTTP, without a screen
+    ///
+    /// See docs/http.md.
+    #[command(display_order = CommandGroup::Explore.order())]
+    Serve(ServeArgs),
+
+    /// Compare the documented defaults of real systems
+    ///
+    /// With the name of one system, it also prints the source of each default.
+    #[command(display_order = CommandGroup::Explore.order())]
+    Systems {
+        /// One system: what `system` takes in a preset
+        name: Option<String>,
+        /// As JSON, sources included
+        #[arg(long)]
+        json: bool,
+    },
+
+    /// Take the course, from one write to real systems
+    ///
+    /// The key n opens the next lesson, and N the previous one.
+    #[command(display_order = CommandGroup::Teach.order())]
     Lesson {
         /// Where to begin, by its name (quorum) or number; or several lessons, or presets of your own, in the order wanted; or a .txt file that
         /// lists them, a line each [default: where the
@@ -146,30 +193,31 @@ pub(super) enum CliCommand {
         #[command(flatten)]
         presentation: PresentationArgs,
     },
-    /// The game: you are the network. Make a confirmed write vanish, then stop your own attack: docs/play.md
-    Play(super::play_args::PlayArgs),
-    /// Speaker notes in a second terminal: what to say to the open lesson, what comes next, which answer is
-    /// right
+
+    /// Show the speaker's notes in a second terminal
+    ///
+    /// The notes follow the open lesson: what to say, what comes next, and which answer is right.
+    #[command(display_order = CommandGroup::Teach.order())]
     Notes {
         #[command(flatten)]
         appearance: AppearanceArgs,
     },
-    /// Write a first lesson of your own, to be changed: docs/writing-lessons.md
+
+    /// Write a lesson as a handout, with pictures and without answers
+    #[command(display_order = CommandGroup::Teach.order())]
+    Handout(HandoutArgs),
+
+    /// Create a first lesson of your own to edit
+    ///
+    /// See docs/writing-lessons.md.
+    #[command(display_order = CommandGroup::Teach.order())]
     New {
         /// The file; nothing is written over [default: my-lesson.yaml]
         name: Option<String>,
     },
-    /// Run a preset's script without a screen and judge its expectations
-    Run(RunArgs),
-    /// Try each cure that fits a preset over many seeds: what does it cure, and at what price?
-    #[command(after_help = CURES_HELP)]
-    Cures(CuresArgs),
-    /// Play settings against seeds on all cores, or one shard of that on each machine
-    #[command(after_help = SWEEP_HELP)]
-    Sweep(SweepArgs),
-    /// Join the shards of a sweep into one table or file; exit status 1 names the missing ones
-    Merge(MergeArgs),
-    /// Lint presets, then run every claim and expectation of theirs
+
+    /// Find mistakes in presets, and test their claims and expectations
+    #[command(display_order = CommandGroup::Teach.order())]
     Check {
         /// Built-in names or YAML files
         #[arg(required = true)]
@@ -178,18 +226,55 @@ pub(super) enum CliCommand {
         #[arg(long, value_name = "N")]
         seed: Option<u64>,
     },
-    /// Search for a short script in which something goes wrong, and save it as a preset: docs/find.md
-    Find(super::find_args::FindArgs),
-    /// Let a preset run in real time and answer HTTP, without a screen: docs/http.md
-    Serve(ServeArgs),
-    /// Run a preset's script and write its whole history down for other programs
-    #[command(after_help = EXPORT_HELP)]
-    Export(ExportArgs),
-    /// Write down a lesson for the class: what it says and asks, with pictures, and without the answers
-    Handout(HandoutArgs),
-    /// Grade the scripts that students hand in for a challenge: docs/writing-lessons.md
+
+    /// Grade the scripts that students hand in for a challenge
+    ///
+    /// See docs/writing-lessons.md.
+    #[command(display_order = CommandGroup::Teach.order())]
     Grade(super::grade_args::GradeArgs),
-    /// Print a link that opens a preset in the web page; it carries the preset itself
+
+    /// Search for a short script in which something goes wrong
+    ///
+    /// The script is saved as a preset. See docs/find.md.
+    #[command(display_order = CommandGroup::Analyse.order())]
+    Find(super::find_args::FindArgs),
+
+    /// Try each fix over many seeds, and show its effect and its cost
+    #[command(display_order = CommandGroup::Analyse.order(), after_help = CURES_HELP)]
+    Cures(CuresArgs),
+
+    /// Run combinations of settings over many seeds
+    ///
+    /// A sweep uses all cores, and several machines can each run one shard of it.
+    #[command(display_order = CommandGroup::Analyse.order(), after_help = SWEEP_HELP)]
+    Sweep(SweepArgs),
+
+    /// Join the shards of a sweep into one table or file
+    ///
+    /// If shards are missing, it names them and exits with status 1.
+    #[command(display_order = CommandGroup::Analyse.order())]
+    Merge(MergeArgs),
+
+    /// Estimate how likely a read is fresh some time after a write
+    ///
+    /// The latencies come from a preset, a file of measurements, or a published fit.
+    #[command(display_order = CommandGroup::Analyse.order())]
+    Staleness(super::staleness_args::StalenessArgs),
+
+    /// Check the consistency of a history that was recorded elsewhere
+    ///
+    /// It searches for one order of the operations that explains every answer.
+    #[command(display_order = CommandGroup::Analyse.order(), after_help = JUDGE_HELP)]
+    Judge(JudgeArgs),
+
+    /// Write a run as a history, a picture or a recording
+    #[command(display_order = CommandGroup::Files.order(), after_help = EXPORT_HELP)]
+    Export(ExportArgs),
+
+    /// Print a link that opens a preset in the web page
+    ///
+    /// The link contains the preset itself.
+    #[command(display_order = CommandGroup::Files.order())]
     Link {
         /// A built-in name, a YAML file, or - for standard input
         preset: String,
@@ -199,29 +284,17 @@ pub(super) enum CliCommand {
         #[command(flatten)]
         page: PageArgs,
     },
-    /// Judge a history recorded elsewhere: is there one order of its operations that explains every answer?
-    #[command(after_help = JUDGE_HELP)]
-    Judge(JudgeArgs),
-    /// How likely a read is fresh some time after a write: from a preset, a file of latencies, or a published fit
-    Staleness(super::staleness_args::StalenessArgs),
-    /// List the built-in presets, or those that have to do with some words: `laggard list partition`
-    List {
-        /// Words of their names, titles, settings and of what their scripts do: all of them, in any order
-        words: Vec<String>,
-    },
-    /// Show the documented defaults of real systems side by side, or one system's with their sources
-    Systems {
-        /// One system: what `system` takes in a preset
-        name: Option<String>,
-        /// As JSON, sources included
-        #[arg(long)]
-        json: bool,
-    },
+
     /// Print the JSON Schema of presets, for editors
+    #[command(display_order = CommandGroup::Files.order())]
     Schema,
+
     /// Print a completion script for a shell
+    #[command(display_order = CommandGroup::Files.order())]
     Completions { shell: Shell },
+
     /// Print the manual page
+    #[command(display_order = CommandGroup::Files.order())]
     Man,
 }
 
