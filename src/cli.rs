@@ -23,6 +23,8 @@ mod judge;
 mod judge_args;
 mod linear;
 mod link;
+#[cfg(not(target_family = "wasm"))]
+mod log_file;
 mod long_run;
 mod measured;
 mod new;
@@ -110,6 +112,8 @@ fn run_command_line() -> CliResult {
         }
         _ => {}
     }
+    #[cfg(not(target_family = "wasm"))]
+    log_file::start().map_err(|error| format!("error: {error}"))?;
     dispatch(&args)
 }
 

@@ -27,6 +27,8 @@ The options --theme, --color, --glyphs, --motion, --mouse, --big, --remote and
 $XDG_CONFIG_HOME/laggard/config.yaml or ~/.config/laggard/config.yaml
 (`theme: light`). Flags override the environment, which overrides the file.
 
+LAGGARD_LOG=FILE writes a log of connections and requests to FILE.
+
 Exit status: 0 all expectations hold, 1 some do not, 2 the input was refused,
 3 the answer is unknown.";
 

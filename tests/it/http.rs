@@ -4,6 +4,7 @@ mod access;
 mod conditions;
 mod identity;
 mod journal;
+mod log_file;
 mod truth;
 
 use std::{
@@ -48,7 +49,12 @@ impl Server {
 
     /// Without a folder for its state it keeps no journal.
     fn with_state(arguments: &[&str], state: Option<&Path>) -> Self {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        let command = Command::new(env!("CARGO_BIN_EXE_laggard"));
+        Self::spawn(command, arguments, state)
+    }
+
+    /// Starts the server with `command`, which may have an environment of its own.
+    fn spawn(mut command: Command, arguments: &[&str], state: Option<&Path>) -> Self {
         command
             .env_remove("HOME")
             .env("XDG_STATE_HOME", state.unwrap_or(Path::new("")));

@@ -30,6 +30,7 @@ use tokio::{
     sync::Semaphore,
     time::{MissedTickBehavior, interval, sleep, timeout},
 };
+use tracing::{debug, warn};
 
 use crate::{
     peer_limits::PeerLimits,
@@ -69,10 +70,14 @@ pub(crate) async fn accept(listener: TcpListener, routes: Router) {
                 continue;
             }
         };
-        let Ok((stream, address)) = accepted else {
-            // The client has gone again, or the system has no more files.
-            sleep(Duration::from_millis(50)).await;
-            continue;
+        let (stream, address) = match accepted {
+            Ok(connection) => connection,
+            Err(error) => {
+                // The client has gone again, or the system has no more files.
+                warn!(%error, "connection failed");
+                sleep(Duration::from_millis(50)).await;
+                continue;
+            }
         };
         let ip = address.ip().to_canonical();
         let peer = Arc::clone(
@@ -85,8 +90,10 @@ pub(crate) async fn accept(listener: TcpListener, routes: Router) {
             .zip(Arc::clone(&permits).try_acquire_owned().ok());
         let routes = permit.is_some().then(|| routes.clone());
         let rejection = if permit.is_none() {
+            warn!(peer = %address, "connection refused because too many are open");
             Arc::clone(&rejection_permits).try_acquire_owned().ok()
         } else {
+            debug!(peer = %address, "connection accepted");
             None
         };
         if permit.is_some() || rejection.is_some() {

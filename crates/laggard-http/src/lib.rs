@@ -5,6 +5,7 @@
 //! address       the port to listen at, and the addresses for others
 //! server        every address with its handler; openapi describes them
 //!   connections   limits in time, number and size; peer_limits: for one IP address
+//!   request_log   one line of the diagnostic log for each request
 //!   access        codes, and the role that an address needs
 //!     origin        the host that a request names, and the site that it comes from
 //!   admission     places for participants and sessions; place_limits: who gets one, and when it ends
@@ -40,6 +41,7 @@ mod peer_limits;
 mod phones;
 mod place_limits;
 pub(crate) mod problem;
+mod request_log;
 pub(crate) mod resource;
 mod routes;
 mod server;

@@ -21,6 +21,7 @@ use crate::{
     events, history, metrics, openapi,
     phones::endpoints as phones,
     problem::HttpError,
+    request_log::log_request,
     routes,
     service::{ClusterService, ServiceState},
 };
@@ -76,6 +77,8 @@ pub async fn run(
 ) -> io::Result<()> {
     listener.set_nonblocking(true)?;
     let listener = tokio::net::TcpListener::from_std(listener)?;
+    let address = listener.local_addr()?;
+    tracing::info!(%address, "server listening");
     let service = Arc::new(ClusterService::new(
         handle,
         server.clock,
@@ -108,6 +111,7 @@ pub async fn run(
         .layer(middleware::from_fn_with_state(Arc::clone(&service), keep_class))
         .layer(middleware::from_fn(read_body))
         .layer(middleware::from_fn_with_state(control, authorize))
+        .layer(middleware::from_fn(log_request))
         .with_state(service);
     accept(listener, routes).await;
     Ok(())

@@ -10,6 +10,8 @@
 //! If nothing is due, it sleeps until the next request. A message keeps the delay that it had when it was sent, so a
 //! change of the settings concerns only later messages. The journal has every command before a snapshot or an answer shows
 //! its effect.
+//!
+//! The `tracing` events of the actor name the kind of each request. They leave out its contents, which may be secret.
 
 use std::{sync::Arc, time::Duration};
 
@@ -25,6 +27,7 @@ use tokio::{
     task::JoinHandle,
     time::Instant,
 };
+use tracing::{debug, info, warn};
 
 use crate::{
     CallError, ClockState, CopyCall, CopyOperation, ExternalCall, JournalFile, JournalWriter,
@@ -63,6 +66,26 @@ enum ActorMessage {
     AppendJournal(Responder<()>),
     KeepState(StatePart, serde_json::Value),
     Resume(Arc<SavedRun>, JournalFile),
+}
+
+impl ActorMessage {
+    /// Logs the message, unless it is one of those that come with every frame or request.
+    fn log(&self) {
+        match self {
+            Self::Call(call, _) => debug!(action = %call.action.verb(), "call received"),
+            Self::CopyCall(..) => debug!("call for a copy of the run received"),
+            Self::Commands(commands, ..) => {
+                for command in commands {
+                    debug!(command = %command.name(), "command received");
+                }
+            }
+            Self::Resume(..) => info!("resuming a journal"),
+            Self::FreshSnapshot(_)
+            | Self::FrameSnapshot(..)
+            | Self::AppendJournal(_)
+            | Self::KeepState(..) => {}
+        }
+    }
 }
 
 impl ActorHandle {
@@ -156,6 +179,11 @@ pub fn spawn_with_journal(
     start: LaboratoryOptions,
     journal: JournalWriter,
 ) -> (ActorHandle, JoinHandle<()>) {
+    info!(
+        preset = scenario.title,
+        seed = start.seed.0,
+        "actor started"
+    );
     let mut actor = Actor::new(Laboratory::in_slices(scenario, start), journal);
     let (requests, inbox) = mpsc::unbounded_channel();
     let (messages, questions) = mpsc::unbounded_channel();
@@ -274,7 +302,10 @@ impl Actor {
             let must_publish = tokio::select! {
                 biased;
                 request = requests.recv() => {
-                    let Some(request) = request else { return };
+                    let Some(request) = request else {
+                        info!("actor stopped");
+                        return;
+                    };
                     self.catch_up_fully();
                     let mut shows = self.handle(request);
                     while let Ok(request) = requests.try_recv() {
@@ -372,7 +403,11 @@ impl Actor {
 
     /// Returns true if the next snapshot must come at once. The answer to the request is in that snapshot.
     fn handle(&mut self, request: LaboratoryRequest) -> bool {
-        let shows = !matches!(request, LaboratoryRequest::Frame) || self.may_publish_frame();
+        let is_frame = matches!(request, LaboratoryRequest::Frame);
+        if !is_frame {
+            debug!(request = %<&str>::from(&request), "request received");
+        }
+        let shows = !is_frame || self.may_publish_frame();
         self.next_frame_by = None;
         drop(self.laboratory.handle(request));
         self.apply_clock_change();
@@ -400,6 +435,7 @@ impl Actor {
     /// Returns true if the next snapshot must come at once. That includes a new client, because the next request looks
     /// for it there.
     fn receive(&mut self, message: ActorMessage) -> bool {
+        message.log();
         let clients = self.client_count();
         let shows = match message {
             ActorMessage::Call(call, responder) => {
@@ -521,10 +557,19 @@ impl Actor {
         let now = wall();
         let at = self.laboratory.timeline().position().at;
         if !self.behind {
+            if self.actual_speed.is_some() {
+                info!("the simulation has caught up with the wall clock");
+            }
             self.speed_measured_from = (now, at);
             self.actual_speed = None;
         } else if now - since >= SPEED_WINDOW {
             let speed = at.since(from).as_secs_f64() / (now - since).as_secs_f64();
+            if self.actual_speed.is_none() {
+                warn!(
+                    actual_speed = speed,
+                    "the simulation is falling behind the wall clock"
+                );
+            }
             self.speed_measured_from = (now, at);
             self.actual_speed = Some(speed);
         }

@@ -11,7 +11,7 @@ use laggard_sim::{
 
 use crate::{CompareWith, Speed};
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, strum::IntoStaticStr)]
 pub enum LaboratoryRequest {
     /// Gives these commands at the present instant.
     Execute(Vec<Command>, CommandSource),
