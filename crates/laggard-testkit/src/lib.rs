@@ -1,5 +1,7 @@
-//! What the tests of several crates share: the number of random cases, and the presets of the repository.
+//! What the tests of several crates share: the number of random cases, the presets of the repository, and the
+//! table of keys.
 
+pub mod keys;
 mod presets;
 mod runs;
 

@@ -1,6 +1,5 @@
 //! The course, walked by key presses alone.
 
-use goals::REACHED;
 use laggard_lab::{GoalProgress, StatusMessage, sentences::Refusal};
 use laggard_run::script::LessonPrompt;
 use laggard_sim::{
@@ -8,15 +7,13 @@ use laggard_sim::{
     action::Condition,
     scenario::{PredictionChoice, Scenario, ScriptStep, StepAction},
 };
+use laggard_testkit::keys::GOAL_KEYS;
 
 use super::stage::Stage;
 use crate::{
     presets::lesson_names,
     tui::{registry::KeymapLayer, ui::SummaryPage},
 };
-
-#[path = "../../../tests/it/keys/goals.rs"]
-mod goals;
 
 /// More would not fit into a class.
 const MOST_PRESSES: usize = 12;
@@ -200,11 +197,11 @@ fn progress(stage: &Stage) -> GoalProgress {
 #[test]
 fn each_goal_is_reached_by_keys_with_as_many_actions_as_it_says() {
     assert_eq!(
-        REACHED.map(|(name, _)| name.to_owned()).to_vec(),
+        GOAL_KEYS.map(|(name, _)| name.to_owned()).to_vec(),
         lesson_names().collect::<Vec<_>>()
     );
     let mut missed = Vec::new();
-    for (name, keys) in REACHED {
+    for (name, keys) in GOAL_KEYS {
         let mut stage = attempt(name);
         let scenario = lesson(name);
         let goal = scenario.goal.as_ref().expect("a goal");
@@ -228,6 +225,23 @@ fn each_goal_is_reached_by_keys_with_as_many_actions_as_it_says() {
                 progress(&stage),
                 stage.text(80, 24)
             ));
+        }
+    }
+    assert!(missed.is_empty(), "{}", missed.join("\n"));
+}
+
+/// The same keys are pressed in a pseudo-terminal, where a loaded machine delays each of them.
+#[test]
+fn each_goal_is_also_reached_if_every_key_comes_late() {
+    let mut missed = Vec::new();
+    for (name, keys) in GOAL_KEYS {
+        let mut stage = attempt(name);
+        for key in keys.chars() {
+            stage.keys(&key.to_string());
+            stage.wait(7_300);
+        }
+        if !matches!(progress(&stage), GoalProgress::Reached(_)) {
+            missed.push(format!("{name}\n{}", stage.text(80, 24)));
         }
     }
     assert!(missed.is_empty(), "{}", missed.join("\n"));

@@ -1,9 +1,6 @@
-//! The table of keys, pressed in process; and what a line of it has no room for.
+//! Plays the table of keys in process, and tests the keys that need more than one row of it.
 
-#[path = "../../../tests/it/keys/table.rs"]
-mod table;
-
-use std::mem;
+use std::{collections::BTreeSet, mem};
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use laggard_lab::sentences::Refusal;
@@ -11,52 +8,128 @@ use laggard_sim::{
     NodeId,
     action::{NodeStatus, SessionGuarantee},
 };
+use laggard_testkit::{
+    keys::{
+        Binding, ENDINGS, Effect, Layer, Opens, Row, Scene, has_line, keys_of, pressed_bindings,
+    },
+    test_each_scene,
+};
 use ratatui::{buffer::Buffer, layout::Rect};
-use table::{Effect, Opens, Row, Scene, endings::ENDINGS, has_line, keys_of, strokes};
 
 use super::{
+    every,
     pictures::{crowded, monitored},
     stage::{Stage, favourite_colour},
 };
 use crate::tui::{
     draw::present,
-    registry,
-    registry::{Action, KeyChord, KeymapLayer, TABLE, lookup},
-    ui::{Effect as Asked, ListKind, Overlay, Toggle},
+    registry::{self, Action, KeyChord, KeymapLayer, TABLE, lookup},
+    ui::{Effect as UiEffect, ListKind, Overlay, Toggle},
 };
 
+/// The delays, in milliseconds, with which a scene is played. They stand for a loaded machine, on
+/// which the clock of the real program runs on between two rows.
+const DELAYS_MS: [u64; 6] = [0, 32, 950, 7_300, 2_000, 61_700];
+
+test_each_scene!(play);
+
+fn play(scene: &Scene) {
+    for delay_ms in DELAYS_MS.into_iter().step_by(every(3)) {
+        let mut stage = open(scene.opens);
+        stage.wait(delay_ms);
+        let scene_name = format!("{} with a delay of {delay_ms} ms", scene.name);
+        for row in scene.rows {
+            match *row {
+                Row::Lead(keys, effect) => {
+                    let what = format!("{scene_name}: {keys:?}");
+                    check_effect(&mut stage, &what, keys, effect, delay_ms);
+                }
+                Row::Press(
+                    Binding {
+                        layer,
+                        action,
+                        chord,
+                    },
+                    effect,
+                ) => {
+                    let what = format!("{scene_name}: {action} ({chord} in {layer:?})");
+                    assert_eq!(action_name(&stage, chord), Some(action), "{what}");
+                    check_effect(&mut stage, &what, &keys_of(chord), effect, delay_ms);
+                }
+            }
+        }
+    }
+}
+
 fn open(opens: Opens) -> Stage {
-    let preset = |text: &str| {
-        let mut stage =
-            Stage::new(laggard_preset::parse("a preset", text.as_bytes()).expect("a preset"));
-        stage.ui.preset = Some("preset.yaml".into());
-        stage
-    };
     match opens {
-        Opens::Preset(text) => preset(text),
+        Opens::Preset(text) => {
+            let scenario = laggard_preset::parse("a preset", text.as_bytes()).expect("a preset");
+            let mut stage = Stage::new(scenario);
+            stage.ui.preset = Some("preset.yaml".into());
+            stage
+        }
         Opens::Remote(text) => {
-            let mut stage = preset(text);
+            let mut stage = open(Opens::Preset(text));
             stage.ui.options.remote = Toggle::On;
             stage
         }
-        Opens::BuiltIn(name) => Stage::new(crate::presets::find(name).expect("built in")),
+        Opens::BuiltIn(name) => open_built_in(name),
     }
 }
 
-/// A control character is its letter with Ctrl.
-fn event(code: KeyCode) -> KeyEvent {
-    match code {
-        KeyCode::Char(sent @ '\u{1}'..='\u{1a}') => {
-            let letter = char::from(u8::try_from(sent).expect("ASCII") | 0x60);
-            KeyEvent::new(KeyCode::Char(letter), KeyModifiers::CONTROL)
+fn open_built_in(name: &str) -> Stage {
+    Stage::new(crate::presets::find(name).expect("built in"))
+}
+
+/// Returns the name of the action that `chord` runs in the current layer.
+fn action_name(stage: &Stage, chord: &str) -> Option<&'static str> {
+    let action = if let Some(action) = chord.strip_prefix(':').and_then(registry::named) {
+        action
+    } else {
+        let key = keys_of(chord).chars().next()?;
+        lookup(stage.ui.layer(), key_event(key))?
+    };
+    Some(registry::entry(action)?.name)
+}
+
+/// Returns the event for one character of a string of keys in the table.
+fn key_event(key: char) -> KeyEvent {
+    let with_control = |code| KeyEvent::new(code, KeyModifiers::CONTROL);
+    let code = match key {
+        '\u{1}'..='\u{1a}' => {
+            let letter = char::from(u8::try_from(key).expect("ASCII") | 0x60);
+            return with_control(KeyCode::Char(letter));
         }
-        KeyCode::Char('⇐') => KeyEvent::new(KeyCode::Left, KeyModifiers::CONTROL),
-        KeyCode::Char('⇒') => KeyEvent::new(KeyCode::Right, KeyModifiers::CONTROL),
-        code => KeyEvent::new(code, KeyModifiers::NONE),
+        '⇐' => return with_control(KeyCode::Left),
+        '⇒' => return with_control(KeyCode::Right),
+        '⏎' => KeyCode::Enter,
+        '⎋' => KeyCode::Esc,
+        '⇥' => KeyCode::Tab,
+        '⇤' => KeyCode::BackTab,
+        '⌫' => KeyCode::Backspace,
+        '⌦' => KeyCode::Delete,
+        '↑' => KeyCode::Up,
+        '↓' => KeyCode::Down,
+        '→' => KeyCode::Right,
+        '←' => KeyCode::Left,
+        '⇱' => KeyCode::Home,
+        '⇲' => KeyCode::End,
+        '⇞' => KeyCode::PageUp,
+        '⇟' => KeyCode::PageDown,
+        '①' => KeyCode::F(1),
+        other => KeyCode::Char(other),
+    };
+    KeyEvent::new(code, KeyModifiers::NONE)
+}
+
+fn press_all(stage: &mut Stage, keys: &str) {
+    for key in keys.chars() {
+        stage.press(key_event(key));
     }
 }
 
-/// Lets time pass, where it does, until the screen is so.
+/// Lets up to 20 s pass, until `holds` is true for the text of the screen.
 #[track_caller]
 fn wait(stage: &mut Stage, what: &str, holds: impl Fn(&str) -> bool) {
     for _ in 0..200 {
@@ -68,91 +141,130 @@ fn wait(stage: &mut Stage, what: &str, holds: impl Fn(&str) -> bool) {
     panic!("{what}: {}\n{}", stage.status(), stage.text(80, 24));
 }
 
-fn column(stage: &mut Stage) -> i32 {
+fn cursor_column(stage: &mut Stage) -> i32 {
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
     let snapshot = stage.snapshot();
     present(&mut stage.ui, &snapshot, &mut buffer).map_or(0, |cursor| i32::from(cursor.x))
 }
 
-/// Presses keys once their effect is not there yet, and looks for it. What is asked of the event loop (a file, the
-/// clipboard) only the real program can show.
-fn see(stage: &mut Stage, what: &str, keys: &str, effect: Effect) {
+/// Waits until `effect` is absent, presses `keys`, lets `delay_ms` pass, and waits for `effect`.
+fn check_effect(stage: &mut Stage, what: &str, keys: &str, effect: Effect, delay_ms: u64) {
     match effect {
         Effect::Shows(words) => wait(stage, what, |text| !has_line(text, words)),
         Effect::Hides(words) => wait(stage, what, |text| has_line(text, words)),
         Effect::Redraws | Effect::Copies | Effect::Moves(_) => {}
     }
-    let before = column(stage);
-    for (code, _) in strokes(keys) {
-        stage.press(event(code));
-    }
-    let mut outside = false;
-    for asked in mem::take(&mut stage.effects) {
-        match (asked, effect) {
-            (Asked::OpenPreset(name), _) => *stage = open(Opens::BuiltIn(name.leak())),
-            (Asked::Repaint, Effect::Redraws) | (Asked::Copy { .. }, Effect::Copies) => return,
-            _ => outside = true,
+    let column_before = cursor_column(stage);
+    press_all(stage, keys);
+
+    let mut needs_event_loop = false;
+    for requested in mem::take(&mut stage.effects) {
+        match (requested, effect) {
+            (UiEffect::OpenPreset(name), _) => *stage = open_built_in(&name),
+            (UiEffect::Repaint, Effect::Redraws) | (UiEffect::Copy { .. }, Effect::Copies) => {
+                return;
+            }
+            _ => needs_event_loop = true,
         }
     }
+    // Only the real program writes files and sets the clipboard, so only it can show the result.
+    if needs_event_loop {
+        return;
+    }
+
+    stage.wait(delay_ms);
     match effect {
-        _ if outside => {}
         Effect::Shows(words) => wait(stage, what, |text| has_line(text, words)),
         Effect::Hides(words) => wait(stage, what, |text| !has_line(text, words)),
-        Effect::Moves(columns) => assert_eq!(column(stage) - before, columns, "{what}"),
+        Effect::Moves(columns) => {
+            assert_eq!(cursor_column(stage) - column_before, columns, "{what}")
+        }
         Effect::Redraws | Effect::Copies => panic!("{what}: {}", stage.status()),
     }
 }
 
-fn play(name: &str, scene: &Scene) {
-    let mut stage = open(scene.opens);
-    for row in scene.rows {
-        match *row {
-            Row::Lead(keys, effect) => see(&mut stage, &format!("{name}: {keys:?}"), keys, effect),
-            Row::Press {
-                layer,
-                action,
-                chord,
-                effect,
-            } => {
-                let what = format!("{name}: {action} ({chord} in {layer:?})");
-                let keys = keys_of(chord);
-                let (code, _) = strokes(&keys).next().expect("a key");
-                let bound = chord.strip_prefix(':').and_then(registry::named);
-                let bound = bound
-                    .or_else(|| lookup(stage.ui.layer(), event(code)))
-                    .and_then(registry::entry);
-                assert_eq!(bound.map(|entry| entry.name), Some(action), "{what}");
-                see(&mut stage, &what, &keys, effect);
-            }
-        }
+fn keymap_layer(layer: Layer) -> KeymapLayer {
+    match layer {
+        Layer::Main => KeymapLayer::Main,
+        Layer::Prompt => KeymapLayer::Prompt,
+        Layer::Choice => KeymapLayer::Choice,
+        Layer::Help => KeymapLayer::Help,
+        Layer::Question => KeymapLayer::Question,
+        Layer::Operations => KeymapLayer::Operations,
+        Layer::Remote => KeymapLayer::Remote,
+        Layer::RemoteQuestion => KeymapLayer::RemoteQuestion,
+    }
+}
+
+/// Returns the names that the table of keys uses for a chord. A range has one for each character.
+fn chord_names(chord: KeyChord) -> Vec<String> {
+    match chord {
+        KeyChord::Range(first, last) => (first..=last).map(String::from).collect(),
+        KeyChord::Key(KeyCode::Delete) => vec!["Delete".into()],
+        single => vec![single.to_string()],
     }
 }
 
 #[test]
-fn every_layer_can_be_left() {
+fn every_chord_of_the_registry_has_a_row() {
+    let mut bound = BTreeSet::new();
+    for entry in &*TABLE {
+        if let Some(command) = entry.palette_command() {
+            bound.insert((KeymapLayer::Main, entry.name, command));
+        }
+        for (layers, chords) in entry.keys {
+            for chord in chords.iter().copied().flat_map(chord_names) {
+                for layer in *layers {
+                    bound.insert((*layer, entry.name, chord.clone()));
+                }
+            }
+        }
+    }
+
+    let mut pressed = BTreeSet::new();
+    for Binding {
+        layer,
+        action,
+        chord,
+    } in pressed_bindings()
+    {
+        pressed.insert((keymap_layer(layer), action, chord.to_owned()));
+    }
+
+    let missing: Vec<_> = bound.difference(&pressed).collect();
+    assert!(
+        missing.is_empty(),
+        "no scene of laggard_testkit::keys presses (layer, action, key): {missing:#?}"
+    );
+    let unknown: Vec<_> = pressed.difference(&bound).collect();
+    assert!(
+        unknown.is_empty(),
+        "the registry does not bind (layer, action, key): {unknown:#?}"
+    );
+}
+
+#[test]
+fn every_layer_can_quit_and_suspend() {
     for ending in &ENDINGS {
-        for (chord, asks) in ending
-            .quits
-            .iter()
-            .map(|chord| (*chord, true))
-            .chain([("Ctrl-Z", false)])
+        for Binding {
+            layer,
+            action,
+            chord,
+        } in ending.bindings()
         {
             let mut stage = open(ending.opens);
-            strokes(ending.keys).for_each(|(code, _)| stage.press(event(code)));
-            assert_eq!(stage.ui.layer(), ending.layer);
-            assert!(
-                stage.text(80, 24).contains(ending.up),
-                "{}",
-                stage.text(80, 24)
-            );
-            strokes(&keys_of(chord)).for_each(|(code, _)| stage.press(event(code)));
+            press_all(&mut stage, ending.keys);
+            assert_eq!(stage.ui.layer(), keymap_layer(layer));
+            let text = stage.text(80, 24);
+            assert!(text.contains(ending.text), "{text}");
+
+            press_all(&mut stage, &keys_of(chord));
             let last = stage.effects.pop();
-            let left = if asks {
-                matches!(last, Some(Asked::Quit))
-            } else {
-                matches!(last, Some(Asked::Suspend))
-            };
-            assert!(left, "{chord} in {:?}: {last:?}", ending.layer);
+            let is_requested = matches!(
+                (action, &last),
+                ("quit", Some(UiEffect::Quit)) | ("suspend", Some(UiEffect::Suspend))
+            );
+            assert!(is_requested, "{chord} in {layer:?}: {last:?}");
         }
     }
 }
@@ -263,10 +375,10 @@ fn y_copies_what_is_chosen() {
     ] {
         let mut stage = Stage::after(3, keys.trim_end_matches('\u{19}'));
         if keys.ends_with('\u{19}') {
-            stage.press(event(KeyCode::Char('\u{19}')));
+            stage.press(key_event('\u{19}'));
         }
         match stage.effects.pop() {
-            Some(Asked::Copy {
+            Some(UiEffect::Copy {
                 what: said,
                 text: copied,
             }) => {

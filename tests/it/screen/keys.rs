@@ -1,179 +1,190 @@
-//! The table of keys, pressed in the real program: a scene is one process, and its rows are pressed one after the other.
-
-#[path = "../keys/table.rs"]
-mod table;
+//! Plays the table of keys in the real program. Each scene is one process.
 
 use std::{fs, path::Path};
 
-use laggard::tui::registry::{KeyChord, KeymapLayer, TABLE};
-use table::{
-    Effect, Opens, Row, Scene,
-    endings::{ENDINGS, Ending},
-    has_line, keys_of, strokes,
+use laggard_testkit::{
+    keys::{ENDINGS, Effect, Ending, Opens, Row, Scene, bytes_of, has_line, keys_of},
+    test_each_scene,
 };
 
 use crate::screen::{LAGGARD, Pty, Terminal, folder, in_a_shell_ready, shows, with};
 
-/// Whether the last picture has come whole. Between two the terminal may be asked something.
-fn is_whole(terminal: &Terminal) -> bool {
-    let last = |marker: &[u8]| {
+const BEGIN_FRAME: &[u8] = b"\x1b[?2026h";
+const END_FRAME: &[u8] = b"\x1b[?2026l";
+const SET_CLIPBOARD: &str = "\x1b]52;c;";
+const CLEAR_SCREEN: &str = "\x1b[2J";
+/// The header of the first frame contains this word.
+const READY: &str = "running";
+
+test_each_scene!(play);
+
+/// Returns true if the last frame that the program began is complete.
+fn is_frame_complete(terminal: &Terminal) -> bool {
+    let last_position = |marker: &[u8]| {
         terminal
             .raw()
             .windows(marker.len())
             .rposition(|part| part == marker)
     };
-    last(b"\x1b[?2026l") > last(b"\x1b[?2026h")
+    last_position(END_FRAME) > last_position(BEGIN_FRAME)
 }
 
+/// Waits for a complete frame for which `holds` is true.
 #[track_caller]
 fn wait(pty: &Pty, what: &str, mut holds: impl FnMut(&Terminal) -> bool) {
-    pty.wait(what, |terminal| is_whole(terminal) && holds(terminal));
+    pty.wait(what, |terminal| {
+        is_frame_complete(terminal) && holds(terminal)
+    });
 }
 
-fn column(terminal: &Terminal) -> i32 {
+fn cursor_column(terminal: &Terminal) -> i32 {
     i32::from(terminal.screen().cursor_position().1)
 }
 
-/// Sends keys once their effect is not there yet, and waits for it.
-fn see(pty: &mut Pty, what: &str, keys: &str, effect: Effect) {
-    let keys = bytes(keys);
+fn wait_for_line(pty: &Pty, what: &str, words: &[&str]) {
+    wait(
+        pty,
+        &format!("{what}: a screen with {words:?}"),
+        |terminal| has_line(&terminal.text(), words),
+    );
+}
+
+fn wait_for_no_line(pty: &Pty, what: &str, words: &[&str]) {
+    wait(
+        pty,
+        &format!("{what}: a screen without {words:?}"),
+        |terminal| !has_line(&terminal.text(), words),
+    );
+}
+
+/// Sends `bytes`, and waits until the program writes the escape sequence `marker`.
+fn send_and_wait_for_sequence(pty: &mut Pty, what: &str, bytes: String, marker: &str) {
+    let before = pty.look().raw().len();
+    pty.send(bytes);
+    wait(pty, what, |terminal| {
+        String::from_utf8_lossy(&terminal.raw()[before..]).contains(marker)
+    });
+}
+
+/// Waits until `effect` is absent, sends `keys`, and waits for `effect`.
+fn check_effect(pty: &mut Pty, what: &str, keys: &str, effect: Effect) {
+    let bytes = bytes_of(keys);
     match effect {
         Effect::Shows(words) => {
-            wait(pty, &format!("{what}: a screen without {words:?}"), |t| {
-                !has_line(&t.text(), words)
-            });
-            pty.send(keys);
-            wait(pty, &format!("{what}: {words:?}"), |t| {
-                has_line(&t.text(), words)
-            });
+            wait_for_no_line(pty, what, words);
+            pty.send(bytes);
+            wait_for_line(pty, what, words);
         }
         Effect::Hides(words) => {
-            wait(pty, &format!("{what}: a screen with {words:?}"), |t| {
-                has_line(&t.text(), words)
-            });
-            pty.send(keys);
-            wait(pty, &format!("{what}: no {words:?}"), |t| {
-                !has_line(&t.text(), words)
-            });
+            wait_for_line(pty, what, words);
+            pty.send(bytes);
+            wait_for_no_line(pty, what, words);
         }
-        Effect::Redraws | Effect::Copies => {
-            let marker = if matches!(effect, Effect::Copies) {
-                "\x1b]52;c;"
-            } else {
-                "\x1b[2J"
-            };
-            let before = pty.look().raw().len();
-            pty.send(keys);
-            wait(pty, what, |t| {
-                String::from_utf8_lossy(&t.raw()[before..]).contains(marker)
-            });
-        }
+        Effect::Redraws => send_and_wait_for_sequence(pty, what, bytes, CLEAR_SCREEN),
+        Effect::Copies => send_and_wait_for_sequence(pty, what, bytes, SET_CLIPBOARD),
         Effect::Moves(columns) => {
-            let before = column(&pty.look());
-            pty.send(keys);
-            wait(pty, &format!("{what}: {columns} columns"), |t| {
-                column(t) == before + columns
+            let before = cursor_column(&pty.look());
+            pty.send(bytes);
+            wait(pty, &format!("{what}: {columns} columns"), |terminal| {
+                cursor_column(terminal) == before + columns
             });
         }
     }
 }
 
-/// What a terminal sends for keys.
-fn bytes(keys: &str) -> String {
-    strokes(keys).map(|(_, bytes)| bytes).collect()
-}
-
-/// The arguments that open something, for which a file is put into a folder; and what the first picture shows.
-fn arguments(opens: Opens, folder: &Path) -> (Vec<&'static str>, &'static str) {
-    let file = |name: &str, text: &str| fs::write(folder.join(name), text).expect("a file");
+/// Returns the command-line arguments for `opens`. The text of a preset is written to a file in `folder`.
+fn arguments(opens: Opens, folder: &Path) -> Vec<&'static str> {
+    let write_preset = |text: &str| fs::write(folder.join("preset.yaml"), text).expect("a file");
     match opens {
         Opens::Preset(text) => {
-            file("preset.yaml", text);
-            (vec!["preset.yaml", "--motion", "off"], "running")
+            write_preset(text);
+            vec!["preset.yaml", "--motion", "off"]
         }
         Opens::Remote(text) => {
-            file("preset.yaml", text);
-            (
-                vec!["preset.yaml", "--motion", "off", "--remote"],
-                "running",
-            )
+            write_preset(text);
+            vec!["preset.yaml", "--motion", "off", "--remote"]
         }
-        Opens::BuiltIn(name) => (vec![name, "--motion", "off"], "running"),
+        Opens::BuiltIn(name) => vec![name, "--motion", "off"],
     }
 }
 
-/// The program of a scene, with a folder of its own around it.
-fn play(name: &str, scene: &Scene) {
-    let folder = folder(&format!("keys-{name}"));
-    let (arguments, ready) = arguments(scene.opens, &folder);
-    let mut command = with(&arguments);
+/// Starts the program in a folder of its own, and checks each row of the scene.
+fn play(scene: &Scene) {
+    let folder = folder(&format!("keys-{}", scene.name));
+    let mut command = with(&arguments(scene.opens, &folder));
     command.cwd(&folder);
     command.env("XDG_STATE_HOME", folder.join("state"));
     let mut pty = Pty::start(command, 80, 24);
-    wait(&pty, name, |terminal| terminal.text().contains(ready));
+    wait_for_line(&pty, scene.name, &[READY]);
+
     for row in scene.rows {
         match *row {
-            Row::Lead(keys, effect) => see(&mut pty, &format!("{keys:?}"), keys, effect),
-            Row::Press {
-                layer,
-                action,
-                chord,
-                effect,
-            } => {
-                see(
-                    &mut pty,
-                    &format!("{action} ({chord} in {layer:?})"),
-                    &keys_of(chord),
-                    effect,
+            Row::Lead(keys, effect) => check_effect(&mut pty, &format!("{keys:?}"), keys, effect),
+            Row::Press(binding, effect) => {
+                let what = format!(
+                    "{} ({} in {:?})",
+                    binding.action, binding.chord, binding.layer
                 );
+                check_effect(&mut pty, &what, &keys_of(binding.chord), effect);
             }
         }
     }
 }
 
-/// Opens it from a shell, so that there is somewhere to return to.
-fn open(pty: &mut Pty, ending: &Ending, folder: &Path) {
-    let (arguments, ready) = arguments(ending.opens, folder);
+/// Starts the program from the shell in `pty`, and opens the layer of `ending`.
+fn open_layer(pty: &mut Pty, ending: &Ending, folder: &Path) {
+    let arguments = arguments(ending.opens, folder);
     pty.send(format!("'{LAGGARD}' {}\n", arguments.join(" ")));
-    wait(pty, "the first picture", |t| {
-        t.alternate() && shows(t, &[ready])
+    wait(pty, "the first frame", |terminal| {
+        terminal.alternate() && shows(terminal, &[READY])
     });
-    pty.send(bytes(ending.keys));
-    wait(pty, &format!("{:?}", ending.layer), |t| {
-        shows(t, &[ending.up])
+    pty.send(bytes_of(ending.keys));
+    wait(pty, &format!("{:?}", ending.layer), |terminal| {
+        shows(terminal, &[ending.text])
+    });
+}
+
+fn suspend_and_resume(pty: &mut Pty, ending: &Ending) {
+    pty.send(bytes_of(&keys_of(Ending::SUSPEND)));
+    pty.wait("the shell", |terminal| {
+        !terminal.alternate() && shows(terminal, &["Stopped"])
+    });
+    pty.send("fg\n");
+    wait(pty, "the layer again", |terminal| {
+        terminal.alternate() && shows(terminal, &[ending.text])
+    });
+}
+
+/// Presses `chord`, checks that the program exits with status 0, and clears the shell's screen.
+fn quit(pty: &mut Pty, chord: &str) {
+    pty.send(bytes_of(&keys_of(chord)));
+    // Anything typed before the shell has the terminal again is lost.
+    pty.wait("the shell's prompt", |terminal| {
+        !terminal.alternate() && terminal.text().trim_end().ends_with("ready>")
+    });
+
+    pty.send("echo left with $?.\n");
+    pty.wait("the exit status 0", |terminal| {
+        !terminal.alternate() && shows(terminal, &["left with 0."])
+    });
+
+    pty.send("clear\n");
+    pty.wait("a clean shell", |terminal| {
+        !terminal.alternate() && !shows(terminal, &["left with"]) && shows(terminal, &["ready>"])
     });
 }
 
 #[test]
-fn every_layer_can_be_left_for_the_shell_for_good_or_for_a_while() {
+fn every_layer_can_quit_and_suspend_to_the_shell() {
     let folder = folder("keys-endings");
     let mut pty = in_a_shell_ready(&folder);
     for ending in &ENDINGS {
         for (round, chord) in ending.quits.iter().enumerate() {
-            open(&mut pty, ending, &folder);
+            open_layer(&mut pty, ending, &folder);
             if round == 0 {
-                pty.send(bytes(&keys_of("Ctrl-Z")));
-                pty.wait("the shell", |t| {
-                    !t.alternate() && has_line(&t.text(), &["Stopped"])
-                });
-                pty.send("fg\n");
-                wait(&pty, "the layer again", |t| {
-                    t.alternate() && shows(t, &[ending.up])
-                });
+                suspend_and_resume(&mut pty, ending);
             }
-            pty.send(bytes(&keys_of(chord)));
-            // What is typed before the shell has its terminal back is lost.
-            pty.wait("the shell's prompt", |t| {
-                !t.alternate() && t.text().trim_end().ends_with("ready>")
-            });
-            pty.send("echo left with $?.\n");
-            let status = 0;
-            let left = format!("left with {status}.");
-            pty.wait(&left, |t| !t.alternate() && shows(t, &[&left]));
-            pty.send("clear\n");
-            pty.wait("a clean shell", |t| {
-                !t.alternate() && !shows(t, &["left with"]) && shows(t, &["ready>"])
-            });
+            quit(&mut pty, chord);
         }
     }
 }

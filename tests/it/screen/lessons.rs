@@ -1,30 +1,28 @@
-//! A course that was stopped goes on at the same sentence, and whoever speaks has notes beside it that the class never sees.
+//! Lessons in the real program: resuming a course, the speaker's notes, and reaching each goal by keys.
 
 use std::{fs, path::Path, time::Duration};
 
+use laggard_testkit::keys::GOAL_KEYS;
 use portable_pty::CommandBuilder;
 
 use crate::screen::{Pty, Terminal, folder, start, with};
 
-#[path = "../keys/goals.rs"]
-mod goals;
-
-/// The program with a working directory and a state folder of the test's own.
-fn at_home(folder: &Path, arguments: &[&str]) -> CommandBuilder {
+/// Returns a command that runs the program with `folder` as its working directory and for its state.
+fn in_folder(folder: &Path, arguments: &[&str]) -> CommandBuilder {
     let mut command = with(arguments);
     command.cwd(folder);
     command.env("XDG_STATE_HOME", folder.join("state"));
     command
 }
 
-fn leave(pty: &mut Pty) {
+fn quit(pty: &mut Pty) {
     pty.send("q");
     assert_eq!(pty.wait_exit(), 0);
     pty.assert_restored();
 }
 
-/// The picture once it has this text and the other is not in it.
-fn has_without(pty: &Pty, text: &str, other: &str) {
+/// Waits until the screen shows `text` and does not show `other`.
+fn wait_text_without(pty: &Pty, text: &str, other: &str) {
     pty.wait(text, |terminal| {
         terminal.text().contains(text) && !terminal.text().contains(other)
     });
@@ -33,32 +31,32 @@ fn has_without(pty: &Pty, text: &str, other: &str) {
 #[test]
 fn a_course_goes_on_next_week_at_the_same_question() {
     let folder = folder("course");
-    let mut pty = start(at_home(&folder, &["lesson", "timeouts", "9"]), 80, 24);
+    let mut pty = start(in_folder(&folder, &["lesson", "timeouts", "9"]), 80, 24);
     pty.send("n");
     pty.wait_text("A partition cuts New York off");
-    let mut notes = Pty::start(at_home(&folder, &["notes"]), 80, 24);
+    let mut notes = Pty::start(in_folder(&folder, &["notes"]), 80, 24);
     notes.wait_text("right  b: 200");
     pty.send("n");
     pty.wait_text("What do you expect?");
-    has_without(&notes, "Most say a", "Carol writes 200");
+    wait_text_without(&notes, "Most say a", "Carol writes 200");
     assert!(
         !pty.look().text().contains("Most say a"),
         "the class sees no notes"
     );
-    leave(&mut pty);
+    quit(&mut pty);
     notes.wait_text("left here");
-    leave(&mut notes);
+    quit(&mut notes);
 
-    let mut pty = Pty::start(at_home(&folder, &["lesson"]), 80, 24);
+    let mut pty = Pty::start(in_folder(&folder, &["lesson"]), 80, 24);
     pty.wait_text("go on");
     pty.wait_text("Two writes at once");
     pty.send("\r");
-    has_without(&pty, "a-b answer", "go on  ");
+    wait_text_without(&pty, "a-b answer", "go on  ");
     pty.send("b\r");
     pty.wait_text("Carol's 200.");
     pty.send("N");
     pty.wait_text("a-b answer");
-    leave(&mut pty);
+    quit(&mut pty);
 }
 
 #[test]
@@ -76,7 +74,7 @@ fn a_later_lesson_can_have_measured_latencies() {
         fs::write(folder.join(format!("{name}.yaml")), lesson).expect("a file");
     }
     let mut pty = start(
-        at_home(&folder, &["lesson", "first.yaml", "second.yaml"]),
+        in_folder(&folder, &["lesson", "first.yaml", "second.yaml"]),
         80,
         24,
     );
@@ -94,29 +92,29 @@ fn a_lesson_that_has_changed_since_says_so_and_begins_anew() {
         .current_dir(&folder)
         .output();
     assert!(made.expect("a program").status.success());
-    let mut pty = start(at_home(&folder, &["lesson", "photo.yaml"]), 80, 24);
+    let mut pty = start(in_folder(&folder, &["lesson", "photo.yaml"]), 80, 24);
     pty.send("n");
     pty.wait_text("Mia's photo shows a cat.");
-    leave(&mut pty);
+    quit(&mut pty);
     let file = folder.join("photo.yaml");
     let text = fs::read_to_string(&file)
         .expect("the lesson")
         .replace("shows a cat", "shows a hat");
     fs::write(&file, text).expect("writable");
 
-    let mut pty = Pty::start(at_home(&folder, &["lesson"]), 80, 24);
+    let mut pty = Pty::start(in_folder(&folder, &["lesson"]), 80, 24);
     pty.wait_text("has changed since it was left");
     pty.send("\r");
-    has_without(&pty, "The photo that was not", "has changed since");
+    wait_text_without(&pty, "The photo that was not", "has changed since");
     pty.send("n");
     pty.wait_text("shows a hat.");
-    leave(&mut pty);
+    quit(&mut pty);
     fs::remove_file(&file).expect("it is there");
-    let mut pty = Pty::start(at_home(&folder, &["lesson"]), 80, 24);
+    let mut pty = Pty::start(in_folder(&folder, &["lesson"]), 80, 24);
     pty.wait_text("cannot be read any more");
     pty.send("\r");
     pty.wait_text("there is no file");
-    leave(&mut pty);
+    quit(&mut pty);
 }
 
 #[test]
@@ -127,32 +125,30 @@ fn a_file_may_list_a_course() {
         "# for the second year\n3\ncap  # CAP\n",
     )
     .expect("a file");
-    let mut pty = start(at_home(&folder, &["lesson", "monday.txt"]), 80, 24);
+    let mut pty = start(in_folder(&folder, &["lesson", "monday.txt"]), 80, 24);
     pty.wait_text("How many copies?");
-    leave(&mut pty);
+    quit(&mut pty);
 }
 
-/// Returns the place of the sentence in its lesson, as the header shows it: `3/8`.
-fn place(screen: &str) -> Option<&str> {
+/// Returns the number of the current sentence, as the header shows it: `3/8`.
+fn sentence_number(screen: &str) -> Option<&str> {
     let mut words = screen.lines().next()?.split_whitespace();
     words.find(|word| word.contains('/'))
 }
 
-/// Goes on to the next sentence, question or last page, by `n` or with an answer, and lets the story take its time.
+/// Presses `n`, or `answer` at a question, and waits for the next sentence, question or summary page.
 fn go_on(pty: &mut Pty, answer: &str) {
     let before = pty.look().text();
-    pty.send(if before.contains("v vote again") {
-        answer
-    } else {
-        "n"
-    });
-    pty.wait("the next thought", |terminal| {
+    let is_question = before.contains("v vote again");
+    pty.send(if is_question { answer } else { "n" });
+    pty.wait("the next sentence", |terminal| {
         let text = terminal.text();
-        text.contains(": the end") || place(&text).is_some_and(|now| Some(now) != place(&before))
+        text.contains(": the end")
+            || sentence_number(&text).is_some_and(|now| Some(now) != sentence_number(&before))
     });
 }
 
-/// What the clock of the screen shows, in seconds.
+/// Returns the time that the header shows, in seconds.
 fn clock(terminal: &Terminal) -> f64 {
     let text = terminal.text();
     let header = text.lines().next().unwrap_or_default();
@@ -178,7 +174,8 @@ fn actions_left(screen: &str) -> Option<u32> {
     phrase[0].trim_start_matches('(').parse().ok()
 }
 
-/// Waits until `holds`, or until the screen is idle: when nothing is in flight, its clock stands.
+/// Waits until `holds`, or until the screen stops changing. The clock on the screen stands
+/// still while no message is in flight.
 fn wait_unless_idle(pty: &Pty, holds: impl Fn(&Terminal) -> bool) {
     const IDLE_AFTER_POLLS: u32 = 250;
     let mut shown = pty.look().text();
@@ -191,7 +188,7 @@ fn wait_unless_idle(pty: &Pty, holds: impl Fn(&Terminal) -> bool) {
     }
 }
 
-/// Presses the keys that reach a goal, each when the one before has done something.
+/// Presses the keys that reach a goal, and waits for each command before the next key.
 fn reach(pty: &mut Pty, keys: &str) {
     let reached = |terminal: &Terminal| terminal.text().contains("Reached with");
     let mut keys = keys.chars();
@@ -208,9 +205,9 @@ fn reach(pty: &mut Pty, keys: &str) {
             }
             _ => pty.send(key.to_string()),
         }
-        // A command counts as an action, whatever else it does.
+        // Every command uses up one of the goal's actions, so the counter shows that it was executed.
         if key.is_alphabetic() || key == ':' {
-            pty.wait("an action less", |terminal| {
+            pty.wait("one action fewer", |terminal| {
                 actions_left(&terminal.text()) != actions_left(&before)
             });
         }
@@ -218,46 +215,48 @@ fn reach(pty: &mut Pty, keys: &str) {
     pty.wait("the goal", reached);
 }
 
-/// All lessons side by side: each question answered, rightly or wrongly, to the last page; then the goal; then the next lesson.
+/// Plays lesson `number` to its summary page, reaches its goal with `keys`, and opens what follows it.
+fn walk_lesson(folder: &Path, number: usize, keys: &str) {
+    let home = folder.join(number.to_string());
+    fs::create_dir_all(&home).expect("a folder");
+    let mut pty = start(in_folder(&home, &["lesson", &number.to_string()]), 80, 24);
+
+    // The answer varies between lessons, so that some are right and some are wrong.
+    let answer = if number.is_multiple_of(2) {
+        "a+\r"
+    } else {
+        "b+\r"
+    };
+    let mut presses = 0;
+    while !pty.look().text().contains(": the end") {
+        go_on(&mut pty, answer);
+        presses += 1;
+        assert!(
+            presses <= 12,
+            "lesson {number} takes more presses:\n{}",
+            pty.look().text()
+        );
+    }
+
+    pty.send("\r");
+    pty.wait_text("n a hint");
+    reach(&mut pty, keys);
+
+    pty.send("n");
+    if number == GOAL_KEYS.len() {
+        pty.wait_text("The rules of the course");
+    } else {
+        pty.wait_text("n begin");
+    }
+    quit(&mut pty);
+}
+
 #[test]
 fn each_lesson_is_walked_and_its_goal_reached_by_keys() {
-    let folder = folder("walked");
-    let walk = |number: usize, keys: &str| {
-        let home = folder.join(number.to_string());
-        fs::create_dir_all(&home).expect("a folder");
-        let mut pty = start(at_home(&home, &["lesson", &number.to_string()]), 80, 24);
-        let mut presses = 0;
-        while !pty.look().text().contains(": the end") {
-            go_on(
-                &mut pty,
-                if number.is_multiple_of(2) {
-                    "a+\r"
-                } else {
-                    "b+\r"
-                },
-            );
-            presses += 1;
-            assert!(
-                presses <= 12,
-                "lesson {number} takes more presses:\n{}",
-                pty.look().text()
-            );
-        }
-        pty.send("\r");
-        pty.wait_text("n a hint");
-        reach(&mut pty, keys);
-        pty.send("n");
-        pty.wait_text(if number == goals::REACHED.len() {
-            "The rules of the course"
-        } else {
-            "n begin"
-        });
-        leave(&mut pty);
-    };
+    let folder = &folder("walked");
     std::thread::scope(|scope| {
-        for (number, (_, keys)) in (1..).zip(goals::REACHED) {
-            let walk = &walk;
-            scope.spawn(move || walk(number, keys));
+        for (number, (_, keys)) in (1..).zip(GOAL_KEYS) {
+            scope.spawn(move || walk_lesson(folder, number, keys));
         }
     });
 }

@@ -1,20 +1,22 @@
-//! Keys that mean something of its own in a view or a list: scrubbing, lighting up, turning a setting, raising a partition,
-//! operating on a message.
+//! Keys that have a meaning of their own inside a view or a list: the timeline, the settings, the partition
+//! editor, the messages in flight and the palette.
 
 use super::{
-    KeymapLayer::{Choice, Main},
-    Opens, Scene, close, hides,
+    Layer::{Choice, Main},
+    Opens, PAUSE, Scene, close, hides,
     laboratory::TWO_KEYS,
     lead, shows,
 };
 
-scenes!(
-    keys_of_the_timeline = Scene {
+pub(super) const SCENES: &[Scene] = &[
+    Scene {
+        name: "keys_of_the_timeline",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" w", &["Ann wrote", "green"]),
             lead("2w", &["Ann wrote", "red"]),
-            lead(".", &["paused", "2.", " s"]),
+            // The step delivers green to lima, which keeps red. Oslo has not received red yet.
+            lead(".", &["version 2", "1 behind", "version 3"]),
             lead("⇥", &["choose an event"]),
             shows(Main, "left", "Left", &["key 1 of 2", " past "]),
             hides(Main, "to-latest", "End", &["key 1 of 2", " past "]),
@@ -27,7 +29,8 @@ scenes!(
             shows(Main, "inspect", "Enter", &["what may have caused"]),
         ],
     },
-    keys_of_the_settings = Scene {
+    Scene {
+        name: "keys_of_the_settings",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" K", &["► Replicas"]),
@@ -41,7 +44,8 @@ scenes!(
             hides(Main, "settings", "K", &["Copies (N)"]),
         ],
     },
-    keys_of_a_partition_and_of_messages_in_flight = Scene {
+    Scene {
+        name: "keys_of_a_partition_and_of_messages_in_flight",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" :groups⏎", &["► partition", "{oslo} | {lima tokyo}"]),
@@ -58,10 +62,11 @@ scenes!(
             close("⎋", &["done; space lets time go on"]),
         ],
     },
-    keys_of_the_palette = Scene {
+    Scene {
+        name: "keys_of_the_palette",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["paused"]),
+            PAUSE,
             lead(":theme light", &["► theme"]),
             shows(Choice, "accept", "Enter", &["theme: light"]),
             lead(":view metrics", &["► view"]),
@@ -72,7 +77,8 @@ scenes!(
             shows(Choice, "accept", "Enter", &["Two out of three", "running"]),
         ],
     },
-    the_palette_and_help_find_by_every_word_in_any_order = Scene {
+    Scene {
+        name: "the_palette_and_help_find_by_every_word_in_any_order",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(":link partition", &["► partition-link"]),
@@ -90,4 +96,4 @@ scenes!(
             lead("?partition", &["► x ", "Partition the link"]),
         ],
     },
-);
+];

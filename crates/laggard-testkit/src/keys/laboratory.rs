@@ -1,10 +1,8 @@
-//! What acts on the laboratory: data, faults, the network, time.
+//! Keys that act on the simulation: reads and writes, faults, the network and time.
 
-use super::{KeymapLayer::Main, Opens, Row, Scene, close, hides, lead, shows};
+use super::{Layer::Main, Opens, PAUSE, Scene, close, hides, lead, shows};
 
-const STILL: Row = lead(" ", &["paused"]);
-
-/// Two keys, two clients, two replicas two seconds apart and a third one three.
+/// A preset with two keys, two clients and three replicas. A message takes 2 s, or 3 s between oslo and tokyo.
 pub(super) const TWO_KEYS: &str = "\
 title: Two keys
 cluster:
@@ -18,11 +16,12 @@ script:
   - write: {by: ann, key: color, value: green}
 ";
 
-scenes!(
-    keys_that_write_and_read = Scene {
+pub(super) const SCENES: &[Scene] = &[
+    Scene {
+        name: "keys_that_write_and_read",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            STILL,
+            PAUSE,
             shows(Main, "write", "w", &["Ann wrote", "green"]),
             shows(Main, "read", "r", &["Ann read green at oslo"]),
             shows(Main, "delete", ":delete", &["Ann deleted color"]),
@@ -40,17 +39,18 @@ scenes!(
                 Main,
                 "previous-key",
                 ":previous-key",
-                &["color, key 1 of 2"]
+                &["color, key 1 of 2"],
             ),
             shows(Main, "tell-on", "n", &["Three cities."]),
             hides(Main, "tell-back", "N", &["Three cities."]),
             shows(Main, "next-step", ":next-step", &["Three cities."]),
         ],
     },
-    keys_that_break_and_mend = Scene {
+    Scene {
+        name: "keys_that_break_and_mend",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            STILL,
+            PAUSE,
             shows(Main, "isolate", "p", &["1 oslo", "┃", "2 lima"]),
             shows(Main, "heal", "P", &["has healed"]),
             shows(Main, "partition-link", "x", &["The link to which replica?"]),
@@ -61,7 +61,7 @@ scenes!(
                 Main,
                 "groups",
                 ":groups",
-                &["A partition: Enter moves a replica"]
+                &["A partition: Enter moves a replica"],
             ),
             close("⎋", &["A partition: Enter moves a replica"]),
             shows(Main, "crash", "c", &["oslo", "CRASHED"]),
@@ -84,11 +84,13 @@ scenes!(
             shows(Main, "stop", ":stop", &["oslo was shut down"]),
         ],
     },
-    keys_of_time = Scene {
+    Scene {
+        name: "keys_of_time",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             shows(Main, "pause", "Space", &["paused"]),
-            shows(Main, "faster", ":faster", &["speed ×2"]),
+            // The header changes only when the simulation has the new speed, which `:slower` starts from.
+            shows(Main, "faster", ":faster", &["paused ×2"]),
             shows(Main, "slower", ":slower", &["speed ×1"]),
             lead("w", &["Ann wrote", "green"]),
             lead("2r", &["Ann read", "blue", "STALE"]),
@@ -96,7 +98,7 @@ scenes!(
                 Main,
                 "mark",
                 ":mark",
-                &["is mark 1; :branches goes back there"]
+                &["is mark 1; :branches goes back there"],
             ),
             shows(Main, "branches", ":branches", &["a mark at", "now"]),
             close("⎋", &["a mark at"]),
@@ -108,21 +110,21 @@ scenes!(
                 Main,
                 "next-anomaly",
                 ":next-anomaly",
-                &["Ann read", "STALE"]
+                &["Ann read", "STALE"],
             ),
             lead("⇲", &["version 2", "version 2"]),
             shows(
                 Main,
                 "previous-anomaly",
                 ":previous-anomaly",
-                &["Ann read", "STALE"]
+                &["Ann read", "STALE"],
             ),
             shows(Main, "luck-curve", ":luck-curve", &["the commands alone"]),
             shows(
                 Main,
                 "turning-point",
                 ":turning-point",
-                &["no turning point"]
+                &["no turning point"],
             ),
             close(":luck-curve⏎", &["the commands alone"]),
             shows(Main, "undo", "u", &["undone, and the old future kept"]),
@@ -131,14 +133,15 @@ scenes!(
                 Main,
                 "run-until-converged",
                 "g",
-                &["Running until converged"]
+                &["The replicas have converged"],
             ),
         ],
     },
-    keys_that_pick_a_replica = Scene {
+    Scene {
+        name: "keys_that_pick_a_replica",
         opens: Opens::BuiltIn("sixty-four"),
         rows: &[
-            STILL,
+            PAUSE,
             shows(Main, "pick", "2", &["► n2 "]),
             shows(Main, "pick", "3", &["► n3 "]),
             shows(Main, "pick", "4", &["► n4 "]),
@@ -158,18 +161,19 @@ scenes!(
             shows(Main, "up", "Up", &["► n1 "]),
         ],
     },
-    the_key_of_a_failover = Scene {
+    Scene {
+        name: "the_key_of_a_failover",
         opens: Opens::BuiltIn("redis-failover"),
         rows: &[
-            STILL,
+            PAUSE,
             lead("2", &["► 2 "]),
             shows(
                 Main,
                 "promote",
                 ":promote",
-                &["How does it become the primary?"]
+                &["How does it become the primary?"],
             ),
             close("⎋", &["How does it become the primary?"]),
         ],
     },
-);
+];

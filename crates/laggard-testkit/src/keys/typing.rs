@@ -1,17 +1,18 @@
-//! A typed line, lists to choose from, help.
+//! Keys in a prompt, in a list and in help.
 
 use super::{
-    KeymapLayer::{Choice, Help, Prompt},
-    Opens, Scene, close, copies, hides,
+    Layer::{Choice, Help, Prompt},
+    Opens, PAUSE, Scene, close, copies, hides,
     laboratory::TWO_KEYS,
     lead, moves, shows,
 };
 
-scenes!(
-    keys_of_a_typed_line = Scene {
+pub(super) const SCENES: &[Scene] = &[
+    Scene {
+        name: "keys_of_a_typed_line",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["paused"]),
+            PAUSE,
             lead("W", &["write:"]),
             lead("plum k", &["write: plum k"]),
             shows(Prompt, "complete", "Tab", &["write: plum key="]),
@@ -33,17 +34,18 @@ scenes!(
             lead("W", &["write:"]),
             shows(Prompt, "help", "F1", &["Eventual consistency:"]),
             close("⎋", &["Eventual consistency:"]),
-            // The filter of operations lets the table be gone through while it is typed.
+            // Up and Down move through the table of operations while its filter is being typed.
             lead("wwww", &["version 6"]),
             lead("/", &["►", " v6 "]),
             shows(Prompt, "up", "Up", &["►", " v5 "]),
             shows(Prompt, "down", "Down", &["►", " v6 "]),
         ],
     },
-    keys_of_lists = Scene {
+    Scene {
+        name: "keys_of_lists",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["paused"]),
+            PAUSE,
             lead("\x0f", &["► replicas  "]),
             shows(Choice, "down", "Down", &["► lag "]),
             shows(Choice, "up", "Up", &["► replicas  "]),
@@ -64,10 +66,11 @@ scenes!(
             shows(Choice, "accept", "Enter", &["The answer", "running"]),
         ],
     },
-    keys_of_help = Scene {
+    Scene {
+        name: "keys_of_help",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["paused"]),
+            PAUSE,
             lead("?", &["Eventual consistency:"]),
             shows(Help, "down", "Down", &["► 1-9 "]),
             shows(Help, "down", "Down", &["► Left "]),
@@ -78,7 +81,7 @@ scenes!(
                 Help,
                 "to-last",
                 "End",
-                &["►", "The replicas behave like a single copy"]
+                &["►", "The replicas behave like a single copy"],
             ),
             shows(Help, "to-first", "Home", &["► 1-9 "]),
             lead("crash", &["/ crash"]),
@@ -96,4 +99,4 @@ scenes!(
             shows(Help, "accept", "Enter", &["oslo is frozen"]),
         ],
     },
-);
+];

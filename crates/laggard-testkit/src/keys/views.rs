@@ -1,14 +1,15 @@
-//! What the screen shows, and what the program does.
+//! Keys that change the view, and keys that control the program itself.
 
 use super::{
-    KeymapLayer::{Main, Operations},
-    Opens, Scene, close, hides,
+    Layer::{Main, Operations},
+    Opens, PAUSE, Scene, close, hides,
     laboratory::TWO_KEYS,
     lead, redraws, shows,
 };
 
-scenes!(
-    keys_that_turn_the_view = Scene {
+pub(super) const SCENES: &[Scene] = &[
+    Scene {
+        name: "keys_that_turn_the_view",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" w2r", &["Ann read", "blue", "STALE"]),
@@ -23,7 +24,7 @@ scenes!(
                 Main,
                 "previous-view",
                 ":previous-view",
-                &["choose an event"]
+                &["choose an event"],
             ),
             shows(Main, "join", ":join", &["Nobody can join yet"]),
             hides(Main, "join", ":join", &["Nobody can join yet"]),
@@ -41,10 +42,11 @@ scenes!(
             close("⎋", &["/ filter"]),
         ],
     },
-    keys_of_the_program = Scene {
+    Scene {
+        name: "keys_of_the_program",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["paused"]),
+            PAUSE,
             shows(Main, "help", "?", &["Eventual consistency:"]),
             close("⎋", &["Eventual consistency:"]),
             shows(Main, "palette", ":", &["Everything, by name"]),
@@ -56,15 +58,16 @@ scenes!(
                 Main,
                 "screenshot",
                 ":screenshot",
-                &["saved laggard-", ".svg"]
+                &["saved laggard-", ".svg"],
             ),
             shows(Main, "record", ":record", &["recording laggard-"]),
-            // What it does after a kill: see the tests of sessions.
+            // `tests/it/screen/sessions.rs` covers resuming a real session.
             shows(Main, "resume", ":resume", &["nothing to resume"]),
             redraws(Main),
         ],
     },
-    keys_of_the_table_of_operations = Scene {
+    Scene {
+        name: "keys_of_the_table_of_operations",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
             lead(" wwwwwwwwwwwwwwwwwwwwwwww", &["version 25"]),
@@ -75,4 +78,4 @@ scenes!(
             shows(Operations, "page-down", "PageDown", &["►", " v25 "]),
         ],
     },
-);
+];

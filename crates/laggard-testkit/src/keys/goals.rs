@@ -1,6 +1,10 @@
-//! Keys that reach the goal of each lesson; a bar lets a second pass.
+//! The solutions of the lessons' goals.
 
-pub(crate) const REACHED: [(&str, &str); 15] = [
+/// The name of each lesson, in the order of the course, and the keys that reach its goal.
+///
+/// An attempt starts with the clock paused. A `|` lets at least one second pass, and on a loaded
+/// machine much more. So a key that must come before some event is pressed while the clock stands.
+pub const GOAL_KEYS: [(&str, &str); 15] = [
     ("lesson-replicas", "w2r"),
     ("lesson-lag", "4p1w ||||||P|||"),
     ("lesson-copies", "pw ||"),
@@ -8,7 +12,7 @@ pub(crate) const REACHED: [(&str, &str); 15] = [
     ("lesson-timeouts", "3pw ||P||"),
     ("lesson-sessions", "w2r"),
     ("lesson-read-replicas", "1w2r"),
-    ("lesson-monotonic", "w |2r3r"),
+    ("lesson-monotonic", "w.2r3r"),
     ("lesson-conflicts", "w2w |"),
     ("lesson-cap", ":read-level⏎:read-level⏎3p1w |3r"),
     ("lesson-histories", "w2r"),

@@ -1,19 +1,20 @@
-//! What a presenter uses: large letters, the clipboard, and a remote with its three keys.
+//! Keys that a presenter uses: the big mode, the clipboard and the remote.
 
 use super::{
-    KeymapLayer::{Main, Remote, RemoteQuestion},
-    Opens, Scene, copies, hides,
+    Layer::{Main, Remote, RemoteQuestion},
+    Opens, PAUSE, Scene, copies, hides,
     laboratory::TWO_KEYS,
     lead,
     question::ASKS,
     shows,
 };
 
-scenes!(
-    keys_of_large_letters_and_the_clipboard = Scene {
+pub(super) const SCENES: &[Scene] = &[
+    Scene {
+        name: "keys_of_large_letters_and_the_clipboard",
         opens: Opens::Preset(TWO_KEYS),
         rows: &[
-            lead(" ", &["paused"]),
+            PAUSE,
             // The big mode has no second row in its header.
             hides(Main, "big", "b", &["3 copies"]),
             shows(Main, "big", "b", &["3 copies"]),
@@ -23,7 +24,8 @@ scenes!(
             lead("2:copy⏎", &["copied the line of lima"]),
         ],
     },
-    keys_of_a_remote = Scene {
+    Scene {
+        name: "keys_of_a_remote",
         opens: Opens::Remote(TWO_KEYS),
         rows: &[
             shows(Remote, "remote-pause", ".", &["REMOTE", "paused"]),
@@ -33,7 +35,8 @@ scenes!(
             shows(Remote, "backward", "PageUp", &["key 1 of 2", " past "]),
         ],
     },
-    the_key_of_a_remote_at_a_question = Scene {
+    Scene {
+        name: "the_key_of_a_remote_at_a_question",
         opens: Opens::Remote(ASKS),
         rows: &[
             lead("⇟", &["Which of these five?"]),
@@ -42,4 +45,4 @@ scenes!(
             shows(RemoteQuestion, "backward", "PageUp", &["Nobody knows."]),
         ],
     },
-);
+];

@@ -1,0 +1,57 @@
+//! Keys while the class is asked a question.
+
+use super::{Layer::Question, Opens, Scene, close, hides, lead, shows};
+
+/// A preset with two questions. The first has five choices.
+pub(super) const ASKS: &str = "\
+title: Five answers
+cluster: {replicas: [oslo, lima]}
+data: {color: blue}
+script:
+  - predict: Which of these five?
+    choices: {a: one, b: two, c: three, d: four, e: five}
+  - say: Nobody knows.
+  - predict: And now?
+    choices: {a: one, b: two}
+";
+
+pub(super) const SCENES: &[Scene] = &[Scene {
+    name: "keys_of_a_question",
+    opens: Opens::Preset(ASKS),
+    rows: &[
+        lead("n", &["Which of these five?"]),
+        shows(Question, "answer", "a", &["► a  "]),
+        shows(Question, "answer", "b", &["► b  "]),
+        shows(Question, "answer", "c", &["► c  "]),
+        shows(Question, "answer", "d", &["► d  "]),
+        shows(Question, "answer", "e", &["► e  "]),
+        shows(Question, "more-hands", "+", &["five", " 1"]),
+        shows(Question, "more-hands", "=", &["five", " 2"]),
+        shows(Question, "fewer-hands", "-", &["five", " 1"]),
+        shows(Question, "help", "?", &["Eventual consistency:"]),
+        close("⎋", &["Eventual consistency:"]),
+        lead(":join⏎", &["Nobody can join yet"]),
+        close("⎋", &["Nobody can join yet"]),
+        shows(Question, "palette", ":", &["Everything, by name"]),
+        close("⎋", &["Everything, by name"]),
+        shows(Question, "vote-again", "v", &["(first 1)"]),
+        shows(Question, "hands", "1", &["█   1 (first"]),
+        shows(Question, "hands", "2", &[" 12 ("]),
+        shows(Question, "hands", "3", &[" 123 ("]),
+        shows(Question, "hands", "4", &[" 234 ("]),
+        shows(Question, "hands", "5", &[" 345 ("]),
+        shows(Question, "hands", "6", &[" 456 ("]),
+        shows(Question, "hands", "7", &[" 567 ("]),
+        shows(Question, "hands", "8", &[" 678 ("]),
+        shows(Question, "hands", "9", &[" 789 ("]),
+        shows(Question, "hands", "0", &[" 890 ("]),
+        shows(Question, "reveal", "Enter", &["The answer"]),
+        lead("n", &["And now?"]),
+        shows(Question, "tell-back", "N", &["Nobody knows."]),
+        lead("n", &["And now?"]),
+        hides(Question, "reveal", "n", &["What do you expect?"]),
+        lead("N", &["Nobody knows."]),
+        lead("n", &["And now?"]),
+        hides(Question, "close", "Esc", &["What do you expect?"]),
+    ],
+}];
